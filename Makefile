@@ -55,7 +55,7 @@ test-image: .venv/.has-test
 
 # Ten minutes: every guard is taken away in turn, and a test has to fail for it.
 mutants: .venv/.has-test
-	@exec $(PYTHON) -m pytest -m mutants tests/mutants tests/oracle $(or $(ARGS),-n 2)
+	@exec $(PYTHON) -m pytest -m mutants tests/integration/mutants tests/integration/oracle $(or $(ARGS),-n 2)
 
 # The full product of faults, servers and failpoints: hours. EXPORT_TEST_EXPORTS=5000 shortens the longest part,
 # in which clients ask for 100,000 exports; EXPORT_TEST_SEED repeats one that failed.
@@ -67,16 +67,16 @@ bench: .venv/.has-test
 	@exec $(PYTHON) -m tests.bench $(PART) $(ARGS)
 
 pictures: .venv/.has-test
-	@exec $(PYTHON) -m tests.browser.pictures
+	@exec $(PYTHON) -m tests.support.browser.pictures
 
 lint: .venv/.has-test
-	@exec $(PYTHON) -m config.devstack.lint
+	@exec $(PYTHON) -m config.dev.lint
 
 lock: .venv/.has-test
 	@sh requirements/lock.sh $(ARGS)
 
 clean:
-	@if [ -d "$$DEMO_DIR" ]; then exec $(PYTHON) -m config.devstack.directory "$$DEMO_DIR"; fi
-	@if [ -d bench-data ]; then exec $(PYTHON) -m config.devstack.directory bench-data; fi
+	@if [ -d "$$DEMO_DIR" ]; then exec $(PYTHON) -m config.dev.directory "$$DEMO_DIR"; fi
+	@if [ -d bench-data ]; then exec $(PYTHON) -m config.dev.directory bench-data; fi
 	@rm -rf .venv .mypy_cache .ruff_cache .pytest_cache .import_linter_cache .hypothesis test-artifacts bench-results
 	@find config exports reconciliation tests -name __pycache__ -prune -exec rm -rf {} +

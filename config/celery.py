@@ -19,7 +19,7 @@ from kombu import Queue
 from redis.exceptions import RedisError
 
 from config.periodic_jobs import BeatJob, ThreadJob, get_periodic_jobs
-from exports.conf import limits
+from exports.conf import get_settings
 from exports.periodic import PeriodicThread
 
 MOST_WAITING = 100
@@ -34,7 +34,7 @@ app = Celery("contact-exports")
 
 def configure() -> dict[str, Any]:
     """Return Celery's settings."""
-    timing = limits()
+    timing = get_settings()
     return {
         "broker_url": settings.CELERY_BROKER_URL,
         "broker_connection_retry_on_startup": True,
@@ -138,7 +138,7 @@ def start_periodic_work(sender: Any, **_: object) -> None:
         if isinstance(job, ThreadJob) and job.role == settings.EXPORT_ROLE:
             PeriodicThread(job.name, import_string(job.function), job.seconds).start()
     serve_counters()
-    startup.keep_what_is_loaded()
+    startup.freeze_gc()
 
 
 @signals.worker_shutting_down.connect

@@ -1,6 +1,7 @@
 """Reads and validates the environment.
 
-Infrastructure settings are declared in `Environment`, application settings in `exports.conf.Limits`. Any variable
+Infrastructure settings are declared in `Environment`, application settings in `exports.conf.ExportSettings`.
+Any variable
 can also be given as `NAME_FILE`, the path of a file that contains its value.
 """
 
@@ -18,7 +19,7 @@ from pydantic.fields import FieldInfo
 from pydantic_settings import BaseSettings, PydanticBaseSettingsSource, SettingsConfigDict
 
 from config.service_urls import mail_options, parse_broker_url, parse_database_url, parse_public_url
-from exports.conf import Limits
+from exports.conf import ExportSettings
 from exports.proxy import parse_proxy
 
 BASE_DIR = Path(__file__).resolve().parents[1]
@@ -217,17 +218,19 @@ class _PrefixedSettings(_Settings):
         return url
 
 
-# Limits stays a plain dataclass, so that constructing or copying it never reads the environment.
-_LIMITS_FIELDS: dict[str, Any] = {field.name: (field.type, field.default) for field in dataclasses.fields(Limits)}
+# ExportSettings stays a plain dataclass, so that constructing or copying it never reads the environment.
+_LIMITS_FIELDS: dict[str, Any] = {
+    field.name: (field.type, field.default) for field in dataclasses.fields(ExportSettings)
+}
 _LimitsSettings = create_model("LimitsSettings", __base__=_PrefixedSettings, **_LIMITS_FIELDS)
 
 VARIABLES = {
     str(field.alias): name for model in (Environment, _LimitsSettings) for name, field in model.model_fields.items()
 }
-"""Every environment variable, with the name of its field in Environment or Limits."""
+"""Every environment variable, with the name of its field in Environment or ExportSettings."""
 
 
-def read_environment() -> tuple[Environment, Limits]:
+def read_environment() -> tuple[Environment, ExportSettings]:
     """Return the infrastructure and application settings.
 
     Raises:
@@ -240,7 +243,7 @@ def read_environment() -> tuple[Environment, Limits]:
     except ValidationError as error:
         problems += _describe(error)
     try:
-        limits = Limits(**dict(_LimitsSettings()))
+        limits = ExportSettings(**dict(_LimitsSettings()))
         problems += limits.find_conflicts()
     except ValidationError as error:
         problems += _describe(error)

@@ -7,7 +7,7 @@ under a database role that no Celery worker has.
 from dataclasses import dataclass
 from typing import Any
 
-from exports.conf import limits
+from exports.conf import get_settings
 
 MAX_CLOCK_SKEW_SECONDS = 900.0
 """Added to each task's expiry time, which is set by beat's clock but compared with the worker's."""
@@ -40,7 +40,7 @@ class ThreadJob:
 
 def get_periodic_jobs() -> list[BeatJob | ThreadJob]:
     """Return all periodic jobs, with the intervals from the current settings."""
-    timing = limits()
+    timing = get_settings()
     return [
         BeatJob("recover", "reconciliation.recover", timing.recover_every_seconds),
         BeatJob("sweep", "exports.sweep", timing.sweep_every_seconds),

@@ -21,7 +21,7 @@ MODULES = (
     "django.db.backends.postgresql.base",
     "django.db.migrations",
     "exports.contracts.contract",
-    "exports.verdicts.evidence",
+    "exports.delivery.verdicts.evidence",
     "fido2.server",
     "jwt",
     "kombu.transport.redis",

@@ -19,7 +19,7 @@ from django.db.backends.signals import connection_created
 from config.env import URL_VARIABLE
 from config.processes import EXIT_MISCONFIGURED
 from config.service_urls import LOOPBACK_HOSTS
-from exports.conf import limits
+from exports.conf import get_settings
 from exports.database.sessions import POOLER_LENDS_SESSIONS, is_session_lent
 
 logger = logging.getLogger(__name__)
@@ -48,7 +48,7 @@ def check(process: str) -> None:
         sys.exit(EXIT_MISCONFIGURED)
 
 
-def keep_what_is_loaded() -> None:
+def freeze_gc() -> None:
     """Exclude all existing objects from garbage collection; scanning them pauses every thread for up to 100 ms."""
     gc.collect()
     gc.freeze()
@@ -68,7 +68,7 @@ def _find_settings_problems(process: str) -> Iterator[str]:
     if process == "web":
         yield from _find_web_problems(is_public=is_public)
     if process == "worker" and settings.EXPORT_ROLE == "worker":
-        spool = limits().spool_dir
+        spool = get_settings().spool_dir
         nearest = next(path for path in (spool, *spool.parents) if os.access(path, os.F_OK))
         if not nearest.is_dir() or not os.access(nearest, os.W_OK):
             yield f"Cannot write to {spool}. Set EXPORT_SPOOL_DIR to a private, writable directory."
@@ -83,9 +83,9 @@ def _find_web_problems(*, is_public: bool) -> Iterator[str]:
     oidc = (environment.oidc_url, environment.oidc_client_id, environment.oidc_client_secret)
     if any(oidc) and not all(oidc):
         yield "OIDC_URL, OIDC_CLIENT_ID and OIDC_CLIENT_SECRET must be set together."
-    if is_public and limits().console_url.startswith("http://"):
+    if is_public and get_settings().console_url.startswith("http://"):
         yield "PUBLIC_URL must use https:// unless ALLOWED_HOSTS contains only loopback addresses."
-    if is_public and not limits().second_factor:
+    if is_public and not get_settings().second_factor:
         yield "EXPORT_SECOND_FACTOR may only be off while PUBLIC_URL and ALLOWED_HOSTS are loopback addresses."
 
 

@@ -12,7 +12,7 @@ from django.urls import URLPattern, URLResolver, include, path
 from django.views import defaults
 from django.views.generic import RedirectView
 
-from exports.admin.subscriptions import unsubscribe_view
+from exports.admin.notifications.pages import unsubscribe_view
 from exports.admin.team.urls import public_urls
 from exports.api import errors
 from exports.operations import health, prometheus

@@ -15,4 +15,4 @@ from exports.queue.heartbeats import EVERY_SECONDS, name_process, record_heartbe
 
 startup.check("web")
 PeriodicThread("heartbeat", lambda: record_heartbeats([name_process("web")]), EVERY_SECONDS).start()
-startup.keep_what_is_loaded()
+startup.freeze_gc()

@@ -9,7 +9,7 @@ from django.db.backends.signals import connection_created
 from django.db.models.signals import post_migrate, pre_migrate
 
 from exports import failpoints
-from exports.conf import limits
+from exports.conf import get_settings
 from exports.database import grant_check, rewinds, sessions
 
 
@@ -34,6 +34,6 @@ class ExportsConfig(AppConfig):
         """Look before a migration and apply the grants after it; know every session (I6); arm what a test named."""
         connection_created.connect(sessions.prepare_session, dispatch_uid="exports.database.sessions")
         connection_created.connect(rewinds.check_on_connect, dispatch_uid="exports.database.rewinds")
-        failpoints.arm_from(limits().failpoints)
+        failpoints.arm_from(get_settings().failpoints)
         pre_migrate.connect(refuse_lent_sessions, sender=self, dispatch_uid="exports.refuse_lent_sessions")
         post_migrate.connect(apply_grants, sender=self, dispatch_uid="exports.apply_grants")

@@ -1,6 +1,6 @@
 """The application's settings.
 
-Each field of `Limits` is the only declaration of a setting. `config.env` reads it from the environment variable
+Each field of `ExportSettings` is the only declaration of a setting. `config.env` reads it from the environment variable
 `EXPORT_<NAME>` (or its alias) and validates it against its annotation; its docstring becomes docs/settings.md.
 """
 
@@ -18,7 +18,7 @@ MIN_RENEWALS_PER_LEASE = 3
 
 
 @dataclass(frozen=True, slots=True)
-class Limits:
+class ExportSettings:
     """Timings, limits and extension points. A tuple is written in the environment as a comma-separated list."""
 
     # Workers
@@ -121,6 +121,6 @@ class Limits:
             yield "EXPORT_IDLE_SECONDS must be at most EXPORT_SESSION_SECONDS."
 
 
-def limits() -> Limits:
+def get_settings() -> ExportSettings:
     """Return the settings of the current process."""
     return settings.EXPORTS

@@ -13,7 +13,7 @@ from contextlib import suppress
 from ipaddress import IPv4Address, IPv4Network, IPv6Address, IPv6Network, ip_address, ip_network
 from typing import Final, Self
 
-from exports.conf import limits
+from exports.conf import get_settings
 from exports.proxy import ProxyError, parse_proxy
 
 Network = IPv4Network | IPv6Network
@@ -127,7 +127,7 @@ class OutboundConnection:
             OSError: No address is reachable, the proxy failed (ProxyError), or the TLS handshake failed.
 
         """
-        connection = self._connect_to_any(addresses, port, self.remaining_seconds, limits().outbound_proxy)
+        connection = self._connect_to_any(addresses, port, self.remaining_seconds, get_settings().outbound_proxy)
         connection.settimeout(self.remaining_seconds)
         if not tls_hostname:
             return connection

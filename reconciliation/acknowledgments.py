@@ -14,15 +14,24 @@ from uuid import UUID
 from django.db.models import BooleanField, Exists, ExpressionWrapper, OuterRef, Q, QuerySet
 
 from exports.contracts.contract import Contract, ResponseFile
+from exports.delivery.session import SftpSession
+from exports.delivery.verdicts.evidence import (
+    AboutToPublish,
+    Acknowledged,
+    Binding,
+    Found,
+    Published,
+    Reply,
+    Sighting,
+    encode,
+)
+from exports.delivery.verdicts.facts import Case
+from exports.delivery.verdicts.proof_rules import Asker, Conclusion, judge
 from exports.failpoints import failpoint
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.models.base import ClockTimestamp
-from exports.partners.session import SftpSession
 from exports.queries.delivery_case import find_namesakes, load_case, read_expected_file
 from exports.states import Status
-from exports.verdicts.evidence import AboutToPublish, Acknowledged, Binding, Found, Published, Reply, Sighting, encode
-from exports.verdicts.facts import Case
-from exports.verdicts.proof_rules import Asker, Conclusion, judge
 from reconciliation.managers import Acknowledgments
 
 MOST_AT_ONCE: Final = 500

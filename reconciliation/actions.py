@@ -12,14 +12,14 @@ from uuid import UUID
 
 from django.db import IntegrityError
 
-from exports.conf import limits
+from exports.conf import get_settings
 from exports.database.lost_response import write_or_reread
+from exports.delivery.verdicts.evidence import AccessRevoked, Document, PartnerStatement, encode
+from exports.delivery.verdicts.proof_rules import Asker, Conclusion, Verdict, judge
 from exports.failpoints import failpoint
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.queries.delivery_case import load_case
 from exports.states import EventKind, FailureReason, Status, Written
-from exports.verdicts.evidence import AccessRevoked, Document, PartnerStatement, encode
-from exports.verdicts.proof_rules import Asker, Conclusion, Verdict, judge
 from reconciliation.managers import Settlements
 
 logger = logging.getLogger(__name__)
@@ -109,7 +109,7 @@ def correct_outcome(decision: Decision, *, using: str = "reconciliation") -> Dec
     assert decision.failure_reason in list_reasons(job, decision.status), "the page offers no other"  # noqa: S101
     reconciled = find_event(job, EventKind.RECONCILED, using)
     if reconciled is not None and reconciled.observed_by == decision.decided_by:
-        if not limits().allow_same_person_correction:
+        if not get_settings().allow_same_person_correction:
             return DecisionResult.SAME_PERSON
         decision = replace(decision, reason=f"{decision.reason} [by the person who reconciled it, as a setting allows]")
     return _record(decision, EventKind.CORRECTED, using)
@@ -228,7 +228,7 @@ def _correct(decision: Decision, using: str) -> Written:
         corrected_by=decision.decided_by,
         evidence_ref=decision.evidence_ref,
         reason=decision.reason,
-        allow_same_person=limits().allow_same_person_correction,
+        allow_same_person=get_settings().allow_same_person_correction,
     )
 
 

@@ -7,9 +7,9 @@ from uuid import UUID
 
 from exports.contracts.contract import Contract
 from exports.contracts.delivery import Publishing
-from exports.partners.session import SftpSession
-from exports.partners.temporary_files import File, list_local_files, make_temporary_name
-from exports.verdicts.evidence import (
+from exports.delivery.session import SftpSession
+from exports.delivery.temporary_files import File, list_local_files, make_temporary_name
+from exports.delivery.verdicts.evidence import (
     AboutToPublish,
     FileToPublish,
     Found,
@@ -20,8 +20,8 @@ from exports.verdicts.evidence import (
     Reply,
     ServerAnswer,
 )
-from exports.verdicts.facts import Case
-from exports.verdicts.proof_rules import find_missing_files
+from exports.delivery.verdicts.facts import Case
+from exports.delivery.verdicts.proof_rules import find_missing_files
 
 
 def are_control_files_missing(case: Case | None) -> bool:

@@ -21,16 +21,16 @@ from django.db.models import F
 from structlog.contextvars import bound_contextvars
 
 from exports import metrics
-from exports.conf import limits
+from exports.conf import get_settings
 from exports.database.lost_response import Failure, classify_failure
+from exports.delivery.verdicts.evidence import HistoryLost, LaterLook, encode
+from exports.delivery.verdicts.facts import Case
+from exports.delivery.verdicts.proof_rules import Asker, Conclusion, judge
 from exports.failpoints import failpoint
 from exports.models import DatabaseRewind, ExportAttemptEvent, ExportJob
 from exports.models.base import ClockTimestamp
 from exports.queries.delivery_case import load_case
 from exports.states import Status, Written
-from exports.verdicts.evidence import HistoryLost, LaterLook, encode
-from exports.verdicts.facts import Case
-from exports.verdicts.proof_rules import Asker, Conclusion, judge
 from reconciliation.managers import Takeovers
 from reconciliation.remote_file_checks import look_at_partners, may_look
 
@@ -160,7 +160,7 @@ class _Run:
         attempt = {"job_id": job.id, "expired_attempt_id": job.attempt_id, "recovery_run_id": self._name}
         if job.stop_request_id is not None:
             return self._write("recover.stopped", Result.STOPPED, lambda: self._takeovers.stop_expired(**attempt))
-        attempt["max_attempts"] = limits().max_attempts
+        attempt["max_attempts"] = get_settings().max_attempts
         requeued = Result.RETURNED if job.lease_expires_at == RETURNED_LEASE else Result.REQUEUED
         result = self._write("recover.requeued", requeued, lambda: self._takeovers.requeue(**attempt))
         if result is requeued:
@@ -178,7 +178,7 @@ class _Run:
             return self._end(job, Result.COMPLETED, verdict.reason)
         if verdict.conclusion is not Conclusion.OUTCOME_UNKNOWN:
             return self._end(job, Result.NOT_DELIVERED, verdict.reason)
-        gives_up = self._were_asked and job.expired_for >= timedelta(seconds=limits().resolve_after_seconds)
+        gives_up = self._were_asked and job.expired_for >= timedelta(seconds=get_settings().resolve_after_seconds)
         if may_look(case) and not gives_up and not _was_looked_at(case):
             return Result.WAITING
         return self._end(job, Result.OUTCOME_UNKNOWN, verdict.reason)

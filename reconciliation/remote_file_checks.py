@@ -15,13 +15,13 @@ from typing import Any
 from django.db import DatabaseError, InterfaceError, connections
 
 from exports.contracts.delivery import Looking
+from exports.delivery.connections import CouldNotConnect, open_session
+from exports.delivery.verdicts.evidence import AboutToPublish, Evidence, Found, LaterLook, Published, encode
+from exports.delivery.verdicts.facts import Case
 from exports.failpoints import failpoint
 from exports.models import ExportAttemptEvent
-from exports.partners.connections import CouldNotConnect, open_session
 from exports.queries.delivery_case import load_case
 from exports.states import Status
-from exports.verdicts.evidence import AboutToPublish, Evidence, Found, LaterLook, Published, encode
-from exports.verdicts.facts import Case
 from reconciliation.control_files import are_control_files_missing, deliver_missing_files
 
 logger = logging.getLogger(__name__)

@@ -5,7 +5,7 @@ from uuid import UUID
 from celery import shared_task
 
 from exports.queue.heartbeats import record_heartbeats
-from reconciliation import recovery, rewind_scans, visits
+from reconciliation import polling, recovery, rewind_scans
 
 VISIT_WITHIN_SECONDS = 10.0
 """A visit that no worker has begun by then is dropped; its destination is still due."""
@@ -21,9 +21,9 @@ def recover() -> None:
 def visit_due_destinations() -> None:
     """Have every destination visited where something is to be done."""
     record_heartbeats({"visits"})
-    visits.end_interrupted_tests()
+    polling.end_interrupted_tests()
     rewind_scans.create_scans()
-    for destination_id in visits.find_due_destinations():
+    for destination_id in polling.find_due_destinations():
         visit_destination.apply_async(
             (str(destination_id),), queue="acknowledgments", expires=VISIT_WITHIN_SECONDS, retry=False
         )
@@ -31,10 +31,10 @@ def visit_due_destinations() -> None:
 
 def request_visits() -> None:
     """Queue a search for destinations that are due; it expires when the next one is queued."""
-    visit_due_destinations.apply_async(queue="acknowledgments", expires=visits.LOOKED_FOR_EVERY_SECONDS)
+    visit_due_destinations.apply_async(queue="acknowledgments", expires=polling.LOOKED_FOR_EVERY_SECONDS)
 
 
 @shared_task(name="reconciliation.visit_destination", ignore_result=True)
 def visit_destination(destination_id: str) -> None:
     """Do what is due at one partner."""
-    visits.visit_destination(UUID(destination_id))
+    polling.visit_destination(UUID(destination_id))

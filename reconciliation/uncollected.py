@@ -7,13 +7,13 @@ from uuid import UUID
 from django.db.models import QuerySet
 
 from exports.contracts.contract import Contract
+from exports.delivery.reused_names import stat_final_names
+from exports.delivery.session import SftpSession
+from exports.delivery.verdicts.evidence import Found
 from exports.files.names import find_file_time
 from exports.models import ExportJob, Hold
 from exports.models.base import ClockTimestamp
-from exports.partners.reused_names import stat_final_names
-from exports.partners.session import SftpSession
 from exports.states import HoldCause, Status
-from exports.verdicts.evidence import Found
 
 POLL_INTERVAL: Final = timedelta(seconds=15)
 

@@ -34,7 +34,7 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
 def pytest_collection_finish() -> None:
     """Spare the garbage collector thousands of tests and all they import: its rounds took an eighth of the time."""
     gc.set_threshold(50_000, 20, 20)
-    startup.keep_what_is_loaded()
+    startup.freeze_gc()
 
 
 @pytest.fixture(scope="module")

@@ -53,7 +53,7 @@ MIDDLEWARE = [
     "django.middleware.common.CommonMiddleware",
     "django.middleware.csrf.CsrfViewMiddleware",
     "django.contrib.auth.middleware.AuthenticationMiddleware",
-    "exports.admin.sign_in.limit_sessions",
+    "exports.admin.team.authentication.limit_sessions",
     "django.contrib.messages.middleware.MessageMiddleware",
     "django.middleware.clickjacking.XFrameOptionsMiddleware",
     # Its request id stands on every line of the request.
@@ -73,7 +73,7 @@ TEMPLATES = [
                 "django.template.context_processors.request",
                 "django.contrib.auth.context_processors.auth",
                 "django.contrib.messages.context_processors.messages",
-                "exports.admin.sign_in.console_header",
+                "exports.admin.team.authentication.console_header",
             ],
         },
     },
@@ -110,17 +110,19 @@ SECURE_PROXY_SSL_HEADER = ("HTTP_X_FORWARDED_PROTO", "https")
 SECURE_REFERRER_POLICY = "same-origin"
 SECURE_REDIRECT_EXEMPT = [r"^healthz/", r"^metrics$"]
 SESSION_COOKIE_SECURE = _uses_https
-SESSION_COOKIE_AGE = int(EXPORTS.idle_seconds)  # since it was saved last; see exports.admin.sign_in.limit_sessions
+SESSION_COOKIE_AGE = int(
+    EXPORTS.idle_seconds
+)  # since it was saved last; see exports.admin.team.authentication.limit_sessions
 CSRF_COOKIE_SECURE = _uses_https
 CSRF_COOKIE_HTTPONLY = True  # the pages carry it in their forms; no script reads it
 X_FRAME_OPTIONS = "DENY"
 
-# Signing in: django-allauth, with what this project changes in exports.admin.sign_in.
+# Signing in: django-allauth, with what this project changes in exports.admin.team.authentication.
 LOGIN_URL = "account_login"
 LOGIN_REDIRECT_URL = "admin:index"
 LOGOUT_REDIRECT_URL = "account_login"
 ALLAUTH_TRUSTED_PROXY_COUNT = EXPORTS.proxy_count
-ACCOUNT_ADAPTER = "exports.admin.sign_in.AccountAdapter"
+ACCOUNT_ADAPTER = "exports.admin.team.authentication.AccountAdapter"
 ACCOUNT_EMAIL_VERIFICATION = "none"
 ACCOUNT_SESSION_REMEMBER = False
 ACCOUNT_REAUTHENTICATION_REQUIRED = True

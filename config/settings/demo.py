@@ -6,8 +6,8 @@ from typing import Any
 from config.settings.base import TEMPLATES
 from config.settings.local import *  # noqa: F403 - settings are inherited as a whole
 
-ROOT_URLCONF = "config.demo.urls"
+ROOT_URLCONF = "config.dev.demo.urls"
 
 _engine: dict[str, Any] = TEMPLATES[0]
-_engine["DIRS"].insert(0, Path(__file__).parent.parent / "demo" / "templates")
-_engine["OPTIONS"]["context_processors"].append("config.demo.scenarios.list_scenarios")
+_engine["DIRS"].insert(0, Path(__file__).parent.parent / "dev" / "demo" / "templates")
+_engine["OPTIONS"]["context_processors"].append("config.dev.demo.scenarios.list_scenarios")

@@ -20,8 +20,8 @@ from pydantic import TypeAdapter
 
 from exports.actions.create_export import Created, Repeated, Unsettled
 from exports.actions.create_replacement import Answers, ReplacementExists, ReplacementRequest, create_replacement
+from exports.actions.dismiss_export import set_aside
 from exports.actions.request_cancellation import Click, Recorded, request_cancellation
-from exports.actions.set_aside import set_aside
 from exports.failpoints import failpoint
 from exports.models import BulkAction, BulkActionItem
 from exports.models.base import ClockTimestamp

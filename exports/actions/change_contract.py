@@ -7,14 +7,14 @@ from enum import Enum, auto
 
 from django.db import DEFAULT_DB_ALIAS, transaction
 
-from exports.conf import limits
+from exports.conf import get_settings
 from exports.contracts.contract import Contract
 from exports.contracts.versions import Versions, decision_about, find_contract, load_versions
+from exports.credentials import Secret, encrypt
 from exports.files.baseline import apply_contract_change, list_choices
 from exports.models import ConnectionTest, ContractDecision, Destination, DestinationContract, DestinationSecret, Hold
 from exports.models.base import ClockTimestamp
-from exports.partners.credentials import Secret, encrypt
-from exports.partners.keys import get_public_key
+from exports.sftp.keys import get_public_key
 from exports.states import Approval, BaselineChoice, HoldCause
 
 
@@ -22,7 +22,7 @@ def store_credential(destination: Destination, secret: Secret, created_by: str) 
     """Encrypt and store a credential for a future version. Raise CredentialUnusable for an unusable private key."""
     return DestinationSecret.objects.create(
         destination=destination,
-        ciphertext=encrypt(secret, limits().credential_keys),
+        ciphertext=encrypt(secret, get_settings().credential_keys),
         public_key=get_public_key(secret) if secret.private_key else "",
         created_by=created_by,
     )

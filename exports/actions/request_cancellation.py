@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, assert_never
 import psycopg.errors
 from django.db import DatabaseError, InterfaceError, connections, transaction
 
-from exports.conf import limits
+from exports.conf import get_settings
 from exports.database.lost_response import Failure, classify_failure, reread_after_loss
 from exports.errors import ExportError
 from exports.failpoints import failpoint
@@ -154,7 +154,7 @@ def _decide_and_record(click: Click, using: str) -> CancellationAnswer:
 def _bound_lock_waits(using: str) -> None:
     # SET LOCAL, in the form that takes a parameter. It bounds this transaction's waits, not the holder's lock.
     with connections[using].cursor() as cursor:
-        cursor.execute("SELECT set_config('lock_timeout', %s, true)", [f"{limits().cancel_lock_timeout_ms}ms"])
+        cursor.execute("SELECT set_config('lock_timeout', %s, true)", [f"{get_settings().cancel_lock_timeout_ms}ms"])
 
 
 def _lock(click: Click, using: str) -> ExportJob | None:

@@ -20,7 +20,7 @@ from django.utils.safestring import SafeString
 from django.utils.text import capfirst
 
 from exports.access import TenantScope, actor_name, find_tenant_scope
-from exports.conf import limits
+from exports.conf import get_settings
 from exports.models import AuditEntry, Tenant
 from exports.queries.keyset import BadCursor, Keyset, Page
 
@@ -65,7 +65,7 @@ def current_user(request: HttpRequest) -> User:
 
 def public_url(request: HttpRequest, path: str) -> str:
     """Return an absolute URL for an email or a link to copy. PUBLIC_URL takes precedence over the Host header."""
-    return (limits().console_url or request.build_absolute_uri("/")).rstrip("/") + path
+    return (get_settings().console_url or request.build_absolute_uri("/")).rstrip("/") + path
 
 
 @per_request

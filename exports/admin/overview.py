@@ -16,7 +16,7 @@ from django.utils.translation import gettext as _
 from exports.access import TenantScope
 from exports.admin.attention import count_items, list_items
 from exports.admin.base import selected_scope
-from exports.admin.export_filter import IN_PROGRESS
+from exports.admin.exports.filter_form import IN_PROGRESS
 from exports.models import AuthorizedFile, Contact, ContactStore, Destination, ExportJob, Schedule
 from exports.states import Status
 

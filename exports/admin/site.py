@@ -20,33 +20,33 @@ from django.views.generic import RedirectView
 
 from exports import models
 from exports.admin.attention import AttentionView, forget_item_count, format_item_count
-from exports.admin.audit_log import AuditLogView
 from exports.admin.base import ConsoleAdmin, TenantRequiredError
-from exports.admin.cancel import CANCEL
-from exports.admin.change_terms import TERMS
-from exports.admin.clients import ClientAdmin
 from exports.admin.contacts.urls import contact_urls
-from exports.admin.export_list import ExportJobAdmin
-from exports.admin.export_page import register_verb
-from exports.admin.health import HealthView
-from exports.admin.holds import HoldAdmin, may_end
+from exports.admin.exports.action_page import register_verb
+from exports.admin.exports.cancel import CANCEL
+from exports.admin.exports.change_terms import TERMS
+from exports.admin.exports.changelist import ExportJobAdmin
+from exports.admin.exports.dismiss import SET_ASIDE
+from exports.admin.exports.replace import REPLACE
+from exports.admin.exports.start import RUN_AGAIN, SEND_NOW
 from exports.admin.navigation import build_sidebar, switch_tenant
+from exports.admin.notifications.pages import SubscriptionAdmin
 from exports.admin.overview import overview_context
 from exports.admin.page import reject_null_characters, render_page
 from exports.admin.partners import pages as partners
 from exports.admin.privacy.urls import get_privacy_urls
-from exports.admin.replace import REPLACE
-from exports.admin.rewinds import RewindReviewView, may_review
-from exports.admin.schedules import ScheduleAdmin
-from exports.admin.set_aside import SET_ASIDE
-from exports.admin.sign_in import has_second_factor
-from exports.admin.start_export import RUN_AGAIN, SEND_NOW
-from exports.admin.subscriptions import SubscriptionAdmin
-from exports.admin.system_lists import (
+from exports.admin.schedules.pages import ScheduleAdmin
+from exports.admin.system.audit_log import AuditLogView
+from exports.admin.system.health import HealthView
+from exports.admin.system.holds import HoldAdmin, may_end
+from exports.admin.system.records import (
     ExportAttemptEventAdmin,
     OutboxMessageAdmin,
     plain_list_urls,
 )
+from exports.admin.system.rewinds import RewindReviewView, may_review
+from exports.admin.team.authentication import has_second_factor
+from exports.admin.team.clients import ClientAdmin
 from exports.admin.team.tenants import TenantAdmin
 from exports.admin.team.urls import team_urls
 from exports.models import Hold

@@ -5,7 +5,7 @@
 - It knows Curve25519 key exchange only by its pre-standard name, not by the name in RFC 8731.
 - It discards the server's algorithm lists, which are needed to explain a failed negotiation.
 
-The contract tests are in tests/partners/test_connecting.py.
+The contract tests are in tests/integration/delivery/test_connecting.py.
 """
 
 import socket

@@ -5,9 +5,9 @@ from hashlib import blake2b
 from typing import Final
 from uuid import UUID
 
-from exports.conf import limits
+from exports.conf import get_settings
+from exports.credentials import Secret, decrypt, encrypt
 from exports.models import ContactStore
-from exports.partners.credentials import Secret, decrypt, encrypt
 
 HASH_BYTES: Final = 16
 
@@ -40,9 +40,9 @@ def get_hasher(tenant_id: UUID, using: str | None = None) -> Hasher:
         SecretError: None of CREDENTIAL_KEYS decrypts the hash key.
 
     """
-    secret = decrypt(bytes(get_store(tenant_id, using).ciphertext), limits().credential_keys)
+    secret = decrypt(bytes(get_store(tenant_id, using).ciphertext), get_settings().credential_keys)
     return Hasher(bytes.fromhex(secret.password))
 
 
 def _new_key() -> bytes:
-    return encrypt(Secret(password=secrets.token_hex(32)), limits().credential_keys)
+    return encrypt(Secret(password=secrets.token_hex(32)), get_settings().credential_keys)

@@ -28,9 +28,9 @@ from exports.contacts.store import changing_contacts
 from exports.contacts.sync import download
 from exports.contacts.tables import Table, open_table
 from exports.contacts.uploads import open_upload, store_upload
+from exports.credentials import SecretError
 from exports.models import ContactImport, ContactStore, ImportMode, ImportSource, ImportStatus
 from exports.models.base import ClockTimestamp
-from exports.partners.credentials import SecretError
 from exports.sql import execute
 
 MAX_DELETED_PERCENT: Final = 20

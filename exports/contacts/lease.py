@@ -8,7 +8,7 @@ from typing import Final, Self
 from django.db import Error, connections
 from django.db.models.expressions import CombinedExpression
 
-from exports.conf import limits
+from exports.conf import get_settings
 from exports.errors import ExportError
 from exports.models import ContactImport, ImportStatus
 from exports.models.base import ClockTimestamp
@@ -25,7 +25,7 @@ class ImportStoppedError(ExportError):
 
 def lease_expiry() -> CombinedExpression:
     """Return the end of a lease that starts now, by the database's clock."""
-    return ClockTimestamp() + timedelta(seconds=limits().lease_seconds)
+    return ClockTimestamp() + timedelta(seconds=get_settings().lease_seconds)
 
 
 class ImportLease:

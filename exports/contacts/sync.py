@@ -19,15 +19,15 @@ from psycopg.types.string import TextLoader
 from pymysql.constants import FIELD_TYPE
 
 from exports.compat.mysql import abandon_result
-from exports.conf import limits
+from exports.conf import get_settings
 from exports.contacts.fields import ContactDataError
 from exports.contacts.lease import Progress
 from exports.contacts.readers import to_text
 from exports.contacts.uploads import MAX_FILE_BYTES, TOO_LARGE
+from exports.credentials import decrypt
 from exports.database.sessions import limit_waits
 from exports.models import DatabaseEngine, DatabaseSync, TlsMode
 from exports.network import AddressError, resolve
-from exports.partners.credentials import decrypt
 
 CONNECT_TIMEOUT_SECONDS: Final = 10
 READ_TIMEOUT_SECONDS: Final = 600
@@ -52,11 +52,11 @@ def download(sync: DatabaseSync, file: IO[bytes], checkpoint: Progress) -> None:
     Raises:
         ContactDataError: The server is not allowed or not reachable, or the query did not complete.
     """
-    password = decrypt(bytes(sync.ciphertext), limits().credential_keys).password
+    password = decrypt(bytes(sync.ciphertext), get_settings().credential_keys).password
     query = _query_postgresql if sync.engine == DatabaseEngine.POSTGRESQL else _query_mysql
     rows_read = -1  # the header does not count
     try:
-        addresses = resolve(sync.host, sync.port, limits().sync_allowed_networks, CONNECT_TIMEOUT_SECONDS)
+        addresses = resolve(sync.host, sync.port, get_settings().sync_allowed_networks, CONNECT_TIMEOUT_SECONDS)
         with closing(query(sync, addresses, password)) as batches:
             for batch in batches:
                 text = io.StringIO()

@@ -27,7 +27,7 @@ from psycopg.errors import UndefinedFunction
 from pydantic import AwareDatetime, BaseModel, ValidationError
 from redis.exceptions import RedisError
 
-from exports.conf import limits
+from exports.conf import get_settings
 from exports.states import Role
 
 logger = logging.getLogger(__name__)
@@ -77,7 +77,7 @@ def check_for_rewind(using: str = DEFAULT_DB_ALIAS) -> bool:
     """
     stored = _read_mark()
     mark = stored or Mark()
-    arguments = [mark.installation_id, mark.checked_at, stored is not None, limits().synchronous_replication]
+    arguments = [mark.installation_id, mark.checked_at, stored is not None, get_settings().synchronous_replication]
     try:
         with connections[using].cursor() as cursor:
             cursor.execute("SELECT * FROM exports_check_rewind(%s, %s, %s, %s)", arguments)

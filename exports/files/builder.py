@@ -23,7 +23,7 @@ from psycopg.pq import ExecStatus
 from psycopg.pq.abc import PGconn
 from psycopg.waiting import Wait
 
-from exports.conf import limits
+from exports.conf import get_settings
 from exports.contacts.fields import get_fields
 from exports.contracts.checks import name_character
 from exports.contracts.contract import Contract
@@ -131,7 +131,7 @@ def build(
                     packed.write(block)
                     progress(copy.rows, written.size)
                     copy.check_stop()
-        path = limits().spool_dir / file_name(job_id, attempt_id)
+        path = get_settings().spool_dir / file_name(job_id, attempt_id)
         revision = copy.statistics.pop("revision", 0)
         counts = BuildCounts.model_validate({"selected": copy.rows} | copy.statistics)
         return ExportFile(path, copy.rows, written.size, written.digest.digest(), copy.contacts, counts, revision)

@@ -14,7 +14,7 @@ from contextlib import contextmanager, suppress
 from subprocess import DEVNULL, PIPE, Popen
 from typing import IO, Final, cast
 
-from exports.conf import limits
+from exports.conf import get_settings
 from exports.contracts.contract import Contract
 from exports.contracts.pgp import RecipientKey, find_usable_keys
 from exports.errors import BuildInterrupted, ExportBuildException
@@ -42,7 +42,7 @@ def encrypt(target: IO[bytes], contract: Contract) -> Iterator[IO[bytes]]:
     keys = find_usable_keys(contract.pgp_keys)
     if not keys:
         raise ExportBuildException("The partner's PGP key has expired. Enter a new one in the contract.")
-    signing_key = limits().signing_key if contract.signed else ""
+    signing_key = get_settings().signing_key if contract.signed else ""
     if any(key.is_legacy for key in keys):
         with _prepare_gnupg(keys, signing_key) as command, _pipe_through(command, {}, target) as stream:
             yield stream

@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import BinaryIO, Final
 from uuid import UUID
 
-from exports.conf import limits
+from exports.conf import get_settings
 from exports.errors import ExportError
 from exports.files.contact_set import ContactSet
 from exports.files.counts import BuildCounts
@@ -66,7 +66,7 @@ class ExportFile:
 @contextmanager
 def open_spool() -> Iterator[int]:
     """Hold a descriptor of the spool directory, made when missing; SpoolRefused says what is wrong with it."""
-    directory = limits().spool_dir
+    directory = get_settings().spool_dir
     if not directory.is_absolute():
         raise SpoolRefused("EXPORT_SPOOL_DIR must be an absolute path.")
     try:
@@ -99,7 +99,7 @@ def require_space() -> None:
     Its default is what other processes on the disk (logs, the database of a small installation) need to go on,
     and about the size of an export of two million contacts.
     """
-    floor = limits().spool_floor_bytes
+    floor = get_settings().spool_floor_bytes
     with open_spool() as directory:
         found = os.fstatvfs(directory)
     if found.f_bavail * found.f_frsize < floor:

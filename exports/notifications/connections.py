@@ -12,7 +12,7 @@ from urllib3.connection import HTTPConnection
 from urllib3.exceptions import HTTPError, LocationParseError
 from urllib3.util import Url, make_headers, parse_url
 
-from exports.conf import limits
+from exports.conf import get_settings
 from exports.errors import ExportError
 from exports.network import AddressError, OutboundConnection, is_listed, resolve, shut_down
 
@@ -76,7 +76,7 @@ def find_addresses(url: str) -> list[str]:
     Unencrypted HTTP is accepted only within EXPORT_ALLOWED_NETWORKS.
     """
     parts, host, port = _parse_url(url)
-    networks = limits().allowed_networks
+    networks = get_settings().allowed_networks
     try:
         addresses = resolve(host, port, networks, SECONDS / 3)
     except AddressError as error:

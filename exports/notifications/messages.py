@@ -7,11 +7,11 @@ from typing import Any
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy, ngettext
 
-from exports.conf import limits
+from exports.conf import get_settings
 from exports.models import Channel, ExportJob, FeedEvent
+from exports.printable import make_printable
 from exports.queries.evidence_text import failure_detail
 from exports.states import FeedKind
-from exports.verdicts.printable import make_printable
 
 MOST_SENTENCES = 20
 """Whoever is told of more than this reads the list of exports."""
@@ -126,13 +126,13 @@ def _find_page(kind: FeedKind, events: Sequence[FeedEvent]) -> str:
 
     Written out, because a worker that asked for it by name would load every page of the console.
     """
-    event, console = events[0], f"{limits().console_url}/admin/exports"
+    event, console = events[0], f"{get_settings().console_url}/admin/exports"
     if kind in {FeedKind.SWITCHED_OFF, FeedKind.GIVEN_UP}:
         return f"{console}/subscription/"
     if kind in {FeedKind.MISSED, FeedKind.SKIPPED}:
         return f"{console}/schedule/"
     if kind.startswith("import."):
-        return f"{limits().console_url}/admin/imports/"
+        return f"{get_settings().console_url}/admin/imports/"
     if not kind.startswith("export."):
         return f"{console}/destination/{event.destination_id}/change/"
     if len(events) == 1:

@@ -18,7 +18,8 @@ from django.db.models import Exists, F, OuterRef, Q
 from django.utils import timezone
 from standardwebhooks import Webhook
 
-from exports.conf import limits
+from exports.conf import get_settings
+from exports.credentials import SecretError, decrypt
 from exports.failpoints import failpoint
 from exports.models import Channel, Destination, FeedEvent, RefusedEvent, Subscription
 from exports.models.base import ClockTimestamp
@@ -26,9 +27,8 @@ from exports.notifications.connections import NotAccepted, post
 from exports.notifications.feed import number_events
 from exports.notifications.messages import as_chat, as_json, as_text, title_of, write_sentences
 from exports.notifications.retries import find_refused, go_on, try_later
-from exports.partners.credentials import SecretError, decrypt
+from exports.printable import make_printable
 from exports.sql import execute
-from exports.verdicts.printable import make_printable
 
 logger = logging.getLogger(__name__)
 
@@ -127,7 +127,7 @@ def _send(subscription: Any, events: Sequence[FeedEvent], using: str) -> None:
     if channel is not Channel.MAIL:
         post(subscription.url, json.dumps(as_chat(channel, sentences)).encode(), {})
         return
-    leave = f"{limits().console_url}/unsubscribe/{subscription.unsubscribe_key}/"
+    leave = f"{get_settings().console_url}/unsubscribe/{subscription.unsubscribe_key}/"
     EmailMessage(
         subject=make_printable(title_of(sentences)),
         body=f"{as_text(sentences)}\n\n-- \nNo more of these mails: {leave}\n",
@@ -141,7 +141,7 @@ def sign(subscription: Any, event_id: str, body: bytes) -> dict[str, str]:
     """Return the headers of Standard Webhooks, with a signature for each secret that is still good."""
     now = timezone.now()
     secrets = subscription.secrets.filter(Q(ends_at=None) | Q(ends_at__gt=ClockTimestamp())).order_by("-id")
-    keys = [decrypt(bytes(each.ciphertext), limits().credential_keys).password for each in secrets]
+    keys = [decrypt(bytes(each.ciphertext), get_settings().credential_keys).password for each in secrets]
     if not keys:
         raise NotAccepted("It has no secret yet. Issue one.")
     signatures = " ".join(Webhook(key).sign(event_id, now, body) for key in keys)

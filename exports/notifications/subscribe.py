@@ -8,11 +8,11 @@ from datetime import timedelta
 from django.db import DEFAULT_DB_ALIAS, transaction
 from django.db.models import Case, F, Q, When
 
-from exports.conf import limits
+from exports.conf import get_settings
+from exports.credentials import Secret, encrypt
 from exports.models import Channel, FeedEvent, RefusedEvent, Subscription, SubscriptionSecret
 from exports.models.base import ClockTimestamp
 from exports.notifications.feed import hold_numbers
-from exports.partners.credentials import Secret, encrypt
 
 OVERLAP = timedelta(days=1)
 """How long webhooks are signed with the earlier secrets too, so that the receiver can change over."""
@@ -43,7 +43,7 @@ def change_subscription(subscription: Subscription, names: Iterable[str]) -> Non
 def issue_secret(subscription: Subscription, using: str = DEFAULT_DB_ALIAS) -> str:
     """Return a new secret, which nobody can read again; the earlier ones end after OVERLAP."""
     secret = f"whsec_{b64encode(secrets.token_bytes(32)).decode()}"
-    sealed = encrypt(Secret(password=secret), limits().credential_keys)
+    sealed = encrypt(Secret(password=secret), get_settings().credential_keys)
     with transaction.atomic(using=using):
         earlier = SubscriptionSecret.objects.using(using).filter(subscription=subscription, ends_at=None)
         earlier.update(ends_at=ClockTimestamp() + OVERLAP)

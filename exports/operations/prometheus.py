@@ -17,7 +17,7 @@ from prometheus_client.core import GaugeMetricFamily
 from prometheus_client.registry import Collector
 
 from exports import metrics
-from exports.conf import limits
+from exports.conf import get_settings
 from exports.operations.health import is_broker_ready
 from exports.queue.heartbeats import BOUNDS
 
@@ -125,7 +125,7 @@ def show_gauges(request: HttpRequest) -> HttpResponse:
 
     The client's address proves nothing: behind a reverse proxy, every request comes from loopback.
     """
-    token = limits().metrics_token
+    token = get_settings().metrics_token
     if not token:
         return HttpResponse(status=404)
     if not constant_time_compare(request.headers.get("Authorization", ""), f"Bearer {token}"):
@@ -135,11 +135,11 @@ def show_gauges(request: HttpRequest) -> HttpResponse:
 
 def serve_counters() -> None:
     """Answer scrapes of this process's counters from a daemon thread; a port that is taken costs nothing else."""
-    if limits().metrics_port == 0:
+    if get_settings().metrics_port == 0:
         return
     try:
-        start_http_server(limits().metrics_port, limits().metrics_address, registry=metrics.REGISTRY)
+        start_http_server(get_settings().metrics_port, get_settings().metrics_address, registry=metrics.REGISTRY)
     except OSError as error:
         logger.error(  # noqa: TRY400 - the words say all; a traceback says nothing more
-            "metrics_not_served", extra={"port": limits().metrics_port, "error": str(error)}
+            "metrics_not_served", extra={"port": get_settings().metrics_port, "error": str(error)}
         )

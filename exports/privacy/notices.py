@@ -15,17 +15,17 @@ from django.utils.translation import gettext as _
 from exports.contracts.contract import Contract
 from exports.contracts.file_format import Compression
 from exports.contracts.versions import find_contract
+from exports.delivery.connections import open_session
+from exports.delivery.verdicts.evidence import Reply
 from exports.errors import ExportError
 from exports.files.packing import pack
 from exports.models import Channel, PrivacyNotice, PrivacyRequest, RequestKind, Subscription
 from exports.models.base import ClockTimestamp
 from exports.notifications.connections import post
 from exports.notifications.sending import sign
-from exports.partners.connections import open_session
+from exports.printable import make_printable
 from exports.privacy.disclosures import find_disclosures
 from exports.privacy.identifiers import Identifiers, find_identifiers
-from exports.verdicts.evidence import Reply
-from exports.verdicts.printable import make_printable
 
 logger = logging.getLogger(__name__)
 

@@ -13,6 +13,7 @@ from django.db.models import BooleanField, Exists, F, Func, OuterRef, Q, QuerySe
 from django.db.models.functions import Coalesce, Now
 
 from exports.access import TenantScope
+from exports.delivery.verdicts.evidence import decode
 from exports.models import (
     AttemptProgress,
     Destination,
@@ -26,7 +27,6 @@ from exports.queries.evidence_text import contradicts
 from exports.queries.exports import any_of, visible_exports
 from exports.queries.holds import HoldInForce, find_holds
 from exports.states import EventKind, HoldCause, Status
-from exports.verdicts.evidence import decode
 
 MOST_EXPORTS = 5_000
 """Exports found to need a person, the oldest; whoever has more acts on these first."""

@@ -10,11 +10,11 @@ from django.db.models import QuerySet
 from exports.contracts.contract import Contract
 from exports.contracts.delivery import ControlContent
 from exports.contracts.versions import find_contract
+from exports.delivery.verdicts.control_files import list_files
+from exports.delivery.verdicts.evidence import Acknowledged, Binding, Evidence, decode
+from exports.delivery.verdicts.facts import Case, ExpectedFile
 from exports.models import AuthorizedFile, DestinationContract, ExportAttemptEvent, ExportJob
 from exports.states import EventKind
-from exports.verdicts.control_files import list_files
-from exports.verdicts.evidence import Acknowledged, Binding, Evidence, decode
-from exports.verdicts.facts import Case, ExpectedFile
 
 
 def load_case(job: ExportJob, using: str = "default") -> Case | None:

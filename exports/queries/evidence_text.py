@@ -7,13 +7,13 @@ from django.template.defaultfilters import filesizeformat
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
+from exports.delivery.verdicts import evidence as seen
+from exports.delivery.verdicts.facts import ExpectedFile, identify
 from exports.models import ExportAttemptEvent, ExportJob
+from exports.printable import make_printable
 from exports.queries.delivery_case import read_expected_file
 from exports.queries.history import History, load_history
 from exports.states import EventKind, FailureReason, Status
-from exports.verdicts import evidence as seen
-from exports.verdicts.facts import ExpectedFile, identify
-from exports.verdicts.printable import make_printable
 
 
 def name_actor(actor: str | None) -> str:

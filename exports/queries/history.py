@@ -9,6 +9,7 @@ from uuid import UUID
 
 from django.db.models import Model, Q, QuerySet
 
+from exports.delivery.verdicts.evidence import Evidence, Published, decode
 from exports.models import (
     AttemptProgress,
     AuthorizedFile,
@@ -26,7 +27,6 @@ from exports.models import (
 )
 from exports.queries.exports import as_uuid
 from exports.states import EventKind, Status
-from exports.verdicts.evidence import Evidence, Published, decode
 
 MOST_ROWS = 1_000
 """Rows of each table that are read for one page; older ones are a matter for the lists under System and the API."""

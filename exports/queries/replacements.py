@@ -6,13 +6,13 @@ from uuid import UUID
 
 from django.db.models import Q
 
+from exports.delivery.verdicts.evidence import Unreadable
+from exports.delivery.verdicts.facts import Case
+from exports.delivery.verdicts.proof_rules import Asker, Conclusion, judge
 from exports.models import ExportJob
 from exports.queries.delivery_case import load_cases
 from exports.queries.exports import any_of
 from exports.states import Status
-from exports.verdicts.evidence import Unreadable
-from exports.verdicts.facts import Case
-from exports.verdicts.proof_rules import Asker, Conclusion, judge
 
 _UNSENT: Final = {Conclusion.NOT_DELIVERED, Conclusion.FINAL_NAME_OCCUPIED}
 

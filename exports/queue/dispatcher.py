@@ -17,7 +17,7 @@ from kombu.exceptions import KombuError, OperationalError
 from redis.exceptions import RedisError
 
 from exports import metrics
-from exports.conf import limits
+from exports.conf import get_settings
 from exports.failpoints import failpoint
 from exports.models import OutboxMessage
 from exports.models.exports import NO_TENANT
@@ -55,7 +55,7 @@ def run_once(limit: int, using: str = "default", after_tenant: UUID = NO_TENANT)
     if not outbox.waits():
         return Dispatched(0, last_tenant=after_tenant)
     with broker.open_producer() as producer:
-        depth, waiting = limits().dispatch_depth, broker.count_waiting(producer)
+        depth, waiting = get_settings().dispatch_depth, broker.count_waiting(producer)
         if waiting > depth / 2:
             return Dispatched(0, held_back=True, last_tenant=after_tenant)
         with transaction.atomic(using=using):
@@ -80,7 +80,7 @@ def run(stopped: threading.Event, using: str = "default") -> None:
     pause, last_tenant = BACKOFF_SECONDS[0], NO_TENANT
     while not stopped.is_set():
         try:
-            done = run_once(limits().dispatch_batch, using, last_tenant)
+            done = run_once(get_settings().dispatch_batch, using, last_tenant)
             if time.monotonic() - seen_at >= EVERY_SECONDS:
                 close_old_connections()  # not at each look: it asks the session whether it is well
                 record_heartbeats([name], using)
@@ -94,6 +94,6 @@ def run(stopped: threading.Event, using: str = "default") -> None:
             continue
         pause, last_tenant = BACKOFF_SECONDS[0], done.last_tenant
         if done.held_back:
-            stopped.wait(limits().dispatch_depth / 2 / MOST_TAKEN_A_SECOND)
-        elif done.published < limits().dispatch_batch:  # what is left of a backlog then, the next look takes
-            stopped.wait(limits().dispatch_poll_ms / 1000)
+            stopped.wait(get_settings().dispatch_depth / 2 / MOST_TAKEN_A_SECOND)
+        elif done.published < get_settings().dispatch_batch:  # what is left of a backlog then, the next look takes
+            stopped.wait(get_settings().dispatch_poll_ms / 1000)

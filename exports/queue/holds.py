@@ -16,14 +16,14 @@ from uuid import UUID
 from django.db.models import BooleanField, Exists, F, Func, OuterRef, Q, QuerySet, Value
 
 from exports import metrics, sql
-from exports.conf import limits
+from exports.conf import get_settings
 from exports.contracts.contract import Contract
 from exports.contracts.versions import find_contract
+from exports.delivery.connections import CouldNotConnect, Trouble
 from exports.failpoints import failpoint
 from exports.files.safety import Finding
 from exports.models import Destination, ExportJob, Hold
 from exports.models.base import ClockTimestamp
-from exports.partners.connections import CouldNotConnect, Trouble
 from exports.states import HoldCause, Status
 
 logger = logging.getLogger(__name__)
@@ -177,7 +177,7 @@ def wake_all() -> int:
 def _extend_refused(using: str) -> None:
     """Keep Refused holds open while a live worker is retrying: one upload can take longer than the hold lasts."""
     now = ClockTimestamp()
-    recently_renewed = now + timedelta(seconds=limits().lease_seconds - 1.5 * limits().renew_seconds)
+    recently_renewed = now + timedelta(seconds=get_settings().lease_seconds - 1.5 * get_settings().renew_seconds)
     retrying = ExportJob.objects.filter(
         status=Status.DELIVERING, destination_id=OuterRef("destination_id"), lease_expires_at__gt=recently_renewed
     )

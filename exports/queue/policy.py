@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any, Protocol, cast
 
 from django.utils.module_loading import import_string
 
-from exports.conf import limits
+from exports.conf import get_settings
 from exports.contracts.contract import Contract
 from exports.contracts.pgp import can_sign, find_usable_keys
 from exports.contracts.versions import find_contract
@@ -85,7 +85,7 @@ class BuiltInPolicy:
             return PolicyHold(job.held_because)
         answer = allow_under(job.contract_id, using)
         # Asked here and not there, because only workers have the key: the console would see a hold where there is none.
-        if isinstance(answer, Allow) and answer.contract.signed and not can_sign(limits().signing_key):
+        if isinstance(answer, Allow) and answer.contract.signed and not can_sign(get_settings().signing_key):
             return PolicyHold(NO_SIGNING_KEY)
         return answer
 
@@ -136,4 +136,4 @@ def _find_conflict(job: ExportJob, selection: Selection | None, contract: Contra
 
 def policy() -> Policy:
     """Return the policy this deployment is set to."""
-    return cast("Policy", import_string(limits().policy)())
+    return cast("Policy", import_string(get_settings().policy)())

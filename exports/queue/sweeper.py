@@ -16,7 +16,7 @@ from django.db import DatabaseError, InterfaceError, connections
 from django.db.models import Exists, F, OuterRef
 
 from exports import metrics
-from exports.conf import limits
+from exports.conf import get_settings
 from exports.failpoints import failpoint
 from exports.models import ExportJob, OutboxMessage
 from exports.queue.policy import PolicyHold, policy
@@ -47,7 +47,7 @@ class Swept:
 
 def run() -> Swept:
     """Sweep within one interval's time, and log what was found."""
-    swept = run_once(limits().sweep_batch, time_budget_seconds=limits().sweep_every_seconds)
+    swept = run_once(get_settings().sweep_batch, time_budget_seconds=get_settings().sweep_every_seconds)
     if swept.woken or not swept.finished:
         logger.info("swept", extra=asdict(swept))
     return swept
@@ -74,7 +74,9 @@ def run_once(limit: int, *, time_budget_seconds: float, using: str = "default") 
 
 def _sweep(limit: int, using: str) -> list[UUID]:
     failpoint("sweep.before")
-    woken = ExportJob.objects.db_manager(using).sweep(sweep_after_seconds=limits().sweep_after_seconds, batch=limit)
+    woken = ExportJob.objects.db_manager(using).sweep(
+        sweep_after_seconds=get_settings().sweep_after_seconds, batch=limit
+    )
     failpoint("sweep.after")
     return woken
 

@@ -11,8 +11,8 @@ from django.template.loader import render_to_string
 from django.utils.html import format_html
 
 from exports.admin.base import TENANT_FIELD, selected_tenant
+from exports.admin.exports.status_text import BADGES, Badge
 from exports.admin.formats import clock_tag, format_utc, moment_tag, time_tag
-from exports.admin.status_text import BADGES, Badge
 from exports.queries.evidence_text import name_actor
 from exports.queries.keyset import Page
 

@@ -13,12 +13,12 @@ from django.db import DatabaseError, InterfaceError
 from exports import metrics
 from exports.contracts.contract import Contract
 from exports.database.lost_response import retry_read
+from exports.delivery.verdicts.evidence import AboutToPublish, Evidence, Interrupted, encode
 from exports.files.names import find_file_time, reserve_name
 from exports.models import ExportJob, Selection
 from exports.queue.holds import end_refused, hold_destination, record_connection_error, wake_next
 from exports.states import HoldCause
 from exports.stop_signal import StopSignal, StopWhy
-from exports.verdicts.evidence import AboutToPublish, Evidence, Interrupted, encode
 from exports.worker.lease_renewer import HeldLease
 from exports.worker.process import WorkerProcess
 from exports.worker.progress import Tally

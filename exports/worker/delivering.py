@@ -11,9 +11,9 @@ from typing import assert_never
 from django.db import connections
 
 from exports import metrics
+from exports.delivery.verdicts.evidence import Evidence, encode
+from exports.delivery.verdicts.proof_rules import Conclusion, Verdict
 from exports.states import FailureReason, Status
-from exports.verdicts.evidence import Evidence, encode
-from exports.verdicts.proof_rules import Conclusion, Verdict
 from exports.worker.attempt import Attempt
 from exports.worker.preparing import Prepared, prepare
 from exports.worker.progress import Phase

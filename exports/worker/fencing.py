@@ -14,12 +14,12 @@ from typing import Final
 from uuid import UUID
 
 from exports.contracts.contract import Contract
+from exports.delivery.connections import CouldNotConnect, open_session
+from exports.delivery.publishing import EarlierFile
+from exports.delivery.verdicts.evidence import AboutToPublish, Fenced, Reply, encode
 from exports.models import ExportAttemptEvent, ExportJob
-from exports.partners.connections import CouldNotConnect, open_session
-from exports.partners.publishing import EarlierFile
 from exports.queries.delivery_case import load_contract, load_evidence
 from exports.sql import execute
-from exports.verdicts.evidence import AboutToPublish, Fenced, Reply, encode
 from exports.worker.attempt import Attempt
 
 MAX_CLOCK_SKEW: Final = timedelta(minutes=1)

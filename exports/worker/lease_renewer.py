@@ -18,7 +18,7 @@ from django.db import DatabaseError, InterfaceError, close_old_connections, conn
 from structlog.contextvars import get_contextvars
 
 from exports import metrics
-from exports.conf import limits
+from exports.conf import get_settings
 from exports.models import ExportJob
 from exports.states import Written
 
@@ -60,8 +60,8 @@ class HeldLease:
     def __init__(self, job_id: UUID, attempt_id: UUID, lost: Callable[[], None], claimed_at: float) -> None:
         self.job_id = job_id
         self.attempt_id = attempt_id
-        self.current_until = claimed_at + limits().lease_seconds
-        self.due_at = claimed_at + limits().renew_seconds
+        self.current_until = claimed_at + get_settings().lease_seconds
+        self.due_at = claimed_at + get_settings().renew_seconds
         self._lost = lost
         self._end_expected = False
         self._finished = False
@@ -81,11 +81,11 @@ class HeldLease:
                 return None
             sent_at = time.monotonic()
             written = ExportJob.objects.db_manager(using).renew_lease(
-                job_id=self.job_id, attempt_id=self.attempt_id, lease_seconds=limits().lease_seconds
+                job_id=self.job_id, attempt_id=self.attempt_id, lease_seconds=get_settings().lease_seconds
             )
             if written is Written.APPLIED:
-                self.current_until = sent_at + limits().lease_seconds
-                self.due_at = sent_at + limits().renew_seconds
+                self.current_until = sent_at + get_settings().lease_seconds
+                self.due_at = sent_at + get_settings().renew_seconds
                 return written
         self._report_lost()
         return written
@@ -173,7 +173,7 @@ class LeaseRenewer:
         except Exception as error:  # noqa: BLE001 - the one thread that keeps every lease must outlive anything
             metrics.renewals_failed.labels(Why.NO_ANSWER).inc()
             logger.warning("renewal_failed", extra=lease.ids | {"why": Why.NO_ANSWER, "error": type(error).__name__})
-            lease.due_at = time.monotonic() + limits().renew_seconds / RETRY_PART
+            lease.due_at = time.monotonic() + get_settings().renew_seconds / RETRY_PART
             self._drop_broken()
 
     def _open(self) -> None:

@@ -10,20 +10,20 @@ from functools import partial
 from typing import assert_never
 
 from exports import metrics
+from exports.delivery.connections import CouldNotConnect, Partner
+from exports.delivery.publishing import PartnerDelivery, PartnerRefuses
+from exports.delivery.reused_names import stat_final_names
+from exports.delivery.verdicts.evidence import Found
+from exports.delivery.verdicts.facts import ExpectedFile
 from exports.errors import BuildInterrupted, BuildStopped, ExportBuildException
 from exports.failpoints import failpoint
 from exports.files.builder import build
 from exports.files.selections import get_conditions
 from exports.files.spool import ExportFile
-from exports.partners.connections import CouldNotConnect, Partner
-from exports.partners.publishing import PartnerDelivery, PartnerRefuses
-from exports.partners.reused_names import stat_final_names
 from exports.queries.delivery_case import build_case
 from exports.queue.holds import hold_guarded, hold_uncollected
 from exports.states import Authorization, FailureReason
 from exports.stop_signal import StopWhy
-from exports.verdicts.evidence import Found
-from exports.verdicts.facts import ExpectedFile
 from exports.worker.attempt import Attempt
 from exports.worker.fencing import begin_fencing
 from exports.worker.file_checks import find_unreleased

@@ -5,7 +5,7 @@ import time
 from collections.abc import Callable
 from functools import cache
 
-from exports.conf import limits
+from exports.conf import get_settings
 from exports.queue.heartbeats import name_process
 from exports.worker.lease_renewer import LeaseRenewer
 from exports.worker.retries import MAX_RETRY_THREADS, RetryThreads
@@ -39,7 +39,7 @@ class Drain:
     def ends_at(self) -> float:
         """Monotonic seconds until which work may go on; far from now while the process is not shutting down."""
         start = time.monotonic() if self._began_at is None else self._began_at
-        return start + limits().drain_seconds
+        return start + get_settings().drain_seconds
 
     def begin(self) -> None:
         """Stop claiming and set the bound; beginning twice changes nothing.
@@ -52,7 +52,7 @@ class Drain:
 
     def _run(self) -> None:
         self._begun.set()
-        time.sleep(limits().drain_seconds)
+        time.sleep(get_settings().drain_seconds)
         with self._lock:
             actions = list(self._at_the_bound.values())
         for action in actions:

@@ -17,7 +17,7 @@ from uuid import UUID
 from django.db import DatabaseError, InterfaceError
 
 from exports import metrics
-from exports.conf import limits
+from exports.conf import get_settings
 from exports.files.spool import open_spool, parse_file_name, remove_file
 from exports.models import ExportJob
 from exports.queue.heartbeats import forget_old_heartbeats
@@ -86,7 +86,7 @@ def run_once(limit: int, *, using: str = "default") -> CleanUp:
 
 def _find_old_files(directory: int) -> dict[str, tuple[UUID, UUID]]:
     """Return job and attempt of each file that nobody has written to lately, by its name."""
-    written_before = time.time() - AGE_IN_LEASES * limits().lease_seconds
+    written_before = time.time() - AGE_IN_LEASES * get_settings().lease_seconds
     found = {}
     with os.scandir(directory) as entries:
         for entry in islice(entries, MOST_ENTRIES):

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from django.db import close_old_connections, connections
 
-from exports.conf import limits
+from exports.conf import get_settings
 from exports.models import ExportJob
 from exports.worker import progress
 
@@ -79,7 +79,7 @@ class StopWatcher:
         pause = threading.Event()
         while True:
             self._wait_for_work()
-            pause.wait(limits().stop_poll_seconds)
+            pause.wait(get_settings().stop_poll_seconds)
             with self._changed:
                 watched = dict(self._watched)
             self._outliving("seeing stop requests", self._look, watched)

@@ -69,7 +69,7 @@ class AttemptWrites:
                 attempt_id=self.attempt_id,
                 worker_id=self.worker_id,
                 contract_id=contract_id,
-                lease_seconds=conf.limits().lease_seconds,
+                lease_seconds=conf.get_settings().lease_seconds,
                 destination_id=job.destination_id,
                 max_running=max_running,
             )

@@ -13,7 +13,8 @@ from django.utils.translation import gettext_lazy
 from django.views.decorators.http import require_http_methods
 
 from exports.access import actor_name
-from exports.admin.export_page import Verb, export_url, render_export_notice, render_export_page
+from exports.admin.exports.action_page import Verb, export_url, render_export_notice, render_export_page
+from exports.admin.exports.status_text import NOT_FOUND
 from exports.admin.forms import (
     ActForm,
     long_text,
@@ -23,10 +24,9 @@ from exports.admin.forms import (
     short_text,
 )
 from exports.admin.page import Notice
-from exports.admin.status_text import NOT_FOUND
+from exports.delivery.verdicts.evidence import AccessRevoked, Document, PartnerStatement, encode
 from exports.models import Destination, ExportAttemptEvent, ExportJob
 from exports.states import EventKind, Status
-from exports.verdicts.evidence import AccessRevoked, Document, PartnerStatement, encode
 from reconciliation.actions import Learned, add_evidence
 from reconciliation.admin import ALIAS
 from reconciliation.admin.case import AttemptCase, load_case

@@ -12,17 +12,17 @@ from django.utils.html import format_html
 from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 
-from exports.admin.export_page import export_url, render_export_page
+from exports.admin.exports.action_page import export_url, render_export_page
 from exports.admin.formats import time_tag
 from exports.admin.forms import LOST, ActForm, hidden_uuid
+from exports.delivery.verdicts.evidence import PartnerStatement, decode
+from exports.delivery.verdicts.facts import Case
+from exports.delivery.verdicts.proof_rules import Asker, Conclusion, Verdict, judge
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.queries import delivery_case
 from exports.queries.delivery_case import read_expected_file
 from exports.queries.evidence_text import Side, describe_evidence, judge_evidence, name_actor
 from exports.states import EventKind, FailureReason, Status
-from exports.verdicts.evidence import PartnerStatement, decode
-from exports.verdicts.facts import Case
-from exports.verdicts.proof_rules import Asker, Conclusion, Verdict, judge
 from reconciliation.actions import STATUS_OF, count_evidence, find_event, find_export, judge_for_person
 from reconciliation.admin import ALIAS
 

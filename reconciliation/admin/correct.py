@@ -11,11 +11,11 @@ from django.utils.translation import gettext_lazy
 from django.views.decorators.http import require_http_methods
 
 from exports.access import actor_name
-from exports.admin.export_page import Verb, export_url, render_busy, render_export_notice
+from exports.admin.exports.action_page import Verb, export_url, render_busy, render_export_notice
+from exports.admin.exports.status_text import BADGES, BUSY_UNKNOWN, NOT_FOUND
 from exports.admin.forms import LOST, long_text, posted_data, radio_choice, short_text
 from exports.admin.page import Notice
-from exports.admin.status_text import BADGES, BUSY_UNKNOWN, NOT_FOUND
-from exports.conf import limits
+from exports.conf import get_settings
 from exports.models import ExportJob
 from exports.states import FailureReason, Status
 from reconciliation.actions import Decision, DecisionResult, correct_outcome, find_other_replacement, list_reasons
@@ -128,7 +128,7 @@ def _find_obstacle(request: HttpRequest, case: AttemptCase) -> Notice | None:
     if job.delivery_authorized_at is None:
         return Notice("grey", _("It was never sent, so there is nothing to correct."))
     is_own = case.reconciled is not None and case.reconciled.observed_by == actor_name(request.user)
-    if is_own and not limits().allow_same_person_correction:
+    if is_own and not get_settings().allow_same_person_correction:
         return Notice("amber", _("You reconciled this export, so another user has to correct it."))
     if job.status == Status.COMPLETED:
         return None

@@ -10,9 +10,9 @@ from pathlib import Path
 import psycopg
 import redis
 
-from config.devstack.postgres import DATABASE
-from config.devstack.processes import Process
-from config.devstack.stack import Stack
+from config.dev.postgres import DATABASE
+from config.dev.processes import Process
+from config.dev.stack import Stack
 
 DURABLE = (
     "fsync=on",

@@ -10,7 +10,7 @@ import paramiko
 import phonenumbers
 from faker import Faker
 
-from tests.partners.partner import TestPartner
+from tests.support.sftp.partner import TestPartner
 
 HEADER = (
     *("external_id", "email", "given_name", "family_name", "phone", "company", "country", "notes", "street"),

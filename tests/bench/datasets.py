@@ -10,7 +10,7 @@ import psycopg
 from django.db import connections
 from psycopg import sql
 
-from config.devstack.postgres import DATABASE
+from config.dev.postgres import DATABASE
 from exports.models.contacts import DEFAULT_FIELDS
 from tests.bench.bench import Bench, Sizes
 

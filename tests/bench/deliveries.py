@@ -10,16 +10,16 @@ from pathlib import Path
 from typing import Any, cast
 
 from config import startup
+from exports.delivery.connections import Partner
+from exports.delivery.publishing import PartnerDelivery
+from exports.delivery.session import OpenFile, SftpSession
+from exports.delivery.verdicts.control_files import list_files
+from exports.delivery.verdicts.evidence import Found, Reply, ServerAnswer, Sighting, encode
+from exports.delivery.verdicts.facts import Case, ExpectedFile
 from exports.files.spool import ExportFile
 from exports.models import ExportJob
-from exports.partners.connections import Partner
-from exports.partners.publishing import PartnerDelivery
-from exports.partners.session import OpenFile, SftpSession
 from exports.states import Authorization, Claim
 from exports.stop_signal import StopSignal
-from exports.verdicts.control_files import list_files
-from exports.verdicts.evidence import Found, Reply, ServerAnswer, Sighting, encode
-from exports.verdicts.facts import Case, ExpectedFile
 from exports.worker.attempt import Attempt
 from exports.worker.delivering import get_status
 from exports.worker.recipients import Recipients
@@ -145,7 +145,7 @@ def repeat_side_by_side(
 
     with ThreadPoolExecutor(threads) as pool:
         list(pool.map(repeat, [time.monotonic() + 1] * threads))
-        startup.keep_what_is_loaded()  # as a worker does once it is ready
+        startup.freeze_gc()  # as a worker does once it is ready
         yield "ready"
         for _ in orders:
             yield sum(pool.map(repeat, [time.monotonic() + seconds] * threads))

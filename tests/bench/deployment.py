@@ -8,8 +8,8 @@ from contextlib import AbstractContextManager, ExitStack, contextmanager
 from dataclasses import dataclass
 from datetime import timedelta
 
-from config.devstack.directory import LOOPBACK, find_free_port, listen_on_free_port
-from config.devstack.processes import DevstackError, Process, wait_until
+from config.dev.directory import LOOPBACK, find_free_port, listen_on_free_port
+from config.dev.processes import DevstackError, Process, wait_until
 from exports.models import Client, ClientToken, ClientVerb, Tenant
 from tests.bench.bench import Bench
 from tests.bench.places import BenchDestination

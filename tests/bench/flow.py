@@ -8,7 +8,7 @@ from contextlib import contextmanager
 
 from django.db import connections
 
-from config.devstack.processes import wait_until
+from config.dev.processes import wait_until
 from exports.models import ExportJob
 from exports.states import Status
 from tests.bench.bench import Bench

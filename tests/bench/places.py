@@ -9,15 +9,15 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Self
 
-from exports.conf import limits
+from exports.conf import get_settings
 from exports.contacts.store import save_contacts
 from exports.contracts.contract import Contract
+from exports.credentials import Secret, encrypt
 from exports.models import Destination, DestinationContract, DestinationSecret, ExportJob, Tenant
-from exports.partners.credentials import Secret, encrypt
 from exports.states import Written
-from tests.contracts.approving import make_contract
-from tests.partners.partner import TestPartner
-from tests.partners.servers import run_openssh
+from tests.support.contracts import make_contract
+from tests.support.sftp.partner import TestPartner
+from tests.support.sftp.servers import run_openssh
 
 BY = "client:bench"
 CONTACTS = 10
@@ -59,7 +59,7 @@ def make_place(
     tenant = Tenant.objects.create(slug=slug, name=slug)
     save_contacts(tenant.id, {f"{number:06}": {} for number in range(contacts)})
     destination = Destination.objects.create(tenant=tenant, name=slug)
-    ciphertext = encrypt(secret or Secret(password="none"), limits().credential_keys)
+    ciphertext = encrypt(secret or Secret(password="none"), get_settings().credential_keys)
     stored = DestinationSecret.objects.create(destination=destination, ciphertext=ciphertext, created_by=BY)
     agreed = (contract or make_contract(max_running=1_000)).model_copy(update={"credential_id": stored.id})
     version = DestinationContract.objects.create(

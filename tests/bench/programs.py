@@ -9,10 +9,10 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from urllib.parse import urlsplit
 
-from config.devstack.postgres import find_postgres_programs
-from config.devstack.processes import PROJECT
+from config.dev.postgres import find_postgres_programs
+from config.dev.processes import PROJECT
 from tests.bench.bench import Bench
-from tests.partners.servers import skip
+from tests.support.sftp.servers import skip
 
 
 def find_postgres_client(name: str) -> str:

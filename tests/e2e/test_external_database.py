@@ -16,15 +16,15 @@ import psycopg
 import pytest
 import urllib3
 
-from config.devstack.directory import find_free_port, is_ready
-from config.devstack.postgres import FAST_AND_LOSSY
-from config.devstack.stack import Stack
+from config.dev.directory import find_free_port, is_ready
+from config.dev.postgres import FAST_AND_LOSSY
+from config.dev.stack import Stack
 from config.env import URL_VARIABLE, Environment
 from config.processes import PROCESSES
-from tests.faults.processes import Process
-from tests.partners.servers import skip
 from tests.support.installation import deliver_export, manage, run_python, run_service, seed_partner, wait_for
-from tests.support.tls import make_certificate
+from tests.support.processes import Process
+from tests.support.servers.tls import make_certificate
+from tests.support.sftp.servers import skip
 
 pytestmark = pytest.mark.processes
 

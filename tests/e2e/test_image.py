@@ -8,10 +8,10 @@ from pathlib import Path
 
 import pytest
 
-from config.devstack.directory import find_free_port, is_ready
-from config.devstack.postgres import FAST_AND_LOSSY
-from config.devstack.processes import PROJECT
-from config.devstack.stack import Stack
+from config.dev.directory import find_free_port, is_ready
+from config.dev.postgres import FAST_AND_LOSSY
+from config.dev.processes import PROJECT
+from config.dev.stack import Stack
 from tests.support.installation import deliver_export, run_service, seed_partner, wait_for
 
 pytestmark = pytest.mark.image

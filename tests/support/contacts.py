@@ -14,8 +14,8 @@ from exports import tasks
 from exports.contacts.fields import get_fields
 from exports.contacts.store import delete_contacts
 from exports.models import Contact, Tenant
-from tests.console.pages import fill
-from tests.routing import RoleClient, role
+from tests.support.console.pages import fill
+from tests.support.routing import RoleClient, role
 
 
 def delete(tenant: Tenant, *external_ids: str) -> None:

@@ -9,8 +9,8 @@ from pathlib import Path
 
 from playwright.sync_api import Browser, Page
 
-from config.devstack.directory import StackDirectory
-from tests.devstack.serving import ServedCommand
+from config.dev.directory import StackDirectory
+from tests.support.servers.stack_process import ServedCommand
 
 
 @dataclass(frozen=True)

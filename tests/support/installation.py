@@ -13,9 +13,9 @@ from typing import Any
 
 import urllib3
 
-from config.devstack.partner import PartnerAccount
-from config.devstack.processes import PROJECT
-from tests.faults.processes import Process
+from config.dev.partner import PartnerAccount
+from config.dev.processes import PROJECT
+from tests.support.processes import Process
 
 TIMEOUT_SECONDS = 180
 CONTACT_COUNT = 25

@@ -6,7 +6,7 @@ import signal
 from structlog.contextvars import get_contextvars
 
 from exports import failpoints
-from tests.queue.impatient import app
+from tests.support.broker.short_visibility_app import app
 
 __all__ = ["app"]
 

@@ -7,18 +7,18 @@ from unittest.mock import patch
 from django.db import connection
 
 from exports import failpoints
+from exports.delivery.delivery_connection import DeliveryEnded
+from exports.delivery.verdicts.evidence import WhyNotPublished
 from exports.management.commands.remove_expired import remove_expired
 from exports.models import ExportJob, PrivacyRequest, RequestKind, Tenant
 from exports.models.base import ClockTimestamp
-from exports.partners.delivery_connection import DeliveryEnded
 from exports.privacy import processing
 from exports.privacy.requests import record_request
 from exports.privacy.suppressions import Subject, find_matches
 from exports.states import Status
-from exports.verdicts.evidence import WhyNotPublished
-from tests.faults.waking import Waking
-from tests.faults.world import World, now
-from tests.routing import role
+from tests.support.routing import role
+from tests.support.worker import Waking
+from tests.support.world import World, now
 
 ALIASES = ["default", "api", "worker", "reconciliation", "retention"]
 OFFICER = "user:dora"

@@ -1,4 +1,7 @@
-"""Simulates a rewind of the test database, and submits its review. For real rewinds, see `tests.support.clusters`."""
+"""Simulates a rewind of the test database, and submits its review.
+
+For real rewinds, see `tests.support.servers.clusters`.
+"""
 
 from datetime import timedelta
 from typing import Any
@@ -8,8 +11,8 @@ from django.db.models import F
 
 from exports.database.rewinds import check_for_rewind
 from exports.models import DatabaseIdentity, DatabaseRewind
-from tests.console.pages import fields_of
-from tests.routing import RoleClient
+from tests.support.console.pages import fields_of
+from tests.support.routing import RoleClient
 
 REVIEW_URL = "/admin/rewind/"
 CONFIRMATIONS = ("cancellations", "privacy_requests", "imports", "contracts", "access", "deltas")

@@ -5,16 +5,16 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
-from config.devstack.partner import PartnerAccount
+from config.dev.partner import PartnerAccount
 from exports.models import Destination, ExportJob
 from exports.operations.audit import audit
 from exports.states import BaselineChoice, Status, Written
 from reconciliation.managers import Takeovers
-from reconciliation.visits import visit_destination
-from tests.faults.observing import PATIENCE_SECONDS
-from tests.faults.waking import Waking, standing_at
-from tests.faults.world import a_world, agree, expire, now
-from tests.stages import attempt_of
+from reconciliation.polling import visit_destination
+from tests.support.stages import attempt_of
+from tests.support.waiting import PATIENCE_SECONDS
+from tests.support.worker import Waking, standing_at
+from tests.support.world import a_world, agree, expire, now
 
 
 class Series:

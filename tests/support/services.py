@@ -5,7 +5,7 @@ import signal
 import sys
 from pathlib import Path
 
-from tests.faults.processes import TIMINGS, Process, worker_environment
+from tests.support.processes import TIMINGS, Process, worker_environment
 
 _CELERY = ("-m", "celery", "-A", "config", "--quiet")
 _WORKER = (*_CELERY, "worker", "-c", "4", "--without-gossip", "--without-mingle")

@@ -3,12 +3,12 @@
 import csv
 from typing import Any
 
-from config.devstack.partner import PartnerAccount
+from config.dev.partner import PartnerAccount
 from exports.contacts.store import save_contacts
 from exports.models import ClientVerb, ExportJob
-from tests.faults.waking import Waking
-from tests.people import a_caller
+from tests.support.people import a_caller
 from tests.support.sequences import Series
+from tests.support.worker import Waking
 
 CONTACTS = {
     "ann": {"email": "ann@example.org", "country": "Germany", "city": "Berlin"},

@@ -7,8 +7,8 @@ from typing import Any
 
 from django.core.management.base import BaseCommand, CommandError
 
-from config.demo.run import run_demo
-from config.devstack.processes import DevstackError, StopAsked, handle_stop_signals
+from config.dev.demo.run import run_demo
+from config.dev.processes import DevstackError, StopAsked, handle_stop_signals
 
 
 class Command(BaseCommand):

@@ -6,8 +6,8 @@ from typing import Any
 
 from django.core.management.base import BaseCommand, CommandError
 
-from config.devstack.processes import DevstackError, StopAsked, handle_stop_signals
-from config.devstack.stack import Stack
+from config.dev.processes import DevstackError, StopAsked, handle_stop_signals
+from config.dev.stack import Stack
 
 
 class Command(BaseCommand):

@@ -6,8 +6,8 @@ from typing import Any
 
 from django.core.management.base import BaseCommand, CommandError
 
-from config.devstack.installation import run_installation
-from config.devstack.processes import DevstackError, StopAsked, handle_stop_signals
+from config.dev.installation import run_installation
+from config.dev.processes import DevstackError, StopAsked, handle_stop_signals
 
 
 class Command(BaseCommand):

@@ -8,7 +8,7 @@ from django.conf import settings
 from django.core.management import call_command
 from django.core.management.base import BaseCommand, CommandError
 
-from exports.conf import limits
+from exports.conf import get_settings
 
 
 class Command(BaseCommand):
@@ -26,8 +26,8 @@ class Command(BaseCommand):
         required = {
             "DATABASE_URL": settings.ADMIN_DATABASE_URL,
             "BROKER_URL": settings.CELERY_BROKER_URL,
-            "MASTER_SECRET": limits().credential_keys,
-            "PUBLIC_URL": limits().console_url,
+            "MASTER_SECRET": get_settings().credential_keys,
+            "PUBLIC_URL": get_settings().console_url,
         }
         if missing := [name for name, value in required.items() if not value]:
             raise CommandError(f"Set {', '.join(missing)}. See docs/running.md.")

@@ -17,13 +17,13 @@ from django.views.decorators.debug import sensitive_post_parameters
 from exports.access import actor_name
 from exports.admin.base import audit, tenant_scope
 from exports.admin.contacts.imports import ImportsMixin
-from exports.admin.schedule_form import find_first_run
+from exports.admin.schedules.forms import find_first_run
 from exports.admin.views import ConsoleFormView
-from exports.conf import limits
+from exports.conf import get_settings
 from exports.contacts.lifecycle import finish_imports, start_sync
 from exports.contracts.checks import list_time_zones
+from exports.credentials import Secret, encrypt
 from exports.models import DatabaseEngine, DatabaseSync, ImportMode, ImportStatus, TlsMode
-from exports.partners.credentials import Secret, encrypt
 
 DEFAULT_PORTS: Final = {DatabaseEngine.POSTGRESQL: 5432, DatabaseEngine.MYSQL: 3306}
 SERVER_FIELDS: Final = ("engine", "host", "port", "database", "username", "tls_mode", "ca_certificate")
@@ -98,7 +98,7 @@ class SyncForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the type
         data["port"] = data["port"] or DEFAULT_PORTS[data["engine"]]
         self.changed = [name for name in self.Meta.fields if data[name] != getattr(sync, name)]
         if data["password"]:
-            sync.ciphertext = encrypt(Secret(password=data["password"]), limits().credential_keys)
+            sync.ciphertext = encrypt(Secret(password=data["password"]), get_settings().credential_keys)
             self.changed.append("password")
         elif set(self.changed) & set(SERVER_FIELDS):
             self.add_error("password", _("Enter the password again, because the server settings changed."))

@@ -19,9 +19,9 @@ from exports.contracts.drafts import find_problems
 from exports.contracts.file_format import FileTerms
 from exports.contracts.presets import load_presets
 from exports.contracts.selection import SelectionTerms
+from exports.credentials import Secret
 from exports.files.conditions import Fields
-from exports.partners.credentials import Secret
-from exports.partners.keys import CredentialUnusable, KeyType, generate_private_key, load_private_key
+from exports.sftp.keys import CredentialUnusable, KeyType, generate_private_key, load_private_key
 
 SECRET_INPUTS: Final = ("password", "private_key", "passphrase", "certificate")
 MAX_PASTED_LENGTH: Final = 20_000

@@ -13,7 +13,7 @@ from exports.admin.partners.describe import describe_host_key
 from exports.admin.views import ConsoleFormView
 from exports.contracts.contract import Contract
 from exports.contracts.versions import find_contract
-from exports.partners.connections import CouldNotConnect, fetch_host_key
+from exports.delivery.connections import CouldNotConnect, fetch_host_key
 
 
 class HostKeyForm(forms.Form):

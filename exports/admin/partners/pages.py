@@ -11,7 +11,6 @@ from django.urls import URLPattern, path, reverse
 from exports.access import actor_name
 from exports.admin.base import ConsoleAdmin
 from exports.admin.filters import TenantFilter
-from exports.admin.holds import hold_links
 from exports.admin.page import Breadcrumbs
 from exports.admin.partners.approval import VersionView
 from exports.admin.partners.base import PartnerMixin, find_public_key, get_breadcrumbs
@@ -20,6 +19,7 @@ from exports.admin.partners.editor import ConnectionStep, DiscardDraftView, File
 from exports.admin.partners.host_key import HostKeyView
 from exports.admin.partners.resend import ResendView
 from exports.admin.partners.settings import AddPartnerView, SettingsView
+from exports.admin.system.holds import hold_links
 from exports.admin.views import ConsoleView
 from exports.contracts.contract import Contract
 from exports.contracts.drafts import GROUPS

@@ -15,8 +15,8 @@ from django.utils.translation import gettext_lazy
 from exports.actions import team
 from exports.admin.base import ConsoleAdmin, current_user, tenant_scope
 from exports.admin.filters import exports_of
-from exports.admin.holds import hold_links
 from exports.admin.page import Breadcrumbs
+from exports.admin.system.holds import hold_links
 from exports.admin.views import ConsoleFormView
 from exports.models import Membership, Tenant
 from exports.queries.keyset import Keyset

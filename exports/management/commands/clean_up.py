@@ -6,7 +6,7 @@ from typing import Any
 
 from django.core.management.base import CommandError
 
-from exports.conf import limits
+from exports.conf import get_settings
 from exports.errors import ExportError
 from exports.periodic import PeriodicCommand
 from exports.worker import spool_clean_up
@@ -20,6 +20,6 @@ class Command(PeriodicCommand):
     def handle(self, *_: Any, once: bool, **__: Any) -> None:
         """Clean up once or until told to stop; a spool directory that cannot be used ends it."""
         try:
-            self.repeat(spool_clean_up.run, limits().clean_up_every_seconds, once=once)
+            self.repeat(spool_clean_up.run, get_settings().clean_up_every_seconds, once=once)
         except ExportError as error:
             raise CommandError(str(error)) from error

@@ -3,7 +3,7 @@
 import json
 from typing import Any
 
-from exports.conf import limits
+from exports.conf import get_settings
 from exports.operations.prometheus import serve_counters
 from exports.periodic import PeriodicCommand, stop_on_signal
 from exports.queue import dispatcher
@@ -17,7 +17,7 @@ class Command(PeriodicCommand):
     def handle(self, *_: Any, once: bool, **__: Any) -> None:
         """Dispatch one batch, or until told to stop."""
         if once:
-            self.stdout.write(json.dumps({"published": dispatcher.run_once(limits().dispatch_batch).published}))
+            self.stdout.write(json.dumps({"published": dispatcher.run_once(get_settings().dispatch_batch).published}))
             return
         serve_counters()
         dispatcher.run(stop_on_signal())

@@ -6,9 +6,9 @@ from typing import Any
 
 from django.core.management.base import BaseCommand, CommandError
 
-from exports.conf import limits
+from exports.conf import get_settings
+from exports.credentials import SecretError, rotate
 from exports.models import ContactStore, DatabaseSync, DestinationSecret, SubscriptionSecret
-from exports.partners.credentials import SecretError, rotate
 
 
 class Command(BaseCommand):
@@ -18,7 +18,7 @@ class Command(BaseCommand):
 
     def handle(self, *_: Any, **__: Any) -> None:
         """Go through the credentials of partners and webhooks; exit 1 when one cannot be read with any key."""
-        keys, problems = limits().credential_keys, []
+        keys, problems = get_settings().credential_keys, []
         rows: list[Any] = [
             *DestinationSecret.objects.all(),
             *SubscriptionSecret.objects.all(),

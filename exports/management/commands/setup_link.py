@@ -6,7 +6,7 @@ from django.core.management import BaseCommand
 from django.urls import reverse
 
 from exports.actions.team import make_setup_token
-from exports.conf import limits
+from exports.conf import get_settings
 
 
 class Command(BaseCommand):
@@ -20,4 +20,4 @@ class Command(BaseCommand):
         if token is None:
             self.stderr.write("This installation is already set up. Invite more users on the Team page.")
         else:
-            self.stdout.write(limits().console_url.rstrip("/") + reverse("setup", args=[token]))
+            self.stdout.write(get_settings().console_url.rstrip("/") + reverse("setup", args=[token]))

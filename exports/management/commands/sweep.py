@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from exports.conf import limits
+from exports.conf import get_settings
 from exports.periodic import PeriodicCommand
 from exports.queue import sweeper
 
@@ -16,4 +16,4 @@ class Command(PeriodicCommand):
 
     def handle(self, *_: Any, once: bool, **__: Any) -> None:
         """Sweep once or until told to stop."""
-        self.repeat(sweeper.run, limits().sweep_every_seconds, once=once)
+        self.repeat(sweeper.run, get_settings().sweep_every_seconds, once=once)

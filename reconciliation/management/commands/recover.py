@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from exports.conf import limits
+from exports.conf import get_settings
 from exports.periodic import PeriodicCommand
 from reconciliation import recovery
 
@@ -16,4 +16,4 @@ class Command(PeriodicCommand):
 
     def handle(self, *_: Any, once: bool, **__: Any) -> None:
         """Recover once or until told to stop."""
-        self.repeat(recovery.recover, limits().recover_every_seconds, once=once)
+        self.repeat(recovery.recover, get_settings().recover_every_seconds, once=once)

@@ -3,7 +3,7 @@
 from typing import Any
 
 from exports.periodic import PeriodicCommand
-from reconciliation import visits
+from reconciliation import polling
 
 
 class Command(PeriodicCommand):
@@ -13,4 +13,4 @@ class Command(PeriodicCommand):
 
     def handle(self, *_: Any, once: bool, **__: Any) -> None:
         """Visit once or until told to stop."""
-        self.repeat(visits.visit_due_destinations, visits.LOOKED_FOR_EVERY_SECONDS, once=once)
+        self.repeat(polling.visit_due_destinations, polling.LOOKED_FOR_EVERY_SECONDS, once=once)

@@ -24,7 +24,7 @@ from tests.bench.datasets import LARGE_TENANT, SMALL_TENANT, contacts
 from tests.bench.programs import Child, find_postgres_client, get_login, run_child
 from tests.bench.programs import run as run_program
 from tests.bench.results import Figure, format_rounds
-from tests.contracts.approving import make_contract
+from tests.support.contracts import make_contract
 
 ROUNDS = 5
 MUST = 0.9

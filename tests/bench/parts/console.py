@@ -18,19 +18,19 @@ from django.test.utils import override_settings
 
 from config import startup
 from exports.actions.change_contract import propose_contract
+from exports.delivery.verdicts import evidence as seen
 from exports.models import Destination, Tenant
 from exports.models.contacts import create_default_fields
 from exports.sql import body_of
-from exports.verdicts import evidence as seen
 from tests.bench import datasets
 from tests.bench.bench import Bench
 from tests.bench.results import Figure, percentile
-from tests.console.every_page import Page, arrive, pages_of
-from tests.console.plans import Question, questions, read_whole
-from tests.contracts.approving import make_contract
-from tests.factories import ContactFactory
-from tests.people import a_caller, a_person
-from tests.routing import RoleClient, role
+from tests.support.console.crawler import Page, arrive, pages_of
+from tests.support.console.query_plans import Question, questions, read_whole
+from tests.support.contracts import make_contract
+from tests.support.factories import ContactFactory
+from tests.support.people import a_caller, a_person
+from tests.support.routing import RoleClient, role
 
 MUST_MS = 300.0
 CLOSED = 400
@@ -62,7 +62,7 @@ def run(bench: Bench) -> Iterator[Figure]:
     kept = datasets.kept(bench, f"bench_console_{jobs}", lambda _, owner: fill(owner, jobs))
     with datasets.copy_of(bench, kept) as database:
         alias = bench.alias("console", "api", database)
-        routed = override_settings(DATABASE_ROUTERS=["tests.routing.RoleRouter"], ALLOWED_HOSTS=["testserver"])
+        routed = override_settings(DATABASE_ROUTERS=["tests.support.routing.RoleRouter"], ALLOWED_HOSTS=["testserver"])
         with _lead_reconciliation_to(bench, database), routed:
             opened = [(who, each) for who, slug in PEOPLE.items() for each in _open_pages(alias, slug)]
             whole = read_whole([question for _, each in opened for question in each.queries])
@@ -104,7 +104,7 @@ def _open_pages(alias: str, slug: str | None) -> list[Opened]:
         propose_contract(destination, make_contract(folder="/new"), **values, using=alias)
         pages = pages_of(tenant)
         browser.force_login(person)
-    startup.keep_what_is_loaded()  # as the web process does
+    startup.freeze_gc()  # as the web process does
     return list(_walk(browser, pages, TIMES))
 
 

@@ -17,7 +17,7 @@ from tests.bench.datasets import CONTACTS
 from tests.bench.deliveries import claim
 from tests.bench.places import BenchDestination, make_place
 from tests.bench.results import Figure, format_rounds
-from tests.contracts.approving import make_contract
+from tests.support.contracts import make_contract
 
 DELTAS = 100
 ROUNDS = 5

@@ -11,7 +11,7 @@ from celery import current_app
 from django.conf import settings
 from kombu import Connection
 
-from exports.conf import limits
+from exports.conf import get_settings
 from exports.queue import broker, dispatcher
 from tests.bench.bench import Bench
 from tests.bench.results import Figure, format_rounds
@@ -27,7 +27,7 @@ FILL = """
 
 def run(bench: Bench) -> Iterator[Figure]:
     """Yield how many times as fast as a plain loop the dispatcher publishes, reading and marking included."""
-    settings.EXPORTS = replace(limits(), dispatch_depth=10 * ROWS)  # nobody takes them: the bound is not measured
+    settings.EXPORTS = replace(get_settings(), dispatch_depth=10 * ROWS)  # nobody takes them: the bound is not measured
     ours, theirs = [], []
     with Connection(bench.values["BROKER_URL"], transport="kombu.transport.redis:Transport") as connection:  # not ours
         for _ in range(ROUNDS):
@@ -45,7 +45,7 @@ def _measure_dispatcher(bench: Bench) -> float:
     with bench.session() as owner:
         owner.execute(FILL, [ROWS])
     began, published = time.monotonic(), 0
-    while (done := dispatcher.run_once(limits().dispatch_batch, "dispatcher").published) > 0:
+    while (done := dispatcher.run_once(get_settings().dispatch_batch, "dispatcher").published) > 0:
         published += done
     assert published == ROWS
     return time.monotonic() - began

@@ -5,14 +5,14 @@ from statistics import median
 
 import redis
 
-from config.devstack.processes import wait_until
+from config.dev.processes import wait_until
 from exports.models import ExportJob
 from exports.states import TERMINAL, Status
 from tests.bench import deployment
 from tests.bench.bench import Bench
 from tests.bench.places import BenchDestination, make_place, run_partner
 from tests.bench.results import Figure, format_rounds
-from tests.partners.partner import TestPartner
+from tests.support.sftp.partner import TestPartner
 
 JOBS = 1_000
 CONTACTS = 100

@@ -24,15 +24,15 @@ from tests.bench.flow import wait_for
 from tests.bench.places import BenchDestination, make_place, run_partner
 from tests.bench.programs import run_child
 from tests.bench.results import Figure, format_rounds, percentile
-from tests.console.pages import one_of
-from tests.partners.partner import TestPartner
-from tests.routing import role
+from tests.support.console.pages import one_of
+from tests.support.routing import role
+from tests.support.sftp.partner import TestPartner
 
 DAYS = 3
 SAMPLED_CONTACTS = 20
 SAMPLED_PHONES = 10_000
 COLUMNS = (*EXPORTED[:-2], {"field": "phone", "format": "e164"}, {"field": "birthday", "format": "dd.mm.yyyy"})
-ROUTERS = ["tests.routing.RoleRouter"]
+ROUTERS = ["tests.support.routing.RoleRouter"]
 
 
 def run(bench: Bench) -> Iterator[Figure]:

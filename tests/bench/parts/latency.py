@@ -7,7 +7,7 @@ from collections.abc import Iterator
 import psycopg
 from django.db import connections
 
-from exports.conf import limits
+from exports.conf import get_settings
 from exports.queue import dispatcher
 from tests.bench import deployment
 from tests.bench.bench import Bench
@@ -32,7 +32,7 @@ def run(bench: Bench) -> Iterator[Figure]:
         place = make_place(partner.contract, partner.secret)
         with deployment.run_dispatcher(bench):
             p50, p99, words = _measure_idle(bench, place)
-        words += f", a poll of {limits().dispatch_poll_ms} ms"
+        words += f", a poll of {get_settings().dispatch_poll_ms} ms"
         yield Figure("idle, p50", p50, "ms", at_most=IDLE_P50_MS, beside=words)
         yield Figure("idle, p99", p99, "ms", at_most=IDLE_P99_MS, beside=words)
         with bench.session() as owner:

@@ -11,8 +11,8 @@ from exports.files.builder import BLOCK_BYTES
 from exports.files.packing import pack
 from tests.bench.bench import Bench
 from tests.bench.results import Figure
-from tests.contracts.approving import make_contract
-from tests.gnupg import run_gnupg
+from tests.support.contracts import make_contract
+from tests.support.gnupg import run_gnupg
 
 SIZE = 1024**3
 MOST_MIB = 20

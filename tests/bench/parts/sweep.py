@@ -7,7 +7,7 @@ from unittest import mock
 
 from django.db import connections
 
-from exports.conf import limits
+from exports.conf import get_settings
 from exports.queue import sweeper
 from reconciliation import recovery
 from tests.bench.bench import Bench
@@ -48,7 +48,7 @@ def _sweep(using: str, budget_seconds: float = 0) -> tuple[int, float]:
     """Sweep one batch, or for so long; return exports and seconds, the connection made before."""
     connections[using].ensure_connection()
     began = time.monotonic()
-    done = sweeper.run_once(limits().sweep_batch, time_budget_seconds=budget_seconds, using=using)
+    done = sweeper.run_once(get_settings().sweep_batch, time_budget_seconds=budget_seconds, using=using)
     return done.woken, time.monotonic() - began
 
 

@@ -9,14 +9,14 @@ from collections.abc import Iterator
 from pathlib import Path
 from statistics import median
 
-from exports.partners.session import OpenFile
-from exports.verdicts.evidence import Reply
+from exports.delivery.session import OpenFile
+from exports.delivery.verdicts.evidence import Reply
 from tests.bench.bench import Bench
 from tests.bench.places import run_partner
 from tests.bench.programs import run as run_program
 from tests.bench.results import Figure, format_rounds
-from tests.partners.partner import TestPartner
-from tests.partners.servers import require_program, write_private
+from tests.support.sftp.partner import TestPartner
+from tests.support.sftp.servers import require_program, write_private
 
 ROUNDS = 5
 MEGABYTES = 1024

@@ -1,0 +1,83 @@
+"""A mail server and a receiver of webhooks that keep what they get, for the demo and the tests."""
+
+import threading
+from email import message_from_bytes
+from email.message import EmailMessage
+from email.policy import default
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from socketserver import StreamRequestHandler, ThreadingTCPServer
+from typing import Any, Self, cast
+
+from standardwebhooks import Webhook, WebhookVerificationError
+
+from config.dev.directory import LOOPBACK
+
+
+class _Server:
+    """Serves in a thread as long as the context lasts."""
+
+    daemon_threads = True
+
+    def __enter__(self) -> Self:
+        threading.Thread(target=cast("Any", self).serve_forever, args=(0.05,), daemon=True).start()
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        cast("Any", self).shutdown()
+        cast("Any", self).server_close()
+
+
+class MailServer(_Server, ThreadingTCPServer):
+    """Accepts every mail, whoever it is for."""
+
+    def __init__(self, handler: type[StreamRequestHandler] | None = None) -> None:
+        super().__init__((LOOPBACK, 0), handler or _MailHandler)
+        self.mails: list[EmailMessage] = []
+        self.url = f"smtp://{LOOPBACK}:{self.server_address[1]}"
+
+
+class _MailHandler(StreamRequestHandler):
+    def handle(self) -> None:
+        """Speak as much SMTP as a client needs."""
+        self.wfile.write(b"220 ready\r\n")
+        while line := self.rfile.readline():
+            match line[:4].upper():
+                case b"DATA":
+                    self.wfile.write(b"354 go on\r\n")
+                    content = b"".join(iter(self.rfile.readline, b".\r\n"))
+                    cast("MailServer", self.server).mails.append(
+                        message_from_bytes(content, EmailMessage, policy=default)
+                    )
+                    self.wfile.write(b"250 accepted\r\n")
+                case b"QUIT":
+                    self.wfile.write(b"221 bye\r\n")
+                    return
+                case _:
+                    self.wfile.write(b"250 ok\r\n")
+
+
+class WebhookReceiver(_Server, ThreadingHTTPServer):
+    """Accepts what is signed with its secret, as a client system should."""
+
+    def __init__(self, handler: type[BaseHTTPRequestHandler] | None = None) -> None:
+        super().__init__((LOOPBACK, 0), handler or _WebhookHandler)
+        self.secret = ""
+        self.events: list[Any] = []
+        self.url = f"http://{LOOPBACK}:{self.server_address[1]}/events"
+
+
+class _WebhookHandler(BaseHTTPRequestHandler):
+    def do_POST(self) -> None:
+        """Keep an event whose signature is right."""
+        receiver = cast("WebhookReceiver", self.server)
+        body = self.rfile.read(int(self.headers["Content-Length"]))
+        try:
+            receiver.events.append(Webhook(receiver.secret).verify(body, dict(self.headers)))
+        except WebhookVerificationError as error:
+            self.send_error(400, str(error))
+            return
+        self.send_response(204)
+        self.end_headers()
+
+    def log_message(self, *_: object) -> None:
+        """Say nothing: the demo prints what came."""

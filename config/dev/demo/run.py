@@ -1,0 +1,320 @@
+"""`manage.py demo`: servers, made-up data, every process of a deployment, and exports with a table of what happened."""
+
+import contextlib
+import hashlib
+import json
+import secrets
+import time
+import uuid
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass
+from functools import partial
+from pathlib import Path
+from typing import Any
+from urllib import error, request
+
+from pysequoia import Tsk
+
+from config.dev.demo.history import add_history
+from config.dev.demo.partners import (
+    AD_PLATFORM,
+    CATALOGUE,
+    FORMER_PARTNER,
+    LOYALTY_COLUMNS,
+    MAILING_HOUSE,
+    MISSING_FIELD,
+    NEW_PARTNER,
+    NEWSLETTER,
+    SILENT_PARTNER,
+    SLOW_PARTNER,
+    WRONG_COLUMNS,
+)
+from config.dev.demo.receivers import MailServer, WebhookReceiver
+from config.dev.directory import CONSOLE_PORTS, LOOPBACK, is_ready, listen_on_free_port
+from config.dev.processes import DevstackError, StopAsked, wait_until, write_private
+from config.dev.stack import Stack
+from config.processes import PROCESSES, build_environment
+
+TENANTS = {"nordwind": "Nordwind", "sonnenhof": "Sonnenhof"}
+PEOPLE = {
+    "vera": "Export viewers",
+    "omar": "Export operators",
+    "ruth": "Export replacement approvers",
+    "rosa": "Reconciliation staff",
+    "dora": "Privacy officers",
+    "conrad": "Contact managers",
+    "anna": "Export administrators",
+    "root": None,
+}
+"""Each person's group; `root` is a superuser."""
+
+HISTORY_PARTNERS = {MAILING_HOUSE: "nordwind", CATALOGUE: "nordwind", NEWSLETTER: "sonnenhof"}
+"""The partners that have received a daily export for some weeks, and their tenants."""
+
+PGP_KEY = Path(__file__).with_name("adline-key.asc")
+"""The ad platform's own key pair. Nobody else uses it."""
+
+_ENDED = frozenset({"Canceled", "Rejected", "Stopped", "Failed", "Completed", "OutcomeUnknown"})
+_SENT = frozenset({"Completed", "OutcomeUnknown"})
+_EXPORT_SECONDS = 60  # the first export of a process takes two or three
+_CONSOLE_SECONDS = 60
+_REQUEST_SECONDS = 30
+_NOTIFICATION_SECONDS = 30  # they are sent within a second or two
+_LOOK_EVERY_SECONDS = 0.2
+
+# The demo talks to its own server; a proxy of the user's environment would not reach it.
+_opener = request.build_opener(request.ProxyHandler({}))
+
+
+@dataclass(frozen=True)
+class Sample:
+    """An export that is made to reach `status`. If it was sent it leaves its file at the partner, otherwise nothing."""
+
+    title: str
+    tenant: str
+    destination: str
+    status: str
+    is_scheduled: bool = False
+
+
+SAMPLES = (
+    Sample("contacts to a mailing house, signed in by password", "nordwind", MAILING_HOUSE, "Completed"),
+    Sample("another tenant: what changed, encrypted, signed in by key", "sonnenhof", AD_PLATFORM, "Completed"),
+    Sample("started by a schedule, every day at this time", "nordwind", MAILING_HOUSE, "Completed", is_scheduled=True),
+    Sample("to a partner whose destination is disabled", "nordwind", FORMER_PARTNER, "Rejected"),
+    Sample("cancelled while it waits for a contract", "sonnenhof", NEW_PARTNER, "Canceled"),
+    Sample("waits until a second person approves the contract", "sonnenhof", NEW_PARTNER, "Queued"),
+    Sample("with a column that the contacts do not have", "sonnenhof", WRONG_COLUMNS, "Failed"),
+    Sample("sent, but the partner has not confirmed it", "nordwind", SILENT_PARTNER, "OutcomeUnknown"),
+)
+
+
+def run_demo(directory: Path, report: Callable[[str], None], *, once: bool) -> bool:
+    """Show everything in `directory`, then serve until a signal unless `once`; return whether all went as intended."""
+    with Stack(directory, report=report) as stack, MailServer() as mail_server, WebhookReceiver() as receiver:
+        environment = stack.prepare() | {"MAIL_URL": mail_server.url}
+        plan = make_plan(stack) | {"subscriptions": [{"tenant": "nordwind", "to": to} for to in ("omar", receiver.url)]}
+        seeded = seed(stack, environment, plan)
+        receiver.secret = seeded["secrets"][receiver.url]
+        address = start_processes(stack, environment | {"DJANGO_SETTINGS_MODULE": "config.settings.demo"})
+        people = [(each["username"], each["password"], each["group"] or "superuser") for each in plan["people"]]
+        report(f"\nConsole   {address}/admin/\nPartner   {stack.directory.path / 'partner'}")
+        report("\n" + format_table(("user", "password", "role"), *people) + "\n")
+
+        def create_export(partner: str) -> str:
+            body = {"destination_id": seeded["destinations"][partner]}
+            return str(call_api(address, seeded["tokens"][f"crm-{HISTORY_PARTNERS[partner]}"], "", body)["id"])
+
+        results = [run_sample(stack, sample, address, seeded) for sample in SAMPLES]
+        report("\n" + format_table(("export of", "status", "at the partner", "seconds", ""), *results))
+        are_told = wait_for_notifications(mail_server, receiver, report)
+        if not once:
+            report("\nadding three weeks of history")
+            add_history(environment["MIGRATION_DATABASE_URL"], list(HISTORY_PARTNERS), create_export)
+        report(f"\nAudit of the promises over this database: {stack.manage(environment, 'audit_exports').strip()}")
+        if not once:
+            report(f"\nSign in at {address}/admin/ as root, and start with “Try it”.\nServing until Ctrl-C.")
+            with contextlib.suppress(StopAsked):
+                stack.serve()
+    return are_told and all(result[-1] == "as intended" for result in results)
+
+
+def wait_for_notifications(mail_server: MailServer, receiver: WebhookReceiver, report: Callable[[str], None]) -> bool:
+    """Show the mail and the webhooks about the samples of one tenant; return whether they came."""
+    wanted = {f"export.{sample.status}" for sample in SAMPLES if sample.tenant == "nordwind"}
+
+    def have_come() -> bool:
+        return bool(mail_server.mails) and wanted <= {event["type"] for event in receiver.events}
+
+    come = wait_until(have_come, _NOTIFICATION_SECONDS)
+    report("")
+    for mail in mail_server.mails:
+        report(f"Mail      to {mail['To']}: {mail['Subject']}")
+    for event in receiver.events:
+        report(f"Webhook   {event['type']}, signature verified")
+    return come
+
+
+def make_plan(stack: Stack) -> dict[str, Any]:
+    """Return what `manage.py seed_demo` sets up, with the addresses and passwords of this stack."""
+
+    def make_destination(tenant: str, name: str, stat_delay_seconds: float = 0, **more: Any) -> dict[str, Any]:
+        account = stack.partner.add_account(name.split(maxsplit=1)[0].lower(), stat_delay_seconds)
+        return {
+            "tenant": tenant,
+            "name": name,
+            "host": account.host,
+            "port": account.port,
+            "host_key": account.host_key,
+            "user": account.username,
+            "password": account.password,
+            "private_key": account.private_key,
+            "method": "password",
+            "is_enabled": True,
+            "is_agreed": True,
+            "columns": [],
+            **more,
+        }
+
+    def make_password() -> str:
+        return "-".join(secrets.token_hex(3) for _ in range(4))  # can be typed
+
+    get_password = stack.directory.get_password
+    return {
+        "contacts_per_tenant": 3_000,
+        "tenants": TENANTS,
+        "people": [
+            {"username": name, "password": get_password(f"person {name}", make_password), "group": group}
+            for name, group in PEOPLE.items()
+        ],
+        "schedules": [sample.destination for sample in SAMPLES if sample.is_scheduled],
+        "clients": [{"name": f"crm-{tenant}", "tenant": tenant} for tenant in TENANTS],
+        "destinations": [
+            make_destination("nordwind", MAILING_HOUSE, contract=make_postal_terms("contacts-{key}.csv", "DE")),
+            make_destination("nordwind", CATALOGUE, contract=make_postal_terms("druckhaus_{nnnn}.csv", "AT", "CH")),
+            make_destination("sonnenhof", NEWSLETTER, contract=make_newsletter_terms()),
+            make_destination("nordwind", SLOW_PARTNER, stat_delay_seconds=20),
+            make_destination("sonnenhof", AD_PLATFORM, method="key", contract=make_ad_platform_terms()),
+            make_destination("nordwind", FORMER_PARTNER, is_enabled=False),
+            make_destination("sonnenhof", NEW_PARTNER, is_agreed=False),
+            make_destination("sonnenhof", WRONG_COLUMNS, columns=[*LOYALTY_COLUMNS, MISSING_FIELD]),
+            make_destination(
+                "nordwind",
+                SILENT_PARTNER,
+                contract=make_postal_terms("hafenbote_{yyyy}{mm}{dd}_{nnn}.csv", "DE")
+                | {
+                    "contact": "data@hafenbote.example",
+                    "looking": "not_allowed",
+                    "may_read": False,
+                    "acknowledgment_name": "received/{name}",
+                },
+            ),
+        ],
+    }
+
+
+def make_postal_terms(file_name: str, *countries: str) -> dict[str, Any]:
+    """Return the terms for mail: addresses in some countries, of contacts who have consented."""
+    return {
+        "file_name": file_name,
+        "columns": [
+            "external_id",
+            "given_name",
+            "family_name",
+            "street",
+            "postal_code",
+            "city",
+            "country",
+        ],
+        "filters": [
+            {"field": "country", "operator": "one_of", "values": countries},
+            {"field": "postal_consent", "operator": "is", "values": ["yes"]},
+        ],
+    }
+
+
+def make_newsletter_terms() -> dict[str, Any]:
+    """Return the terms for newsletters: email addresses of contacts who have consented."""
+    return {
+        "file_name": "mailwerk_{nnnn}.csv",
+        "columns": ["email", "given_name"],
+        "filters": [{"field": "email_consent", "operator": "is", "values": ["yes"]}],
+    }
+
+
+def make_ad_platform_terms() -> dict[str, Any]:
+    """Return what an ad platform asks for: changes alone, with its own headings, in an encrypted file with a date."""
+    return {
+        "columns": [
+            {"field": "external_id", "header": "ID"},
+            {"field": "email", "header": "EMAIL_SHA256", "format": "sha256"},
+            {"field": "phone", "header": "PHONE", "format": "e164"},
+            {"value": "added/changed/removed", "header": "STATUS", "format": "change"},
+        ],
+        "only_changes": True,
+        "key_column": "ID",
+        "file_name": "adline_{yyyy}{mm}{dd}_{nn}.csv.pgp",
+        "pgp_keys": str(Tsk.from_file(str(PGP_KEY)).extract_certificate()),
+    }
+
+
+def seed(stack: Stack, environment: Mapping[str, str], plan: Mapping[str, Any]) -> dict[str, Any]:
+    """Set up what the plan names; return the ids and tokens."""
+    stack.report("creating two tenants, their contacts, destinations and people")
+    asked, answer = stack.directory.path / "demo-plan.json", stack.directory.path / "demo-answer.json"
+    write_private(asked, json.dumps(plan, indent=1))
+    stack.manage(environment, "seed_demo", str(asked), str(answer))
+    return dict(json.loads(answer.read_text()))
+
+
+def start_processes(stack: Stack, environment: Mapping[str, str]) -> str:
+    """Start the processes of a small deployment; return the console's address once it answers."""
+    stack.report("starting console, workers, beat and dispatcher")
+    with listen_on_free_port(CONSOLE_PORTS) as listener:
+        port = listener.getsockname()[1]
+        address = f"http://{LOOPBACK}:{port}"
+        for name, process in PROCESSES.items():
+            stack.processes.start(
+                name,
+                process.get_command(bind=f"fd://{listener.fileno()}"),
+                build_environment(name, {**environment, "PUBLIC_URL": address}),
+                pass_fds=[listener.fileno()] if name == "web" else [],
+            )
+    if not wait_until(lambda: is_ready(LOOPBACK, port), _CONSOLE_SECONDS):
+        raise DevstackError(f"The demo did not become ready. See the logs in {stack.directory.path / 'logs'}.")
+    return address
+
+
+def run_sample(stack: Stack, sample: Sample, address: str, seeded: Mapping[str, Any]) -> Sequence[str]:
+    """Create the export over REST, or let its schedule do it, and wait for its end; return its row of the table."""
+    stack.report(f"running an export: {sample.title}")
+    began = time.monotonic()
+    call = partial(call_api, address, seeded["tokens"][f"crm-{sample.tenant}"])
+    if sample.is_scheduled:
+        scheduled = seeded["scheduled"][sample.destination]
+        wait_until(lambda: scheduled in [each["id"] for each in call("")["results"]], _EXPORT_SECONDS)
+        row = call(f"{scheduled}/")
+    else:
+        row = call("", {"destination_id": seeded["destinations"][sample.destination]})
+    if sample.status == "Canceled":
+        call(f"{row['id']}/cancellation-requests/", {"request_id": str(uuid.uuid4()), "reason": "wrong list"})
+    while row["status"] not in {*_ENDED, sample.status} and time.monotonic() < began + _EXPORT_SECONDS:
+        stack.processes.refuse_ended()
+        wait_until(lambda: False, _LOOK_EVERY_SECONDS)
+        row = call(f"{row['id']}/")
+    problem = find_problem(sample, row, stack.directory.path / "partner" / sample.destination.split()[0].lower())
+    left = f"{row['expected_file_bytes']:,} bytes as recorded" if row["status"] in _SENT else "nothing"
+    verdict = "NOT AS INTENDED" if problem else "as intended"
+    return sample.title, row["status"], problem or left, f"{time.monotonic() - began:.1f}", verdict
+
+
+def call_api(address: str, token: str, path: str, body: dict[str, str] | None = None) -> dict[str, Any]:
+    """Send a GET request, or a POST request if there is a body, to a path below /api/v1/exports/."""
+    headers = {"Authorization": f"Token {token}", "Content-Type": "application/json"}
+    url, data = f"{address}/api/v1/exports/{path}", json.dumps(body).encode() if body else None
+    try:
+        with _opener.open(request.Request(url, data, headers), timeout=_REQUEST_SECONDS) as response:  # noqa: S310 - http on loopback
+            return dict(json.load(response))
+    except error.HTTPError as failure:
+        raise DevstackError(f"{url} returned {failure.code}: {failure.read(500)!r}") from failure
+
+
+def find_problem(sample: Sample, row: Mapping[str, Any], directory: Path) -> str | None:
+    """Return how an export differs from what its sample is made to show, in its row or in the partner's directory."""
+    if row["status"] != sample.status:
+        return f"should be {sample.status}; {row['failure_reason'] or 'no failure recorded'}"
+    names = (row["delivery_key"], row["expected_file_name"] or row["delivery_key"])
+    found = [file for file in directory.iterdir() if any(name in file.name for name in names)]
+    expected = [row["expected_file_name"]] if sample.status in _SENT else []
+    if [file.name for file in found] != expected:
+        return f"should have left {expected or 'nothing'}, found {[file.name for file in found]}"
+    if any(hashlib.sha256(file.read_bytes()).hexdigest() != row["expected_file_sha256"] for file in found):
+        return "the file's content is not what was recorded"
+    return None
+
+
+def format_table(*rows: Sequence[str]) -> str:
+    """Return rows in aligned columns; the first row is the header."""
+    widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
+    header, *lines = ("  ".join(map(str.ljust, row, widths)).rstrip() for row in rows)
+    return "\n".join([header, "  ".join("-" * width for width in widths), *lines])

@@ -1,0 +1,115 @@
+"""`make run`: a persistent installation with production settings, on the embedded servers."""
+
+import os
+import secrets
+import socket
+import sys
+import time
+from collections.abc import Callable
+from contextlib import closing
+from pathlib import Path
+from typing import NoReturn
+
+from config.dev.broker import Broker
+from config.dev.directory import CONSOLE_PORTS, SETTINGS_FILE, StackDirectory, is_ready, listen_on_free_port
+from config.dev.postgres import DATABASE, Postgres
+from config.dev.processes import DevstackError, Process, wait_until, write_private
+from config.env import URL_VARIABLE, VARIABLES, Environment, read_environment, read_variable
+from config.local_installation import format_env_file, load_defaults, read_env_file
+from config.process_group import EXIT_SECONDS
+
+Report = Callable[[str], None]
+
+MANAGE = (sys.executable, "manage.py")
+POLL_SECONDS = 0.5
+READY_SECONDS = 180
+SETTINGS_TEMPLATE = """\
+# The settings of this installation; see docs/settings.md. Restart `make run` after a change.
+
+# Keep a copy of this secret. Stored credentials cannot be decrypted without it.
+MASTER_SECRET={secret}
+
+# PUBLIC_URL=https://exports.example.org
+# MAIL_URL=smtps://user:password@mail.example.org
+# EXPORT_ALLOWED_NETWORKS=10.0.0.0/8
+"""
+
+
+def run_installation(path: Path, report: Report) -> NoReturn:
+    """Create or upgrade the installation in `path`, and serve until a signal raises StopAsked."""
+    is_new = not (path / SETTINGS_FILE).exists()
+    if is_new and (path / "postgres").exists():
+        raise DevstackError(f"{path} has a database but no {SETTINGS_FILE}. Restore it, or choose another RUN_DIR.")
+    with closing(StackDirectory(path)) as directory:
+        _load_settings(directory)
+        _, limits = read_environment()
+        host, port = _choose_address()
+        load_defaults({"WEB_BIND": f"{host}:{port}", "PUBLIC_URL": f"http://localhost:{port}"})
+        _start_servers(directory, report)
+        if is_new:
+            os.sync()  # The secrets and the new cluster must survive a power failure.
+        settings = {name: value for name in VARIABLES if (value := read_variable(name))}
+        write_private(directory.env_file, format_env_file(settings))
+
+        processes = directory.processes
+        report("Setting up the database")
+        setup_output = processes.run("setup", [*MANAGE, "setup", "--verbosity=0"], environment=os.environ)
+        report("Starting the console and workers")
+        service = processes.start("serve", [*MANAGE, "serve"], os.environ)
+        try:
+            _wait_until_ready(service, host, port)
+            report(f"\nConsole   {settings['PUBLIC_URL']}")
+            report(f"Settings  {directory.path / SETTINGS_FILE}")
+            report(f"Log       {service.log}")
+            report(f"\n{setup_output}Serving until Ctrl-C.")
+            while True:
+                wait_until(lambda: False, POLL_SECONDS)
+                processes.refuse_ended()
+        finally:
+            processes.stop(["serve"], limits.drain_seconds + EXIT_SECONDS)
+
+
+def _load_settings(directory: StackDirectory) -> None:
+    if inherited := [name for name in URL_VARIABLE.values() if read_variable(name)]:
+        raise DevstackError(f"{inherited[0]} is set and points to another installation. Unset it, or use a new shell.")
+    file = directory.path / SETTINGS_FILE
+    if not file.exists():
+        write_private(file, SETTINGS_TEMPLATE.format(secret=secrets.token_hex(32)))
+    settings = read_env_file(file)
+    if unknown := [name for name in settings if name.removesuffix("_FILE") not in VARIABLES]:
+        raise DevstackError(f"Unknown settings in {file}: {', '.join(unknown)}. See docs/settings.md.")
+    load_defaults(settings)
+    load_defaults({"EXPORT_SPOOL_DIR": str(directory.path / "spool")})
+    os.environ["DJANGO_SETTINGS_MODULE"] = "config.settings.base"
+
+
+def _choose_address() -> tuple[str, int]:
+    """Return a free address for the console. Any port will do unless a proxy or the user expects a particular one."""
+    host, _, port = Environment().web_bind.rpartition(":")
+    is_fixed = read_variable("WEB_BIND") or read_variable("PUBLIC_URL")
+    with socket.create_server((host, int(port))) if is_fixed else listen_on_free_port(CONSOLE_PORTS) as listener:
+        return host, listener.getsockname()[1]
+
+
+def _start_servers(directory: StackDirectory, report: Report) -> None:
+    if read_variable("DATABASE_URL"):
+        report("Using the PostgreSQL server in DATABASE_URL")
+    else:
+        postgres = Postgres(directory)
+        postgres.start()
+        os.environ["DATABASE_URL"] = postgres.url(database=DATABASE)
+        report(f"Started PostgreSQL in {(directory.path / 'postgres').resolve()}")
+    if read_variable("BROKER_URL"):
+        report("Using the Redis server in BROKER_URL")
+    else:
+        broker = Broker(directory)
+        broker.start()
+        os.environ["BROKER_URL"] = broker.url()
+
+
+def _wait_until_ready(service: Process, host: str, port: int) -> None:
+    deadline = time.monotonic() + READY_SECONDS
+    while not is_ready(host, port):
+        if wait_until(lambda: not service.is_running(), POLL_SECONDS) or time.monotonic() > deadline:
+            errors = [line for line in service.read_output().splitlines() if line.startswith("Cannot start")]
+            raise DevstackError("\n".join(errors) or f"The installation did not start: {service.read_last_lines()}")

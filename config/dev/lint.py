@@ -1,0 +1,44 @@
+"""`python -m config.dev.lint`: every static check, with settings that lead to no server.
+
+All of them run even if one fails; the output of those that fail is shown.
+"""
+
+import os
+import subprocess
+import sys
+import time
+from concurrent.futures import ThreadPoolExecutor
+
+from config.dev.processes import PROJECT
+from config.dev.stack import make_environment
+
+CHECKS = (
+    ("-m", "mypy", "--explicit-package-bases", "."),  # first, because it takes as long as all others together
+    ("-m", "ruff", "format", "--check", "."),
+    ("-m", "ruff", "check", "."),
+    ("-c", "from importlinter.cli import lint_imports_command as main; main()"),
+    ("manage.py", "makemigrations", "--check", "--dry-run"),
+    ("manage.py", "check", "--deploy", "--fail-level", "WARNING"),
+)
+
+
+def run_check(check: tuple[str, ...]) -> bool:
+    """Run one check and print its result; return whether it passed."""
+    began = time.monotonic()
+    environment = os.environ | make_environment("config.settings.base", ALLOWED_HOSTS="exports.example")
+    done = subprocess.run(
+        [sys.executable, *check], cwd=PROJECT, env=environment, capture_output=True, text=True, check=False
+    )
+    result = "ok" if done.returncode == 0 else f"FAILED\n{done.stdout}{done.stderr}"
+    print(f"{' '.join(check[1:])}: {result} ({time.monotonic() - began:.1f} s)", flush=True)  # noqa: T201 - its output
+    return done.returncode == 0
+
+
+def main() -> None:
+    """Run the checks, two at a time; exit with 1 if one failed."""
+    with ThreadPoolExecutor(2) as pool:
+        sys.exit(0 if all(list(pool.map(run_check, CHECKS))) else 1)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,132 @@
+"""The three servers of a directory together, the environment that leads to them, and `manage.py devstack`."""
+
+import secrets
+import sys
+from collections.abc import Callable, Mapping, Sequence
+from pathlib import Path
+from types import TracebackType
+from typing import NoReturn, Self
+
+from config.dev.broker import Broker
+from config.dev.directory import SETTINGS_FILE, StackDirectory
+from config.dev.partner import PartnerServer
+from config.dev.postgres import ADMIN, DATABASE, Postgres
+from config.dev.processes import DevstackError, wait_until, write_private
+from config.env import URL_VARIABLE
+from config.local_installation import format_env_file
+from exports.credentials import new_key
+
+_DRAIN_SECONDS = "10"  # exports take a second or two here, so ending a worker need not take minutes
+_LOOK_EVERY_SECONDS = 0.2  # how soon a dead server is noticed
+
+
+class Stack:
+    """PostgreSQL, the broker and the partner in a directory; a context manager that starts and stops them.
+
+    `programs` and `postgres_options` are those of Postgres; `report` gets a line about each step.
+    """
+
+    def __init__(
+        self,
+        path: Path,
+        *,
+        programs: Path | None = None,
+        postgres_options: Sequence[str] = (),
+        report: Callable[[str], None] = lambda _line: None,
+    ) -> None:
+        if (path / SETTINGS_FILE).exists():
+            raise DevstackError(f"{path} holds a real installation. Choose another directory.")
+        self.directory = StackDirectory(path)
+        self.processes = self.directory.processes
+        self.postgres = Postgres(self.directory, programs, postgres_options)
+        self.broker = Broker(self.directory)
+        self.partner = PartnerServer(self.directory)
+        self.report = report
+
+    def start(self) -> None:
+        """Start all three; if one fails, none is left running."""
+        try:
+            self.report("starting PostgreSQL, a broker and a partner's SFTP server")
+            self.postgres.start()
+            self.broker.start()
+            self.partner.start()
+        except BaseException:
+            self.stop()
+            raise
+
+    def stop(self) -> None:
+        """Stop every process of the directory and let others use it."""
+        self.directory.close()
+
+    def remove(self) -> None:
+        """Stop every process and delete the directory."""
+        self.directory.remove()
+
+    def __enter__(self) -> Self:
+        self.start()
+        return self
+
+    def __exit__(
+        self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
+    ) -> None:
+        self.stop()
+
+    def get_environment(self, settings: str = "config.settings.local") -> dict[str, str]:
+        """Return all that a process needs to use the servers; the folder for files being built is made if missing."""
+        spool = self.directory.path / "spool"
+        spool.mkdir(mode=0o700, exist_ok=True)
+        get_password = self.directory.get_password
+        return make_environment(
+            settings,
+            lambda role: self.postgres.url(role, DATABASE),
+            BROKER_URL=self.broker.url(),
+            SECRET_KEY=get_password("django"),
+            CREDENTIAL_KEYS=get_password("credentials", new_key),
+            EXPORT_SPOOL_DIR=str(spool),
+        )
+
+    def manage(self, environment: Mapping[str, str], *command: str) -> str:
+        """Run a manage.py command with nothing but `environment`; return its output."""
+        return self.processes.run(command[0], [sys.executable, "manage.py", *command], environment=environment)
+
+    def provision(self, environment: Mapping[str, str]) -> None:
+        """Make the roles, the tables, and the grants on them; harmless when all exist."""
+        self.report("creating roles and tables")
+        self.manage(environment, "provision_roles")
+        self.manage(environment, "migrate", "--no-input")
+
+    def prepare(self) -> dict[str, str]:
+        """Provision the database and write DIR/env; return what is in it."""
+        environment = self.get_environment() | {"EXPORT_DRAIN_SECONDS": _DRAIN_SECONDS}
+        account = self.partner.add_account("partner")
+        for name in ("host", "port", "host_key", "username", "password", "directory"):
+            environment[f"DEVSTACK_PARTNER_{name.upper()}"] = str(getattr(account, name))
+        self.provision(environment)
+        write_private(self.directory.env_file, format_env_file(environment))
+        return environment
+
+    def serve(self) -> NoReturn:
+        """Wait until a signal raises Interrupted; raise DevstackError if a process ends by itself."""
+        while True:
+            wait_until(lambda: False, _LOOK_EVERY_SECONDS)
+            self.processes.refuse_ended()
+
+
+def make_environment(
+    settings: str,
+    get_url: Callable[[str], str] = lambda role: f"postgresql://{role}@127.0.0.1:1/nowhere",
+    **values: str,
+) -> dict[str, str]:
+    """Return every variable that a process needs. By itself it leads to no server, for commands that need none."""
+    return {
+        **{variable: get_url(f"exports_{role}") for role, variable in URL_VARIABLE.items()},
+        "ADMIN_DATABASE_URL": get_url(ADMIN),
+        "BROKER_URL": "redis://127.0.0.1:1/0",
+        "SECRET_KEY": secrets.token_hex(32),
+        "CREDENTIAL_KEYS": new_key(),
+        "ALLOWED_HOSTS": "localhost,127.0.0.1",
+        "DEBUG": "false",
+        "EXPORT_SPOOL_DIR": "/nowhere",
+        "DJANGO_SETTINGS_MODULE": settings,
+        **values,
+    }

@@ -1,0 +1,1 @@
+"""Pages that list, start, cancel and replace exports."""

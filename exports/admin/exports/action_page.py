@@ -1,0 +1,172 @@
+"""The registry of actions on one export, and the frame that their pages share."""
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from functools import partial
+from typing import Any
+from uuid import UUID
+
+from allauth.account.decorators import reauthentication_required
+from django.core.exceptions import PermissionDenied
+from django.http import Http404, HttpRequest, HttpResponse
+from django.http.response import HttpResponseBase
+from django.shortcuts import render
+from django.template.response import TemplateResponse
+from django.urls import URLPattern, path, reverse
+from django.utils import timezone
+from django.utils.formats import date_format
+from django.utils.functional import Promise
+from django.utils.translation import gettext as _
+
+from exports.access import actor_name
+from exports.admin.base import require_permission, tenant_scope
+from exports.admin.exports.status_text import describe_status
+from exports.admin.forms import ActForm
+from exports.admin.page import Breadcrumbs, Notice, render_page
+from exports.models import CreationRequest, ExportJob
+from exports.queries.exports import as_uuid, find_export
+from exports.queries.history import load_history
+from exports.queries.holds import find_hold
+from exports.states import TERMINAL
+
+View = Callable[..., HttpResponseBase]
+ORDER = ("cancel", "terms", "reconcile", "replace", "again", "correct", "evidence", "set_aside")
+"""Action names, the most likely next step first."""
+
+
+@dataclass(frozen=True, slots=True)
+class Verb:
+    """An action on one export.
+
+    Attributes:
+        name: The last segment of the action's URL.
+        label: The text of its button.
+        permission: A permission codename of this app.
+        view: Called with the request and the export, after tenant and permission were checked.
+        is_offered: Whether to show the button. This is only a hint: the action decides under the row lock.
+        is_dangerous: Whether the button is red.
+        asks_again: Whether the user must have authenticated within the last five minutes.
+        pages: The route, URL name and view of further pages with the same permission.
+
+    """
+
+    name: str
+    label: str | Promise
+    permission: str
+    view: View
+    is_offered: Callable[[ExportJob], bool]
+    is_dangerous: bool = False
+    asks_again: bool = False
+    pages: tuple[tuple[str, str, View], ...] = ()
+
+    def is_allowed(self, request: HttpRequest) -> bool:
+        """Return whether the user has the action's permission."""
+        return request.user.has_perm(f"exports.{self.permission}")
+
+
+_verbs: dict[str, Verb] = {}
+
+
+def register_verb(verb: Verb) -> None:
+    """Register an action. Must be called before the URLconf is loaded."""
+    _verbs[verb.name] = verb
+
+
+def find_verbs(request: HttpRequest, job: ExportJob) -> dict[str, Verb]:
+    """Return the actions that the user can take on an export now, by name and in `ORDER`."""
+    registered = [_verbs[name] for name in (*ORDER, *_verbs) if name in _verbs]
+    offered = {verb.name: verb for verb in registered if verb.is_allowed(request) and verb.is_offered(job)}
+    if "replace" in offered:
+        offered.pop("again", None)  # that page would only lead to the replacement
+    return offered
+
+
+def export_urls(admin_view: Callable[[View], View]) -> list[URLPattern]:
+    """Return the URL patterns of all registered actions."""
+    return [
+        path(
+            f"<str:job_id>/{verb.name}/{route}",
+            admin_view(partial(_dispatch, verb, view)),
+            name=f"exports_exportjob_{name}",
+        )
+        for verb in _verbs.values()
+        for route, name, view in (("", verb.name, verb.view), *verb.pages)
+    ]
+
+
+def get_export_or_404(request: HttpRequest, job_id: str) -> ExportJob:
+    """Return an export that the user may view. A malformed, unknown or another tenant's ID raises Http404."""
+    require_permission(request, "exports.view_exportjob")
+    job = find_export(tenant_scope(request), as_uuid(job_id), actor=actor_name(request.user))
+    if job is None:
+        raise Http404
+    return job
+
+
+def _dispatch(verb: Verb, view: View, request: HttpRequest, job_id: str, **kwargs: Any) -> HttpResponseBase:
+    job = get_export_or_404(request, job_id)
+    if not verb.is_allowed(request):
+        raise PermissionDenied
+    guarded: View = reauthentication_required(view) if verb.asks_again else view
+    return guarded(request, job, **kwargs)
+
+
+def export_url(job_id: UUID, screen: str = "change", *args: object) -> str:
+    """Return the URL of an export's page or of one of its subpages."""
+    return reverse(f"admin:exports_exportjob_{screen}", args=[job_id, *args])
+
+
+def repeat_url(job: ExportJob) -> str:
+    """Return the New export page with this export's partner and selection filled in."""
+    url = f"{reverse('admin:exports_exportjob_start')}?destination={job.destination_id}"
+    selection_id = CreationRequest.objects.filter(job_id=job.id).values_list("selection_id", flat=True).first()
+    return f"{url}&selection={selection_id}" if selection_id else url
+
+
+def name_export(job: ExportJob) -> str:
+    """Return an export's title, such as "Adline, 31 Jan 06:00"."""
+    created = timezone.localtime(job.created_at)
+    pattern = "j M H:i" if created.year == timezone.localdate().year else "j M Y H:i"
+    return f"{job.destination.name}, {date_format(created, pattern)}"
+
+
+def export_breadcrumbs(job: ExportJob) -> Breadcrumbs:
+    """Return the breadcrumbs of an export's subpage."""
+    return [(_("Exports"), reverse("admin:exports_exportjob_changelist")), (name_export(job), export_url(job.id))]
+
+
+def render_export_page(
+    request: HttpRequest, job: ExportJob, template: str, title: str, *, status: int = 200, **context: Any
+) -> TemplateResponse:
+    """Render an action's page with the export's current status on top."""
+    held, _refused = find_hold(job)
+    defaults = {
+        "job": job,
+        "state": describe_status(context.get("history") or load_history(job), held),
+        "is_live": job.status not in TERMINAL and "form" not in context,
+        "back": export_url(job.id),
+    }
+    return render_page(request, template, title, export_breadcrumbs(job), status=status, **defaults | context)
+
+
+def render_export_notice(
+    request: HttpRequest, job: ExportJob, title: str, notice: Notice, *, status: int
+) -> TemplateResponse:
+    """Render an action's page with a notice instead of a form."""
+    return render_export_page(request, job, "admin/exports/notice.html", title, status=status, notice=notice)
+
+
+def render_check(request: HttpRequest, job: ExportJob, title: str, form: ActForm, **context: Any) -> TemplateResponse:
+    """Render a form's values for confirmation."""
+    return render_export_page(request, job, "admin/exports/check.html", title, form=form, **context)
+
+
+def render_busy(request: HttpRequest, sentence: str | Promise, back: str, seconds: int) -> HttpResponse:
+    """Offer to resubmit the same request (status 503), without querying a database that may be unavailable."""
+    context = {
+        "notice": Notice("amber", str(sentence)),
+        "back": back,
+    }
+    response = render(request, "admin/exports/busy.html", context, status=503)
+    response["Retry-After"] = str(seconds)
+    return response

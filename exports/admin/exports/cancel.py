@@ -1,0 +1,119 @@
+"""The cancel page and the page that shows a cancellation request's recorded outcome (I9)."""
+
+from typing import Any, assert_never
+from uuid import UUID
+
+from django.http import Http404, HttpRequest, HttpResponseRedirect
+from django.http.response import HttpResponseBase
+from django.template.response import TemplateResponse
+from django.utils.html import format_html
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+from django.views.decorators.http import require_http_methods, require_safe
+
+from exports.access import actor_name
+from exports.actions.request_cancellation import (
+    Busy,
+    BusyCause,
+    CancellationAnswer,
+    Click,
+    NotFound,
+    Recorded,
+    RequestIdReused,
+    decide,
+    request_cancellation,
+)
+from exports.admin.exports.action_page import Verb, export_url, render_busy, render_export_notice, render_export_page
+from exports.admin.exports.status_text import BUSY, BUSY_UNKNOWN, LIKELY, NOT_FOUND, REUSED, describe_cancellation
+from exports.admin.formats import clock_tag, id_tag
+from exports.admin.forms import ActForm, hidden_uuid, long_text
+from exports.admin.page import Notice, next_request_query, request_id_for
+from exports.models import CancellationRequest, ExportJob
+from exports.queries.evidence_text import name_actor
+from exports.queries.history import load_history
+from exports.states import Status
+
+TITLE = gettext_lazy("Cancel this export")
+
+
+class CancelForm(ActForm):
+    """A cancellation request. A replay keeps the reason that was recorded first."""
+
+    request_id = hidden_uuid()
+    reason = long_text(gettext_lazy("Reason"), required=False, help_text=gettext_lazy("Shown in the timeline."))
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+def cancel_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
+    """Show the form, or record the request and redirect to its outcome."""
+    if request.method != "POST":
+        return _form_page(request, job, CancelForm(initial={"request_id": request_id_for(request, "cancel", job.id)}))
+    form = CancelForm(request.POST)
+    if not form.is_valid():
+        return _form_page(request, job, form, status=400)
+    click = Click(
+        tenant_id=job.tenant_id,
+        job_id=job.id,
+        request_id=form.cleaned_data["request_id"],
+        requested_by=actor_name(request.user),
+        reason=form.cleaned_data["reason"] or None,
+    )
+    return _answer(request, job, request_cancellation(click, using=ExportJob.objects.db))
+
+
+def _form_page(request: HttpRequest, job: ExportJob, form: CancelForm, *, status: int = 200) -> TemplateResponse:
+    likely, button = LIKELY[decide(Status(job.status), stop_requested=job.stop_request_id is not None)]
+    earlier = _find_request(job, request_id_for(request, "cancel", job.id))
+    shown: dict[str, Any] = {"form": form, "effects": [likely], "button": button, "is_dangerous": True}
+    if earlier is not None:
+        answer, anew = export_url(job.id, "cancel_answer", earlier.id), next_request_query(request)
+        links = ((_("Show the outcome"), answer), (_("Make a new request"), anew))
+        shown["notice"] = Notice("grey", _("You have already made this request."), (), links)
+    return render_export_page(request, job, "admin/exports/form.html", str(TITLE), status=status, **shown)
+
+
+def _answer(request: HttpRequest, job: ExportJob, answer: CancellationAnswer) -> HttpResponseBase:
+    match answer:
+        case Recorded(recorded):
+            return HttpResponseRedirect(export_url(job.id, "cancel_answer", recorded.id))
+        case Busy(_, cause, retry_after_seconds):
+            sentence = BUSY if cause is BusyCause.REFUSED else BUSY_UNKNOWN
+            return render_busy(request, sentence, export_url(job.id), retry_after_seconds)
+        case RequestIdReused():
+            links = ((_("Make a new request"), export_url(job.id, "cancel") + next_request_query(request)),)
+            return render_export_notice(request, job, str(TITLE), Notice("red", str(REUSED), links=links), status=409)
+        case NotFound():
+            return render_export_notice(request, job, str(TITLE), Notice("red", str(NOT_FOUND)), status=404)
+        case _:
+            assert_never(answer)
+
+
+@require_safe
+def answer_view(request: HttpRequest, job: ExportJob, request_id: UUID) -> TemplateResponse:
+    """Show what was recorded for one request, and the export's state now; it is followed until it has ended."""
+    recorded = _find_request(job, request_id)
+    if recorded is None:
+        raise Http404
+    history = load_history(job)
+    facts = [
+        (_("Recorded"), format_html(_("{} by {}"), clock_tag(recorded.recorded_at), name_actor(recorded.requested_by))),
+        (_("Reason"), recorded.reason or "—"),
+        (_("Request ID"), id_tag(recorded.id)),
+    ]
+    shown: dict[str, Any] = {"history": history, "notice": describe_cancellation(recorded, history), "facts": facts}
+    return render_export_page(request, job, "admin/exports/notice.html", _("Cancellation request"), **shown)
+
+
+def _find_request(job: ExportJob, request_id: UUID) -> CancellationRequest | None:
+    return CancellationRequest.objects.filter(tenant_id=job.tenant_id, id=request_id, job_id=job.id).first()
+
+
+CANCEL = Verb(
+    name="cancel",
+    label=gettext_lazy("Cancel"),
+    permission="cancel_exportjob",
+    view=cancel_view,
+    is_offered=lambda job: job.status in {Status.QUEUED, Status.RUNNING},
+    is_dangerous=True,
+    pages=(("<uuid:request_id>/", "cancel_answer", answer_view),),
+)

@@ -1,0 +1,140 @@
+"""The export list, its CSV download, and the URLs of all export pages."""
+
+import csv
+import io
+from collections import Counter
+from collections.abc import Iterator
+from typing import Any, Final
+
+from django.contrib import messages
+from django.db.models import OuterRef, Q, QuerySet, Subquery
+from django.http import HttpRequest, HttpResponseRedirect, StreamingHttpResponse
+from django.http.response import HttpResponseBase
+from django.urls import URLPattern, path, reverse
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+from django.views.decorators.http import require_safe
+
+from exports.admin.base import ConsoleAdmin, require_permission
+from exports.admin.exports.action_page import export_urls
+from exports.admin.exports.bulk import BULK_VERBS, bulk_view, describe_unfinished, plan_view, table_view
+from exports.admin.exports.detail import contacts_view, export_view, receipt_view
+from exports.admin.exports.filter_form import TABS, ExportFilterForm
+from exports.admin.exports.start import StartExportView
+from exports.admin.exports.summaries import build_rows
+from exports.admin.formats import escape_formula, format_count
+from exports.admin.views import PAGE_SIZE, ConsoleView, paginate
+from exports.models import AuthorizedFile, ExportJob
+from exports.queries.exports import NEWEST_FIRST
+from exports.queries.keyset import Keyset
+from exports.states import Status
+
+COUNTED_TABS: Final = ("in_progress", Status.OUTCOME_UNKNOWN, "failed")
+MAX_TAB_COUNT: Final = 100
+MAX_DOWNLOAD_ROWS: Final = 50_000
+CSV_COLUMNS: Final = {
+    "id": "id",
+    "tenant": "tenant__slug",
+    "partner": "destination__name",
+    "status": "status",
+    "failure_reason": "failure_reason",
+    "created_at": "created_at",
+    "created_by": "created_by",
+    "authorized_at": "delivery_authorized_at",
+    "file_name": "expected_file_name",
+    "rows": "file_rows",
+    "bytes": "expected_file_bytes",
+    "sha256": "expected_file_sha256",
+    "replaces": "replaces_job_id",
+}
+"""The ORM lookup of each CSV header."""
+
+
+class ExportListView(ConsoleView):
+    """Lists exports, newest first, or oldest first when filtered to those that need attention."""
+
+    permission_required = "exports.view_exportjob"
+    template_name = "admin/exports/export_list.html"
+    title = gettext_lazy("Exports")
+
+    def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
+        """Add the filter, tabs, rows and bulk actions."""
+        request = self.request
+        form = ExportFilterForm(request, request.GET)
+        exports, active = form.get_exports_in_any_status(), form.describe()
+        keyset = Keyset(
+            NEWEST_FIRST.columns,
+            descending="attention" not in active,
+            partitions=tuple(Q(status=status) for status in form.statuses),
+        )
+        page = paginate(request, exports, keyset, PAGE_SIZE)
+        verbs = {name: verb for name, verb in BULK_VERBS.items() if request.user.has_perm(f"exports.{verb.permission}")}
+        if form.cleaned_data.get("status") in TABS:
+            active.pop("status", None)
+        return super().get_context_data(
+            form=form,
+            is_filtered=bool(active or form.errors),
+            hidden_filters=[text for name, text in active.items() if form[name].is_hidden],
+            tabs=list(_build_tabs(exports)),
+            page=page,
+            rows=build_rows(request, page.rows),
+            bulk_verbs=verbs,
+            unfinished=describe_unfinished(request) if verbs else [],
+            **kwargs,
+        )
+
+
+def _build_tabs(exports: QuerySet[ExportJob]) -> Iterator[tuple[str, str, str]]:
+    """Yield each tab's parameter value, label and count. Counts are capped, so their cost is bounded."""
+    newest = exports.order_by(*NEWEST_FIRST.ordering()).values_list("status", flat=True)
+    first, *others = (newest.filter(status=status)[:MAX_TAB_COUNT] for key in COUNTED_TABS for status in TABS[key][1])
+    counts = Counter(first.union(*others, all=True))
+    for key, (label, statuses) in TABS.items():
+        count = sum(counts[status] for status in statuses)
+        yield key, str(label), format_count(count, MAX_TAB_COUNT) if count else ""
+
+
+@require_safe
+def download_view(request: HttpRequest) -> HttpResponseBase:
+    """Stream all exports that match the filter as CSV, with times in UTC. Too many are refused, never truncated."""
+    require_permission(request, "exports.view_exportjob")
+    form = ExportFilterForm(request, request.GET)
+    back = HttpResponseRedirect(f"{reverse('admin:exports_exportjob_changelist')}?{request.GET.urlencode()}")
+    if not form.is_valid():
+        return back
+    exports = form.get_exports().order_by(*NEWEST_FIRST.ordering())
+    if exports[MAX_DOWNLOAD_ROWS:].exists():
+        message = _("More than {:,} exports match. Choose a shorter date range.").format(MAX_DOWNLOAD_ROWS)
+        messages.warning(request, message)
+        return back
+    headers = {"Content-Disposition": 'attachment; filename="exports.csv"'}
+    return StreamingHttpResponse(_write_csv(exports), content_type="text/csv; charset=utf-8", headers=headers)
+
+
+def _write_csv(exports: QuerySet[ExportJob]) -> Iterator[str]:
+    yield ",".join(CSV_COLUMNS) + "\r\n"
+    file_rows = Subquery(AuthorizedFile.objects.filter(attempt_id=OuterRef("attempt_id")).values("rows"))
+    for row in exports.annotate(file_rows=file_rows).values_list(*CSV_COLUMNS.values()).iterator():
+        line = io.StringIO()
+        csv.writer(line).writerow(cell.hex() if isinstance(cell, bytes) else escape_formula(cell) for cell in row)
+        yield line.getvalue()
+
+
+class ExportJobAdmin(ConsoleAdmin):
+    """Serves the export pages under the admin's standard URLs."""
+
+    def get_urls(self) -> list[URLPattern]:
+        """Return the URL patterns of the list, bulk actions and single exports."""
+        view = self.admin_site.admin_view
+        return [
+            path("", view(ExportListView.as_view()), name="exports_exportjob_changelist"),
+            path("start/", view(StartExportView.as_view()), name="exports_exportjob_start"),
+            path("download/", view(download_view), name="exports_exportjob_download"),
+            path("many/", view(plan_view), name="exports_exportjob_many"),
+            path("many/<uuid:action_id>/", view(bulk_view), name="exports_exportjob_bulk"),
+            path("many/<uuid:action_id>/table/", view(table_view), name="exports_exportjob_bulk_table"),
+            path("<str:job_id>/change/", view(export_view), name="exports_exportjob_change"),
+            path("<str:job_id>/receipt/", view(receipt_view), name="exports_exportjob_receipt"),
+            path("<str:job_id>/contacts/", view(contacts_view), name="exports_exportjob_contacts"),
+            *export_urls(view),
+        ]

@@ -1,0 +1,197 @@
+"""The read-only pages of one export: its detail page, its receipt and its contacts."""
+
+import json
+from collections.abc import Iterator
+from dataclasses import replace
+from typing import Any
+
+from django.core.exceptions import BadRequest
+from django.db.models import Model
+from django.http import HttpRequest, HttpResponse
+from django.template.loader import render_to_string
+from django.template.response import TemplateResponse
+from django.utils.translation import gettext as _
+from django.views.decorators.http import require_safe
+from rest_framework.renderers import JSONRenderer
+
+from exports.actions.create_replacement import find_refusal
+from exports.admin.base import CURSOR_VAR, audit, require_permission
+from exports.admin.exports.action_page import (
+    export_breadcrumbs,
+    export_url,
+    find_verbs,
+    get_export_or_404,
+    name_export,
+    render_export_notice,
+    render_export_page,
+)
+from exports.admin.exports.selections import describe_selection
+from exports.admin.exports.status_text import DISPUTED, StatusText, describe_next, describe_status
+from exports.admin.exports.timeline import build_stages, build_timeline
+from exports.admin.page import Notice, render_page
+from exports.admin.partners.describe import describe_column, describe_condition, describe_counts
+from exports.admin.system.holds import end_links
+from exports.admin.system.rewinds import describe_lost_delivery
+from exports.admin.views import PAGE_SIZE
+from exports.contacts.fields import get_fields
+from exports.contracts.versions import find_contract
+from exports.files.counts import BuildCounts
+from exports.models import AuthorizedFile, Contact, ContactField, ExportJob, Hold
+from exports.queries.exported_contacts import list_contact_numbers
+from exports.queries.history import MOST_ROWS, History, load_history
+from exports.queries.holds import HoldInForce, find_hold
+from exports.queries.keyset import Page
+from exports.queries.receipts import NO_RECEIPT, build_receipt
+from exports.states import TERMINAL, HoldCause, Status
+
+MAX_DUMP_LENGTH = 65_536
+"""Characters of one table's raw rows under "Technical details"."""
+MAX_CURSOR_DIGITS = 14
+
+
+@require_safe
+def export_view(request: HttpRequest, job_id: str) -> TemplateResponse:
+    """Show an export's status, next action, stages, timeline and file."""
+    job = get_export_or_404(request, job_id)
+    history = load_history(job)
+    held, refused = find_hold(job)
+    state = describe_status(history, held)
+    if warning := describe_lost_delivery(history):
+        state = replace(state, detail=f"{held.reason} {warning}" if held else warning)
+    context: dict[str, Any] = {
+        "job": job,
+        "history": history,
+        "state": state,
+        "next": describe_next(job, held, refused),
+        "is_live": job.status not in TERMINAL,
+        "buttons": list(_list_buttons(request, history, state, held))[::-1],
+        "is_delayed": held is not None and held.cause == HoldCause.DELAYED,
+        "size_change": _compare_with_previous(history),
+        "stages": build_stages(history, state),
+        "timeline": build_timeline(history),
+        "event_limit": MOST_ROWS if len(history.events) == MOST_ROWS else None,
+        "records": list(_dump_records(history)),
+        **_describe_content(history),
+    }
+    if job.status == Status.OUTCOME_UNKNOWN:
+        context["partner_message"] = render_to_string("admin/exports/partner_message.txt", context)
+    return render_page(request, "admin/exports/export.html", name_export(job), export_breadcrumbs(job)[:1], **context)
+
+
+def _list_buttons(
+    request: HttpRequest, history: History, state: StatusText, held: HoldInForce | None
+) -> Iterator[tuple[str, str, str]]:
+    """Yield the label, URL and CSS class of each button, the most important first."""
+    job = history.job
+    if held is not None and held.id is not None:
+        holds = Hold.objects.select_related("destination").filter(id=held.id)
+        yield from ((label, url, "primary") for label, url in end_links(request, holds))
+    verbs = find_verbs(request, job)
+    if "replace" in verbs and (history.replacement is not None or find_refusal(job, ExportJob.objects.db)):
+        verbs.pop("replace", None)
+    if job.status == Status.COMPLETED and state.badge is not DISPUTED:
+        verbs.pop("set_aside", None)
+    next_steps = ("correct",) if state.badge is DISPUTED else ("reconcile", "replace")
+    primary = next((name for name in next_steps if name in verbs), None)
+    for name, verb in sorted(verbs.items(), key=lambda item: item[0] != primary):
+        label = _("Undo dismissal") if name == "set_aside" and history.dismissal else str(verb.label)
+        style = "dangerous" if verb.is_dangerous else ""
+        yield label, export_url(job.id, name), "primary" if name == primary else style
+
+
+def _describe_content(history: History) -> dict[str, Any]:
+    """Return the context of `export_content.html`: what the file contains, or would contain if it were built now."""
+    job = history.job
+    version = job.destination.active_contract if job.status == Status.QUEUED else history.contract_version
+    contract = find_contract(version.id) if version else None
+    narrowed_by = describe_selection(history.selection) if history.selection else []
+    if contract is None:
+        return {"narrowed_by": narrowed_by}
+    fields = get_fields(job.tenant_id)
+    counts = BuildCounts.model_validate(history.file.counts) if history.file and history.file.counts else None
+    return {
+        "version": version,
+        "contract": contract,
+        "conditions": [describe_condition(condition, fields) for condition in contract.filters],
+        "narrowed_by": narrowed_by,
+        "columns": [describe_column(column, fields) for column in contract.columns],
+        "counts": counts,
+        "exceptions": list(describe_counts(counts, fields)) if counts else [],
+    }
+
+
+def _compare_with_previous(history: History) -> str:
+    """Return the change in rows since the partner's previous delivery, such as "+1.2%", or an empty string."""
+    job = history.job
+    if history.file is None or job.delivery_authorized_at is None or history.selection:
+        return ""
+    earlier = ExportJob.objects.filter(
+        destination_id=job.destination_id,
+        status=Status.COMPLETED,
+        delivery_authorized_at__lt=job.delivery_authorized_at,
+    )
+    attempt = earlier.order_by("-delivery_authorized_at").values("attempt_id")[:1]
+    previous = AuthorizedFile.objects.filter(attempt_id__in=attempt).first()
+    if previous is None or previous.rows in {0, history.file.rows}:
+        return ""
+    return f"{history.file.rows / previous.rows - 1:+.1%}"
+
+
+def _dump_records(history: History) -> Iterator[tuple[str, int, str]]:
+    """Yield the name, row count and JSON of each table that has rows about the export."""
+    single = (history.job, history.request, history.file, history.progress)
+    tables: list[list[Any]] = [[each] for each in single if each is not None]
+    tables += [history.events, history.cancellations, history.wake_ups, history.terms, history.rejections]
+    for rows in filter(None, (*tables, history.set_asides)):
+        # ASCII escapes keep control characters and direction marks in a partner's messages visible.
+        text = json.dumps([_get_columns(row) for row in rows], indent=1, default=_to_text)
+        yield rows[0]._meta.db_table, len(rows), text[:MAX_DUMP_LENGTH]  # noqa: SLF001 - documented by Django
+
+
+def _get_columns(row: Model) -> dict[str, Any]:
+    fields = row._meta.concrete_fields  # noqa: SLF001 - documented by Django
+    return {field.attname: getattr(row, field.attname) for field in fields if field.column}
+
+
+def _to_text(value: object) -> str:
+    return bytes(value).hex() if isinstance(value, bytes | memoryview) else str(value)
+
+
+@require_safe
+def receipt_view(request: HttpRequest, job_id: str) -> HttpResponse:
+    """Show the printable delivery receipt or, with `?format=json`, download the same document as the API returns."""
+    job, title = get_export_or_404(request, job_id), _("Delivery receipt")
+    history = load_history(job)
+    receipt = build_receipt(history)
+    if receipt is None:
+        return render_export_notice(request, job, title, Notice("grey", NO_RECEIPT), status=409)
+    if request.GET.get("format") == "json":
+        content = JSONRenderer().render(receipt, renderer_context={"indent": 2})
+        headers = {"Content-Disposition": f'attachment; filename="receipt-{job.id}.json"'}
+        return HttpResponse(content, content_type="application/json", headers=headers)
+    context = {"history": history, "receipt": receipt, "is_live": False, **_describe_content(history)}
+    return render_export_page(request, job, "admin/exports/receipt.html", title, **context)
+
+
+@require_safe
+def contacts_view(request: HttpRequest, job_id: str) -> TemplateResponse:
+    """List the contacts in an export's file with their current values, and record the access in the audit log."""
+    job = get_export_or_404(request, job_id)
+    require_permission(request, "exports.view_contact")
+    cursor = request.GET.get(CURSOR_VAR, "0")
+    if not cursor.isdecimal() or len(cursor) > MAX_CURSOR_DIGITS:
+        raise BadRequest("Invalid cursor.")
+    numbers = list_contact_numbers(job, start=int(cursor), limit=PAGE_SIZE + 1)
+    following = str(numbers.pop()) if len(numbers) > PAGE_SIZE else None
+    contacts = Contact.objects.filter(tenant_id=job.tenant_id).in_bulk(numbers)
+    fields = get_fields(job.tenant_id)
+    shown = [fields[key] for key in ("given_name", "family_name", "email") if key in fields]
+    rows = [(contact, _get_values(contact, shown) if contact else []) for contact in map(contacts.get, numbers)]
+    audit(request, "Viewed the contacts of an export", job)
+    context: dict[str, Any] = {"fields": shown, "page": Page(rows, following, None)}
+    return render_page(request, "admin/exports/export_contacts.html", _("Contacts"), export_breadcrumbs(job), **context)
+
+
+def _get_values(contact: Contact, fields: list[ContactField]) -> list[str]:
+    originals = dict(enumerate(contact.originals, start=1))
+    return [originals.get(field.position) or "" for field in fields]

@@ -1,0 +1,51 @@
+"""Dismisses an export from "Needs attention", or undoes the dismissal."""
+
+from django.contrib import messages
+from django.http import HttpRequest, HttpResponseRedirect
+from django.http.response import HttpResponseBase
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+from django.views.decorators.http import require_http_methods
+
+from exports.access import actor_name
+from exports.actions.dismiss_export import MAY_BE_SET_ASIDE, is_set_aside, set_aside
+from exports.admin.exports.action_page import Verb, export_url, render_export_page
+from exports.admin.forms import ActForm, long_text, posted_data
+from exports.models import ExportJob
+
+
+class SetAsideForm(ActForm):
+    """The reason for a dismissal."""
+
+    reason = long_text(gettext_lazy("Reason"), help_text=gettext_lazy("Shown in the timeline."))
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+def set_aside_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
+    """Dismiss the export or, if it is dismissed, undo that."""
+    undo = is_set_aside(job.id, ExportJob.objects.db)
+    form = SetAsideForm(posted_data(request))
+    if request.method == "POST" and form.is_valid():
+        who, reason = actor_name(request.user), form.cleaned_data["reason"]
+        if set_aside(job.id, recorded_by=who, reason=reason, undo="undo" in request.POST, using=ExportJob.objects.db):
+            messages.success(request, _("The dismissal was undone.") if undo else _("Dismissed."))
+        return HttpResponseRedirect(export_url(job.id))
+    effects = [
+        _("It appears under Needs attention again.")
+        if undo
+        else _("It no longer appears under Needs attention. You can undo this at any time."),
+        _("Nothing is sent, and the export's record stays as it is."),
+    ]
+    title = _("Undo dismissal") if undo else _("Dismiss this export")
+    shown = {"form": form, "effects": effects, "button": title, "button_name": "undo" if undo else "set_aside"}
+    status = 400 if form.errors else 200
+    return render_export_page(request, job, "admin/exports/form.html", title, status=status, **shown)
+
+
+SET_ASIDE = Verb(
+    name="set_aside",
+    label=gettext_lazy("Dismiss"),
+    permission="set_aside_exportjob",
+    view=set_aside_view,
+    is_offered=lambda job: job.status in MAY_BE_SET_ASIDE,
+)

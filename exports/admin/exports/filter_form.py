@@ -1,0 +1,142 @@
+"""The filter form that the export list, its CSV download and bulk actions share."""
+
+from collections.abc import Mapping
+from datetime import date, datetime, time, timedelta
+from typing import Any, Final
+
+from django import forms
+from django.core.exceptions import BadRequest
+from django.db.models import Q, QuerySet
+from django.http import HttpRequest, QueryDict
+from django.utils import timezone
+from django.utils.functional import Promise
+from django.utils.translation import gettext_lazy as _
+
+from exports.access import TenantScope
+from exports.admin.base import CURSOR_VAR, selected_scope, tenant_scope
+from exports.admin.exports.status_text import BADGES
+from exports.admin.forms import MOST_CHOICES
+from exports.models import Destination, ExportJob, Tenant
+from exports.queries.attention import find_attention
+from exports.queries.exports import any_of, match_creators, search_exports, visible_exports
+from exports.states import Status
+
+IN_PROGRESS: Final = (Status.QUEUED, Status.RUNNING, Status.DELIVERING)
+TABS: Final[Mapping[str, tuple[Promise, tuple[Status, ...]]]] = {
+    "": (_("All"), ()),
+    "in_progress": (_("In progress"), IN_PROGRESS),
+    Status.OUTCOME_UNKNOWN: (_("Outcome unknown"), (Status.OUTCOME_UNKNOWN,)),
+    "failed": (_("Failed"), (Status.FAILED, Status.REJECTED)),
+    Status.COMPLETED: (_("Delivered"), (Status.COMPLETED,)),
+    "cancelled": (_("Cancelled"), (Status.CANCELED, Status.STOPPED)),
+}
+"""The label and statuses of each tab, by the value of the `status` parameter. Any single status is valid too."""
+STATUS_LABELS: Final = {key: badge.label for key, badge in BADGES.items()} | {key: tab[0] for key, tab in TABS.items()}
+
+
+class DateRangeForm(forms.Form):
+    """An optional range of days in the user's time zone. Both ends are inclusive."""
+
+    start = forms.DateField(label=_("From"), required=False, widget=forms.DateInput({"type": "date"}))
+    end = forms.DateField(label=_("To"), required=False, widget=forms.DateInput({"type": "date"}))
+
+    def clean_end(self) -> date | None:
+        """Reject a range that ends before it starts."""
+        end: date | None = self.cleaned_data["end"]
+        if end and end < (self.cleaned_data.get("start") or end):
+            raise forms.ValidationError(_("The end date is before the start date."))
+        return end
+
+    def get_range(self, column: str) -> Q:
+        """Return the condition that a timestamp column lies within the range."""
+        condition, zone = Q(), timezone.get_current_timezone()
+        if start := self.cleaned_data["start"]:
+            condition &= Q(**{f"{column}__gte": datetime.combine(start, time.min, zone)})
+        if end := self.cleaned_data["end"]:
+            condition &= Q(**{f"{column}__lte": datetime.combine(end, time.max, zone)})
+        return condition
+
+
+class ExportFilterForm(DateRangeForm):
+    """Selects exports. Hidden fields are set by tabs and by links from other pages.
+
+    The filter fails closed, because bulk actions use it: an invalid value matches nothing, and an unknown parameter
+    raises BadRequest.
+    """
+
+    q = forms.CharField(
+        label=_("Search"),
+        required=False,
+        widget=forms.SearchInput({"placeholder": _("Search by partner, file name or ID"), "autocomplete": "off"}),
+    )
+    destination = forms.ModelChoiceField(Destination.objects.none(), label=_("Partner"), required=False)
+    created_by = forms.CharField(
+        label=_("Started by"), required=False, widget=forms.TextInput({"placeholder": _("Started by"), "size": 9})
+    )
+    status = forms.ChoiceField(label=_("Status"), choices=STATUS_LABELS, required=False, widget=forms.HiddenInput)
+    tenant = forms.ModelChoiceField(
+        Tenant.objects.none(), to_field_name="slug", label=_("Tenant"), required=False, widget=forms.HiddenInput
+    )
+    age = forms.ChoiceField(
+        label=_("Created"), choices={"day": _("Last 24 hours")}, required=False, widget=forms.HiddenInput
+    )
+    attention = forms.ChoiceField(
+        label=_("Needs attention"), choices={"yes": _("Yes")}, required=False, widget=forms.HiddenInput
+    )
+
+    def __init__(self, request: HttpRequest, data: QueryDict) -> None:
+        super().__init__(data)
+        if unknown := data.keys() - {*self.fields, CURSOR_VAR, "csrfmiddlewaretoken"}:
+            raise BadRequest(f"Unknown filters: {sorted(unknown)}")
+        fields: dict[str, Any] = self.fields
+        partners = Destination.objects.select_related("tenant")
+        fields["destination"].queryset = tenant_scope(request).narrow(partners)
+        fields["tenant"].queryset = tenant_scope(request).narrow(Tenant.objects.all(), "id")
+        self.full_clean()
+
+        # A link to one partner or tenant takes precedence over the tenant switcher.
+        partner, tenant = self.cleaned_data.get("destination"), self.cleaned_data.get("tenant")
+        tenant = tenant or (partner and partner.tenant)
+        self.scope = TenantScope(frozenset({tenant.id})) if tenant else selected_scope(request)
+
+        offered = [*selected_scope(request).narrow(partners)[:MOST_CHOICES], *([partner] if partner else [])]
+        has_many_tenants = len({each.tenant_id for each in offered}) > 1
+        labels = {each.id: f"{each} ({each.tenant})" if has_many_tenants else each.name for each in offered}
+        fields["destination"].widget.choices = [("", _("All partners")), *labels.items()]
+
+    @property
+    def statuses(self) -> tuple[Status, ...]:
+        """The selected statuses; empty for all."""
+        value = self.cleaned_data.get("status", "")
+        return TABS[value][1] if value in TABS else (Status(value),)
+
+    def get_exports(self) -> QuerySet[ExportJob]:
+        """Return the exports that match every filter."""
+        rows = self.get_exports_in_any_status()
+        return rows.filter(status__in=self.statuses) if self.statuses else rows
+
+    def get_exports_in_any_status(self) -> QuerySet[ExportJob]:
+        """Return the exports that match every filter except the status."""
+        if not self.is_valid():
+            return visible_exports(self.scope).none()
+        values = self.cleaned_data
+        rows = visible_exports(self.scope).filter(self.get_range("created_at"))
+        if values["destination"]:
+            rows = rows.filter(destination=values["destination"])
+        if values["created_by"]:
+            rows = rows.filter(created_by__in=match_creators(values["created_by"]))
+        if values["age"]:
+            rows = rows.filter(created_at__gte=timezone.now() - timedelta(days=1))
+        if values["attention"]:
+            rows = rows.filter(any_of("id", find_attention(self.scope)))
+        return search_exports(rows, values["q"], self.scope) if values["q"] else rows
+
+    def describe(self) -> dict[str, list[str]]:
+        """Return the label and the readable value of each active filter, by field name."""
+        described = {}
+        for name, value in self.cleaned_data.items():
+            field: Any = self.fields[name]
+            if value:
+                text = dict(field.choices)[value] if type(field) is forms.ChoiceField else value  # type: ignore[arg-type] # no groups
+                described[name] = [str(field.label), str(text)]
+        return described

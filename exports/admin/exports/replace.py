@@ -1,0 +1,185 @@
+"""The pages on which a named user replaces an export and records an overwrite agreement (I8)."""
+
+from typing import Any, assert_never
+from urllib.parse import urlencode
+from uuid import UUID
+
+from django.contrib import messages
+from django.http import HttpRequest, HttpResponseRedirect
+from django.http.response import HttpResponseBase
+from django.utils.html import format_html
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+from django.views.decorators.http import require_http_methods
+
+from exports.access import actor_name
+from exports.actions import create_replacement as action
+from exports.actions.create_export import Created, IdReused, Repeated, Unsettled
+from exports.actions.record_agreement import Agreement, AgreementRecorded, RefTaken, record_agreement
+from exports.admin.exports.action_page import (
+    Verb,
+    export_url,
+    render_busy,
+    render_export_notice,
+    render_export_page,
+    repeat_url,
+)
+from exports.admin.exports.cancel import CANCEL
+from exports.admin.exports.replace_form import ReplaceForm, build_form
+from exports.admin.exports.status_text import BUSY_UNKNOWN, NOT_FOUND, REUSED, describe_status
+from exports.admin.forms import ActForm, long_text, past_time, posted_data, short_text
+from exports.admin.page import Notice, next_request_query, request_id_for
+from exports.contracts.versions import find_contract
+from exports.models import ExportJob
+from exports.queries.history import History, load_history
+from exports.states import REPLACEABLE_FAILURES, Status
+
+TITLE = gettext_lazy("Replace this export")
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+def replace_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
+    """Show the form, or create the replacement. A replacement is resolved to its original."""
+    original = action.original_of(job.tenant_id, job.id, ExportJob.objects.db)
+    assert original is not None, "an export that was found has an original"  # noqa: S101 - a foreign key holds it
+    history = load_history(original)
+    # The ID changes with each replacement, so that a failed one can be followed by another.
+    request_id = request_id_for(request, "replace", f"{original.id}:{len(history.related)}")
+    form = build_form(posted_data(request), history, request_id, request.GET.get("agreement", ""))
+    if form.is_valid():
+        return _replace(request, job, form)
+    if notice := _find_obstacle(request, history):
+        return render_export_notice(request, job, str(TITLE), notice, status=409 if form.is_bound else 200)
+    return _render_form(request, job, form)
+
+
+def _render_form(request: HttpRequest, job: ExportJob, form: ReplaceForm) -> HttpResponseBase:
+    context: dict[str, Any] = {"form": form, "button": _("Replace"), "is_dangerous": not form.is_unsent}
+    status = 400 if form.errors else 200
+    return render_export_page(request, job, "admin/exports/replace.html", str(TITLE), status=status, **context)
+
+
+def _replace(request: HttpRequest, job: ExportJob, form: ReplaceForm) -> HttpResponseBase:
+    replacement = action.ReplacementRequest(
+        tenant_id=form.original.tenant_id,
+        replaced_job_id=form.original.id,
+        decided_by=actor_name(request.user),
+        reason=form.cleaned_data["reason"],
+        answers=form.get_answers(),
+        overwrite_agreement_ref=form.cleaned_data["agreement"] or None,
+        job_id=form.cleaned_data["request_id"],
+    )
+    match action.create_replacement(replacement, using=ExportJob.objects.db):
+        case Created(created) | Repeated(created):
+            messages.success(request, _("The replacement was created."))
+            return HttpResponseRedirect(export_url(created.id))
+        case action.SayWhy() | action.NoSuchAgreement():  # the form checked both a moment ago
+            links = ((_("Start again"), request.path),)
+            notice = Notice("amber", _("The records have changed. No replacement was created."), links=links)
+        case action.NotReplaceable():
+            notice = _describe_not_replaceable(ExportJob.objects.get(id=form.original.id))
+        case action.ReplacementRefused(reason):
+            notice = _describe_refusal(request, job, reason)
+        case action.ReplacementExists(other_id):
+            notice = _describe_existing(request, other_id)
+        case IdReused():
+            links = ((_("Make a new request"), request.path + next_request_query(request)),)
+            notice = Notice("red", str(REUSED), links=links)
+        case action.OriginalNotFound():
+            return render_export_notice(request, job, str(TITLE), Notice("red", str(NOT_FOUND)), status=404)
+        case Unsettled():
+            return render_busy(request, BUSY_UNKNOWN, export_url(job.id), seconds=1)
+        case result:
+            assert_never(result)
+    return render_export_notice(request, job, str(TITLE), notice, status=409)
+
+
+def may_be_replaced(job: ExportJob) -> bool:
+    """Return whether the export's status allows a replacement. The statement checks again under the row lock."""
+    return job.status == Status.OUTCOME_UNKNOWN or job.failure_reason in REPLACEABLE_FAILURES
+
+
+def _is_offered(job: ExportJob) -> bool:
+    if not may_be_replaced(job):
+        return False
+    contract = find_contract(job.destination.active_contract_id)
+    return contract is None or not contract.is_sequential
+
+
+def _find_obstacle(request: HttpRequest, original: History) -> Notice | None:
+    if not may_be_replaced(original.job):
+        return _describe_not_replaceable(original.job)
+    if original.replacement is not None:
+        return _describe_existing(request, original.replacement.id)
+    reason = action.find_refusal(original.job, ExportJob.objects.db)
+    return _describe_refusal(request, original.job, reason) if reason else None
+
+
+def _describe_refusal(request: HttpRequest, job: ExportJob, reason: str) -> Notice:
+    url = repeat_url(job)
+    links = ((_("New export"), url),) if request.user.has_perm("exports.add_exportjob") else ()
+    return Notice("amber", reason, links=links)
+
+
+def _describe_not_replaceable(original: ExportJob) -> Notice:
+    status = format_html(_("The original export: {}"), describe_status(load_history(original)).text)
+    links = ((_("Open the original export"), export_url(original.id)),)
+    return Notice("amber", _("This export cannot be replaced."), (status,), links)
+
+
+def _describe_existing(request: HttpRequest, other_id: UUID | None) -> Notice:
+    if other_id is None:
+        return Notice("amber", _("Another replacement has just ended. Check its outcome before you try again."))
+    links = [(_("Open the replacement"), export_url(other_id))]
+    if CANCEL.is_allowed(request):
+        links.append((_("Cancel the replacement"), export_url(other_id, "cancel")))
+    return Notice("amber", _("This export already has a replacement."), links=tuple(links))
+
+
+class AgreementForm(ActForm):
+    """The partner's consent to overwriting a file."""
+
+    ref = short_text(gettext_lazy("Reference"), help_text=gettext_lazy("For example, a ticket number."))
+    agreed_by = short_text(gettext_lazy("Who at the partner agreed?"), help_text=gettext_lazy("Name and role."))
+    agreed_at = past_time(gettext_lazy("When?"))
+    under_contract = long_text(gettext_lazy("What was agreed, and under which contract?"))
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+def agreement_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
+    """Record an overwrite agreement, and return to the replacement form with it selected."""
+    form = AgreementForm(posted_data(request))
+    if form.is_valid():
+        agreement = Agreement(
+            tenant_id=job.tenant_id,
+            destination_id=job.destination_id,
+            recorded_by=actor_name(request.user),
+            **form.cleaned_data,
+        )
+        match record_agreement(agreement, using=ExportJob.objects.db):
+            case AgreementRecorded(ref):
+                messages.success(request, _("The agreement was recorded and is selected below."))
+                return HttpResponseRedirect(f"{export_url(job.id, 'replace')}?{urlencode({'agreement': ref})}")
+            case RefTaken():
+                form.add_error("ref", _("Another agreement has this reference. Use another one."))
+    return render_export_page(
+        request,
+        job,
+        "admin/exports/form.html",
+        _("Record an overwrite agreement"),
+        status=400 if form.errors else 200,
+        form=form,
+        effects=[_("The agreement is saved permanently. Only a replacement that selects it may overwrite a file.")],
+        button=_("Record agreement"),
+        back=export_url(job.id, "replace"),
+    )
+
+
+REPLACE = Verb(
+    name="replace",
+    label=gettext_lazy("Replace"),
+    permission="replace_exportjob",
+    view=replace_view,
+    is_offered=_is_offered,
+    pages=(("agreement/", "replace_agreement", agreement_view),),
+)

@@ -1,0 +1,157 @@
+"""The replacement form. It asks only the questions that the records do not answer (I8)."""
+
+from collections.abc import Mapping
+from dataclasses import asdict
+from typing import Any, Final
+from uuid import UUID
+
+from django import forms
+from django.db.models.functions import Coalesce
+from django.http import QueryDict
+from django.utils.functional import Promise
+from django.utils.translation import gettext_lazy as _
+
+from exports.actions.create_replacement import Answers, Judged, objections_to
+from exports.admin.forms import ActForm, conditional, hidden_uuid, long_text, radio_choice, short_text
+from exports.delivery.verdicts.evidence import AccessRevoked, PartnerStatement
+from exports.models import BulkAction, ExportJob, OverwriteAgreement
+from exports.queries.evidence_text import describe_evidence, is_persons, name_actor, reference_of
+from exports.queries.history import History
+from exports.queries.replacements import is_proven_unsent
+from exports.states import EventKind, Status
+
+MAX_AGREEMENTS: Final = 100
+QUESTIONS: Final = ("may_still_upload", "was_tried", "deduplicates")
+
+
+def _question(label: Promise, help_text: Promise) -> forms.ChoiceField:
+    return radio_choice(label, [("yes", _("Yes")), ("no", _("No"))], help_text=help_text)
+
+
+class ReplaceForm(ActForm):
+    """The reason and, unless nothing was sent, the questions about the risk of a duplicate.
+
+    `is_unsent` states that the records prove that nothing was sent. `known` holds the answers that the records give,
+    by question.
+    """
+
+    request_id = hidden_uuid()
+    reason = long_text(_("Reason"), rows=2)
+    may_still_upload = _question(
+        _("Can the first attempt still deliver its file?"),
+        _("Answer yes unless its worker has ended or can no longer reach the partner."),
+    )
+    may_still_upload_source = short_text(_("How was that checked?"))
+    was_tried = _question(_("Was the partner asked whether the file arrived?"), _("If it arrived, do not replace it."))
+    was_tried_source = short_text(_("Who was asked and when, or why not?"))
+    deduplicates = _question(
+        _("Does the partner ignore duplicates?"), _("If both files arrive, only one is processed.")
+    )
+    deduplicates_source = short_text(_("Where is that documented?"))
+    why_nevertheless = conditional(long_text(_("Why is the risk of a duplicate acceptable?"), rows=2))
+    agreement = forms.ChoiceField(
+        label=_("Overwrite agreement"),
+        required=False,
+        error_messages={"invalid_choice": _("That agreement is not on record for this partner.")},
+    )
+
+    def __init__(
+        self,
+        data: QueryDict | None,
+        *,
+        original: ExportJob,
+        is_unsent: bool,
+        known: Mapping[str, Judged],
+        initial: dict[str, Any],
+    ) -> None:
+        super().__init__(data, initial=initial)
+        self.original, self.is_unsent, self.known = original, is_unsent, known
+        self.known_answers = [(self.fields[name].label, answer) for name, answer in known.items()]
+        for name in QUESTIONS if is_unsent else known:
+            del self.fields[name], self.fields[f"{name}_source"]
+        if is_unsent:
+            del self.fields["why_nevertheless"]
+        elif original.status == Status.OUTCOME_UNKNOWN:
+            self.fields["why_nevertheless"].required = True
+        else:
+            self.fields["why_nevertheless"].help_text = _("Required if any answer leaves that risk open.")
+
+        recorded = OverwriteAgreement.objects.filter(
+            tenant_id=original.tenant_id, destination_id=original.destination_id
+        )
+        choices = [
+            (each.ref, f"{each.ref} ({each.agreed_by})") for each in recorded.order_by("-recorded_at")[:MAX_AGREEMENTS]
+        ]
+        self.fields["agreement"].choices = [("", _("None: never overwrite")), *choices]  # type: ignore[attr-defined] # declared above
+        if not choices:
+            self.fields["agreement"].widget = forms.HiddenInput()
+
+    def clean(self) -> dict[str, Any]:
+        """Require a justification if an answer leaves the risk of a duplicate open."""
+        answers = None if self.errors else self.get_answers()
+        if answers and not answers.why_nevertheless and (objections := objections_to(self.original, answers)):
+            self.add_error(
+                "why_nevertheless", _("{} Explain why that risk is acceptable.").format(" ".join(objections))
+            )
+        return self.cleaned_data
+
+    def get_answers(self) -> Answers | None:
+        """Return the answers of the records and the user, or None if no question applies."""
+        if self.is_unsent:
+            return None
+        values = self.cleaned_data
+        may_still_upload, was_tried, deduplicates = (
+            self.known.get(name) or Judged(yes=values[name] == "yes", source=values[f"{name}_source"])
+            for name in QUESTIONS
+        )
+        return Answers(
+            original_may_still_upload=may_still_upload,
+            reconciliation_was_tried=was_tried,
+            partner_deduplicates=deduplicates,
+            why_nevertheless=values["why_nevertheless"],
+        )
+
+    @property
+    def proposal(self) -> dict[str, Any]:
+        """The decision as a bulk action stores it with each export."""
+        answers = self.get_answers()
+        return {"answers": asdict(answers) if answers else None, "agreement": self.cleaned_data["agreement"] or None}
+
+
+def build_form(data: QueryDict | None, original: History, request_id: UUID, agreement: str = "") -> ReplaceForm:
+    """Return the form for replacing one original export."""
+    is_unsent = is_proven_unsent([original.job.id], ExportJob.objects.db)
+    known = {} if is_unsent else _find_known_answers(original)
+    initial = {"request_id": request_id, "agreement": agreement}
+    return ReplaceForm(data, original=original.job, is_unsent=is_unsent, known=known, initial=initial)
+
+
+def _find_known_answers(original: History) -> dict[str, Judged]:
+    if any(job.delivery_authorized_at for job in original.related):
+        return {}  # the original's records prove nothing about an earlier replacement's upload
+    known = {}
+    for event in original.of_attempt:
+        record = original.evidence.get(event.id)
+        if event.kind == EventKind.FINISHED:
+            known["may_still_upload"] = Judged(yes=False, source="Its worker recorded the end of the attempt.")
+        elif isinstance(record, AccessRevoked):
+            known["may_still_upload"] = Judged(yes=False, source=describe_evidence(record))
+        elif isinstance(record, PartnerStatement):
+            known["was_tried"] = Judged(yes=True, source=describe_evidence(record))
+        elif is_persons(event):
+            source = f"{event.kind} by {name_actor(event.observed_by)}: {reference_of(event)}"
+            known["was_tried"] = Judged(yes=True, source=source)
+    return known
+
+
+def build_bulk_form(data: QueryDict | None, action: BulkAction) -> ReplaceForm:
+    """Return one form for all exports of a bulk action. Agreements are offered only if they share one partner."""
+    jobs = ExportJob.objects.filter(id__in=action.items.values("job_id")).order_by()
+    partners = list(jobs.values("tenant_id", "destination_id").distinct()[:2])
+    has_unknown = jobs.filter(status=Status.OUTCOME_UNKNOWN).exists()
+    failed = jobs.filter(status=Status.FAILED).values_list(Coalesce("replaces_job_id", "id"), flat=True)
+    is_unsent = not has_unknown and is_proven_unsent(list(failed), jobs.db)
+    stand_in = ExportJob(
+        status=Status.OUTCOME_UNKNOWN if has_unknown else Status.FAILED, **partners[0] if len(partners) == 1 else {}
+    )
+    return ReplaceForm(data, original=stand_in, is_unsent=is_unsent, known={}, initial={"request_id": action.id})

@@ -1,0 +1,183 @@
+"""Start an export, send a waiting one now, or run a finished one again."""
+
+import uuid
+from typing import Any, assert_never
+
+import psycopg
+from django import forms
+from django.contrib import messages
+from django.db import DatabaseError
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import get_object_or_404, redirect
+from django.template.response import TemplateResponse
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+from django.views.decorators.http import require_POST, require_safe
+
+from exports.access import actor_name
+from exports.actions import create_export as creation
+from exports.actions.create_replacement import original_of
+from exports.actions.holds import send_now
+from exports.admin.base import tenant_scope
+from exports.admin.exports.action_page import Verb, export_url, render_busy, render_export_notice, repeat_url
+from exports.admin.exports.replace import REPLACE
+from exports.admin.exports.selections import SelectionForm, SelectionFormView, describe_selection
+from exports.admin.exports.status_text import BUSY_UNKNOWN, REUSED
+from exports.admin.forms import CONFIRMED, hidden_uuid
+from exports.admin.page import Breadcrumbs, Notice, render_notice
+from exports.contracts.versions import find_contract
+from exports.errors import SelectionError
+from exports.files.preview import preview_file
+from exports.files.selections import get_conditions
+from exports.files.source import ContactQuery
+from exports.models import Destination, ExportJob, Selection
+from exports.queries.exports import as_uuid
+from exports.queries.holds import find_hold
+from exports.states import TERMINAL, Status
+
+
+class StartForm(SelectionForm):
+    """A new export. `request_id` makes a repeated submission create only one."""
+
+    request_id = hidden_uuid()
+    not_before = forms.DateTimeField(
+        label=gettext_lazy("Start time"),
+        required=False,
+        validators=[creation.validate_start_time],
+        widget=forms.DateTimeInput({"type": "datetime-local"}),
+    )
+
+    def __init__(self, **kwargs: Any) -> None:
+        super().__init__(**kwargs)
+        help_text = _("In the time zone {}. Leave empty to start as soon as possible.")
+        self.fields["not_before"].help_text = help_text.format(timezone.get_current_timezone_name())
+
+    def clean_not_before(self) -> Any:
+        """Reject a past time, which is probably a typo. The time may pass while the user reviews the export."""
+        not_before = self.cleaned_data["not_before"]
+        if not_before and not_before < timezone.now() and CONFIRMED not in self.data:
+            raise forms.ValidationError(_("This time is in the past."))
+        return not_before
+
+
+class StartExportView(SelectionFormView):
+    """Collects the terms of an export, shows what would be sent, and creates it on confirmation."""
+
+    permission_required = "exports.add_exportjob"
+    template_name = "admin/exports/new_export.html"
+    form_class = StartForm
+    title = gettext_lazy("New export")
+
+    def get_breadcrumbs(self) -> Breadcrumbs:
+        """Link to the export list."""
+        return [(_("Exports"), reverse("admin:exports_exportjob_changelist"))]
+
+    def get_initial(self) -> dict[str, Any]:
+        """Add a new request ID."""
+        return super().get_initial() | {"request_id": uuid.uuid4()}
+
+    def get_previous_selection(self) -> Selection | None:
+        """Return the selection of the export that is being run again."""
+        if "selection" not in self.request.GET:
+            return None
+        selections = tenant_scope(self.request).narrow(Selection.objects.all())
+        return get_object_or_404(selections, id=as_uuid(self.request.GET["selection"]))
+
+    def form_valid(self, form: StartForm) -> HttpResponse:
+        """Show the review page, or create the export once that is confirmed."""
+        partner = form.cleaned_data["destination"]
+        if CONFIRMED in self.request.POST:
+            return self._create(form, partner)
+        job = ExportJob(id=uuid.uuid4(), tenant=partner.tenant, destination=partner, status=Status.QUEUED, version=1)
+        hold, rejections = find_hold(job)
+        context = self.get_context_data(
+            form=form,
+            partner=partner,
+            hold=hold,
+            rejections=rejections,
+            narrowed_by=describe_selection(form.selection) if form.selection else [],
+            window_seconds=creation.get_cancellation_window(partner, from_console=True),
+            **self._preview(partner, form.selection),
+        )
+        return TemplateResponse(self.request, "admin/exports/review_export.html", context)
+
+    def _preview(self, partner: Destination, selection: Selection | None) -> dict[str, Any]:
+        contract = find_contract(partner.active_contract_id)
+        if contract is None:
+            return {}
+        conditions, numbers = (get_conditions(selection), selection.numbers) if selection else ([], None)
+        try:
+            query = ContactQuery.load(partner.tenant_id, contract, conditions, numbers)
+            preview = preview_file(query, show_contacts=self.request.user.has_perm("exports.view_contact"))
+        except SelectionError as error:
+            return {"preview_error": str(error)}
+        except (DatabaseError, psycopg.Error):  # the message may quote a contact
+            return {"preview_error": _("There is no preview: the console cannot read the contacts.")}
+        return {"preview": preview, "contract": contract, "left_out": len(numbers) - preview.count if numbers else 0}
+
+    def _create(self, form: StartForm, partner: Destination) -> HttpResponse:
+        not_before = form.cleaned_data["not_before"]
+        # A user who goes back and changes the terms is requesting another export.
+        terms = (partner.id, form.selection and form.selection.id, not_before)
+        result = creation.create_export(
+            partner,
+            actor_name(self.request.user),
+            uuid.uuid5(form.cleaned_data["request_id"], " ".join(map(str, terms))),
+            selection=form.selection,
+            not_before=not_before,
+            from_console=True,
+            using=ExportJob.objects.db,
+        )
+        match result:
+            case creation.Created(job) | creation.Repeated(job):
+                return redirect(export_url(job.id))
+            case creation.IdReused():
+                notice = Notice("red", str(REUSED), links=((_("Start again"), self.request.get_full_path()),))
+                return render_notice(self.request, self.get_title(), self.get_breadcrumbs(), notice, status=409)
+            case creation.Unsettled():
+                return render_busy(self.request, BUSY_UNKNOWN, self.get_cancel_url(), seconds=1)
+            case _:
+                assert_never(result)
+
+
+@require_safe
+def again_view(request: HttpRequest, job: ExportJob) -> HttpResponse:
+    """Continue to a new export, after offering a replacement if the partner may lack this export's file."""
+    original = original_of(job.tenant_id, job.id, ExportJob.objects.db)
+    if original is None or not REPLACE.is_offered(original):
+        return redirect(repeat_url(job))
+    notes = [_("A new export is a separate delivery. If the original file arrived, the partner has both.")]
+    links = [(_("New export"), repeat_url(job))]
+    if REPLACE.is_allowed(request):
+        links.insert(0, (str(REPLACE.label), export_url(original.id, REPLACE.name)))
+    else:
+        notes.append(_("Replacing requires the role Export replacement approvers."))
+    text = _("A replacement reuses the delivery key, so that the partner receives the file only once.")
+    notice = Notice("amber", text, tuple(notes), tuple(links))
+    return render_export_notice(request, job, _("Run this export again"), notice, status=200)
+
+
+@require_POST
+def send_now_view(request: HttpRequest, job: ExportJob) -> HttpResponse:
+    """Skip the rest of an export's wait for its start time."""
+    if not send_now(job, actor_name(request.user)):
+        messages.warning(request, _("This export is no longer waiting for its start time."))
+    return redirect(export_url(job.id))
+
+
+RUN_AGAIN = Verb(
+    name="again",
+    label=gettext_lazy("Run again"),
+    permission="add_exportjob",
+    view=again_view,
+    is_offered=lambda job: job.status in TERMINAL,
+)
+SEND_NOW = Verb(
+    name="send_now",
+    label=gettext_lazy("Send now"),
+    permission="add_exportjob",
+    view=send_now_view,
+    is_offered=lambda _job: False,  # a link cannot POST, so the countdown has its own button
+)

@@ -1,0 +1,55 @@
+"""One-line summaries of exports, for the export list and for "Needs attention"."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from django.http import HttpRequest
+from django.urls import reverse
+from django.utils.translation import gettext as _
+
+from exports.admin.base import tenant_scope
+from exports.admin.exports.action_page import export_url, find_verbs
+from exports.admin.exports.status_text import DISPUTED, StatusText, describe_status
+from exports.models import ExportJob
+from exports.queries.attention import find_open_failures
+from exports.queries.history import History, load_histories, prefetch_attempts
+from exports.queries.holds import HoldInForce, find_holds
+from exports.states import HoldCause
+
+
+@dataclass(frozen=True, slots=True)
+class ExportRow:
+    """An export with its status, and the label and URL of the user's most likely next action, if any."""
+
+    job: ExportJob
+    history: History
+    state: StatusText
+    action: tuple[str, str] | None
+
+
+def build_rows(request: HttpRequest, jobs: Sequence[ExportJob]) -> list[ExportRow]:
+    """Summarize exports, which must be loaded with their destinations, in a constant number of queries."""
+    histories, holds = load_histories(jobs), find_holds(jobs)
+    prefetch_attempts(histories.values())
+    failures = find_open_failures(tenant_scope(request)).filter(id__in=[job.id for job in jobs])
+    undecided = set(failures.values_list("id", flat=True))
+    rows = []
+    for job in jobs:
+        held = holds.get(job.id)
+        state = describe_status(histories[job.id], held)
+        candidates = ["cancel", "reconcile"] if job.stop_request_id is None else []
+        if state.badge is DISPUTED:
+            candidates.append("correct")
+        elif job.id in undecided:
+            candidates.append("replace")
+        rows.append(ExportRow(job, histories[job.id], state, _choose_action(request, job, held, candidates)))
+    return rows
+
+
+def _choose_action(
+    request: HttpRequest, job: ExportJob, held: HoldInForce | None, candidates: list[str]
+) -> tuple[str, str] | None:
+    if held is not None and held.cause == HoldCause.GUARD and request.user.has_perm("exports.release_guard"):
+        return _("Review"), reverse("admin:exports_hold_end", args=[held.id])
+    verbs = find_verbs(request, job)
+    return next(((str(verbs[name].label), export_url(job.id, name)) for name in candidates if name in verbs), None)

@@ -1,0 +1,128 @@
+"""The timeline and the progress stages of an export."""
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, replace
+from datetime import datetime
+
+from django.utils.functional import Promise
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from exports.admin.exports.status_text import BADGES, OUTCOMES, StatusText, label_hold
+from exports.admin.formats import clock_tag, format_duration
+from exports.models import ExportAttemptEvent
+from exports.printable import make_printable
+from exports.queries.evidence_text import describe_evidence, name_actor
+from exports.queries.history import History
+from exports.states import RETURNED, TERMINAL, EventKind, Status
+
+
+@dataclass(frozen=True, slots=True)
+class Entry:
+    """One line of the timeline."""
+
+    at: datetime
+    title: str
+    actor: str = ""
+    note: str = ""
+
+    @property
+    def by(self) -> str:
+        """The name of the user, API client or schedule; empty for our own processes."""
+        return name_actor(self.actor) if self.actor.startswith(("user:", "client:", "schedule:")) else ""
+
+
+TITLES: Mapping[EventKind, Promise] = {
+    EventKind.DELIVERY_AUTHORIZED: gettext_lazy("Delivery authorized"),
+    EventKind.STOPPED: gettext_lazy("Stopped before delivery"),
+    EventKind.FAILED: gettext_lazy("Failed before delivery"),
+    EventKind.FINISHED: gettext_lazy("Delivery ended"),
+    EventKind.REQUEUED_BY_RECOVERY: gettext_lazy("Our worker was lost; queued again"),
+    EventKind.STOPPED_BY_RECOVERY: gettext_lazy("Stopped as requested"),
+    EventKind.ATTEMPTS_EXHAUSTED: gettext_lazy("Our worker was lost; no attempts left"),
+    EventKind.RESOLVED_BY_RECOVERY: gettext_lazy("Our worker was lost; outcome determined from the evidence"),
+    EventKind.RECONCILED: gettext_lazy("Reconciled"),
+    EventKind.CORRECTED: gettext_lazy("Record corrected"),
+}
+
+
+def build_timeline(history: History) -> list[Entry]:
+    """Return everything that happened to an export, newest first."""
+    entries = [*_list_decisions(history), *_list_holds(history), *(_describe(each, history) for each in history.events)]
+    # The sort is stable, so entries with the same time keep their causal order.
+    return sorted(entries, key=lambda entry: entry.at)[::-1]
+
+
+def _list_decisions(history: History) -> Iterator[Entry]:
+    job = history.job
+    title = _("Created") if job.replaces_job_id is None else _("Created as a replacement")
+    yield Entry(job.created_at, title, job.created_by, job.replacement_reason or "")
+    for change in history.terms:
+        title = _("Partner changed from {} to {}").format(change.from_destination.name, change.to_destination.name)
+        yield Entry(change.recorded_at, title, change.changed_by, change.reason or "")
+    for request in history.cancellations:
+        title = _("Cancellation request: {}").format(OUTCOMES[request.outcome])
+        yield Entry(request.recorded_at, title, request.requested_by, request.reason or "")
+    for rejection in history.rejections:
+        yield Entry(rejection.recorded_at, _("Not allowed"), note=" ".join(map(str, rejection.reasons)))
+    for dismissal in history.set_asides:
+        title = _("Dismissal undone") if dismissal.is_undone else _("Dismissed")
+        yield Entry(dismissal.recorded_at, title, dismissal.recorded_by, dismissal.reason)
+
+
+def _list_holds(history: History) -> Iterator[Entry]:
+    for hold in history.holds:
+        began = max(hold.created_at, history.job.created_at)
+        yield Entry(began, _("On hold: {}").format(label_hold(hold)), hold.created_by, hold.reason)
+        if hold.ended_at is not None and (history.waited_until is None or hold.ended_at <= history.waited_until):
+            yield Entry(hold.ended_at, _("Hold ended"), hold.ended_by or "", hold.ended_reason or "")
+
+
+def _describe(event: ExportAttemptEvent, history: History) -> Entry:
+    at, actor = event.recorded_at, event.observed_by or ""
+    match kind := EventKind(event.kind):
+        case EventKind.DELIVERY_EVIDENCE:
+            return Entry(at, describe_evidence(history.evidence[event.id]), actor)
+        case EventKind.CLAIMED:
+            number = sum(each.kind == kind and each.id <= event.id for each in history.events)
+            return Entry(at, _("Attempt {} started").format(number))
+        case EventKind.REQUEUED_BY_RECOVERY if event.detail == RETURNED:
+            return Entry(at, _("Queued again; the attempt does not count"))
+        case EventKind.DELIVERY_AUTHORIZED | EventKind.STOPPED:
+            return Entry(at, str(TITLES[kind]))
+    note = make_printable(event.detail or "")
+    status, _separator, reason = note.partition(": ")  # outcomes are stored as "Completed: <reason>"
+    return Entry(at, str(TITLES[kind]), actor, f"{BADGES[status].label}. {reason}" if status in BADGES else note)
+
+
+@dataclass(frozen=True, slots=True)
+class Stage:
+    """One segment of the progress bar. `tone` is empty for a stage that was not reached."""
+
+    label: str
+    note: str = ""
+    tone: str = ""
+
+
+def build_stages(history: History, state: StatusText) -> list[Stage]:
+    """Return the four stages: those passed, the one that the export is in or ended in, and those not reached."""
+    job = history.job
+    times = {event.kind: event.recorded_at for event in history.of_attempt}
+    passed = []
+    if job.status not in {Status.QUEUED, Status.CANCELED, Status.REJECTED}:
+        passed.append(Stage(_("Queued"), clock_tag(job.created_at, job.created_at), "green"))
+    if job.delivery_authorized_at is not None:
+        passed.append(Stage(_("Prepared"), _measure(times.get(EventKind.CLAIMED), job.delivery_authorized_at), "green"))
+    if job.status in {Status.COMPLETED, Status.OUTCOME_UNKNOWN}:
+        passed.append(Stage(_("Sent"), _measure(job.delivery_authorized_at, times.get(EventKind.FINISHED)), "green"))
+
+    current = Stage(str(state.badge.label), clock_tag(history.since, job.created_at), state.badge.tone)
+    if state.badge.tone == "blue" and state.summary:
+        current = replace(current, note=state.summary)
+    note = _("Not reached") if job.status in TERMINAL else ""
+    remaining = [Stage(label, note) for label in (_("Prepare"), _("Send"), _("Confirm"))]
+    return [*passed, current, *remaining[len(passed) :]]
+
+
+def _measure(start: datetime | None, end: datetime | None) -> str:
+    return format_duration(end - start) if start and end else ""

@@ -1,0 +1,1 @@
+"""Pages for email, webhook and chat notifications."""

@@ -1,0 +1,93 @@
+"""The form of a notification."""
+
+from typing import Any, Final
+
+from django import forms
+from django.http import HttpRequest
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from exports.admin.base import current_user, tenant_scope
+from exports.admin.exports.selections import PartnerField
+from exports.admin.forms import conditional
+from exports.models import Channel, Destination, Interval, Subscription, Tenant
+from exports.notifications.connections import NotAccepted, find_addresses
+from exports.notifications.messages import TEXTS
+from exports.states import FeedKind
+
+MANAGE_WEBHOOKS: Final = "exports.change_client"
+"""The permission needed for every channel other than the user's own email."""
+ROUTINE_KINDS: Final = (FeedKind.COMPLETED, FeedKind.CANCELED, FeedKind.STOPPED, FeedKind.PROPOSED)
+"""Events that report no problem. All others are selected by default."""
+
+
+class SubscriptionForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the type checker only
+    """Which events are sent where. Tenant and channel are fixed once the notification exists."""
+
+    kinds = forms.MultipleChoiceField(
+        label=gettext_lazy("Notify about"),
+        choices=[(kind.value, title) for kind, (title, _meaning) in TEXTS.items()],
+        initial=[kind.value for kind in TEXTS if kind not in ROUTINE_KINDS],
+        widget=forms.CheckboxSelectMultiple,
+    )
+    url = conditional(
+        forms.URLField(
+            label="URL",
+            assume_scheme="https",
+            help_text=gettext_lazy("The endpoint of the webhook, Slack or Teams. Leave empty for email."),
+        )
+    )
+    interval_seconds = forms.TypedChoiceField(
+        label=gettext_lazy("Maximum frequency"),
+        choices=Interval.choices,
+        coerce=int,
+        initial=Interval.HOUR,
+        help_text=gettext_lazy("The first event is sent at once, later ones in a digest. Webhooks are never delayed."),
+    )
+
+    class Meta:
+        model = Subscription
+        fields = ("tenant", "destination", "channel", "url", "interval_seconds", "kinds", "is_active")
+
+    def __init__(self, *args: Any, request: HttpRequest, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.user = current_user(request)
+        scope, exists = tenant_scope(request), self.instance.pk is not None
+        channels = list(Channel) if self.user.has_perm(MANAGE_WEBHOOKS) else [Channel.MAIL]
+        self.fields["tenant"] = forms.ModelChoiceField(
+            scope.narrow(Tenant.objects.all(), "id"), label=_("Tenant"), empty_label=None, disabled=exists
+        )
+        self.fields["destination"] = PartnerField(
+            queryset=scope.narrow(Destination.objects.select_related("tenant")),
+            label=_("Partner"),
+            empty_label=_("All partners"),
+            required=False,
+        )
+        self.fields["channel"] = forms.ChoiceField(
+            label=_("Channel"), choices=[(each.value, each.label) for each in channels], disabled=exists
+        )
+        if channels == [Channel.MAIL] or (exists and self.instance.channel == Channel.MAIL):
+            del self.fields["url"]
+
+    def clean(self) -> None:
+        """Check that the partner belongs to the tenant, and that messages can be sent to the recipient."""
+        super().clean()
+        if self.errors:
+            return
+        values = self.cleaned_data
+        if values["destination"] and values["destination"].tenant != values["tenant"]:
+            self.add_error("destination", _("This partner belongs to another tenant."))
+        if values["channel"] == Channel.MAIL:
+            self._clean_email_recipient()
+            return
+        try:
+            find_addresses(values["url"])
+        except NotAccepted as error:
+            self.add_error("url", str(error))
+
+    def _clean_email_recipient(self) -> None:
+        self.instance.user = self.user
+        if self.cleaned_data.get("url"):
+            self.add_error("url", _("Email goes to your own address. Remove the URL or choose another channel."))
+        if not self.user.email:
+            self.add_error(None, _("Your account has no email address. An owner can add one on the Team page."))

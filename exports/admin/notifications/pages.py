@@ -1,0 +1,247 @@
+"""Notifications: each user's own emails, and the webhooks and chat channels of a tenant."""
+
+from datetime import datetime, timedelta
+from functools import cached_property
+from typing import Any
+from uuid import UUID
+
+from allauth.account.decorators import reauthentication_required
+from django import forms
+from django.contrib import admin, messages
+from django.db.models import Q, QuerySet
+from django.http import Http404, HttpRequest, HttpResponse
+from django.shortcuts import get_object_or_404, redirect, render
+from django.urls import URLPattern, path, reverse
+from django.utils.decorators import method_decorator
+from django.utils.html import format_html
+from django.utils.text import Truncator
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+from django.views.decorators.csrf import csrf_exempt
+from django.views.decorators.http import require_http_methods
+
+from exports.admin.base import ConsoleAdmin, audit, tenant_scope
+from exports.admin.formats import time_tag
+from exports.admin.notifications.forms import MANAGE_WEBHOOKS, SubscriptionForm
+from exports.admin.page import Breadcrumbs, render_page
+from exports.admin.views import ConsoleFormView
+from exports.models import AuditEntry, Channel, FeedEvent, Subscription
+from exports.notifications.messages import TEXTS
+from exports.notifications.retries import MOST_REFUSED
+from exports.notifications.subscribe import OVERLAP, change_subscription, issue_secret, send_again, subscribe
+from exports.queries.keyset import Keyset
+from exports.states import FeedKind
+
+
+def find_subscriptions(request: HttpRequest) -> QuerySet[Subscription]:
+    """Return the notifications that the user may see and change."""
+    own = Q(user=request.user.pk)
+    allowed = own | Q(user=None) if request.user.has_perm(MANAGE_WEBHOOKS) else own
+    return tenant_scope(request).narrow(Subscription.objects.filter(allowed))
+
+
+def _get_title(kind: str) -> str:
+    return str(TEXTS[FeedKind(kind)][0])
+
+
+class AddSubscriptionView(ConsoleFormView):
+    """Creates a notification. Every role may subscribe to emails."""
+
+    permission_required = "exports.view_exportjob"
+    form_class = SubscriptionForm
+    title = gettext_lazy("Add a notification")
+
+    def get_breadcrumbs(self) -> Breadcrumbs:
+        """Link to the list."""
+        return [(_("Notifications"), reverse("admin:exports_subscription_changelist"))]
+
+    def get_form_kwargs(self) -> dict[str, Any]:
+        """Limit the choices to the user's tenants and permissions."""
+        return super().get_form_kwargs() | {"request": self.request}
+
+    def form_valid(self, form: SubscriptionForm) -> HttpResponse:
+        """Save the notification. A webhook continues to its signing secret."""
+        subscribe(form.instance)
+        audit(self.request, "Created notification", form.instance)
+        if form.instance.channel == Channel.WEBHOOK:
+            return redirect("admin:exports_subscription_secret", form.instance.pk)
+        return redirect("admin:exports_subscription_changelist")
+
+
+class SubscriptionView(AddSubscriptionView):
+    """Edits a notification, and shows its recent messages."""
+
+    template_name = "admin/exports/subscription.html"
+
+    @cached_property
+    def subscription(self) -> Subscription:
+        """The notification in the URL."""
+        return get_object_or_404(find_subscriptions(self.request), pk=self.kwargs["pk"])
+
+    def get_title(self) -> str:
+        """Name the channel."""
+        return str(self.subscription)
+
+    def get_form_kwargs(self) -> dict[str, Any]:
+        """Bind the form to the notification."""
+        return super().get_form_kwargs() | {"instance": self.subscription}
+
+    def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
+        """Add recent messages, undelivered events and recent changes."""
+        subscription = self.subscription
+        refused = subscription.refused.select_related("event").order_by("-since")[:MOST_REFUSED]
+        return super().get_context_data(
+            subscription=subscription,
+            is_webhook=subscription.channel == Channel.WEBHOOK,
+            attempts=[
+                attempt | {"at": datetime.fromisoformat(attempt["at"]), "title": _get_title(attempt["kind"])}
+                for attempt in subscription.last_tries
+            ],
+            undelivered=[(_get_title(each.event.kind), each) for each in refused],
+            history=AuditEntry.objects.about(subscription),
+            **kwargs,
+        )
+
+    def form_valid(self, form: SubscriptionForm) -> HttpResponse:
+        """Save the notification. A re-enabled webhook resumes where it stopped."""
+        change_subscription(self.subscription, ("destination", "kinds", "url", "interval_seconds", "is_active"))
+        changed = ", ".join(str(form[name].label) for name in form.changed_data)
+        audit(self.request, "Changed notification", self.subscription, changed)
+        messages.success(self.request, _("Saved the notification."))
+        return redirect("admin:exports_subscription_changelist")
+
+
+class BaseWebhookView(ConsoleFormView):
+    """Confirms an action on a webhook."""
+
+    permission_required = "exports.view_exportjob"
+    form_class = forms.Form
+
+    @cached_property
+    def webhook(self) -> Subscription:
+        """The webhook in the URL."""
+        return get_object_or_404(find_subscriptions(self.request), pk=self.kwargs["pk"], channel=Channel.WEBHOOK)
+
+    def get_breadcrumbs(self) -> Breadcrumbs:
+        """Link to the list and the webhook."""
+        return [
+            (_("Notifications"), reverse("admin:exports_subscription_changelist")),
+            (str(self.webhook), reverse("admin:exports_subscription_change", args=[self.webhook.pk])),
+        ]
+
+
+@method_decorator(reauthentication_required, name="dispatch")
+class IssueSecretView(BaseWebhookView):
+    """Issues a signing secret and shows it once."""
+
+    title = gettext_lazy("Issue a signing secret")
+    submit_label = gettext_lazy("Issue secret")
+
+    def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
+        """Explain the rotation."""
+        effects = (
+            _("The secret is shown once. The receiver uses it to verify the signature of each request."),
+            _("For {} hours, requests are also signed with earlier secrets.").format(OVERLAP // timedelta(hours=1)),
+        )
+        return super().get_context_data(effects=effects, **kwargs)
+
+    def form_valid(self, form: forms.Form) -> HttpResponse:  # noqa: ARG002 - the framework's signature
+        """Issue the secret."""
+        secret = issue_secret(self.webhook, Subscription.objects.db)
+        audit(self.request, "Issued signing secret", self.webhook)
+        return render_page(
+            self.request,
+            "admin/exports/shown_once.html",
+            _("New signing secret"),
+            self.get_breadcrumbs(),
+            secret=secret,
+            notes=[_("Enter it in the receiving system. Anyone who has it can forge these webhooks.")],
+            back=self.get_cancel_url(),
+        )
+
+
+class RedeliverView(BaseWebhookView):
+    """Sends one event to a webhook again."""
+
+    submit_label = gettext_lazy("Redeliver")
+    extra_context = {"effects": [gettext_lazy("The event keeps its ID, so the receiver can detect a duplicate.")]}
+
+    @cached_property
+    def event(self) -> FeedEvent:
+        """The event in the URL, which must be of the webhook's tenant."""
+        return get_object_or_404(FeedEvent, tenant=self.webhook.tenant_id, number=self.kwargs["number"])
+
+    def get_title(self) -> str:
+        """Name the event."""
+        return _("Redeliver event {}: {}").format(self.event.number, _get_title(self.event.kind))
+
+    def form_valid(self, form: forms.Form) -> HttpResponse:  # noqa: ARG002 - the framework's signature
+        """Queue the event."""
+        send_again(self.webhook, self.event, Subscription.objects.db)
+        audit(self.request, "Redelivered event", self.webhook, f"Event {self.event.number}.")
+        messages.success(self.request, _("The event is queued for delivery."))
+        return redirect(self.get_cancel_url())
+
+
+class SubscriptionAdmin(ConsoleAdmin):
+    """Lists the notifications that the user may change."""
+
+    keyset = Keyset(("id",))
+    fields = list_display = ("receiver", "about", "state")
+    list_select_related = ("tenant", "destination")
+    nothing = gettext_lazy("No notifications yet. Add one to learn about problems without opening the console.")
+
+    def get_urls(self) -> list[URLPattern]:
+        """Replace the admin's add and change pages, and add the webhook pages."""
+        view = self.admin_site.admin_view
+        return [
+            path("add/", view(AddSubscriptionView.as_view()), name="exports_subscription_add"),
+            path("<int:pk>/change/", view(SubscriptionView.as_view()), name="exports_subscription_change"),
+            path("<int:pk>/secret/", view(IssueSecretView.as_view()), name="exports_subscription_secret"),
+            path("<int:pk>/again/<int:number>/", view(RedeliverView.as_view()), name="exports_subscription_again"),
+            *super().get_urls(),
+        ]
+
+    def get_queryset(self, request: HttpRequest) -> QuerySet[Any]:
+        """Hide other users' emails."""
+        return find_subscriptions(request)
+
+    def has_view_permission(self, request: HttpRequest, obj: Any = None) -> bool:  # noqa: ARG002 - the framework's signature
+        """Allow every role."""
+        return request.user.has_perm("exports.view_exportjob")
+
+    def list_links(self, request: HttpRequest) -> list[tuple[str, str]]:  # noqa: ARG002 - the base class's signature
+        """Offer adding a notification."""
+        return [(_("Add a notification"), reverse("admin:exports_subscription_add"))]
+
+    @admin.display(description=gettext_lazy("channel"))
+    def receiver(self, subscription: Subscription) -> str:
+        """Name the channel and its host."""
+        return str(subscription)
+
+    @admin.display(description=gettext_lazy("events"))
+    def about(self, subscription: Subscription) -> str:
+        """Name the partner or tenant, and the first events."""
+        events = Truncator(", ".join(map(_get_title, subscription.kinds))).chars(80)
+        return f"{subscription.destination or subscription.tenant}: {events}"
+
+    @admin.display(description=gettext_lazy("status"))
+    def state(self, subscription: Subscription) -> str:
+        """Show whether messages are being delivered."""
+        if not subscription.is_active:
+            return _("Disabled")
+        if subscription.failing_since is None:
+            return _("Enabled")
+        return format_html(_("Failing since {}"), time_tag(subscription.failing_since))
+
+
+@csrf_exempt  # mail clients post this without a session; the key in the URL authorizes it
+@require_http_methods(["GET", "HEAD", "POST"])
+def unsubscribe_view(request: HttpRequest, key: UUID) -> HttpResponse:
+    """Unsubscribe with one click (RFC 8058). A GET changes nothing, because link scanners send one."""
+    subscription = Subscription.objects.filter(unsubscribe_key=key)
+    if not subscription.exists():
+        raise Http404
+    if request.method == "POST":
+        subscription.update(is_active=False)
+    return render(request, "unsubscribe.html", {"is_done": request.method == "POST"})

@@ -1,0 +1,109 @@
+"""The form of a schedule. Days and a time are stored as a cron expression."""
+
+from contextlib import suppress
+from datetime import datetime, time
+from typing import Any
+
+from cronsim import CronSimError
+from django import forms
+from django.utils import timezone
+from django.utils.dates import WEEKDAYS
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from exports.admin.exports.selections import SelectionForm
+from exports.contracts.checks import list_time_zones
+from exports.models import Schedule
+from exports.models.schedules import due_times
+
+DAYS: Any = (
+    ("* * *", gettext_lazy("Every day")),
+    ("* * 1-5", gettext_lazy("Monday to Friday")),
+    (gettext_lazy("Every week"), [(f"* * {number + 1}", name) for number, name in WEEKDAYS.items()]),
+    (
+        gettext_lazy("Every month"),
+        [*((f"{day} * *", f"Day {day}") for day in range(1, 29)), ("L * *", gettext_lazy("Last day"))],
+    ),
+    ("", gettext_lazy("Custom cron expression")),
+)
+"""The last three fields of a cron expression."""
+
+
+class ScheduleForm(SelectionForm):
+    """When a partner receives an export, and of which contacts."""
+
+    days = forms.ChoiceField(label=gettext_lazy("Days"), choices=DAYS, required=False, initial=DAYS[0][0])
+    at = forms.TimeField(
+        label=gettext_lazy("Time"), required=False, widget=forms.TimeInput({"type": "time"}, format="%H:%M")
+    )
+    time_zone = forms.ChoiceField(
+        label=gettext_lazy("Time zone"),
+        choices=lambda: [(name, name) for name in sorted(list_time_zones())],
+        initial=timezone.get_current_timezone_name,
+    )
+    cron_line = forms.CharField(
+        label=gettext_lazy("Cron expression"),
+        required=False,
+        max_length=200,
+        help_text=gettext_lazy("Instead of days and time, such as */30 8-17 * * 1-5."),
+    )
+    window_hours = forms.IntegerField(
+        label=gettext_lazy("Maximum delay (hours)"),
+        min_value=1,
+        max_value=168,
+        initial=12,
+        help_text=gettext_lazy("After an outage, the latest missed run still starts within this time."),
+    )
+    waits = forms.TypedChoiceField(
+        label=gettext_lazy("If the previous export is unfinished"),
+        choices=[(False, gettext_lazy("Skip the run")), (True, gettext_lazy("Wait, up to the maximum delay"))],
+        coerce=lambda value: value == "True",
+    )
+    is_on = forms.BooleanField(label=gettext_lazy("Enabled"), required=False, initial=True)
+
+    def clean(self) -> None:
+        """Build the cron expression, and reject unknown contact IDs: no user reviews a scheduled export."""
+        super().clean()
+        if self.unknown_ids:
+            self.add_error("external_ids", self.unknown_ids_message)
+        if self.errors:
+            return
+        days, at, line = (self.cleaned_data[name] for name in ("days", "at", "cron_line"))
+        if (line and at) or not (line or (days and at)):
+            raise forms.ValidationError({"at": _("Enter either days and a time, or a cron expression.")})
+        line = self.cleaned_data["cron_line"] = " ".join(line.split()) or f"{at.minute} {at.hour} {days}"
+        if find_first_run(line, self.cleaned_data["time_zone"]) is None:
+            problem = _("“{}” never runs. Enter minute, hour, day of the month, month and day of the week.")
+            self.add_error("cron_line", problem.format(line))
+
+    def get_values(self, current: Schedule | None) -> dict[str, Any]:
+        """Return the model fields of a valid form. A run that is already due stays due unless the times change."""
+        values = {name: self.cleaned_data[name] for name in ("cron_line", "time_zone", "window_hours", "waits")}
+        times = (values["cron_line"], values["time_zone"])
+        if not self.cleaned_data["is_on"]:
+            values["next_run_at"] = None
+        elif current is None or current.next_run_at is None or (current.cron_line, current.time_zone) != times:
+            values["next_run_at"] = find_first_run(*times)
+        return values | {"selection": self.selection}
+
+
+def get_initial_values(schedule: Schedule) -> dict[str, Any]:
+    """Return a schedule as form values, with days and a time if they can express its cron expression."""
+    values = {
+        "destination": schedule.destination_id,
+        "time_zone": schedule.time_zone,
+        "window_hours": schedule.window_hours,
+        "waits": schedule.waits,
+        "is_on": schedule.next_run_at is not None,
+    }
+    minute, hour, days = schedule.cron_line.split(maxsplit=2)
+    if minute.isdigit() and hour.isdigit() and forms.ChoiceField(choices=DAYS).valid_value(days):
+        return values | {"days": days, "at": time(int(hour), int(minute))}
+    return values | {"days": "", "cron_line": schedule.cron_line}
+
+
+def find_first_run(line: str, time_zone: str) -> datetime | None:
+    """Return the next due time of a cron expression, or None if it is malformed or never due."""
+    with suppress(CronSimError):
+        return next(due_times(line, time_zone, timezone.now()), None)
+    return None

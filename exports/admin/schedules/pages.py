@@ -1,0 +1,173 @@
+"""Schedules, with their upcoming and recent runs."""
+
+from functools import cached_property
+from itertools import islice
+from typing import Any
+from zoneinfo import ZoneInfo
+
+from django.contrib import admin, messages
+from django.db import transaction
+from django.db.models import OuterRef, QuerySet, Subquery
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import get_object_or_404, redirect
+from django.urls import URLPattern, path, reverse
+from django.utils import timezone
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from exports.admin.base import ConsoleAdmin, audit, tenant_scope
+from exports.admin.exports.selections import SelectionFormView, describe_selection
+from exports.admin.page import Breadcrumbs
+from exports.admin.schedules.forms import ScheduleForm, get_initial_values
+from exports.files.selections import save_selection
+from exports.models import AuditEntry, Destination, RunOutcome, Schedule, ScheduleRun, Selection
+from exports.queries.keyset import Keyset
+
+MAX_UPCOMING_RUNS = 5
+MAX_RECENT_RUNS = 20
+
+
+class AddScheduleView(SelectionFormView):
+    """Creates a schedule."""
+
+    permission_required = "exports.add_schedule"
+    template_name = "admin/exports/schedule.html"
+    form_class = ScheduleForm
+    title = gettext_lazy("Add a schedule")
+    audit_action = "Created schedule"
+
+    def get_breadcrumbs(self) -> Breadcrumbs:
+        """Link to the list."""
+        return [(_("Schedules"), reverse("admin:exports_schedule_changelist"))]
+
+    def form_valid(self, form: ScheduleForm) -> HttpResponse:
+        """Save the schedule and show its upcoming runs."""
+        with transaction.atomic(using=Schedule.objects.db):
+            if form.selection is not None:
+                save_selection(form.selection)
+            schedule = self.save(form)
+            state = "Enabled" if schedule.next_run_at else "Disabled"
+            contacts = "Selected" if form.selection else "All"
+            detail = f"{state}. {schedule}. {contacts} contacts to {schedule.destination}."
+            audit(self.request, self.audit_action, schedule, detail, tenant_id=schedule.destination.tenant_id)
+        messages.success(self.request, _("Saved the schedule."))
+        return redirect("admin:exports_schedule_change", schedule.id)
+
+    def save(self, form: ScheduleForm) -> Schedule:
+        """Insert the row."""
+        return Schedule.objects.create(destination=form.cleaned_data["destination"], **form.get_values(None))
+
+
+class ScheduleView(AddScheduleView):
+    """Shows a schedule, and edits it if the user may."""
+
+    audit_action = "Changed schedule"
+
+    @cached_property
+    def schedule(self) -> Schedule:
+        """The schedule in the URL."""
+        schedules = Schedule.objects.select_related("destination", "selection")
+        in_scope = tenant_scope(self.request).narrow(schedules, "destination__tenant_id")
+        return get_object_or_404(in_scope, id=self.kwargs["schedule_id"])
+
+    def get_permission_required(self) -> list[str]:
+        """Let every role read the page."""
+        return ["exports.view_schedule" if self.request.method in {"GET", "HEAD"} else "exports.change_schedule"]
+
+    def get_title(self) -> str:
+        """Name the partner."""
+        return _("Schedule for {}").format(self.schedule.destination)
+
+    def get_partners(self) -> QuerySet[Destination]:
+        """Return only the schedule's partner, to which its past runs belong."""
+        return Destination.objects.filter(id=self.schedule.destination_id)
+
+    def get_previous_selection(self) -> Selection | None:
+        """Return the schedule's selection."""
+        selection: Selection | None = self.schedule.selection
+        return selection
+
+    def get_initial(self) -> dict[str, Any]:
+        """Return the schedule's values."""
+        return get_initial_values(self.schedule)
+
+    def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
+        """Add the runs and recent changes."""
+        schedule, first = self.schedule, self.schedule.next_run_at
+        runs = schedule.runs.order_by("-due_at")[:MAX_RECENT_RUNS]
+        return super().get_context_data(
+            schedule=schedule,
+            narrowed_by=describe_selection(schedule.selection) if schedule.selection else [],
+            upcoming=[first, *islice(schedule.due_times(first), MAX_UPCOMING_RUNS - 1)] if first else [],
+            runs=[(run, RunOutcome(run.outcome).label) for run in runs],
+            history=AuditEntry.objects.about(schedule),
+            **kwargs,
+        )
+
+    def save(self, form: ScheduleForm) -> Schedule:
+        """Update the row. Exports that it has already started keep their selection."""
+        rows = Schedule.objects.filter(id=self.schedule.id)
+        rows.update(**form.get_values(self.schedule))
+        return rows.get()
+
+
+class ScheduleAdmin(ConsoleAdmin):
+    """Lists schedules with their next and last run."""
+
+    keyset = Keyset(("id",))
+    tenant_path = "destination__tenant_id"
+    fields = list_display = ("times", "partner", "contacts", "next_run", "last_run")
+    list_select_related = ("destination__tenant",)
+    nothing = gettext_lazy("No schedules yet. Add one to export to a partner automatically.")
+
+    def get_urls(self) -> list[URLPattern]:
+        """Replace the admin's add and change pages."""
+        return [
+            path("add/", self.admin_site.admin_view(AddScheduleView.as_view()), name="exports_schedule_add"),
+            path(
+                "<uuid:schedule_id>/change/",
+                self.admin_site.admin_view(ScheduleView.as_view()),
+                name="exports_schedule_change",
+            ),
+            *super().get_urls(),
+        ]
+
+    def get_queryset(self, request: HttpRequest) -> QuerySet[Any]:
+        """Annotate each schedule with the outcome of its last run."""
+        runs = ScheduleRun.objects.filter(schedule=OuterRef("id")).order_by("-due_at")
+        latest = Subquery(runs.values("outcome")[:1])
+        schedules: QuerySet[Any] = super().get_queryset(request).annotate(last_outcome=latest)
+        return schedules
+
+    def list_links(self, request: HttpRequest) -> list[tuple[str, str]]:
+        """Offer adding a schedule."""
+        may_add = request.user.has_perm("exports.add_schedule")
+        return [(_("Add a schedule"), reverse("admin:exports_schedule_add"))] if may_add else []
+
+    @admin.display(description=gettext_lazy("schedule"))
+    def times(self, schedule: Schedule) -> str:
+        """Describe the cron expression."""
+        return str(schedule)
+
+    @admin.display(description=gettext_lazy("partner"))
+    def partner(self, schedule: Schedule) -> str:
+        """Name the partner and its tenant."""
+        return f"{schedule.destination.name} ({schedule.destination.tenant.name})"
+
+    @admin.display(description=gettext_lazy("contacts"))
+    def contacts(self, schedule: Schedule) -> str:
+        """Show whether the schedule narrows its exports."""
+        return _("Selected") if schedule.selection_id else _("All in the contract")
+
+    @admin.display(description=gettext_lazy("next run"))
+    def next_run(self, schedule: Schedule) -> str:
+        """Show the next due time in the schedule's time zone."""
+        if schedule.next_run_at is None:
+            return _("Disabled")
+        local = f"{schedule.next_run_at.astimezone(ZoneInfo(schedule.time_zone)):%a %Y-%m-%d %H:%M %Z}"
+        return _("Due since {}").format(local) if schedule.next_run_at < timezone.now() else local
+
+    @admin.display(description=gettext_lazy("last run"))
+    def last_run(self, schedule: Any) -> str:
+        """Show the outcome of the last run."""
+        return str(RunOutcome(schedule.last_outcome).label) if schedule.last_outcome else "—"

@@ -1,0 +1,1 @@
+"""The System section: health, holds, the audit log and the rewind review."""

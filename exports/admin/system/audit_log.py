@@ -1,0 +1,62 @@
+"""The Audit log page."""
+
+from typing import Any
+
+from django import forms
+from django.db.models import Q
+from django.utils.translation import gettext_lazy as _
+
+from exports.access import TenantScope
+from exports.admin.base import available_tenants, selected_scope, selected_tenant
+from exports.admin.exports.filter_form import DateRangeForm
+from exports.admin.views import PAGE_SIZE, ConsoleView
+from exports.models import Tenant
+from exports.queries.audit_log import Category, read_audit_log
+from exports.queries.keyset import Page
+
+
+class AuditFilterForm(DateRangeForm):
+    """Filters the audit log. `at` is the pagination cursor: the time of the page's first line."""
+
+    actor = forms.CharField(
+        label=_("User or API client"),
+        required=False,
+        widget=forms.SearchInput({"placeholder": _("User or API client")}),
+    )
+    category = forms.ChoiceField(
+        label=_("Category"), required=False, choices=[("", _("All actions")), *Category.choices]
+    )
+    at = forms.DateTimeField(required=False, widget=forms.HiddenInput)
+
+    def get_condition(self) -> Q:
+        """Return the filter on log lines."""
+        condition = self.get_range("at")
+        if name := self.cleaned_data["actor"]:
+            condition &= Q(who__in=(name, f"user:{name}", f"client:{name}"))
+        if cursor := self.cleaned_data["at"]:
+            condition &= Q(at__lte=cursor)
+        return condition
+
+
+class AuditLogView(ConsoleView):
+    """Lists who did what, newest first."""
+
+    permission_required = "exports.view_auditentry"
+    template_name = "admin/exports/audit_log.html"
+    title = _("Audit log")
+
+    def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
+        """Add the filter and one page of lines."""
+        form, lines = AuditFilterForm(self.request.GET), []
+        if form.is_valid():
+            lines = read_audit_log(
+                self._get_scope(), form.get_condition(), form.cleaned_data["category"], PAGE_SIZE + 1
+            )
+        following = lines.pop().at.isoformat() if len(lines) > PAGE_SIZE else None
+        return super().get_context_data(form=form, page=Page(lines, following, None), **kwargs)
+
+    def _get_scope(self) -> TenantScope:
+        """Include installation-wide actions for a user who is viewing every tenant."""
+        if selected_tenant(self.request) is None and len(available_tenants(self.request)) == Tenant.objects.count():
+            return TenantScope(None)
+        return selected_scope(self.request)

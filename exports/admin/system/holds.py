@@ -1,0 +1,322 @@
+"""The hold list, and the pages that pause exports, stop all exports and end a hold (I5)."""
+
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
+from typing import Any, assert_never
+from urllib.parse import urlencode
+from uuid import UUID
+
+from django.contrib import admin, messages
+from django.core.exceptions import PermissionDenied
+from django.db.models import QuerySet
+from django.http import Http404, HttpRequest, HttpResponseRedirect
+from django.http.response import HttpResponseBase
+from django.template.loader import render_to_string
+from django.urls import URLPattern, path, reverse
+from django.utils.html import format_html
+from django.utils.safestring import SafeString
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+from django.views.decorators.http import require_http_methods
+
+from exports.access import TenantScope, actor_name
+from exports.actions.holds import (
+    ENDED_BY_PEOPLE,
+    EndedBefore,
+    Ending,
+    HoldEnded,
+    HoldOpened,
+    IdReused,
+    NotByPeople,
+    Pause,
+    end_hold,
+    open_hold,
+)
+from exports.admin.base import ConsoleAdmin, covers_all_tenants, require_permission, tenant_scope
+from exports.admin.exports.status_text import END_HOLD, REUSED, label_hold, name_hold
+from exports.admin.filters import OpenHoldFilter
+from exports.admin.formats import count_text, moment_tag, time_tag
+from exports.admin.forms import ActForm, hidden_uuid, long_text, posted_data
+from exports.admin.page import Notice, render_notice, render_page, request_id_for
+from exports.models import Destination, ExportJob, Hold, Tenant
+from exports.queries.evidence_text import name_actor
+from exports.queries.exports import as_uuid
+from exports.queries.holds import Scope, filter_holds, scope_of
+from exports.queries.keyset import Keyset
+from exports.states import HoldCause, Status
+
+Links = list[tuple[str, str]]
+MOST_COUNTED = 1_000
+"""Exports counted to tell how many wait."""
+FORM = "admin/exports/form.html"
+
+
+def _refuse_everything() -> str:
+    return _("This affects the exports of all tenants, so it requires membership of every tenant.")
+
+
+class HoldAdmin(ConsoleAdmin):
+    """Holds, the latest first."""
+
+    keyset = Keyset(("created_at", "id"))
+    list_display = ("what", "cause_text", "reason", "opened", "ended")
+    nothing = gettext_lazy("No holds yet. Pauses, connection failures and safety checks appear here.")
+    list_filter = (OpenHoldFilter,)
+    list_select_related = ("tenant", "destination")
+    fields = ("what", "cause_text", "reason", "opened", "until", "ended", "ended_reason")
+
+    def get_urls(self) -> list[URLPattern]:
+        """Add the pause, freeze and end pages."""
+        view = self.admin_site.admin_view
+        own = [
+            path("pause/", view(pause_view), name="exports_hold_pause"),
+            path("freeze/", view(freeze_view), name="exports_hold_freeze"),
+            path("<uuid:hold_id>/end/", view(end_view), name="exports_hold_end"),
+        ]
+        return [*own, *super().get_urls()]
+
+    def narrow(self, rows: QuerySet[Any], scope: TenantScope) -> QuerySet[Any]:
+        """Keep the holds of the tenants in scope, and global holds."""
+        return filter_holds(rows, scope)
+
+    def list_links(self, request: HttpRequest) -> Links:
+        """Offer to stop all exports, if the user administers every tenant."""
+        frozen = Hold.objects.filter(cause=HoldCause.FROZEN, ended_at=None)
+        may = request.user.has_perm("exports.add_hold") and covers_all_tenants(request) and not frozen.exists()
+        return [(_("Stop all exports"), reverse("admin:exports_hold_freeze"))] if may else []
+
+    def links(self, request: HttpRequest, obj: Any) -> Links:
+        """Offer to end the hold, if the user may."""
+        return end_links(request, [obj])
+
+    @admin.display(description=gettext_lazy("applies to"))
+    def what(self, hold: Hold) -> str:
+        """Return the hold's scope."""
+        return name_hold(hold)
+
+    @admin.display(description=gettext_lazy("cause"))
+    def cause_text(self, hold: Hold) -> str:
+        """Return the hold's cause."""
+        return label_hold(hold)
+
+    @admin.display(description=gettext_lazy("since"))
+    def opened(self, hold: Hold) -> SafeString:
+        """Return when and by whom the hold was opened."""
+        return format_html('{}<span class="under">{}</span>', time_tag(hold.created_at), name_actor(hold.created_by))
+
+    @admin.display(description=gettext_lazy("ended"))
+    def ended(self, hold: Hold) -> SafeString | str:
+        """Return when and by whom the hold was ended."""
+        if hold.ended_at is None:
+            return render_to_string("components/badge.html", {"label": _("Active"), "tone": "amber"})
+        return format_html('{}<span class="under">{}</span>', time_tag(hold.ended_at), name_actor(hold.ended_by))
+
+
+def may_end(request: HttpRequest, hold: Hold) -> bool:
+    """Return whether the user may end a hold. Operators release safety checks; administrators end the others."""
+    cause = HoldCause(hold.cause)
+    if hold.ended_at is not None or cause not in ENDED_BY_PEOPLE:
+        return False
+    permission = "exports.release_guard" if cause is HoldCause.GUARD else "exports.change_hold"
+    is_theirs = covers_all_tenants(request) if scope_of(hold) is Scope.EVERYTHING else _may_see(request, hold)
+    return request.user.has_perm(permission) and is_theirs
+
+
+def _may_see(request: HttpRequest, hold: Hold) -> bool:
+    tenant_id = hold.tenant_id or (hold.destination.tenant_id if hold.destination else None)
+    return tenant_id is None or tenant_scope(request).covers(tenant_id)
+
+
+def end_links(request: HttpRequest, holds: Iterable[Hold]) -> Links:
+    """Return a link for each of the holds that the user may end."""
+    links = []
+    for hold in holds:
+        if hold.has_new_host_key and request.user.has_perm("exports.add_destinationcontract"):
+            url = reverse("admin:exports_destination_host_key", args=[hold.destination_id])
+            links.append((_("Review new host key"), url))
+        elif may_end(request, hold):
+            links.append((str(END_HOLD[HoldCause(hold.cause)]), reverse("admin:exports_hold_end", args=[hold.id])))
+    return links
+
+
+def hold_links(request: HttpRequest, *, tenant_id: UUID, destination_id: UUID | None) -> Links:
+    """Return the pause and resume links of a destination or tenant that the user may follow."""
+    scope = {"destination_id": destination_id} if destination_id else {"destination_id": None, "tenant_id": tenant_id}
+    holds = list(Hold.objects.filter(**scope, job_id=None, ended_at=None).select_related("tenant", "destination"))
+    links = end_links(request, holds)
+    if request.user.has_perm("exports.add_hold") and not any(hold.cause == HoldCause.PAUSED for hold in holds):
+        subject = {"destination": destination_id} if destination_id else {"tenant": tenant_id}
+        links.append((_("Pause"), f"{reverse('admin:exports_hold_pause')}?{urlencode(subject)}"))
+    return links
+
+
+@dataclass(frozen=True, slots=True)
+class _Subject:
+    """What is to be held: the title and button of the page, where it leads back, and the scope of the hold."""
+
+    title: str
+    address: str
+    scope: Mapping[str, UUID | None]
+
+
+class PauseForm(ActForm):
+    """The reason for a pause. `hold_id` makes the request idempotent."""
+
+    hold_id = hidden_uuid()
+    reason = long_text(gettext_lazy("Reason"), help_text=gettext_lazy("Shown on every export that waits for it."))
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+def pause_view(request: HttpRequest) -> HttpResponseBase:
+    """Pause the destination or the tenant that the address names; a malformed, missing and foreign id look alike."""
+    require_permission(request, "exports.add_hold")
+    destination_id, tenant_id = (as_uuid(request.GET.get(name, "")) for name in ("destination", "tenant"))
+    place = (
+        tenant_scope(request).narrow(Destination.objects.filter(id=destination_id)).first() if destination_id else None
+    )
+    tenant = tenant_scope(request).narrow(Tenant.objects.filter(id=tenant_id), "id").first() if tenant_id else None
+    if place is not None:
+        address = reverse("admin:exports_destination_change", args=[place.id])
+        of_place = {"tenant_id": place.tenant_id, "destination_id": place.id}
+        return _hold(request, _Subject(_("Pause {}").format(place.name), address, of_place))
+    if tenant is None:
+        raise Http404
+    address = reverse("admin:exports_tenant_change", args=[tenant.id])
+    of_tenant = {"tenant_id": tenant.id, "destination_id": None}
+    return _hold(request, _Subject(_("Pause all exports of {}").format(tenant.name), address, of_tenant))
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+def freeze_view(request: HttpRequest) -> HttpResponseBase:
+    """Stop everything: nothing starts and nothing more is released for sending, anywhere."""
+    require_permission(request, "exports.add_hold")
+    everything = {"tenant_id": None, "destination_id": None}
+    subject = _Subject(_("Stop all exports"), reverse("admin:exports_hold_changelist"), everything)
+    if not covers_all_tenants(request):
+        return render_notice(request, subject.title, _breadcrumbs(), Notice("amber", _refuse_everything()), status=403)
+    return _hold(request, subject)
+
+
+def _breadcrumbs() -> Links:
+    return [(_("Holds"), reverse("admin:exports_hold_changelist"))]
+
+
+def _hold(request: HttpRequest, subject: _Subject) -> HttpResponseBase:
+    held = Hold.objects.filter(**subject.scope, job_id=None, cause__in=(HoldCause.PAUSED, HoldCause.FROZEN))
+    open_hold_now = held.filter(ended_at=None).first()
+    if open_hold_now is not None and request.method != "POST":
+        notice = Notice(
+            "amber",
+            _("It is on hold already: {}").format(open_hold_now.reason),
+            (),
+            tuple(end_links(request, [open_hold_now])),
+        )
+        return render_notice(request, subject.title, _breadcrumbs(), notice, status=200)
+    # A new id once the last one has ended: pausing again is another decision, a second window is not.
+    lived = f"{subject.scope} {held.exclude(ended_at=None).count()}"
+    form = PauseForm(posted_data(request), initial={"hold_id": request_id_for(request, "pause", lived)})
+    if request.method == "POST" and form.is_valid():
+        pause = Pause(
+            id=form.cleaned_data["hold_id"],
+            created_by=actor_name(request.user),
+            reason=form.cleaned_data["reason"],
+            **subject.scope,
+        )
+        match open_hold(pause, using=Hold.objects.db):
+            case HoldOpened():
+                messages.success(request, _("Done: {}.").format(subject.title))
+                return HttpResponseRedirect(subject.address)
+            case IdReused():
+                return render_notice(request, subject.title, _breadcrumbs(), Notice("red", str(REUSED)), status=409)
+            case answer:
+                assert_never(answer)
+    shown = {"effects": _describe_hold(request, subject), "button": subject.title, "back": subject.address}
+    status = 400 if form.errors else 200
+    return render_page(
+        request, FORM, subject.title, _breadcrumbs(), status=status, form=form, is_dangerous=True, **shown
+    )
+
+
+def _describe_hold(request: HttpRequest, subject: _Subject) -> list[str]:
+    running, queued = (_count(request, subject, status) for status in (Status.RUNNING, Status.QUEUED))
+    if subject.scope["tenant_id"] is None:
+        return [
+            _("No export starts, of any tenant, to any partner. Waiting now: {}.").format(queued),
+            _("Being prepared now: {}. They are not sent, and wait as well.").format(running),
+            _("Uploads in progress continue. They can no longer be stopped."),
+        ]
+    return [
+        _("No export starts until an administrator ends the pause. Waiting now: {}.").format(queued),
+        _("Being prepared now: {}. They will still be sent unless you cancel them.").format(running),
+        _("Waiting exports can still be cancelled or moved to another partner."),
+    ]
+
+
+def _count(request: HttpRequest, subject: _Subject, status: Status) -> str:
+    scope = {name: value for name, value in subject.scope.items() if value is not None}
+    return count_text(tenant_scope(request).narrow(ExportJob.objects.filter(status=status, **scope)), MOST_COUNTED)
+
+
+class EndForm(ActForm):
+    """The reason for ending a hold."""
+
+    reason = long_text(gettext_lazy("Reason"), help_text=gettext_lazy("Saved permanently in the audit log."))
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+def end_view(request: HttpRequest, hold_id: UUID) -> HttpResponseBase:
+    """End a hold that this person may end."""
+    require_permission(request, "exports.view_hold")
+    hold = Hold.objects.select_related("tenant", "destination").filter(id=hold_id).first()
+    if hold is None or not _may_see(request, hold):
+        raise Http404
+    title = f"{END_HOLD.get(HoldCause(hold.cause), _('End the hold'))}: {name_hold(hold)}"
+    if hold.ended_at is not None:
+        status = 409 if request.method == "POST" else 200
+        return render_notice(request, title, _breadcrumbs(), _describe_ended(hold), status=status)
+    if not may_end(request, hold):
+        if hold.cause != HoldCause.FROZEN or not request.user.has_perm("exports.change_hold"):
+            raise PermissionDenied
+        return render_notice(request, title, _breadcrumbs(), Notice("amber", _refuse_everything()), status=403)
+    form = EndForm(posted_data(request))
+    if request.method == "POST" and form.is_valid():
+        return _end(request, hold, form, title)
+    is_guard = hold.cause == HoldCause.GUARD
+    again = _("The file is prepared again, and sent if it looks like the one described here.")
+    starts = _("Waiting exports start within seconds, unless another hold applies to them.")
+    since = format_html(_("On hold since {}: {}"), moment_tag(hold.created_at), hold.reason)
+    shown = {
+        "effects": [since, again if is_guard else starts],
+        "button": END_HOLD[HoldCause(hold.cause)],
+        "back": _held_page(hold),
+    }
+    status = 400 if form.errors else 200
+    return render_page(request, FORM, title, _breadcrumbs(), status=status, form=form, **shown)
+
+
+def _end(request: HttpRequest, hold: Hold, form: EndForm, title: str) -> HttpResponseBase:
+    ending = Ending(hold_id=hold.id, ended_by=actor_name(request.user), reason=form.cleaned_data["reason"])
+    match end_hold(ending, using=Hold.objects.db):
+        case HoldEnded():
+            messages.success(request, _("The hold has ended."))
+            return HttpResponseRedirect(_held_page(hold))
+        case EndedBefore(now):
+            return render_notice(request, title, _breadcrumbs(), _describe_ended(now), status=409)
+        case NotByPeople():
+            raise PermissionDenied
+        case answer:
+            assert_never(answer)
+
+
+def _held_page(hold: Hold) -> str:
+    """Return the address of what is held."""
+    for name, key in (("exportjob", hold.job_id), ("destination", hold.destination_id), ("tenant", hold.tenant_id)):
+        if key is not None:
+            return reverse(f"admin:exports_{name}_change", args=[key])
+    return reverse("admin:exports_hold_changelist")
+
+
+def _describe_ended(hold: Hold) -> Notice:
+    assert hold.ended_at is not None, "it has ended"  # noqa: S101 - a caller's bug
+    by = format_html(_("{} ended it {}: {}"), name_actor(hold.ended_by), time_tag(hold.ended_at), hold.ended_reason)
+    return Notice("grey", _("This hold has ended already."), (by,))

@@ -1,0 +1,136 @@
+"""The page that guides an administrator through the review of a database rewind."""
+
+from collections.abc import Iterator
+from functools import cached_property
+from typing import Any
+
+from django.contrib import messages
+from django.core.exceptions import BadRequest
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import redirect
+from django.urls import reverse
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from exports.access import TenantScope, actor_name
+from exports.actions.review_rewind import ReviewError, drop_item, find_blockers, finish_review, send_item
+from exports.admin.base import audit, tenant_scope
+from exports.admin.page import AttentionItem
+from exports.admin.system.rewind_forms import Decision, DecisionsForm, FinishForm
+from exports.admin.views import ConsoleView
+from exports.models import DatabaseRewind, RewindScan, RewindSignal, Tenant
+from exports.queries.history import History
+from exports.queries.rewind_review import Review
+from exports.queries.rewinds import find_open_rewind
+from exports.states import Status
+
+MAX_ITEMS = 100
+"""The maximum number of undecided items shown and saved per request."""
+
+
+def may_review(request: HttpRequest) -> bool:
+    """Return whether the user may review a rewind, which affects every tenant."""
+    tenant_ids = Tenant.objects.values_list("id", flat=True)  # The review includes inactive tenants.
+    return request.user.has_perm("exports.change_hold") and all(map(tenant_scope(request).covers, tenant_ids))
+
+
+def list_open_rewind(request: HttpRequest, _scope: TenantScope) -> Iterator[AttentionItem]:
+    """Yield the open rewind as an attention item. Users who cannot review it see only the banner."""
+    rewind = find_open_rewind()
+    if rewind is not None and may_review(request):
+        summary = _("All exports are frozen until the restore or failover is reviewed.")
+        yield AttentionItem(
+            "red", _("Frozen"), _("Database"), summary, rewind.detected_at, _("Review"), reverse("admin:rewind")
+        )
+
+
+def describe_lost_delivery(history: History) -> str:
+    """Return a warning if an export is recorded as not sent, but may have been sent before a rewind; otherwise ""."""
+    job = history.job
+    if job.status not in (Status.QUEUED, Status.CANCELED, Status.STOPPED):
+        return ""
+    scans = RewindScan.objects.filter(destination_id=job.destination_id)
+    if any(scan.find_file(job.delivery_key) for scan in scans):
+        return _("A file with its delivery key was found at the partner after a database rewind.")
+    rewinds = DatabaseRewind.objects.filter(detected_at__gte=job.created_at)
+    if cancellation := history.cancellation or history.stop_request:
+        rewinds = rewinds.filter(detected_at__lt=cancellation.recorded_at)
+    return _("It may have been sent in the period that a database rewind lost.") if rewinds.exists() else ""
+
+
+class RewindReviewView(ConsoleView):
+    """Shows the open review, and handles its three actions: `scan`, `decide` and `finish`."""
+
+    template_name = "admin/exports/rewind.html"
+    title = gettext_lazy("Database rewind")
+
+    def has_permission(self) -> bool:
+        """Require an administrator of all tenants."""
+        return may_review(self.request)
+
+    @cached_property
+    def review(self) -> Review | None:
+        """The open review, if any."""
+        rewind = find_open_rewind()
+        return Review(rewind) if rewind else None
+
+    def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
+        """Add the review. A bound form in `kwargs` replaces the empty one."""
+        review = self.review
+        if review is None:
+            return super().get_context_data(**kwargs)
+        context = {
+            "review": review,
+            "signals": [RewindSignal(signal).label for signal in review.rewind.signals],
+            "delivering": review.filter_unfinished(Status.DELIVERING),
+            "blockers": list(find_blockers(review)),
+            "decisions": DecisionsForm(review.undecided[:MAX_ITEMS]),
+            "finish": FinishForm(review),
+        }
+        return super().get_context_data(**context | kwargs)
+
+    def post(self, request: HttpRequest) -> HttpResponse:
+        """Carry out an action, unless the form was for an earlier rewind."""
+        review = self.review
+        if review is None or request.POST.get("rewind") != str(review.rewind.pk):
+            messages.error(request, _("That review has ended or was superseded. Nothing was changed."))
+            return redirect("admin:rewind")
+        actions = {"scan": self._scan, "decide": self._decide, "finish": self._finish}
+        action = actions.get(request.POST.get("step", ""))
+        if action is None:
+            raise BadRequest("Unknown step.")
+        return action(review)
+
+    def _scan(self, review: Review) -> HttpResponse:
+        review.rewind.scans.exclude(finished_at=None).update(started_at=None, finished_at=None)
+        return redirect("admin:rewind")
+
+    def _decide(self, review: Review) -> HttpResponse:
+        form = DecisionsForm(review.undecided[:MAX_ITEMS], self.request.POST)
+        if not form.is_valid():
+            return self.render_to_response(self.get_context_data(form=form, decisions=form), status=400)
+        saved = 0
+        try:
+            for item, decision in form.get_decisions():
+                act = send_item if decision is Decision.SEND else drop_item
+                act(review.rewind, item, actor_name(self.request.user))
+                detail = f"{decision.label}: export {item.export_id}, due {item.due_at:%Y-%m-%d %H:%M} UTC"
+                audit(self.request, "Reviewed after a database rewind", item.partner.destination, detail)
+                saved += 1
+        except ReviewError as error:
+            messages.error(self.request, str(error))
+        messages.info(self.request, _("Decisions saved: %d.") % saved)
+        return redirect("admin:rewind")
+
+    def _finish(self, review: Review) -> HttpResponse:
+        form = FinishForm(review, self.request.POST)
+        if form.is_valid():
+            actor = actor_name(self.request.user)
+            try:
+                finish_review(review.rewind, form.get_next_numbers(), actor, form.cleaned_data["reason"])
+            except ReviewError as error:
+                form.add_error(None, str(error))
+            else:
+                messages.success(self.request, _("The review is finished. Exports resume within seconds."))
+                return redirect("admin:index")
+        return self.render_to_response(self.get_context_data(form=form, finish=form), status=400)

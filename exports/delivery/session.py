@@ -1,0 +1,368 @@
+"""One signed-in SFTP connection under one contract: requests in, evidence out.
+
+A session is used by one thread and raises nothing for what the world can break. Once `is_broken`, every further call
+reports that there was no answer; close the session then and open another.
+"""
+
+import math
+import socket
+import time
+from collections.abc import Callable, Iterable, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from functools import cache
+from typing import BinaryIO, Final
+
+import paramiko
+
+from exports.contracts.checks import fingerprint
+from exports.contracts.contract import Contract
+from exports.contracts.delivery import Looking
+from exports.delivery.verdicts.evidence import Found, Reply, ServerAnswer, Sighting
+from exports.periodic import PeriodicThread
+from exports.printable import make_printable
+from exports.sftp.channel import Lost, SftpStatus, Wire
+from exports.sftp.packets import (
+    NO_SUCH_FILE,
+    OPEN_WRITE_NEW,
+    OPEN_WRITE_REPLACE,
+    OPEN_WRITE_UNUSED,
+    PERMISSION_DENIED,
+    Attributes,
+)
+from exports.sftp.requests import FSYNC, OPENSSH_ONLY, POSIX_RENAME, Requests
+from exports.sftp.upload import Progress, begin_write
+
+DEADLINE_SECONDS: Final = 0.2
+"""How late a connection may be broken."""
+_NOT_ALLOWED: Final = Sighting(found=Found.HIDDEN, text="the contract allows no look at files")
+_ACCEPTED: Final = ServerAnswer(reply=Reply.ACCEPTED)
+
+
+@dataclass(frozen=True)
+class OpenFile:
+    """A file at the partner that we created and have not closed yet."""
+
+    name: str
+    handle: bytes
+
+
+class SftpSession:
+    """Asks one server. `folder` is a path; empty means the contract's folder, where final names stand."""
+
+    def __init__(self, contract: Contract, transport: paramiko.Transport, wire: Wire) -> None:
+        self.server: Final = make_printable(transport.remote_version, 255)
+        self.host_key: Final = fingerprint(transport.get_remote_server_key().asbytes())
+        self._contract: Final = contract
+        self._transport: Final = transport
+        self._wire: Final = wire
+        self._requests: Final = Requests(wire)
+        wire.is_sequential = self.server.startswith("SSH-2.0-OpenSSH") and OPENSSH_ONLY in wire.extensions
+        # Some servers (Erlang) close the channel on an unknown extension. ProFTPD supports this one unannounced.
+        self._has_hashes = "mod_sftp" in self.server or any(name.startswith("check-file") for name in wire.extensions)
+        self._ends_at = math.inf
+        _open.add(self)
+        _watch_deadlines()
+
+    @property
+    def is_broken(self) -> bool:
+        """Whether an answer was lost or the server has gone, so that nothing more can be asked here."""
+        return self._wire.lost is not None or not self._transport.is_active()
+
+    @property
+    def has_posix_rename(self) -> bool:
+        """Whether the server offers a rename that is one step and replaces what stands under the new name."""
+        return POSIX_RENAME in self._wire.extensions
+
+    def look(self, name: str, folder: str = "") -> Sighting:
+        """Look at one name; with the content's hash where the contract lets us read."""
+        return self.identify(name, self.look_at([name], folder)[name], folder)
+
+    def stat(self, name: str, folder: str = "") -> Sighting:
+        """Send a stat request for one name, whichever check method the contract specifies."""
+        return self._begin_look(self._path(name, folder))()
+
+    def identify(
+        self, name: str, seen: Sighting, folder: str = "", opened: Callable[[], bytes] | None = None
+    ) -> Sighting:
+        """Add the content's hash to what was just seen under a name, where the contract lets us read.
+
+        `opened` is what `open_early` returned for it, if it did.
+        """
+        if not self._contract.may_read or not seen.is_file or seen.found not in (Found.PRESENT, Found.HIDDEN):
+            return seen
+        return self._read_content(self._path(name, folder), seen, opened)
+
+    def open_early(self, names: Sequence[str], folder: str = "") -> dict[str, Callable[[], bytes]]:
+        """Open files to read them once they were looked at, in the same round trip; none where that saves none."""
+        if not (self._contract.may_read and self._contract.looking is Looking.STAT and self._wire.is_sequential):
+            return {}
+        return {name: self._requests.begin_open(self._path(name, folder)) for name in names}
+
+    def close_unread(self, opened: Iterable[Callable[[], bytes]]) -> None:
+        """Close what was opened early and is not wanted: a file that is open keeps its space when it is removed."""
+        for wait in opened:
+            with suppress(SftpStatus, Lost):
+                self._requests.begin_close(wait())
+
+    def look_at(self, names: Sequence[str], folder: str = "") -> dict[str, Sighting]:
+        """Look at several names in one round trip, without their content.
+
+        A name is absent only where its folder is there: a missing folder says nothing about a name in it.
+        """
+        match self._contract.looking:
+            case Looking.STAT:
+                return self.begin_look_at(names, folder)()
+            case Looking.LIST:
+                listed = self._list(folder)
+                if isinstance(listed, Sighting):
+                    return self._probe_hidden(dict.fromkeys(names, listed), folder)
+                return {name: listed.get(name, Sighting(found=Found.ABSENT)) for name in names}
+            case Looking.NOT_ALLOWED:
+                return self._probe_hidden(dict.fromkeys(names, _NOT_ALLOWED), folder)
+
+    def begin_look_at(self, names: Sequence[str], folder: str = "") -> Callable[[], dict[str, Sighting]]:
+        """Begin to look at several names, after all that was asked before; return how to wait for what is seen."""
+        if self._contract.looking is not Looking.STAT:
+            return lambda: self.look_at(names, folder)
+        self._wire.settle()
+        waits = {name: self._begin_look(self._path(name, folder)) for name in names}
+
+        def collect() -> dict[str, Sighting]:
+            seen = {name: wait() for name, wait in waits.items()}
+            return self._check_folder(self._probe_hidden(seen, folder), folder)
+
+        return collect
+
+    def list_names(self, folder: str = "") -> dict[str, Sighting] | None:
+        """List a folder, whatever `looking` says; None where that tells nothing. Only ASCII names are listed."""
+        listed = self._list(folder)
+        return None if isinstance(listed, Sighting) else listed
+
+    def read(self, name: str, folder: str, most_bytes: int) -> bytes | None:
+        """Read a small file; None where we may not, it cannot be read, or it has more than `most_bytes`."""
+        if not self._contract.may_read:
+            return None
+        with suppress(SftpStatus, Lost):
+            return self._requests.download(self._path(name, folder), most_bytes)
+        return None
+
+    def create(self, name: str, folder: str = "", *, replace: bool = False) -> OpenFile | ServerAnswer:
+        """Create an empty file and keep it open; refused when the name is taken, unless `replace`."""
+        created = self._begin_create(name, folder, OPEN_WRITE_REPLACE if replace else OPEN_WRITE_NEW)()
+        if replace or isinstance(created, OpenFile) or created.reply is not Reply.REFUSED:
+            return created
+        # The server may require TRUNC, which is harmless only if the name is free.
+        is_free = self.look_at([name], folder)[name].found is Found.ABSENT
+        return self.create_unused(name, folder) if is_free else created
+
+    def create_unused(self, name: str, folder: str) -> OpenFile | ServerAnswer:
+        """Create an empty file under a name that no other file has, such as a temporary name, and keep it open."""
+        return self._begin_create(name, folder, OPEN_WRITE_UNUSED)()
+
+    def look_and_create(
+        self, finals: Sequence[str], temporary: str
+    ) -> tuple[dict[str, Sighting], OpenFile | ServerAnswer]:
+        """Look at final names and create an empty temporary file, in one round trip where we may ask for names."""
+        if self._contract.looking is not Looking.STAT:
+            return self.look_at(finals), self.create_unused(temporary, self._contract.temporary_folder)
+        waits = {name: self._begin_look(self._path(name, "")) for name in finals}
+        created = self._begin_create(temporary, self._contract.temporary_folder, OPEN_WRITE_UNUSED)
+        seen, file = {name: wait() for name, wait in waits.items()}, created()
+        seen = self._probe_hidden(seen, "")
+        shares_folder = isinstance(file, OpenFile) and not self._contract.temporary_folder
+        return (seen if shares_folder else self._check_folder(seen, "")), file
+
+    def write(
+        self, file: OpenFile, source: BinaryIO, size: int, progress: Progress = lambda _: None
+    ) -> Callable[[], ServerAnswer]:
+        """Write all `size` bytes of `source`, onto the disk where the server offers that, and close the file.
+
+        Returns how to wait for the answer: the first refusal, if there is one. Raises OSError when `source` cannot be
+        read or has another size: that is our own disk, not the partner.
+        """
+        steps = [begin_write(self._wire, file.handle, source, size, progress)]
+        if FSYNC in self._wire.extensions:
+            steps.append(self._requests.begin_fsync(file.handle))
+        steps.append(self._requests.begin_close(file.handle))  # some servers say only here that they refuse the file
+
+        def wait() -> ServerAnswer:
+            answers = [_ask(step) for step in steps]
+            return next((each for each in answers if each.reply is not Reply.ACCEPTED), _ACCEPTED)
+
+        return wait
+
+    def close_file(self, file: OpenFile) -> None:
+        """Close a file that is not written, or not to its end."""
+        _ask(self._requests.begin_close(file.handle))
+
+    def put(self, name: str, folder: str, source: BinaryIO, size: int, *, replace: bool = False) -> ServerAnswer:
+        """Create, write and close a small file; return the first refusal, if there is one."""
+        file = self.create(name, folder, replace=replace)
+        return file if isinstance(file, ServerAnswer) else self.write(file, source, size)()
+
+    def rename(self, temporary: str, final: str, *, replace: bool) -> ServerAnswer:
+        """Give a temporary file its final name. `replace` uses the form that replaces a file, where there is one."""
+        return self.begin_rename(temporary, final, replace=replace)()
+
+    def begin_rename(self, temporary: str, final: str, *, replace: bool) -> Callable[[], ServerAnswer]:
+        """Begin to rename; return how to wait for the answer."""
+        old, new = self._path(temporary, self._contract.temporary_folder), self._path(final, "")
+        rename = self._requests.begin_posix_rename if replace and self.has_posix_rename else self._requests.begin_rename
+        wait = rename(old, new)
+        return lambda: _ask(wait)
+
+    def remove(self, name: str, folder: str = "") -> ServerAnswer:
+        """Remove one of our own files; one that is gone already counts as accepted."""
+        answer = _ask(lambda: self._requests.remove(self._path(name, folder)))
+        return _ACCEPTED if answer.code == NO_SUCH_FILE else answer
+
+    def set_deadline(self, seconds: float) -> None:
+        """Break the connection so many seconds from now, whatever it is doing then. Any thread may call this."""
+        self._ends_at = time.monotonic() + seconds
+
+    def break_if_overdue(self) -> None:
+        """Break the connection if its time is over."""
+        if time.monotonic() >= self._ends_at:
+            _open.discard(self)
+            self._wire.lose("its time was over")  # first, so that this is the reason its user reads
+            break_off(self._transport)
+
+    def flush(self) -> None:
+        """Send what nobody waits for, such as that a file was read to its end."""
+        with suppress(Lost):  # `is_broken` says so
+            self._wire.flush()
+
+    def close(self) -> None:
+        """End the connection, whatever state it is in. Never raises."""
+        _open.discard(self)
+        self._wire.lose("the connection was closed")
+        break_off(self._transport)
+
+    def _path(self, name: str, folder: str) -> str:
+        where = folder or self._contract.folder
+        return name if where == "." else f"{where.rstrip('/')}/{name}"
+
+    def _begin_look(self, path: str) -> Callable[[], Sighting]:
+        wait = self._requests.begin_lstat(path)
+        return lambda: _look(wait)
+
+    def _begin_create(self, name: str, folder: str, flags: int) -> Callable[[], OpenFile | ServerAnswer]:
+        wait = self._requests.begin_create(self._path(name, folder), flags)
+
+        def create() -> OpenFile | ServerAnswer:
+            handles: list[bytes] = []
+            answer = _ask(lambda: handles.append(wait()))
+            return OpenFile(name, handles[0]) if handles else answer
+
+        return create
+
+    def _probe_hidden(self, seen: dict[str, Sighting], folder: str) -> dict[str, Sighting]:
+        """Open hidden names to find out whether they exist, if the contract allows reading."""
+        if not self._contract.may_read:
+            return seen
+        hidden = [name for name, result in seen.items() if result.found is Found.HIDDEN]
+        return seen | {name: self._probe(self._path(name, folder)) for name in hidden}
+
+    def _probe(self, path: str) -> Sighting:
+        try:
+            self._requests.begin_close(self._requests.begin_open(path)())
+        except SftpStatus as status:
+            return Sighting(found=Found.ABSENT if status.code == NO_SUCH_FILE else Found.HIDDEN, text=status.text)
+        except Lost as lost:
+            return Sighting(found=Found.NO_ANSWER, text=lost.text)
+        return Sighting(found=Found.PRESENT)
+
+    def _check_folder(self, seen: dict[str, Sighting], folder: str) -> dict[str, Sighting]:
+        """Take back every absence when the folder itself is gone, as where a disk is not mounted."""
+        found = {each.found for each in seen.values()}
+        if Found.ABSENT not in found or Found.PRESENT in found:
+            return seen
+        where = folder or self._contract.folder
+        if self._begin_look(where)().found in (Found.PRESENT, Found.HIDDEN):
+            return seen
+        missing = Sighting(found=Found.NO_ANSWER, text=f"the folder {where} is not there")
+        return {name: missing if each.found is Found.ABSENT else each for name, each in seen.items()}
+
+    def _list(self, folder: str) -> dict[str, Sighting] | Sighting:
+        """Return a folder's files by name, or why it shows none."""
+        try:
+            found = self._requests.list_names(folder or self._contract.folder)
+        except SftpStatus as status:
+            hidden = status.code == PERMISSION_DENIED
+            return Sighting(found=Found.HIDDEN if hidden else Found.NO_ANSWER, text=status.text)
+        except Lost as lost:
+            return Sighting(found=Found.NO_ANSWER, text=lost.text)
+        if found is None:
+            return Sighting(found=Found.NO_ANSWER, text="the folder holds too many files to be listed")
+        return {name.decode(): _describe(each) for name, each in found.items() if name.isascii()}
+
+    def _read_content(self, path: str, seen: Sighting, opened: Callable[[], bytes] | None) -> Sighting:
+        """Add the content's hash to what was seen; a file that can be read is there, also where names are hidden."""
+        try:
+            digest = self._ask_hash(path)
+            if digest is None:
+                digest = self._requests.download_sha256(opened or self._requests.begin_open(path), seen.size)
+        except SftpStatus as status:
+            is_absent = seen.found is Found.HIDDEN and status.code == NO_SUCH_FILE
+            return Sighting(found=Found.ABSENT) if is_absent else seen
+        except Lost:
+            return seen
+        return Sighting(found=Found.PRESENT, size=seen.size, sha256=digest)
+
+    def _ask_hash(self, path: str) -> str | None:
+        """Ask the server for a hash; None where it tells none, which is then remembered."""
+        if self._has_hashes:
+            with suppress(SftpStatus):
+                if digest := self._requests.sha256(path):
+                    return digest
+            self._has_hashes = False
+        return None
+
+
+_open: Final[set[SftpSession]] = set()
+"""The sessions of this process that have a deadline."""
+
+
+@cache
+def _watch_deadlines() -> PeriodicThread:
+    """Break what is overdue, from one thread for all: a timer for each deadline costs as much as a request."""
+    return PeriodicThread("partner-deadlines", _break_overdue, DEADLINE_SECONDS).start()
+
+
+def _break_overdue() -> None:
+    for session in tuple(_open):
+        session.break_if_overdue()
+
+
+def break_off(transport: paramiko.Transport) -> None:
+    """End a connection at once, from any thread; every wait on it returns."""
+    # Shutting the socket down first wakes a thread that is inside a system call on it.
+    with suppress(OSError):
+        transport.sock.shutdown(socket.SHUT_RDWR)
+    transport.close()
+    transport.sock.close()
+
+
+def _ask(ask: Callable[[], object]) -> ServerAnswer:
+    try:
+        ask()
+    except SftpStatus as status:
+        return ServerAnswer(reply=Reply.REFUSED, code=status.code, text=status.text)
+    except Lost as lost:
+        return ServerAnswer(reply=Reply.NO_ANSWER, text=lost.text)
+    return _ACCEPTED
+
+
+def _look(ask: Callable[[], Attributes]) -> Sighting:
+    try:
+        return _describe(ask())
+    except SftpStatus as status:
+        found = {NO_SUCH_FILE: Found.ABSENT, PERMISSION_DENIED: Found.HIDDEN}.get(status.code, Found.NO_ANSWER)
+        return Sighting(found=found, text="" if found is Found.ABSENT else status.text)
+    except Lost as lost:
+        return Sighting(found=Found.NO_ANSWER, text=lost.text)
+
+
+def _describe(attributes: Attributes) -> Sighting:
+    return Sighting(found=Found.PRESENT, size=attributes.size, is_file=attributes.regular is not False)

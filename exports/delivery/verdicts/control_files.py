@@ -1,0 +1,33 @@
+"""The control files of a delivery. They derive from the data file's metadata, so they can be recreated at any time."""
+
+import hashlib
+from typing import assert_never
+
+from exports.contracts.contract import Contract
+from exports.contracts.delivery import ControlContent
+from exports.delivery.verdicts.facts import ExpectedFile
+
+
+def write_control_file(content: ControlContent, data: ExpectedFile) -> bytes:
+    """Return the content of a control file for the data file."""
+    match content:
+        case ControlContent.EMPTY:
+            return b""
+        case ControlContent.CHECKSUM:
+            return f"{data.sha256}  {data.name}\n".encode()
+        case ControlContent.ROW_COUNT:
+            assert data.rows is not None, "the caller loads the row count"  # noqa: S101 - a caller's bug
+            return f"{data.rows}\n".encode()
+        case ControlContent.SUMMARY:
+            return f"name={data.name}\nbytes={data.size}\nsha256={data.sha256}\n".encode()
+        case _:
+            assert_never(content)
+
+
+def list_files(contract: Contract, data: ExpectedFile) -> tuple[ExpectedFile, ...]:
+    """Return every file of a delivery in the order of publishing: the data file, then its control files."""
+    files = [data]
+    for control in contract.control_files:
+        content = write_control_file(control.content, data)
+        files.append(ExpectedFile(control.get_name(data.name), len(content), hashlib.sha256(content).hexdigest()))
+    return tuple(files)

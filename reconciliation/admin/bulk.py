@@ -1,0 +1,191 @@
+"""Reconcile exports: give what the partner says, look at what that proves, and decide once."""
+
+from collections import defaultdict
+from typing import Any
+
+from allauth.account.decorators import reauthentication_required
+from django import forms
+from django.contrib import messages
+from django.http import HttpRequest, HttpResponseRedirect
+from django.http.response import HttpResponseBase
+from django.urls import reverse
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from exports.actions import bulk_action
+from exports.actions.bulk_action import confirm
+from exports.admin.exports.bulk import BULK_VERBS, RESULTS, BulkVerb, bulk_address, render_bulk
+from exports.admin.forms import ActForm, long_text, posted_data, radio_choice, short_text
+from exports.models import BulkAction
+from exports.states import Status
+from reconciliation.admin import ALIAS
+from reconciliation.bulk_reconciliation import CHANGED, LEFT_ALONE, PROVED, Group, choose_groups, settle, sort_exports
+from reconciliation.partner_list import ListedFile, UnusableList, read_partner_list
+
+LIST = "admin:exports_exportjob_changelist"
+MOST_BYTES = 20 * 1024 * 1024
+MOST_EXAMPLES = 5
+"""Exports named for each group and reason."""
+GROUPS = {
+    Group.DELIVERED: gettext_lazy("Proved delivered"),
+    Group.NOT_DELIVERED: gettext_lazy("Proved not delivered"),
+    Group.NAMED: gettext_lazy("Named by the partner, without proof of the content"),
+    Group.MISSING: gettext_lazy("Not named by the partner"),
+    Group.UNCLEAR: gettext_lazy("Unclear: they stay as they are"),
+}
+
+
+class ListForm(ActForm):
+    """What the partner says about these exports."""
+
+    answer = radio_choice(
+        gettext_lazy("What does the partner say?"),
+        [
+            ("list", gettext_lazy("It sent a list of the files it received")),
+            ("all", gettext_lazy("It received all of them")),
+            ("none", gettext_lazy("It received none of them")),
+        ],
+    )
+    lines = forms.CharField(
+        label=gettext_lazy("The partner's list"),
+        required=False,
+        help_text=gettext_lazy(
+            "One file on each line, or a table whose first line names its columns: name, size, sha256."
+        ),
+        widget=forms.Textarea({"rows": 8, "cols": 60}),
+    )
+    file = forms.FileField(label=gettext_lazy("Or the list as a file"), required=False)
+    reference = short_text(
+        gettext_lazy("How do you know?"), help_text=gettext_lazy("A ticket, a mail: where others find it.")
+    )
+
+    def clean(self) -> dict[str, Any]:
+        """Ask for the list when there is none."""
+        file = self.cleaned_data.get("file")
+        if file is not None and file.size > MOST_BYTES:
+            self.add_error("file", _("This file is larger than 20 MB. Cut it into several."))
+        elif self.cleaned_data.get("answer") == "list" and not (file or self.cleaned_data.get("lines")):
+            self.add_error("lines", _("Paste the list, or choose its file."))
+        return self.cleaned_data
+
+    def read(self, names: list[str]) -> dict[str, set[ListedFile]]:
+        """Return what the partner says of these files of ours; raises UnusableList."""
+        match self.cleaned_data["answer"]:
+            case "all":
+                return {name: {ListedFile()} for name in names}
+            case "none":
+                return {}
+            case _:
+                file = self.cleaned_data["file"]
+                content = file.read() if file else self.cleaned_data["lines"].encode()
+                return read_partner_list(content, names)
+
+
+class DecideForm(ActForm):
+    """The decision about all of them, and whether the partner's word is enough where nothing proves it."""
+
+    named = forms.BooleanField(required=False)
+    missing = forms.BooleanField(required=False)
+    reason = long_text(gettext_lazy("Reason"), help_text=gettext_lazy("Shown in each export's timeline."))
+
+    def __init__(self, *arguments: Any, counts: dict[Group, int], **named: Any) -> None:
+        super().__init__(*arguments, **named)
+        self.counts = counts
+        labels = {
+            "named": _("Record the {} that the partner names as delivered").format(counts[Group.NAMED]),
+            "missing": _("Record the {} that the partner does not name as not delivered").format(counts[Group.MISSING]),
+        }
+        for name, label in labels.items():
+            self.fields[name].label = label
+            if not counts[Group(name)]:
+                del self.fields[name]
+
+    @property
+    def groups(self) -> list[Group]:
+        """The groups that are settled."""
+        return [*PROVED, *(Group(name) for name in ("named", "missing") if self.cleaned_data.get(name))]
+
+    def clean(self) -> dict[str, Any]:
+        """Refuse a decision that settles nothing."""
+        if not any(self.counts[group] for group in self.groups):
+            self.add_error(None, _("This would reconcile no export. Tick what you want to record."))
+        return self.cleaned_data
+
+
+@reauthentication_required
+def plan_settlement(request: HttpRequest, action: BulkAction) -> HttpResponseBase:
+    """Take the partner's answer, then show what it proves and take the decision."""
+    if action.items.values("job__destination_id").distinct().count() > 1:
+        # Partners can use the same file names, so one partner's response proves nothing about another's files.
+        messages.error(request, _("These exports went to different partners. Select the exports of one partner."))
+        return HttpResponseRedirect(reverse(LIST))
+    if "again" in request.GET or not action.items.exclude(proposal={}).exists():
+        return _take_answer(request, action)
+    return _take_decision(request, action)
+
+
+def _take_answer(request: HttpRequest, action: BulkAction) -> HttpResponseBase:
+    form = ListForm(posted_data(request), request.FILES or None)
+    if form.is_valid():
+        names = action.items.values_list("job__expected_file_name", flat=True)
+        try:
+            listed = form.read([name for name in names if name])
+        except UnusableList as error:
+            form.add_error("file" if form.cleaned_data["file"] else "lines", str(error))
+        else:
+            sort_exports(action, listed, form.cleaned_data["reference"], ALIAS)
+            return HttpResponseRedirect(bulk_address(action.id))
+    status, button = 400 if form.errors else 200, _("See what that proves")
+    template, total = "admin/reconciliation/settle_many.html", action.items.count()
+    return render_bulk(
+        request, action, template, status=status, form=form, button=button, total=total, back=reverse(LIST)
+    )
+
+
+def _take_decision(request: HttpRequest, action: BulkAction) -> HttpResponseBase:
+    found: dict[Group, dict[str, list[Any]]] = defaultdict(lambda: defaultdict(list))
+    for job_id, proposal in action.items.order_by("id").values_list("job_id", "proposal"):
+        found[Group(proposal["group"])][proposal["reason"]].append(job_id)
+    counts = {group: sum(map(len, found[group].values())) for group in Group}
+    form = DecideForm(posted_data(request), counts=counts)
+    if form.is_valid():
+        choose_groups(action, form.groups)
+        confirm(action, form.cleaned_data["reason"])
+        return HttpResponseRedirect(bulk_address(action.id))
+    shown = [
+        (GROUPS[group], counts[group], [(why, len(ids), ids[:MOST_EXAMPLES]) for why, ids in found[group].items()])
+        for group in Group
+        if counts[group]
+    ]
+    template, status = "admin/reconciliation/settle_many.html", 400 if form.errors else 200
+    button, total = _("Record it"), sum(counts.values())
+    return render_bulk(
+        request,
+        action,
+        template,
+        status=status,
+        form=form,
+        button=button,
+        total=total,
+        groups=shown,
+        back=reverse(LIST),
+    )
+
+
+def register_settling() -> None:
+    """Offer it on the list of exports, and let the server carry it out."""
+    bulk_action.VERBS["settle"] = lambda item, _using: settle(item, ALIAS)
+    BULK_VERBS["settle"] = BulkVerb(
+        gettext_lazy("Reconcile"),
+        "reconcile_exportjob",
+        gettext_lazy("Reconcile exports"),
+        plan_page=plan_settlement,
+    )
+    RESULTS.update(
+        {
+            Status.COMPLETED: gettext_lazy("Recorded as delivered"),
+            Status.FAILED: gettext_lazy("Recorded as not delivered"),
+            LEFT_ALONE: gettext_lazy("Left as it was"),
+            CHANGED: gettext_lazy("It has changed meanwhile and was left as it was. Look at it alone"),
+        }
+    )

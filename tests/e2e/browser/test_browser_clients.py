@@ -1,0 +1,36 @@
+"""API clients get their tokens in a real browser."""
+
+from collections.abc import Callable
+
+import pytest
+
+from exports.models import Tenant
+from tests.support import stages
+from tests.support.browser.window import Visitor
+from tests.support.people import a_person
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
+
+ADMINISTRATORS = "Export administrators"
+
+
+def test_a_client_gets_a_token_that_is_shown_once(visit: Callable[..., Visitor], tenant: Tenant) -> None:
+    ann = visit(a_person(tenant, group=ADMINISTRATORS, username="ann"))
+    page = ann.open("/admin/exports/client/")
+    page.get_by_role("link", name="Add an API client").click()
+    page.get_by_label("Name", exact=True).fill("crm")
+    page.get_by_label(tenant.name).check()
+    page.get_by_label("create exports").check()
+    ann.shoot("client-new")
+    page.get_by_role("button", name="Save", exact=True).click()
+    page.get_by_role("button", name="Issue token").click()
+    page.get_by_text("it is not shown again").wait_for()
+    ann.inspect("client-token")
+    token = page.locator("pre.raw").inner_text()
+    page.get_by_role("link", name="Done").click()
+    ann.inspect("client")
+    assert token not in ann.text()
+    page.get_by_role("link", name="Revoke").click()
+    ann.inspect("client-revoke")
+    page.get_by_role("button", name="Revoke token").click()
+    page.get_by_text("This client has no tokens.").wait_for()

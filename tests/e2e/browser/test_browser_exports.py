@@ -1,0 +1,230 @@
+"""Exports in a real browser: the pages follow them, nothing that somebody does is lost, and no script is needed."""
+
+from collections.abc import Callable
+
+import pytest
+from django.contrib.sessions.models import Session
+from playwright.sync_api import expect
+
+from exports.models import CancellationRequest, Destination, ExportJob, Tenant
+from exports.states import Status
+from tests.support import stages
+from tests.support.attempts import cancel, claimed, running
+from tests.support.browser.window import Visitor
+from tests.support.people import a_person, an_export
+from tests.support.plugins.fixtures import waking, world
+from tests.support.worker import Waking, standing_at
+from tests.support.world import World
+
+__all__ = ["waking", "world"]
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
+
+LIST = "/admin/exports/exportjob/"
+
+
+def page_of(job: ExportJob, verb: str = "change") -> str:
+    return f"{LIST}{job.id}/{verb}/"
+
+
+def test_a_double_click_is_one_request_and_going_back_shows_its_answer(
+    operator: Visitor, destination: Destination
+) -> None:
+    job = an_export(destination)
+    page = operator.open(page_of(job, "cancel"))
+    page.get_by_role("button", name="Cancel this export").dblclick()
+    page.wait_for_url("**/cancel/*-*/")
+    answered = page.url
+    assert "Cancelled. It had not started; nothing was sent." in operator.text()
+
+    page.go_back()
+    page.locator("#act-form button[type=submit]").click()
+
+    page.wait_for_url("**/cancel/*-*/")
+    assert page.url == answered
+    assert CancellationRequest.objects.count() == 1
+
+
+def test_the_whole_way_is_open_without_a_mouse(operator: Visitor, destination: Destination) -> None:
+    page = operator.open(page_of(an_export(destination)))
+
+    for text in ("Cancel", "Cancel this export"):
+        for _ in range(60):
+            page.keyboard.press("Tab")
+            if page.evaluate("document.activeElement.textContent.trim()") == text:
+                break
+        assert operator.style(":focus", "outlineStyle") != "none"
+        page.keyboard.press("Enter")
+        page.wait_for_url("**/cancel/**")
+
+    page.get_by_text("Cancelled. It had not started; nothing was sent.").wait_for()
+
+
+def test_a_form_that_is_wrong_puts_the_focus_on_what_is_wrong(operator: Visitor, destination: Destination) -> None:
+    page = operator.open(page_of(an_export(destination), "cancel"))
+    page.locator("#id_reason").evaluate("each => each.removeAttribute('maxlength')")
+    page.locator("#id_reason").fill("x" * 2_001)
+    page.get_by_role("button", name="Cancel this export").click()
+
+    page.get_by_role("alert").wait_for()
+    assert "error-summary" in page.evaluate("document.activeElement.className")
+    page.get_by_role("alert").get_by_role("link").click()
+    assert page.evaluate("document.activeElement.id") == "id_reason"
+
+
+def test_a_page_follows_its_export_and_what_is_marked_stays_marked(operator: Visitor, destination: Destination) -> None:
+    attempted = running(destination)
+    page = operator.open(page_of(attempted.job))
+    page.get_by_text("Technical details").click()
+    page.locator("dl.facts .id").last.click()  # one click marks the whole id
+    marked = page.evaluate("document.getSelection().toString()")
+    assert len(marked) > 20
+
+    attempted.cancel()
+
+    page.locator("#state", has_text="Stopping, requested by ann").wait_for()
+    page.get_by_text("Cancellation request: Stop requested").wait_for()
+    assert page.evaluate("document.getSelection().toString()") == marked
+
+
+def test_a_list_in_which_something_is_ticked_stays_as_it_is(operator: Visitor, destination: Destination) -> None:
+    ticked = an_export(destination)
+    page = operator.open(f"{LIST}?status=Queued")
+    box = page.get_by_label(f"Select {ticked.id}")
+    box.check()
+
+    arrived = an_export(destination)
+    claimed(ticked, destination)
+    page.wait_for_timeout(6_000)
+
+    assert box.is_checked()
+    box.uncheck()
+    page.mouse.move(0, 0)
+    page.evaluate("document.activeElement.blur()")
+    page.get_by_label(f"Select {arrived.id}").wait_for()
+    assert box.count() == 0
+
+
+def test_list_shows_fourteen_exports_without_scrolling(operator: Visitor, destination: Destination) -> None:
+    for _ in range(14):
+        an_export(destination)
+    operator.page.set_viewport_size({"width": 1280, "height": 800})
+
+    last_row = operator.open(LIST).locator("tbody tr").nth(13)
+
+    assert last_row.evaluate("row => row.getBoundingClientRect().bottom") <= 800
+
+
+def test_a_page_whose_session_has_ended_says_so(operator: Visitor, destination: Destination) -> None:
+    an_export(destination)
+    page = operator.open(LIST)
+
+    Session.objects.all().delete()
+
+    page.get_by_text("Signed out: reload the page").wait_for()
+
+
+def test_all_of_it_works_without_a_script(
+    visit: Callable[..., Visitor], tenant: Tenant, destination: Destination
+) -> None:
+    olga = visit(a_person(tenant, group="Export operators"), java_script_enabled=False)
+    job = an_export(destination)
+    page = olga.open(LIST)
+    page.get_by_role("link", name="In progress").click()
+    page.get_by_label("Partner").select_option(destination.name)
+    page.get_by_role("button", name="Filter").click()
+    assert page.get_by_role("button", name="Cancel").count() == 0
+    page.get_by_label(f"Select {job.id}").check()
+    page.get_by_role("button", name="Cancel").first.click()
+    page.locator("#id_reason").fill("The wrong list.")
+    page.locator("#act-form button[type=submit]").click()
+    assert "1 of 1 exports are still to do." in olga.text()
+
+    page = olga.open(page_of(job, "cancel"))
+    page.get_by_role("button", name="Cancel this export").click()
+
+    assert "Cancelled. It had not started; nothing was sent." in olga.text()
+
+
+@pytest.mark.parametrize("has_scripts", [True, False])
+def test_an_export_is_started_and_run_again(
+    visit: Callable[..., Visitor], tenant: Tenant, *, has_scripts: bool
+) -> None:
+    place = stages.a_place(tenant=tenant)
+    olga = visit(a_person(tenant, group="Export operators"), java_script_enabled=has_scripts)
+    page = olga.open(LIST)
+    page.get_by_role("link", name="New export").click()
+    page.get_by_role("button", name="Add condition").click()
+    page.get_by_label("Field").select_option("City")
+    page.get_by_label("Value").fill("Berlin")
+    olga.inspect("new-export")
+    page.get_by_label("Value").press("Enter")
+    page.get_by_text("City is Berlin").wait_for()
+    olga.inspect("start-export")
+    page.reload()
+    page.get_by_role("button", name="Start the export").dblclick()
+    seconds = page.get_by_role("timer").inner_text()
+    if has_scripts:
+        page.get_by_role("button", name="Live").click()  # paused, so that only the countdown changes the page
+        expect(page.get_by_role("timer")).not_to_have_text(seconds)
+    olga.inspect("countdown")
+    page.get_by_role("button", name="Send now").click()
+    page.get_by_text("It starts as soon as a worker is free.").wait_for()
+    job = ExportJob.objects.get()
+
+    cancel(job)
+    olga.open(page_of(job)).get_by_role("link", name="Run again").click()
+
+    assert page.get_by_label("Partner").input_value() == str(place.destination.id)
+    assert page.get_by_label("Value").input_value() == "Berlin"
+
+
+@pytest.mark.parametrize("has_scripts", [True, False])
+def test_a_schedule_is_set_and_shows_its_next_runs(
+    visit: Callable[..., Visitor], destination: Destination, tenant: Tenant, *, has_scripts: bool
+) -> None:
+    ann = visit(a_person(tenant, group="Export administrators"), java_script_enabled=has_scripts)
+    page = ann.open(LIST)
+    page.get_by_role("link", name="Schedules").click()
+    page.get_by_role("link", name="Add a schedule").click()
+    page.get_by_label("Partner").select_option(str(destination.id))
+    page.get_by_label("Days").select_option("Monday to Friday")
+    page.get_by_label("Time", exact=True).fill("06:30")
+    page.get_by_label("Time zone").select_option("Europe/Berlin")
+    ann.inspect("schedule-add")
+    page.get_by_role("button", name="Save", exact=True).click()
+
+    page.get_by_text("Enabled. At 06:30 on Monday through Friday (Europe/Berlin).").wait_for()
+    assert page.get_by_text("06:30 C").count() == 5
+    ann.inspect("schedule")
+
+
+def click(person: Visitor, job: ExportJob) -> str:
+    """Open the cancel page and click whatever its button says; return what comes back."""
+    page = person.open(page_of(job, "cancel"))
+    page.locator("#act-form button[type=submit]").click()
+    page.wait_for_url("**/cancel/*-*/")
+    return person.text()
+
+
+@pytest.mark.parametrize(
+    ("point", "answer", "end", "status"),
+    [
+        ("build.before", "Stop requested in time.", "Stopped before delivery. Nothing was sent.", Status.STOPPED),
+        ("authorize.after", "Too late to stop: it was released for sending at", "Delivered.", Status.COMPLETED),
+    ],
+)
+def test_the_answer_of_a_cancel_follows_a_real_worker_to_the_end(  # noqa: PLR0917 - the case is a row
+    visit: Callable[..., Visitor], world: World, waking: Waking, point: str, answer: str, end: str, status: Status
+) -> None:
+    olga, job = visit(a_person(world.tenant, group="Export operators", username="olga")), world.queued()
+    with standing_at(point) as standing:
+        worker = waking.start(job)
+        standing.wait()
+        assert answer in click(olga, job)
+        standing.let_go()
+        worker.result()
+
+    olga.page.locator("#state", has_text=end).wait_for()
+    assert ExportJob.objects.get(id=job.id).status == status
+    assert bool(world.arrived()) is (status == Status.COMPLETED)

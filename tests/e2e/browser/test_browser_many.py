@@ -1,0 +1,70 @@
+"""Notifications and settling many in a real browser, with and without scripts."""
+
+from collections.abc import Callable
+from pathlib import Path
+
+import pytest
+
+from exports.actions import bulk_action
+from exports.models import Destination, ExportJob, Subscription, Tenant
+from exports.states import Status
+from tests.support import decisions, stages
+from tests.support.browser.window import Visitor
+from tests.support.people import a_person
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
+
+
+@pytest.mark.parametrize("has_scripts", [True, False])
+def test_somebody_subscribes_to_mails_and_ends_them_with_the_link_in_each(
+    visit: Callable[..., Visitor], tenant: Tenant, destination: Destination, *, has_scripts: bool
+) -> None:
+    vera = visit(a_person(tenant, group="Export viewers", email="vera@example.org"), java_script_enabled=has_scripts)
+    page = vera.open("/admin/exports/subscription/")
+    page.get_by_role("link", name="Add a notification").click()
+    page.get_by_label("Tenant").select_option(str(tenant.id))
+    page.get_by_role("combobox", name="Partner").select_option(str(destination.id))
+    page.get_by_label("Delivered", exact=True).check()
+    vera.inspect("subscribe")
+    page.get_by_role("button", name="Save", exact=True).click()
+    page.get_by_role("link", name="Mail", exact=True).last.wait_for()
+    made = Subscription.objects.get()
+    assert "export.Completed" in made.kinds
+
+    vera.open(f"/unsubscribe/{made.unsubscribe_key}/")
+    vera.inspect("unsubscribe")
+    page.get_by_role("button", name="Unsubscribe").click()
+    page.get_by_text("You are unsubscribed.").wait_for()
+
+    assert "Disabled" in vera.open("/admin/exports/subscription/").locator("main").inner_text()
+
+
+@pytest.mark.parametrize("has_scripts", [True, False])
+def test_unknown_outcomes_are_settled_with_the_partners_list(
+    visit: Callable[..., Visitor], tenant: Tenant, tmp_path: Path, *, has_scripts: bool
+) -> None:
+    place = stages.a_place(tenant=tenant)
+    jobs = [decisions.unknown(place) for _ in range(3)]
+    rita = visit(a_person(tenant, group="Reconciliation staff"), java_script_enabled=has_scripts)
+    page = rita.open("/admin/exports/exportjob/?status=OutcomeUnknown")
+    page.get_by_label(f"Select {jobs[0].id}").check()
+    page.get_by_role("button", name="Reconcile").last.click()
+    page.get_by_label("It sent a list of the files it received").check()
+    lines = ["name,size", *(f"{job.expected_file_name},{job.expected_file_bytes}" for job in jobs[:2])]
+    (tmp_path / "list.csv").write_text("\n".join(lines))
+    page.get_by_label("Or the list as a file").set_input_files(tmp_path / "list.csv")
+    page.get_by_label("How do you know?").fill("ticket 7")
+    rita.inspect("settle-many")
+    page.get_by_role("button", name="See what that proves").click()
+    page.get_by_text("Not named by the partner: 1").wait_for()
+    rita.inspect("settle-many-proved")
+    page.get_by_label("Reason").fill("the outage of Monday")
+    page.get_by_label("that the partner names as delivered").check()
+    page.get_by_role("button", name="Record it").click()
+    page.get_by_text("2 of 3 exports are still to do.").wait_for()
+    while bulk_action.run_batch("api"):
+        pass
+
+    page.reload()
+    page.get_by_text("Done: all 3 exports.").wait_for()
+    assert ExportJob.objects.filter(status=Status.COMPLETED).count() == 2

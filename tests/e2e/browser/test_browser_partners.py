@@ -1,0 +1,110 @@
+"""A new partner on one guided way in a real browser: from an empty console to the first delivered export."""
+
+from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import replace
+from functools import partial
+from pathlib import Path
+from typing import Any
+
+import pytest
+from django.contrib.auth.models import Group
+from django.db import connections
+
+from config.dev.partner import PartnerAccount
+from exports.credentials import new_key
+from exports.models import Destination, ExportJob, Tenant
+from exports.worker.process import WorkerProcess
+from exports.worker.runner import run_wake_up
+from reconciliation.polling import visit_destination
+from tests.support import stages
+from tests.support.browser.contract_editor import set_up_partner
+from tests.support.browser.window import Visitor
+from tests.support.factories import ContactFactory, ContactFieldFactory
+from tests.support.people import a_person
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
+
+PARTNERS = "/admin/exports/destination/"
+ADMINISTRATORS = "Export administrators"
+
+
+@pytest.fixture(autouse=True)
+def _set_up(settings: Any, tmp_path: Path) -> None:
+    settings.EXPORTS = replace(settings.EXPORTS, credential_keys=(new_key(),), spool_dir=tmp_path / "spool")
+
+
+def work(task: Callable[[], object]) -> None:
+    """Do what another process does, in a thread of its own: the browser's loop runs in this one."""
+
+    def run() -> None:
+        try:
+            task()
+        finally:
+            connections.close_all()
+
+    with ThreadPoolExecutor(1) as process:
+        process.submit(run).result(timeout=60)
+
+
+def test_two_people_come_from_an_empty_console_to_the_first_delivered_export(
+    visit: Callable[..., Visitor], tenant: Tenant, partner: PartnerAccount
+) -> None:
+    ContactFieldFactory.create(tenant=tenant, key="consent", label="Postal consent", type="boolean")
+    for name, country, consent in (("Müller", "Germany", "yes"), ("Weiß", "DE", "no"), ("Roux", "FR", "yes")):
+        ContactFactory.create(tenant=tenant, family_name=name, postal_code="01067", country=country, consent=consent)
+    ann = visit(a_person(tenant, group=ADMINISTRATORS, username="ann"))
+    page = ann.open(PARTNERS)
+    page.set_viewport_size({"width": 1280, "height": 800})
+
+    def check_step(step: str) -> None:
+        if step == "selection":
+            page.get_by_text("1 of 3 match").wait_for()
+            assert page.locator("#columns-0 option[value=e164]").is_disabled()
+        assert page.evaluate("document.documentElement.scrollHeight") <= 2 * 800
+        ann.inspect(f"partner-{step}")
+
+    set_up_partner(
+        page,
+        name="The mailing house",
+        host=partner.host,
+        port=partner.port,
+        user=partner.username,
+        password=partner.password,
+        folder="/",
+        conditions=[("Country", "is one of", "DE, AT"), ("Postal consent", "is", "Yes")],
+        columns=["Family name", "Postal code"],
+        on_step=check_step,
+    )
+    page.get_by_text("The connection is being tested.").wait_for()
+    ann.shoot("partner-testing")
+    destination = Destination.objects.get()
+    work(partial(visit_destination, destination.id, "acknowledger"))
+    page.get_by_text("Ask a second person to approve this version.").wait_for()
+    ann.inspect("partner-tested")
+
+    person = a_person(tenant, group=ADMINISTRATORS, username="bob")
+    person.groups.add(Group.objects.get(name="Export operators"))
+    bob = visit(person)
+    page = bob.open(f"{PARTNERS}{destination.id}/change/")
+    page.get_by_role("link", name="Review version 1").click()
+    bob.inspect("partner-approve")
+    page.get_by_label("Reason").fill("compared with their letter")
+    page.get_by_role("button", name="Approve").click()
+    page.get_by_text("Version 1 is in force").wait_for()
+    bob.inspect("partner")
+
+    page = bob.open("/admin/exports/exportjob/")
+    page.get_by_role("link", name="New export").click()
+    page.get_by_label("Partner").select_option(str(destination.id))
+    page.get_by_role("button", name="Continue").click()
+    bob.inspect("export-start")
+    page.get_by_role("button", name="Start the export").click()
+    page.get_by_role("button", name="Send now").click()
+    page.get_by_text("It starts as soon as a worker is free.").wait_for()
+    job = ExportJob.objects.get()
+    work(lambda: run_wake_up(job.id, lambda: None, WorkerProcess("worker")))
+    page.get_by_text("Delivered.").first.wait_for()
+    (file,) = partner.directory.iterdir()
+    assert file.name == f"contacts-{job.delivery_key}.csv"
+    assert file.read_text() == "family_name,postal_code\nMüller,01067\n"

@@ -1,0 +1,44 @@
+"""A privacy request from search to lifting, in a real browser."""
+
+from collections.abc import Callable
+
+import pytest
+
+from exports.models import Destination, ExportedContacts, ExportJob, Tenant
+from tests.support import stages
+from tests.support.attempts import delivered
+from tests.support.browser.window import Visitor
+from tests.support.factories import ContactFactory
+from tests.support.people import a_person
+from tests.support.privacy import process_requests
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
+
+
+def test_objection_is_recorded_and_lifted(
+    visit: Callable[..., Visitor], destination: Destination, tenant: Tenant
+) -> None:
+    contact = ContactFactory.create(tenant=tenant, external_id="C-1", email="zoe@example.org")
+    delivered(destination)
+    part, place = divmod(contact.id, 1 << 16)
+    members = (1 << place).to_bytes(1 << 13, "little")
+    ExportedContacts.objects.create(part=part, attempt_id=ExportJob.objects.get().attempt_id, members=members)
+    officer = visit(a_person(tenant, is_superuser=True))
+
+    page = officer.open("/admin/privacy-requests/search/")
+    page.get_by_label("Email address").fill("zoe@example.org")
+    page.keyboard.press("Enter")
+    page.get_by_role("heading", name="Record a request").wait_for()
+    assert destination.name in officer.text()
+    officer.inspect("privacy-search")
+
+    page.get_by_role("button", name="Record objection").click()
+    page.get_by_role("heading", name="Notices and removal rows").wait_for()
+    process_requests()
+    page.reload()
+    assert "no address for notices" in officer.text()
+    officer.inspect("privacy-request")
+    page.get_by_role("link", name="Lift suppression").click()
+    page.get_by_label("Reason").fill("Consented again")
+    page.get_by_role("button", name="Lift suppression").click()
+    page.get_by_text("Consented again").first.wait_for()

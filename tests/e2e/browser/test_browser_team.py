@@ -1,0 +1,50 @@
+"""From the setup link to a second user, in a real browser."""
+
+from collections.abc import Callable
+
+import pytest
+from django.contrib.auth.models import User
+from django.urls import reverse
+from playwright.sync_api import Page
+
+from exports.actions.team import make_setup_token
+from tests.support import stages
+from tests.support.browser.window import Visitor
+from tests.support.people import PASSWORD
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
+
+
+def create_account(page: Page) -> None:
+    page.get_by_label("Password", exact=True).fill(PASSWORD)
+    page.get_by_label("Password confirmation").fill(PASSWORD)
+    page.get_by_role("button", name="Create account").click()
+    page.wait_for_url("**/admin/")
+
+
+def test_first_user_invites_a_colleague(visit: Callable[..., Visitor]) -> None:
+    owner = visit(None)
+    page = owner.open(reverse("setup", args=[make_setup_token()]))
+    page.get_by_label("Organization").fill("Nordwind")
+    page.get_by_label("Username").fill("owen")
+    page.get_by_label("Email address").fill("owen@example.com")
+    owner.inspect("setup")
+    create_account(page)
+
+    page.get_by_role("link", name="Team", exact=True).click()
+    page.get_by_role("link", name="Invite a colleague").click()
+    page.get_by_label("Email address").fill("olga@example.com")
+    page.get_by_label("Export operators").check()
+    page.get_by_label("Reconciliation staff").check()
+    page.get_by_role("button", name="Create invitation").click()
+    page.get_by_label("Password").fill(PASSWORD)  # the form survives reauthentication
+    page.get_by_role("button", name="Confirm").click()
+    link = page.locator("pre").inner_text()
+    owner.inspect("invitation")
+
+    create_account(visit(None, java_script_enabled=False).open(link))
+
+    olga = User.objects.get(username="olga")
+    assert {role.name for role in olga.groups.all()} == {"Export operators", "Reconciliation staff"}
+    owner.open(f"/admin/team/{olga.id}/")
+    owner.inspect("team-member")

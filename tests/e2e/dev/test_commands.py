@@ -1,0 +1,124 @@
+"""`manage.py devstack` and `manage.py demo`, as a person starts them: with nothing in the environment."""
+
+import contextlib
+import hashlib
+import os
+import re
+import shutil
+import signal
+import socket
+import subprocess
+import sys
+import tempfile
+import textwrap
+from pathlib import Path
+
+import pytest
+
+from config.dev.demo.run import SAMPLES, find_problem
+from config.dev.processes import PROJECT
+from tests.support.plugins.servers import remove_leftovers
+from tests.support.servers.stack_process import STOP_SECONDS, ServedCommand, find_processes
+
+pytestmark = pytest.mark.processes
+CONTENT = b"a,b\n1,2\n"
+
+
+def test_devstack_writes_all_that_a_command_needs_and_stops_while_it_serves(directory: Path) -> None:
+    run = ServedCommand("manage.py", "devstack", directory)
+    run.read_until("ready")
+    assert (directory / "env").stat().st_mode & 0o777 == 0o600
+    assert (directory / "spool").stat().st_mode & 0o777 == 0o700
+    for command in ("migrate", "provision_roles"):
+        script = 'set -a; . "$0"; exec "$1" manage.py "$2" --check'
+        words = ["/bin/sh", "-ec", script, str(directory / "env"), sys.executable, command]
+        subprocess.run(words, cwd=PROJECT, env={"PATH": os.defpath}, check=True, timeout=STOP_SECONDS)
+    assert run.stop(signal.SIGINT) == 0, run.output
+    assert find_processes(directory) == []
+
+
+def test_devstack_stopped_while_it_migrates_leaves_nothing(directory: Path) -> None:
+    run = ServedCommand("manage.py", "devstack", directory)
+    run.read_until("creating roles and tables")
+    assert run.stop(signal.SIGINT) == 0, run.output
+    assert not (directory / "env").exists()
+    assert find_processes(directory) == []
+
+
+def test_the_demo_shows_every_outcome_and_does_so_again_after_the_documented_first_change(
+    directory: Path, tmp_path: Path
+) -> None:
+    """The second run finds port 8000 taken, the data of the first one, and code with another column."""
+    run = ServedCommand("manage.py", "demo", directory, "--once")
+    assert run.wait() == 0, run.output
+    assert_every_outcome(run, directory)
+
+    make_the_first_change(tmp_path)
+    with contextlib.ExitStack() as listening:
+        with contextlib.suppress(OSError):  # somebody else has it already, which is the same
+            listening.enter_context(socket.create_server(("127.0.0.1", 8000)))
+        run = ServedCommand("manage.py", "demo", directory, project=tmp_path)
+        run.read_until("Serving until Ctrl-C.")
+        assert run.stop(signal.SIGINT) == 0, run.output
+    assert_every_outcome(run, directory)
+    assert re.search(r"Console +http://127\.0\.0\.1:80(?!00)\d\d/admin/", run.output)
+    headers = {path.read_text().partition("\n")[0] for path in (directory / "partner/postkontor").iterdir()}
+    assert sorted("birth_year" in header for header in headers) == [False, True]
+
+
+def assert_every_outcome(run: ServedCommand, directory: Path) -> None:
+    assert run.output.count(" as intended") == len(SAMPLES)
+    assert "violations: 0" in run.output
+    assert find_processes(directory) == []
+
+
+def make_the_first_change(project: Path) -> None:
+    """Follow docs/first-change.md in a copy of the code."""
+    for name in ("config", "exports", "reconciliation", "templates"):
+        shutil.copytree(PROJECT / name, project / name)
+    shutil.copy(PROJECT / "manage.py", project)
+    page = (PROJECT / "docs/first-change.md").read_text()
+    for change in re.findall(r"^ +```diff\n(.*?)^ +```$", page, re.DOTALL | re.MULTILINE):
+        subprocess.run(
+            [shutil.which("git") or "git", "apply"], cwd=project, input=textwrap.dedent(change), text=True, check=True
+        )
+
+
+@pytest.mark.parametrize(
+    ("names", "content", "is_as_intended"),
+    [
+        pytest.param(["contacts-k1.csv", "contacts-k2.csv"], CONTENT, True, id="the file, beside another one"),
+        pytest.param([], CONTENT, False, id="no file"),
+        pytest.param(["contacts-k1.csv"], b"a,b\n1,3\n", False, id="other bytes"),
+        pytest.param(["contacts-k1.csv", ".contacts-k1.csv.part"], CONTENT, False, id="a part left behind"),
+    ],
+)
+def test_the_demo_calls_an_export_as_intended_only_if_the_partner_has_exactly_its_file(
+    tmp_path: Path, names: list[str], content: bytes, *, is_as_intended: bool
+) -> None:
+    for name in names:
+        (tmp_path / name).write_bytes(content)
+    row = {
+        "status": "Completed",
+        "failure_reason": None,
+        "delivery_key": "k1",
+        "expected_file_name": "contacts-k1.csv",
+        "expected_file_sha256": hashlib.sha256(CONTENT).hexdigest(),
+    }
+    assert (find_problem(SAMPLES[0], row, tmp_path) is None) is is_as_intended
+    rejected = next(sample for sample in SAMPLES if sample.status == "Rejected")
+    assert find_problem(rejected, row, tmp_path), "it should have been rejected"
+
+
+def test_servers_of_a_killed_test_run_end_with_the_next_run(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    test = tmp_path / "test_kill.py"
+    test.write_text("import os\n\ndef test_kill():\n    os.kill(os.getpid(), 9)\n")
+    options = ["-c", str(PROJECT / "pyproject.toml"), "-p", "no:cacheprovider"]
+    environment = {"PATH": os.defpath, "TMPDIR": str(tmp_path), "PYTHONDONTWRITEBYTECODE": "1"}
+    command = [sys.executable, "-m", "pytest", *options, str(test)]
+    subprocess.run(command, cwd=PROJECT, env=environment, stdout=subprocess.DEVNULL, check=False, timeout=180)
+    assert find_processes(tmp_path)
+    monkeypatch.setattr(tempfile, "tempdir", str(tmp_path))
+    remove_leftovers()
+    assert find_processes(tmp_path) == []
+    assert list(tmp_path.glob("contact-exports-tests-*")) == []

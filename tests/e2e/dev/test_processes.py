@@ -1,0 +1,71 @@
+"""Processes are recorded before they run, and only those that are ours are stopped."""
+
+import json
+import signal
+import subprocess
+import sys
+from collections.abc import Iterator
+from pathlib import Path
+
+import psutil
+import pytest
+
+from config.dev import processes
+from config.dev.processes import DevstackError, Processes, wait_until
+
+
+@pytest.fixture
+def sleeper() -> Iterator[subprocess.Popen[bytes]]:
+    process = subprocess.Popen(["/bin/sleep", "600"], start_new_session=True)
+    yield process
+    process.kill()
+    process.wait()
+
+
+@pytest.mark.parametrize(("seconds_later", "stopped"), [(0, True), (5, False)])
+def test_a_recorded_process_is_stopped_and_another_one_with_its_number_is_not(
+    tmp_path: Path, sleeper: subprocess.Popen[bytes], seconds_later: int, *, stopped: bool
+) -> None:
+    started = processes._get_start_time(psutil.Process(sleeper.pid))
+    record = {"pid": sleeper.pid, "started": started - seconds_later, "signal": signal.SIGTERM}
+    (tmp_path / "processes").mkdir()
+    (tmp_path / "processes/broker.json").write_text(json.dumps(record))
+    Processes(tmp_path).stop_all()
+    assert (sleeper.poll() is not None) is stopped
+    assert list((tmp_path / "processes").iterdir()) == []
+
+
+def test_a_process_that_cannot_be_recorded_never_runs(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    def fill_disk(_file: Path, _text: str) -> None:
+        raise OSError(28, "No space left on device")
+
+    monkeypatch.setattr(processes, "write_private", fill_disk)
+    mark, running = tmp_path / "it ran", Processes(tmp_path)
+    with pytest.raises(OSError, match="No space left"):
+        running.start("mark", ["/bin/touch", mark])
+    running.stop_all()
+    assert not mark.exists()
+
+
+def test_a_process_whose_starter_dies_before_recording_it_never_runs(tmp_path: Path) -> None:
+    mark = tmp_path / "it ran"
+    gate = subprocess.Popen([*processes._GATE, "/bin/touch", mark], stdin=subprocess.PIPE)
+    gate.communicate(timeout=10)
+    assert gate.returncode != 0
+    assert not mark.exists()
+
+
+def test_processes_are_stopped_before_the_servers_they_use(tmp_path: Path) -> None:
+    code = "import signal,sys,time\nsignal.signal(15, lambda *_: sys.exit(print(time.monotonic())))\n"
+    code += "print('up', flush=True)\nwhile True: signal.pause()"
+    running = Processes(tmp_path)
+    started = [running.start(name, [sys.executable, "-c", code]) for name in ("broker", "worker")]
+    assert wait_until(lambda: all("up" in each.read_output() for each in started), seconds=60)
+    running.stop_all()
+    broker, worker = (float(each.read_output().split()[1]) for each in started)
+    assert worker < broker
+
+
+def test_a_command_that_fails_is_an_error_with_its_last_words(tmp_path: Path) -> None:
+    with pytest.raises(DevstackError, match=r"(?s)^trial failed: .*trial.log.*no such thing"):
+        Processes(tmp_path).run("trial", ["/bin/sh", "-c", "echo no such thing; exit 3"])

@@ -1,0 +1,80 @@
+"""The files in deploy/ are valid and consistent with the code."""
+
+import os
+import re
+import shutil
+import subprocess
+from pathlib import Path
+from typing import Any
+
+import yaml
+from django.core.management import get_commands
+
+from config.dev.processes import PROJECT
+from config.env import VARIABLES
+from config.local_installation import read_env_file
+from config.process_group import EXIT_SECONDS
+from exports import metrics
+from exports.conf import ExportSettings
+from exports.operations.prometheus import GAUGES
+from tests.support.sftp.servers import require_program
+
+DEPLOY = PROJECT / "deploy"
+COMPOSE = yaml.safe_load((DEPLOY / "compose.yml").read_text())
+RULES = [rule for group in yaml.safe_load((DEPLOY / "alerts.yml").read_text())["groups"] for rule in group["rules"]]
+APP = COMPOSE["services"]["app"]
+UNIT = DEPLOY / "contact-exports.service"
+
+
+def test_compose_restarts_every_service_and_passes_all_settings() -> None:
+    assert {service["restart"] for service in COMPOSE["services"].values()} == {"unless-stopped"}
+    assert APP["env_file"] == ".env"
+    assert APP["environment"].keys() <= VARIABLES.keys()
+    assert APP["read_only"]
+    assert APP["cap_drop"] == ["ALL"]
+
+
+def test_start_script_generates_secrets_once_and_keeps_settings(tmp_path: Path) -> None:
+    script = shutil.copy(DEPLOY / "start.sh", tmp_path)
+    (tmp_path / "docker").symlink_to(require_program("true"))
+    file = tmp_path / ".env"
+
+    def start(*arguments: str) -> int:
+        return subprocess.call([script, *arguments], env={"PATH": f"{tmp_path}:{os.defpath}"}, timeout=60)
+
+    assert start() == 2
+    assert start("https://exports.example.org") == 0
+    assert file.stat().st_mode & 0o777 == 0o600
+    generated = read_env_file(file)
+    assert len({generated[name] for name in ("MASTER_SECRET", "POSTGRES_PASSWORD", "REDIS_PASSWORD")}) == 3
+
+    file.write_text(file.read_text() + "OIDC_NAME=Acme")
+    assert [start(), start("https://exports.example.org"), start("https://other.example.org")] == [0, 0, 2]
+    assert read_env_file(file) == generated | {"OIDC_NAME": "Acme"}
+
+
+def test_systemd_accepts_unit(tmp_path: Path) -> None:
+    assert set(re.findall(r"manage\.py (\w+)", UNIT.read_text())) <= get_commands().keys()
+    copy = tmp_path / UNIT.name
+    copy.write_text(UNIT.read_text().replace("/opt/contact-exports/.venv/bin/python", "/bin/true"))
+    command = [require_program("systemd-analyze"), "verify", str(copy)]
+    result = subprocess.run(command, capture_output=True, text=True, check=False, timeout=60)
+    assert result.returncode == 0
+    assert UNIT.name not in result.stderr
+
+
+def test_stop_timeouts_exceed_drain_timeout() -> None:
+    timeouts = [APP["stop_grace_period"].removesuffix("s"), re.findall(r"TimeoutStopSec=(\d+)", UNIT.read_text())[0]]
+    assert min(map(int, timeouts)) > ExportSettings().drain_seconds + EXIT_SECONDS
+
+
+def test_each_alert_asks_for_metrics_that_exist_and_has_its_section_in_the_runbook() -> None:
+    families = list(metrics.REGISTRY.collect())
+    known = {f"exports_{name}" for name in (*GAUGES, "database_up", "broker_up")}
+    known |= {sample.name for family in families for sample in family.samples}
+    known |= {name for family in families for name in (family.name, f"{family.name}_total")}
+    assert {name for rule in RULES for name in re.findall(r"exports_\w+", rule["expr"])} <= known
+    sections = re.findall(r"^## (\w+)$", (PROJECT / "docs/runbook.md").read_text(), re.MULTILINE)
+    assert sections == [rule["alert"] for rule in RULES]
+    links: list[Any] = [rule["annotations"]["runbook"] for rule in RULES]
+    assert links == [f"docs/runbook.md#{section.lower()}" for section in sections]

@@ -1,0 +1,94 @@
+"""How many exports a second one, two and three worker machines deliver, and which part takes the processor's time."""
+
+from __future__ import annotations
+
+import os
+import signal
+from collections import Counter
+from dataclasses import replace
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+import pytest
+from django.db.models import Max, Min
+
+from exports.models import ExportAttemptEvent
+from tests.support.machines.client import at_rest
+from tests.support.machines.deployment import deployed
+from tests.support.machines.network import three_machines
+from tests.support.waiting import until
+from tests.support.world import a_world
+
+if TYPE_CHECKING:
+    from config.dev.partner import PartnerAccount
+    from config.dev.stack import Stack
+
+pytestmark = [
+    pytest.mark.soak,
+    pytest.mark.processes,
+    pytest.mark.usefixtures("empty_broker"),
+    pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "dispatcher"]),
+]
+EXPORTS = 300
+TICKS = os.sysconf("SC_CLK_TCK")
+PARTS = {
+    "dispatch_outbox": "dispatcher",
+    "celery": "worker",
+    "postgres": "database",
+    "valkey": "broker",
+    "machines.gate": "network",
+    "partner_server": "partner",
+    "sshd": "partner",
+}
+
+
+def measure_processor_time() -> Counter[str]:
+    """Return the milliseconds each part of this run has had: of its processes, and of their children that ended."""
+    parents: dict[int, int] = {}
+    spent: dict[int, tuple[str, float]] = {}
+    for process in Path("/proc").glob("[0-9]*"):
+        try:
+            fields = (process / "stat").read_text(encoding="ascii", errors="replace").rsplit(")", 1)[1].split()
+            command = (process / "cmdline").read_text(errors="replace")
+        except OSError:  # it has just ended
+            continue
+        parents[int(process.name)] = int(fields[1])
+        spent[int(process.name)] = (command, sum(map(int, fields[11:15])) / TICKS)
+    total: Counter[str] = Counter()
+    for pid, (command, seconds) in spent.items():
+        above = pid
+        while above not in {0, os.getpid()}:
+            above = parents.get(above, 0)
+        part = next((name for word, name in PARTS.items() if word in command), "others")
+        if above and pid != os.getpid():
+            total[part] += round(1000 * seconds)
+    return total
+
+
+@pytest.mark.parametrize("count", [1, 2, 3])
+def test_machines_share_the_work(
+    count: int, stack: Stack, partner: PartnerAccount, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    ports = (stack.postgres.port, stack.broker.port, partner.port)
+    with three_machines(ports, tmp_path, [{}] * 3) as network:
+        world = a_world(partner, contacts=100, host=network.servers, max_running=50)
+        some = replace(network, machines=network.machines[:count])
+        # Far above the contract's default: what is over the limit is taken, put back and woken again.
+        with deployed(some, stack.broker.url(), tmp_path) as running:
+            dispatchers = [process for process in running.processes if process.log.name.startswith("dispatcher")]
+            for process in dispatchers:  # until all exports are there: making them takes longer than delivering them
+                process.send(signal.SIGSTOP)
+            for _ in range(EXPORTS):
+                world.queued()
+            before = measure_processor_time()
+            for process in dispatchers:
+                process.send(signal.SIGCONT)
+            until(lambda: running.still_runs() and at_rest(), 240)
+            spent = measure_processor_time() - before
+
+    times = ExportAttemptEvent.objects.aggregate(first=Min("recorded_at"), last=Max("recorded_at"))
+    rate = EXPORTS / (times["last"] - times["first"]).total_seconds()
+    each = {part: f"{spent_ms / EXPORTS:.1f} ms" for part, spent_ms in spent.most_common()}
+    with capsys.disabled():
+        print(f"\n{count} worker machines: {rate:.0f} exports a second; processor time for each: {each}")  # noqa: T201
+    assert len(world.arrived()) == EXPORTS

@@ -1,0 +1,34 @@
+"""Account pages are served under the web process's database role."""
+
+from collections.abc import Iterator
+from typing import Any
+
+import pytest
+from django.contrib.auth.models import User
+
+from config.dev.demo.receivers import MailServer
+from config.service_urls import mail_options
+from exports.models import Tenant
+from tests.support.people import a_person
+from tests.support.plugins.web import browser, destination, tenant, web_process
+
+__all__ = ["browser", "destination", "tenant", "web_process"]
+
+
+@pytest.fixture
+def owner(tenant: Tenant) -> User:
+    return a_person(tenant, is_superuser=True, username="owen", email="owen@example.com")
+
+
+@pytest.fixture
+def administrator(tenant: Tenant) -> User:
+    return a_person(tenant, group="Export administrators", username="ada", email="ada@example.com")
+
+
+@pytest.fixture
+def mail_server(settings: Any) -> Iterator[MailServer]:
+    settings.EMAIL_BACKEND = "exports.notifications.connections.BoundedEmailBackend"
+    with MailServer() as server:
+        for name, value in mail_options(server.url).items():
+            setattr(settings, name, value)
+        yield server

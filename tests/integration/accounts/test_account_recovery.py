@@ -1,0 +1,84 @@
+"""Password reset by email, and recovery by an owner."""
+
+import re
+from dataclasses import replace
+from typing import Any
+
+import pytest
+from allauth.mfa.models import Authenticator
+from django.contrib.auth.models import User
+
+from config.dev.demo.receivers import MailServer
+from exports.models import AuditEntry
+from tests.support.console.pages import fill, signed_in, text_of
+from tests.support.people import PASSWORD
+from tests.support.routing import RoleClient
+from tests.support.totp import an_app
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
+
+RESET = "/admin/account/password/reset/"
+NEW_PASSWORD = "another long passphrase"
+
+
+def set_password(link: str) -> str:
+    browser = RoleClient()
+    path = browser.get(link, follow=True).wsgi_request.path
+    return text_of(browser.post(path, {"new_password1": NEW_PASSWORD, "new_password2": NEW_PASSWORD}, follow=True))
+
+
+def sign_in(password: str) -> Any:
+    return RoleClient().post("/admin/account/login/", {"login": "ada", "password": password})
+
+
+def test_emailed_link_resets_the_password_once(administrator: User, mail_server: MailServer, settings: Any) -> None:
+    settings.EXPORTS = replace(settings.EXPORTS, console_url="https://exports.example.org")
+    an_app(administrator)
+    old_session = signed_in(administrator)
+    assert RESET in RoleClient().get("/admin/account/login/").content.decode()
+    fill(RoleClient(), RESET, email="ADA@example.com")
+    (link,) = re.findall(r"https://exports\.example\.org/\S+", mail_server.mails[0].get_content())
+
+    assert "Your password has been changed" in set_password(link)
+
+    assert "no longer valid" in set_password(link)
+    assert old_session.get("/admin/team/").status_code == 302
+    assert sign_in(PASSWORD).status_code == 200
+    assert sign_in(NEW_PASSWORD)["Location"] == "/admin/account/second-factor/authenticate/"
+
+
+def test_reset_does_not_reveal_accounts(administrator: User, owner: User, mail_server: MailServer) -> None:
+    User.objects.filter(id=owner.id).update(is_active=False)
+    addresses = (administrator.email, owner.email, "nobody@example.com")
+
+    pages = {text_of(RoleClient().post(RESET, {"email": address}, follow=True)) for address in addresses}
+
+    assert len(pages) == 1
+    assert [mail["To"] for mail in mail_server.mails] == [administrator.email]
+
+
+def test_reset_requests_are_throttled(browser: RoleClient) -> None:
+    assert [browser.post(RESET, {"email": "ada@example.com"}).status_code for _ in range(6)] == [302] * 5 + [429]
+
+
+def test_owner_recovers_an_account_without_mail(administrator: User, owner: User) -> None:
+    lost_device = sign_in(PASSWORD).client
+    an_app(administrator)
+    credentials = {"credentials": ["password", "two-factor"]}
+
+    page = signed_in(owner).post(f"/admin/team/{administrator.id}/recover/", credentials)
+
+    assert not Authenticator.objects.exists()
+    assert lost_device.get("/admin/team/").status_code == 302
+    assert AuditEntry.objects.get(actor="user:owen").detail == "Reset: password, two-factor."
+    set_password(page.context["secret"])
+    assert sign_in(NEW_PASSWORD)["Location"] == "/admin/"
+
+
+def test_owner_changes_an_address_to_an_unused_one(administrator: User, owner: User) -> None:
+    browser, path = signed_in(owner), f"/admin/team/{administrator.id}/email/"
+
+    assert fill(browser, path, email=owner.email).status_code == 400
+    assert fill(browser, path, email="new@example.com").status_code == 302
+
+    assert User.objects.get(email="new@example.com") == administrator

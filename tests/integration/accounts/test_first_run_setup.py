@@ -1,0 +1,114 @@
+"""From an empty database to the first user and tenant."""
+
+import logging
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import replace
+from datetime import timedelta
+from io import StringIO
+from threading import Barrier
+from typing import Any
+
+import pytest
+from django.contrib.auth.models import User
+from django.core.management import call_command
+from django.db import connections
+
+from config.logs import logging_config
+from exports.access import GROUPS
+from exports.actions import team
+from exports.models import AuditEntry, Tenant
+from tests.support.people import PASSWORD
+from tests.support.routing import RoleClient
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
+
+FORM = {
+    "organization": "Müller & Söhne",
+    "username": "owen",
+    "email": "owen@example.com",
+    "password1": PASSWORD,
+    "password2": PASSWORD,
+}
+
+
+def setup_link() -> str:
+    output = StringIO()
+    call_command("setup_link", stdout=output, stderr=StringIO())
+    return output.getvalue().strip()
+
+
+def test_setup_creates_a_signed_in_owner_and_a_tenant(browser: RoleClient) -> None:
+    link = setup_link()
+    assert browser.get(link).status_code == 200
+
+    assert browser.post(link, FORM)["Location"] == "/admin/"
+
+    user, tenant = User.objects.get(), Tenant.objects.get()
+    assert (user.is_superuser, user.email, user.memberships.get().tenant) == (True, "owen@example.com", tenant)
+    assert {group.name for group in user.groups.all()} == set(GROUPS)
+    assert (tenant.slug, tenant.allows_self_approval) == ("muller-sohne", False)
+    assert browser.get("/admin/team/").status_code == 200
+
+
+def test_setup_continues_to_the_second_factor(browser: RoleClient, settings: Any) -> None:
+    settings.EXPORTS = replace(settings.EXPORTS, second_factor=True)
+
+    response = browser.post(setup_link(), FORM, follow=True)
+
+    assert response.redirect_chain[-1][0] == "/admin/account/second-factor/"
+
+
+def test_self_approval_is_recorded(browser: RoleClient) -> None:
+    browser.post(setup_link(), FORM | {"allows_self_approval": "on", "organization": "株式会社"})
+
+    entry = AuditEntry.objects.about(Tenant.objects.get(allows_self_approval=True, slug="main")).get()
+    assert (entry.actor, entry.detail) == ("user:owen", "Active. Self-approval of contracts is on.")
+
+
+def test_link_works_once(browser: RoleClient) -> None:
+    link = setup_link()
+    browser.post(link, FORM)
+
+    assert RoleClient().get(link).status_code == 404
+    assert RoleClient().post(link, FORM | {"username": "eve"}).status_code == 404
+    assert setup_link() == ""
+
+
+def test_forged_and_expired_links_are_rejected(browser: RoleClient, monkeypatch: pytest.MonkeyPatch) -> None:
+    link = setup_link()
+    assert browser.post(f"{link[:-1]}x/", FORM).status_code == 404
+    monkeypatch.setattr(team, "SETUP_LINK_LIFETIME", timedelta(seconds=-1))
+    assert browser.post(link, FORM).status_code == 404
+    assert not User.objects.exists()
+
+
+def test_weak_password_creates_nothing(browser: RoleClient) -> None:
+    assert browser.post(setup_link(), FORM | {"password1": "short", "password2": "short"}).status_code == 400
+    assert not Tenant.objects.exists()
+
+
+def test_concurrent_setups_create_one_owner() -> None:
+    link, barrier = setup_link(), Barrier(2, timeout=10)
+
+    def submit(name: str) -> int:
+        barrier.wait()
+        try:
+            return RoleClient().post(link, FORM | {"username": name, "organization": name}).status_code
+        finally:
+            connections.close_all()
+
+    with ThreadPoolExecutor(2) as pool:
+        assert sorted(pool.map(submit, ["ann", "bob"])) == [302, 404]
+    assert (User.objects.count(), Tenant.objects.count()) == (1, 1)
+
+
+def test_logs_omit_the_token(browser: RoleClient, caplog: pytest.LogCaptureFixture) -> None:
+    options = logging_config(as_json=True)["formatters"]["structured"]
+    formatter, link = options.pop("()")(**options), setup_link()
+
+    with caplog.at_level(logging.INFO):
+        browser.post(link, {})
+
+    lines = "\n".join(map(formatter.format, caplog.records))
+    assert "/link/setup/[redacted]" in lines
+    assert link[-20:-1] not in lines

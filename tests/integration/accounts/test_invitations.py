@@ -1,0 +1,105 @@
+"""Invitations grant exactly the chosen access, once, and never more than the inviter has."""
+
+import re
+from typing import Any
+
+import pytest
+from django.contrib.auth.models import Group, User
+from django.utils import timezone
+
+from config.dev.demo.receivers import MailServer
+from exports.models import AuditEntry, Invitation, Tenant
+from tests.support.console.pages import one_of, signed_in, text_of
+from tests.support.people import PASSWORD, a_tenant
+from tests.support.routing import RoleClient
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
+
+
+def invite(inviter: User, tenant: Tenant, role: str = "Export viewers", **fields: Any) -> Any:
+    form = {"email": "vera@example.com", "roles": [Group.objects.get(name=role).id], "tenants": [tenant.id]}
+    return signed_in(inviter).post("/admin/team/invite/", form | fields, follow=True)
+
+
+def accept(link: str, username: str = "vera", **fields: Any) -> Any:
+    return RoleClient().post(link, {"username": username, "password1": PASSWORD, "password2": PASSWORD, **fields})
+
+
+def test_emailed_link_creates_the_account_once(administrator: User, tenant: Tenant, mail_server: MailServer) -> None:
+    invite(administrator, tenant, send_email="on")
+    (mail,) = mail_server.mails
+    (link,) = re.findall(r"http\S+", mail.get_content())
+    assert "ada invited vera@example.com" in text_of(RoleClient().get(link))
+
+    response = accept(link, email="other@example.com", is_superuser="on")
+
+    vera = User.objects.get(username="vera")
+    assert (mail["To"], vera.email, vera.is_superuser) == ("vera@example.com", "vera@example.com", False)
+    assert (vera.groups.get().name, vera.memberships.get().tenant) == ("Export viewers", tenant)
+    assert response.client.get("/admin/exports/exportjob/").status_code == 200
+    assert accept(link, "eve").status_code == 404
+    assert list(AuditEntry.objects.filter(tenant=tenant).order_by("id").values_list("actor", "action")) == [
+        ("user:ada", "Invited user"),
+        ("user:vera", "Accepted invitation"),
+    ]
+
+
+@pytest.mark.usefixtures("mail_server")
+def test_link_can_be_copied_when_mail_fails(administrator: User, tenant: Tenant, settings: Any) -> None:
+    settings.EMAIL_PORT = 1
+
+    page = invite(administrator, tenant, send_email="on")
+
+    assert "The email could not be sent" in text_of(page)
+    assert accept(page.context["link"]).status_code == 302
+
+
+def test_inviter_cannot_grant_more_than_they_have(administrator: User, tenant: Tenant) -> None:
+    assert invite(administrator, tenant, "Export replacement approvers").status_code == 400
+    assert invite(administrator, a_tenant()).status_code == 400
+    assert not Invitation.objects.exists()
+
+    invite(administrator, tenant, is_owner="on")
+    assert not Invitation.objects.get().is_owner
+
+
+def test_owner_can_invite_an_owner(owner: User, tenant: Tenant) -> None:
+    accept(invite(owner, tenant, "Reconciliation staff", is_owner="on").context["link"])
+
+    assert User.objects.get(username="vera").is_superuser
+
+
+def test_addresses_and_usernames_are_unique_ignoring_case(administrator: User, tenant: Tenant) -> None:
+    assert "already has an account" in text_of(invite(administrator, tenant, email="ADA@example.com"))
+    assert accept(invite(administrator, tenant).context["link"], "ADA").status_code == 400
+
+
+@pytest.mark.parametrize("cause", ["expired", "revoked", "replaced", "deactivated", "demoted", "removed", "taken"])
+def test_link_stops_working(administrator: User, tenant: Tenant, cause: str) -> None:
+    page = invite(administrator, tenant)
+    changes: dict[str, Any] = {
+        "expired": lambda: Invitation.objects.update(expires_at=timezone.now()),
+        "revoked": lambda: page.client.post(page.wsgi_request.path),
+        "replaced": lambda: invite(administrator, tenant),
+        "deactivated": lambda: User.objects.update(is_active=False),
+        "demoted": administrator.groups.clear,
+        "removed": administrator.memberships.all().delete,
+        "taken": lambda: User.objects.update(email="vera@example.com"),
+    }
+
+    changes[cause]()
+
+    assert accept(page.context["link"]).status_code == 404
+
+
+def test_only_the_inviter_sees_the_link(owner: User, administrator: User, tenant: Tenant) -> None:
+    path = invite(owner, tenant, is_owner="on").wsgi_request.path
+    outsider = one_of("Export administrators", a_tenant())
+
+    page = signed_in(administrator).get(path)
+
+    assert "vera@example.com" in text_of(page)
+    assert b"/link/" not in page.content
+    assert accept(f"/admin/account/link/invitation/{Invitation.objects.get().id}/").status_code == 404
+    assert [outsider.get(path).status_code, outsider.post(path).status_code] == [404, 404]
+    assert "vera@" not in text_of(outsider.get("/admin/team/"))

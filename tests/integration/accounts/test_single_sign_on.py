@@ -1,0 +1,73 @@
+"""Signing in through a real OpenID Connect provider."""
+
+from collections.abc import Iterator
+from typing import Any
+
+import oidc_provider_mock
+import pytest
+import requests
+from allauth.socialaccount.models import SocialAccount
+from django.contrib.auth.models import User
+
+from tests.support.console.pages import fill, signed_in, text_of
+from tests.support.people import PASSWORD
+from tests.support.routing import RoleClient
+
+pytestmark = [
+    pytest.mark.django_db(transaction=True, databases=["default", "api"]),
+    pytest.mark.filterwarnings("ignore:get_jwt_config:DeprecationWarning"),
+]
+
+SUBJECTS: dict[str, dict[str, object]] = {
+    "first": {"email": "Ada@example.com", "email_verified": True},
+    "second": {"email": "ada@example.com", "email_verified": True},
+    "unverified": {"email": "ada@example.com", "email_verified": False},
+    "stranger": {"email": "eve@example.com", "email_verified": True},
+}
+
+
+@pytest.fixture(scope="module")
+def provider_url() -> Iterator[str]:
+    users = [oidc_provider_mock.User(sub=subject, claims=claims) for subject, claims in SUBJECTS.items()]
+    with oidc_provider_mock.run_server_in_thread(user_claims=users) as server:
+        yield f"http://localhost:{server.server_port}"
+
+
+@pytest.fixture(autouse=True)
+def _provider(provider_url: str, settings: Any) -> None:
+    app = {"provider_id": "company", "client_id": "console", "secret": "s", "settings": {"server_url": provider_url}}
+    settings.SOCIALACCOUNT_PROVIDERS = {"openid_connect": {"APPS": [app]}}
+
+
+def sign_in(subject: str) -> Any:
+    browser = RoleClient()
+    authorize = browser.get("/admin/account/oidc/company/login/")["Location"]
+    callback = requests.post(authorize, {"sub": subject}, allow_redirects=False, timeout=30).headers["Location"]
+    return browser.get(callback)
+
+
+def test_sign_in_keeps_the_emergency_password(administrator: User) -> None:
+    assert sign_in("first").client.get("/admin/team/").status_code == 200
+
+    administrator.refresh_from_db()
+    assert administrator.check_password(PASSWORD)
+
+
+def test_second_subject_is_rejected_until_an_owner_unlinks_the_first(administrator: User, owner: User) -> None:
+    sign_in("first")
+
+    rejected = sign_in("second")
+
+    assert "linked to a different company account" in text_of(rejected)
+    assert "_auth_user_id" not in rejected.client.session
+    assert sign_in("first")["Location"] == "/admin/"
+    fill(signed_in(owner), f"/admin/team/{administrator.id}/recover/", credentials="single-sign-on")
+    assert sign_in("second")["Location"] == "/admin/"
+    assert SocialAccount.objects.get().uid == "second"
+
+
+@pytest.mark.usefixtures("administrator")
+@pytest.mark.parametrize("subject", ["unverified", "stranger"])
+def test_unverified_or_unknown_address_is_rejected(subject: str) -> None:
+    assert sign_in(subject).status_code == 403
+    assert (User.objects.count(), SocialAccount.objects.count()) == (1, 0)

@@ -1,0 +1,117 @@
+"""Managing users and tenants without privilege escalation."""
+
+from typing import Any
+
+import pytest
+from django.contrib.auth.models import Group, Permission, User
+from django.core.exceptions import PermissionDenied
+
+from exports.access import GROUPS
+from exports.actions.team import Access, change_access
+from exports.models import AuditEntry, Destination, Tenant
+from tests.support.console.pages import fill, one_of, signed_in, text_of
+from tests.support.people import a_person, a_tenant, an_export
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
+
+VIEWERS, OPERATORS, ADMINISTRATORS = "Export viewers", "Export operators", "Export administrators"
+
+
+def save(user: User, member: User, role: str, *tenants: Tenant, **fields: Any) -> int:
+    form = {"roles": [Group.objects.get(name=role).id], "tenants": [each.id for each in tenants], "is_active": "on"}
+    return signed_in(user).post(f"/admin/team/{member.id}/", form | fields).status_code
+
+
+def test_changed_access_applies_to_the_next_request(owner: User, tenant: Tenant, destination: Destination) -> None:
+    page, other = f"/admin/exports/exportjob/{an_export(destination).id}/cancel/", a_tenant()
+    vera = a_person(other, group=VIEWERS)
+    browser = signed_in(vera)
+    assert browser.get(page).status_code == 404
+
+    assert save(owner, vera, OPERATORS, tenant) == 302
+
+    assert browser.get(page).status_code == 200
+    assert set(AuditEntry.objects.values_list("tenant", "action", "detail")) == {
+        (other.id, "Removed user from tenant", ""),
+        (tenant.id, "Changed access", "Roles: Export operators."),
+    }
+    assert save(owner, vera, OPERATORS, tenant, is_active="") == 302
+    assert browser.get(page).status_code == 302
+
+
+def test_administrator_grants_only_their_own_access(administrator: User, tenant: Tenant) -> None:
+    for member in (administrator, a_person(tenant, group=VIEWERS)):
+        assert save(administrator, member, OPERATORS, tenant) == 400
+        assert save(administrator, member, VIEWERS, a_tenant()) == 400
+        assert save(administrator, member, ADMINISTRATORS, tenant, is_owner="on") == 302
+    assert not User.objects.filter(is_superuser=True).exists()
+
+
+def test_administrator_cannot_edit_a_user_with_more_access(administrator: User, owner: User, tenant: Tenant) -> None:
+    privileged = a_person(tenant)
+    privileged.user_permissions.add(Permission.objects.get(codename="correct_exportjob"))
+
+    for member in (owner, privileged, a_person(tenant, group=OPERATORS), a_person(tenant, a_tenant(), group=VIEWERS)):
+        before = Access.of_user(member)
+        assert save(administrator, member, ADMINISTRATORS, tenant) == 403
+        assert Access.of_user(member) == before
+
+
+def test_administrator_removes_a_user_only_from_their_tenants(administrator: User, tenant: Tenant) -> None:
+    other = a_tenant()
+    olga = a_person(tenant, other, group=OPERATORS)
+
+    assert fill(signed_in(administrator), f"/admin/team/{olga.id}/remove/").status_code == 302
+
+    assert olga.memberships.get().tenant == other
+
+
+def test_an_active_owner_always_remains(owner: User, tenant: Tenant) -> None:
+    save(owner, owner, VIEWERS, tenant, is_active="", is_owner="")
+    rival = a_person(is_superuser=True)
+    save(owner, rival, VIEWERS, tenant)
+
+    with pytest.raises(PermissionDenied):  # the rival's request was authenticated before the demotion
+        change_access(rival, owner, Access([], []), is_active=False)
+
+    assert User.objects.get(is_superuser=True, is_active=True) == owner
+
+
+def test_team_pages_hide_other_tenants(administrator: User, tenant: Tenant) -> None:
+    other, browser = a_tenant(), signed_in(administrator)
+    stranger, shared = a_person(other), a_person(tenant, other)
+
+    text = text_of(browser.get("/admin/team/")) + text_of(browser.get(f"/admin/team/{shared.id}/"))
+
+    assert shared.username in text
+    assert stranger.username not in text
+    assert other.name not in text
+    for path in (f"/admin/team/{stranger.id}/", f"/admin/team/{stranger.id}/remove/"):
+        assert [browser.get(path).status_code, browser.post(path).status_code] == [404, 404]
+
+
+@pytest.mark.parametrize("role", GROUPS)
+def test_pages_require_their_permission(role: str, tenant: Tenant) -> None:
+    browser, member = one_of(role, tenant), f"/admin/team/{a_person(tenant).id}/"
+    tenants = "/admin/exports/tenant/"
+    forbidden = [f"{member}email/", f"{member}recover/", f"{tenants}new/", f"{tenants}{tenant.id}/edit/"]
+    if role != ADMINISTRATORS:
+        forbidden += ["/admin/team/", "/admin/team/invite/", member, f"{member}remove/"]
+
+    for path in forbidden:
+        assert [browser.get(path).status_code, browser.post(path).status_code] == [403, 403], path
+
+
+def test_owner_adds_and_edits_a_tenant(owner: User) -> None:
+    browser = signed_in(owner)
+    assert fill(browser, "/admin/exports/tenant/new/", name="Acme", slug="acme").status_code == 302
+    assert fill(browser, "/admin/exports/tenant/new/", name="Other", slug="acme").status_code == 400
+    path = f"/admin/exports/tenant/{Tenant.objects.get(slug='acme').id}/edit/"
+
+    assert fill(browser, path, name="Acme Ltd", slug="renamed", allows_self_approval="on").status_code == 302
+
+    tenant = Tenant.objects.get(slug="acme", name="Acme Ltd", is_active=True, allows_self_approval=True)
+    assert [entry.detail for entry in AuditEntry.objects.about(tenant)] == [
+        "Active. Self-approval of contracts is on.",
+        "Active. Self-approval of contracts is off.",
+    ]

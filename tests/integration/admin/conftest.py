@@ -1,0 +1,51 @@
+"""The console is opened under the web process's own database role."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+import pytest
+
+from exports.models import ProcessHeartbeat
+from exports.queue.heartbeats import BOUNDS
+from tests.support import stages
+from tests.support.console.pages import one_of
+from tests.support.people import a_person
+from tests.support.plugins.web import browser, destination, tenant, web_process
+from tests.support.routing import RoleClient
+
+if TYPE_CHECKING:
+    from exports.models import Tenant
+    from tests.support.stages import Place
+
+__all__ = ["browser", "destination", "tenant", "web_process"]
+
+
+@pytest.fixture
+def viewer(tenant: Tenant) -> RoleClient:
+    """Return the browser of a signed-in export viewer of the tenant."""
+    signed_in = RoleClient()
+    signed_in.force_login(a_person(tenant, group="Export viewers"))
+    return signed_in
+
+
+@pytest.fixture
+def operator(tenant: Tenant) -> RoleClient:
+    """Return the browser of a signed-in export operator of the tenant, whose name is olga."""
+    return one_of("Export operators", tenant, username="olga")
+
+
+@pytest.fixture
+def place(tenant: Tenant) -> Place:
+    return stages.a_place(tenant=tenant)
+
+
+@pytest.fixture
+def staff(tenant: Tenant) -> RoleClient:
+    return one_of("Reconciliation staff", tenant, username="rita")
+
+
+@pytest.fixture
+def healthy_processes() -> None:
+    """Record a current heartbeat for every component."""
+    ProcessHeartbeat.objects.bulk_create(ProcessHeartbeat(process_id=name, role="worker") for name in BOUNDS)

@@ -1,0 +1,195 @@
+"""What needs a person: everything that does, the oldest first, until somebody has acted, and nothing else."""
+
+import re
+from typing import Any, get_args
+
+import pytest
+from django.db import connections
+from django.test.utils import CaptureQueriesContext
+
+from exports.delivery.verdicts import evidence as seen
+from exports.delivery.verdicts.facts import ExpectedFile
+from exports.files.safety import Check, Finding
+from exports.models import ExportJob, Hold
+from exports.queries.attention import WRITTEN_ON_THE_WAY
+from exports.queries.evidence_text import Side, judge_evidence
+from exports.queue.holds import hold_guarded
+from exports.states import FailureReason, Status
+from reconciliation.actions import add_evidence
+from tests.support import decisions, stages
+from tests.support.attempts import delivered, running, unknown
+from tests.support.console.pages import EXPORTS, fill, listed, text_of
+from tests.support.people import a_destination, a_tenant, an_export, replacement_of
+from tests.support.routing import RoleClient
+from tests.support.stages import Place
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
+
+ATTENTION = f"{EXPORTS}?attention=yes"
+REFUSED = seen.Acknowledged(binding=seen.Binding.ATTEMPT, accepted=False)
+
+
+def failed(place: Place) -> ExportJob:
+    return running(place.destination).fail(FailureReason.BUILD_FAILED).job
+
+
+def guarded(place: Place) -> ExportJob:
+    job = an_export(place.destination)
+    hold_guarded(job, [Finding(check=Check.NO_CONTACTS)], "worker-1", "worker")
+    return job
+
+
+@pytest.mark.usefixtures("healthy_processes")
+def test_everything_that_needs_a_person_is_listed_oldest_first_and_counted(operator: RoleClient, place: Place) -> None:
+    there, elsewhere = place.destination, stages.a_place(tenant=a_tenant())
+    waiting = [unknown(there).job, failed(place), guarded(place)]
+    an_export(there), running(there), delivered(there)
+    failed(elsewhere), guarded(elsewhere), unknown(elsewhere.destination)
+
+    assert listed(operator, ATTENTION) == [str(job.id) for job in waiting]
+    assert list(dict.fromkeys(listed(operator, "/admin/attention/"))) == [str(job.id) for job in waiting]
+    assert "Needs attention 3 Schedules" in text_of(operator.get("/admin/exports/hold/"))
+    fill(operator, f"{EXPORTS}{waiting[1].id}/set_aside/", reason="Not needed.")
+    assert "Needs attention 2 Schedules" in text_of(operator.get("/admin/exports/hold/"))
+
+
+def test_what_was_sent_again_or_set_aside_needs_nobody_until_that_is_taken_back(
+    operator: RoleClient, place: Place
+) -> None:
+    again, aside = failed(place), failed(place)
+    replacement = replacement_of(again)
+    page = f"{EXPORTS}{aside.id}/set_aside/"
+
+    assert fill(operator, page, reason="The partner needs it no longer.").status_code == 302
+    assert listed(operator, ATTENTION) == []
+    assert "Dismissed by olga: The partner needs it no longer." in text_of(operator.get(f"{EXPORTS}{aside.id}/change/"))
+
+    assert fill(operator, page, reason="They need it after all.", undo="yes").status_code == 302
+    settled_by_cancelling = fill(operator, f"{EXPORTS}{replacement.id}/cancel/")
+    assert settled_by_cancelling.status_code == 302
+    assert set(listed(operator, ATTENTION)) == {str(again.id), str(aside.id)}
+
+
+def test_each_offers_what_this_person_may_do(
+    staff: RoleClient, operator: RoleClient, viewer: RoleClient, place: Place
+) -> None:
+    settle, release = unknown(place.destination).job, guarded(place)
+    hold = Hold.objects.get(job_id=release.id)
+    ways = {
+        f"{EXPORTS}{settle.id}/reconcile/": {"staff"},
+        f"/admin/exports/hold/{hold.id}/end/": {"operator"},
+    }
+    pages = {
+        name: browser.get("/admin/attention/").content.decode()
+        for name, browser in {"staff": staff, "operator": operator, "viewer": viewer}.items()
+    }
+
+    for way, may in ways.items():
+        assert {name for name, page in pages.items() if way in page} == may, way
+
+
+def test_evidence_that_contradicts_a_record_needs_a_person_until_it_is_answered(
+    staff: RoleClient, place: Place
+) -> None:
+    lost, arrived = unknown(place.destination).job, delivered(place.destination).job
+    decisions.reconcile(lost, Status.COMPLETED)
+    assert listed(staff, ATTENTION) == []
+
+    stages.append(lost, REFUSED)
+    statement = seen.PartnerStatement(
+        received=False, reference="mail", observed_by="user:rita", observed_at=arrived.created_at
+    )
+    add_evidence(arrived.tenant_id, arrived.id, stages.attempt_of(arrived), statement)
+
+    assert set(listed(staff, ATTENTION)) == {str(lost.id), str(arrived.id)}
+    decisions.correct(arrived)
+    assert str(arrived.id) in listed(staff, ATTENTION)  # it has failed now, which is another decision
+
+
+def test_late_evidence_that_agrees_or_only_says_the_file_is_gone_needs_nobody(staff: RoleClient, place: Place) -> None:
+    job = delivered(place.destination).job
+
+    stages.append(job, looked(sighting(seen.Found.ABSENT)), seen.Acknowledged(binding=seen.Binding.ATTEMPT))
+
+    assert listed(staff, ATTENTION) == []
+
+
+def test_a_file_that_looked_wrong_on_earlier_terms_needs_nobody(staff: RoleClient, place: Place) -> None:
+    job = guarded(place)
+    ExportJob.objects.db_manager("api").change_terms(
+        tenant_id=job.tenant_id,
+        job_id=job.id,
+        destination_id=a_destination(place.tenant).id,
+        expected_version=1,
+        changed_by="user:ann",
+        reason=None,
+    )
+
+    assert listed(staff, ATTENTION) == []
+
+
+def test_only_what_an_attempt_writes_on_its_way_is_left_out_of_the_index_of_late_evidence() -> None:
+    kinds = {each.model_fields["kind"].default for each in get_args(seen.Evidence)}
+    on_the_way = {kind for kind in kinds if re.match(WRITTEN_ON_THE_WAY, f'{{"kind":"{kind}"')}
+    accepted = seen.encode(seen.Acknowledged(binding=seen.Binding.KEY))
+
+    assert on_the_way == {"about_to_publish", "published", "not_published", "interrupted"}
+    assert re.match(WRITTEN_ON_THE_WAY, accepted)
+    assert not re.match(WRITTEN_ON_THE_WAY, seen.encode(REFUSED))
+
+
+def test_a_longer_list_asks_the_database_no_more_questions(staff: RoleClient, place: Place) -> None:
+    counts = []
+    staff.get(ATTENTION)
+    for more in (1, 4):
+        for _ in range(more):
+            unknown(place.destination), failed(place), guarded(place)
+            stages.append(delivered(place.destination).job, REFUSED)
+        with CaptureQueriesContext(connections["api"]) as asked:
+            staff.get(ATTENTION)
+        counts.append(len(asked))
+
+    assert counts[0] == counts[1]
+
+
+CONTENT, OTHERS = "a" * 64, "b" * 64
+OURS = ExpectedFile("contacts-x.csv", 25, CONTENT)
+
+
+def sighting(found: seen.Found = seen.Found.PRESENT, **values: Any) -> seen.Sighting:
+    return seen.Sighting(found=found, **values)
+
+
+def looked(found: seen.Sighting) -> seen.LaterLook:
+    return seen.LaterLook(files={OURS.name: found})
+
+
+def answered(reply: seen.Reply, after: seen.Sighting | None = None) -> seen.Published:
+    file = seen.PublishedFile(
+        final=OURS.name, answer=seen.ServerAnswer(reply=reply), after=after or sighting(seen.Found.NO_ANSWER)
+    )
+    return seen.Published(files=(file,))
+
+
+@pytest.mark.parametrize(
+    ("record", "side"),
+    [
+        (answered(seen.Reply.ACCEPTED), Side.FOR),
+        (answered(seen.Reply.REFUSED), Side.AGAINST),
+        (answered(seen.Reply.NO_ANSWER), Side.OPEN),
+        (answered(seen.Reply.NO_ANSWER, sighting(size=25, sha256=CONTENT)), Side.FOR),
+        (looked(sighting(size=25)), Side.FOR),
+        (looked(sighting(size=25, sha256=OTHERS)), Side.AGAINST),
+        (looked(sighting(size=25, is_file=False)), Side.AGAINST),
+        (looked(sighting()), Side.OPEN),
+        (looked(sighting(seen.Found.ABSENT)), Side.AGAINST),
+        (looked(sighting(seen.Found.HIDDEN)), Side.OPEN),
+        (seen.Acknowledged(binding=seen.Binding.ATTEMPT), Side.FOR),
+        (seen.Acknowledged(binding=seen.Binding.ATTEMPT, accepted=False), Side.AGAINST),
+        (seen.Acknowledged(binding=seen.Binding.KEY), Side.OPEN),
+        (seen.NotPublished(why=seen.WhyNotPublished.SHUTDOWN), Side.AGAINST),
+        (seen.Unreadable(), Side.OPEN),
+    ],
+)
+def test_a_record_is_on_the_side_that_it_speaks_for(record: seen.Evidence, side: Side) -> None:
+    assert judge_evidence(record, OURS) is side

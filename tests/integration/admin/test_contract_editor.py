@@ -1,0 +1,335 @@
+"""The contract editor without JavaScript: drafts, rows, previews, and the protection of stored credentials."""
+
+from typing import Any
+
+import pytest
+from django.contrib.auth.models import Permission
+
+from exports.actions.change_contract import store_credential
+from exports.conf import get_settings
+from exports.contracts.contract import Contract
+from exports.credentials import Secret, decrypt
+from exports.delivery.connections import CouldNotConnect, Trouble
+from exports.models import ConnectionTest, ContractDraft, Destination, DestinationContract, DestinationSecret, Tenant
+from exports.sftp.keys import get_public_key
+from tests.support.console.pages import fields_of, fill, one_of, signed_in, text_of
+from tests.support.contacts import builds_blocked
+from tests.support.contracts import CID, confirm, decline, finish_test, in_force, make_contract, propose
+from tests.support.factories import ContactFactory, ContactFieldFactory, DestinationFactory
+from tests.support.people import a_person
+from tests.support.routing import RoleClient
+from tests.support.stages import NOBODYS_KEY
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
+
+ADD = "/admin/exports/destination/add-partner/"
+OTHER_KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJDbUOXyb0lPTjZBnsfRXL9B6nFLKIbKUzLhUmRGQ1p2"
+GERMAN = [{"field": "country", "values": ["DE"]}]
+
+
+@pytest.fixture(autouse=True)
+def _host_keys(monkeypatch: pytest.MonkeyPatch) -> None:
+    def fetch(host: str, _port: int, _seconds: float) -> str:
+        if host == "away.example":
+            raise CouldNotConnect(Trouble.NO_ANSWER, "away.example did not respond.")
+        return NOBODYS_KEY
+
+    monkeypatch.setattr("exports.admin.partners.editor.fetch_host_key", fetch)
+
+
+@pytest.fixture
+def ann(tenant: Tenant) -> RoleClient:
+    return one_of("Export administrators", tenant, username="ann")
+
+
+@pytest.fixture
+def bob(tenant: Tenant) -> RoleClient:
+    return one_of("Export administrators", tenant, username="bob")
+
+
+def url(destination: Destination, step: str = "") -> str:
+    return f"/admin/exports/destination/{destination.id}/contract/{step}{'/' if step else ''}"
+
+
+def version_url(version: DestinationContract) -> str:
+    return f"/admin/exports/destinationcontract/{version.id}/change/"
+
+
+def activate(destination: Destination, **terms: Any) -> Contract:
+    credential = store_credential(destination, Secret(password="stored"), CID)
+    contract = make_contract(credential_id=credential.id, **terms)
+    confirm(propose(destination, CID, contract=contract))
+    return contract
+
+
+def rows(prefix: str, *inputs: dict[str, str]) -> dict[str, str]:
+    data = {f"{prefix}-{index}-{name}": value for index, row in enumerate(inputs) for name, value in row.items()}
+    return data | {f"{prefix}-TOTAL_FORMS": str(len(inputs)), f"{prefix}-INITIAL_FORMS": "0"}
+
+
+def columns(*keys: str) -> dict[str, str]:
+    return rows("columns", *({"field": key, "format": "as_stored"} for key in keys))
+
+
+def submit(browser: RoleClient, destination: Destination) -> DestinationContract:
+    response = fill(browser, url(destination, "review"), reason="As agreed.")
+    assert response.status_code == 302, text_of(response)
+    return destination.contracts.latest("version")
+
+
+def test_add_partner_is_idempotent_and_offers_the_host_key_unselected(ann: RoleClient) -> None:
+    data = fields_of(ann.get(ADD)) | {"name": "Post", "host": "sftp.example", "port": "2222"}
+
+    assert [ann.post(ADD, data).status_code for _ in range(2)] == [302, 302]
+
+    page = ann.get(url(Destination.objects.get()))
+    assert "SHA256:" in text_of(page)
+    assert (fields_of(page)["port"], fields_of(page).get("host_keys")) == ("2222", None)
+    assert "Another partner already has this name" in text_of(fill(ann, ADD, name="Post", host="b.example"))
+
+
+def test_add_partner_rejects_the_id_of_another_partner(ann: RoleClient, destination: Destination) -> None:
+    other = DestinationFactory.create(name="Post")
+
+    for target in (other, destination):
+        assert fill(ann, ADD, destination_id=str(target.id), name="Post", host="evil.example").status_code == 400
+    assert fill(ann, ADD, _tenant=str(other.tenant_id), name="New", host="evil.example").status_code == 404
+    assert (Destination.objects.count(), ContractDraft.objects.count()) == (2, 0)
+
+
+def test_host_key_of_an_unreachable_server_can_be_pasted(ann: RoleClient) -> None:
+    fill(ann, ADD, name="Post", host="away.example")
+    destination = Destination.objects.get()
+    assert "away.example did not respond." in text_of(ann.get(url(destination)))
+
+    scanned = f"# away.example:22 SSH-2.0\r\naway.example {OTHER_KEY}\r\n"
+    fill(ann, url(destination), user="us", password="x", folder="/Import/", pasted_host_keys=scanned)
+    fill(ann, url(destination, "selection"), **columns("email"))
+
+    assert submit(ann, destination).terms["host_keys"] == [OTHER_KEY]
+
+
+def test_invalid_input_is_kept_but_cannot_be_submitted(ann: RoleClient, destination: Destination) -> None:
+    response = fill(ann, url(destination), folder="../x", port="many", password="hunter2")
+
+    assert response.status_code == 400
+    for message in ("Folder: Enter a path without", "Port: Enter a whole number.", "Select the server's host key"):
+        assert message in text_of(response)
+    assert b"hunter2" not in response.content
+    assert (
+        decrypt(bytes(DestinationSecret.objects.get().ciphertext), get_settings().credential_keys).password == "hunter2"
+    )
+    assert fields_of(ann.get(url(destination)))["folder"] == "../x"
+    assert fill(ann, url(destination, "review"), reason="x").status_code == 400
+    assert not DestinationContract.objects.exists()
+
+
+def test_rows_are_validated_against_the_field_types(ann: RoleClient, destination: Destination) -> None:
+    data = rows(
+        "filters", {"field": "country", "operator": "is", "value": "Atlantis"}, {"operator": "is", "value": "x"}
+    )
+    data |= rows("columns", {"field": "email", "format": "e164"}, {"field": "shoe_size", "format": "as_stored"})
+
+    text = text_of(fill(ann, url(destination, "selection"), **data))
+
+    for message in ("enter a valid country", "Fill in this field", "cannot be written as e164", "no field shoe_size"):
+        assert message in text
+    assert ann.post(url(destination, "selection"), {"goto": "change"}).status_code == 400
+
+
+def test_every_term_survives_the_editor_unchanged(ann: RoleClient, destination: Destination) -> None:
+    ContactFieldFactory.create(tenant=destination.tenant, key="consent", type="boolean")
+    contract = activate(
+        destination,
+        columns=(
+            "email",
+            {"field": "consent", "format": "boolean", "value": "J/N"},
+            {"header": "Source", "format": "constant", "value": "crm"},
+            {"header": "Change", "format": "change", "value": "A/C/D"},
+        ),
+        filters=(
+            {"field": "company", "operator": "one_of", "values": ['Comma, "Inc."', "b"], "include_empty": True},
+            {"field": "email", "operator": "not_empty"},
+        ),
+        only_changes=True,
+        key_column="email",
+        control_files=({"suffix": ".sha256", "content": "checksum"}, {"suffix": ".fin", "replaces_extension": True}),
+        delimiter="\t",
+        header=False,
+        max_contacts=5,
+        max_invalid_percent=0,
+        time_zone="Europe/Berlin",
+    )
+
+    html = ""
+    for step in ("", "selection", "file"):
+        html += ann.get(url(destination, step)).content.decode()
+        response = fill(ann, url(destination, step), keep_days="70")
+        assert response.status_code == 302, text_of(response)
+
+    assert [name for name in Contract.model_fields if f'name="{name}' not in html] == ["credential_id"]
+    assert ContractDraft.objects.get().changes == {"keep_days": 70}
+    version = submit(ann, destination)
+    assert Contract.model_validate(version.terms) == contract.model_copy(update={"keep_days": 70})
+    assert (version.created_by, version.connection_tests.count(), ContractDraft.objects.count()) == ("user:ann", 1, 0)
+
+
+def test_columns_are_moved_added_and_removed(ann: RoleClient, destination: Destination) -> None:
+    activate(destination, columns=("email", "city", "phone"))
+    page = ann.get(url(destination, "selection"))
+
+    for command in ("2-up", "0-down", "add", "2-remove", "9-remove"):
+        page = ann.post(url(destination, "selection"), fields_of(page) | {"edit": f"columns-{command}"})
+    ann.post(url(destination, "selection"), fields_of(page))
+
+    assert [column["field"] for column in submit(ann, destination).terms["columns"]] == ["phone", "email"]
+
+
+def test_header_row_and_preset_fill_the_columns(ann: RoleClient, destination: Destination) -> None:
+    activate(destination, filters=GERMAN)
+
+    fill(ann, url(destination, "selection"), header_row='"EMAIL";PLZ;Shoe')
+    shown = fields_of(ann.get(url(destination, "selection")))
+    assert [shown[f"columns-{index}-field"] for index in range(3)] == ["email", "postal_code", ""]
+    assert fields_of(ann.get(url(destination, "file")))["delimiter"] == ";"
+
+    fill(ann, url(destination, "selection"), preset="google-customer-match")
+    contract = Contract.model_validate(submit(ann, destination).terms)
+    assert (contract.columns[0].format, contract.delimiter, len(contract.filters)) == ("sha256", ",", 1)
+
+
+def test_preview_respects_the_filter_and_the_permission_to_view_contacts(destination: Destination) -> None:
+    user = a_person(destination.tenant, group="Export viewers")
+    user.user_permissions.add(Permission.objects.get(codename="add_destinationcontract"))
+    for name, country in (("anna", "Germany"), ("marie", "FR")):
+        ContactFactory.create(tenant=destination.tenant, email=f"{name}@example.org", country=country)
+    german = rows("filters", {"field": "country", "operator": "one_of", "value": "DE, AT"})
+
+    def preview(*keys: str) -> str:
+        return text_of(fill(signed_in(user), url(destination, "selection"), preview="yes", **german, **columns(*keys)))
+
+    assert "1 of 2 match" in preview()
+    assert "email zoe@example.org This contact is fictitious" in preview("email")
+    user.user_permissions.add(Permission.objects.get(codename="view_contact"))
+    assert "email anna@example.org Update preview" in preview("email")
+    assert not ContractDraft.objects.exists()
+
+
+def test_draft_is_private_and_can_be_discarded(ann: RoleClient, bob: RoleClient, destination: Destination) -> None:
+    contract = activate(destination, filters=GERMAN)
+    fill(ann, url(destination, "selection"), **rows("filters"))
+
+    bob.post(url(destination, "discard"))
+    fill(bob, url(destination), folder="/bob")
+
+    assert Contract.model_validate(submit(bob, destination).terms) == contract.model_copy(update={"folder": "/bob"})
+    assert "filters-0-field" not in fields_of(ann.get(url(destination, "selection")))
+    ann.post(url(destination, "discard"))
+    assert "filters-0-field" in fields_of(ann.get(url(destination, "selection")))
+
+
+def test_concurrent_proposal_needs_a_new_review(ann: RoleClient, bob: RoleClient, destination: Destination) -> None:
+    activate(destination)
+    fill(ann, url(destination, "file"), delimiter=";")
+    reviewed = fields_of(ann.get(url(destination, "review"))) | {"reason": "Mine."}
+    fill(bob, url(destination), folder="/bob")
+    submit(bob, destination)
+
+    conflict = ann.post(url(destination, "review"), reviewed)
+
+    assert conflict.status_code == 409
+    assert "includes version 2 by bob" in text_of(conflict)
+    assert [ann.post(url(destination, "review"), fields_of(conflict)).status_code for _ in range(2)] == [302, 302]
+    version = destination.contracts.latest("version")
+    assert (version.version, version.terms["folder"], version.terms["delimiter"]) == (3, "/bob", ";")
+    finish_test(version)
+    assert bob.post(version_url(version), {"do": "approve", "reason": "x"}).status_code == 409
+
+
+@pytest.mark.parametrize(
+    "change", [{"host": "evil.example"}, {"port": "2222"}, {"user": "root"}, {"pasted_host_keys": OTHER_KEY}], ids=str
+)
+def test_stored_credential_reaches_a_changed_server_only_after_approval(
+    ann: RoleClient, bob: RoleClient, destination: Destination, change: dict[str, str]
+) -> None:
+    activate(destination)
+    open_tests = ConnectionTest.objects.filter(finished_at=None)
+    fill(ann, url(destination), **change)
+    first = submit(ann, destination)
+    fill(ann, url(destination), folder="/second-try")
+    second = submit(ann, destination)
+
+    for version in (first, second):
+        assert ann.post(version_url(version), {"do": "test"}).status_code == 409
+        ann.post(version_url(version), {"do": "adapt"})
+    assert not open_tests.exists()
+
+    assert "Approval sends the stored credential to a changed server" in text_of(bob.get(version_url(second)))
+    fill(bob, version_url(second), do="approve", reason="Confirmed by phone.")
+    assert in_force(destination) == open_tests.get().contract_id == second.id
+
+
+def test_new_credential_is_tested_only_at_its_own_server(
+    ann: RoleClient, bob: RoleClient, destination: Destination
+) -> None:
+    contract = activate(destination)
+    fill(ann, url(destination), password="ann's")
+    fill(bob, url(destination), host="bob.example", password="bob's")
+    assert submit(bob, destination).connection_tests.exists()
+
+    assert submit(ann, destination).terms["host"] == contract.host
+    fill(bob, url(destination), host="bob.example")
+    assert not submit(bob, destination).connection_tests.exists()
+
+
+def test_generated_key_is_shown_and_used_only_after_approval(ann: RoleClient, destination: Destination) -> None:
+    contract = activate(destination)
+    assert "This is a public key" in text_of(fill(ann, url(destination), private_key=OTHER_KEY))
+
+    fill(ann, url(destination), generate_key="ed25519")
+
+    stored = DestinationSecret.objects.exclude(id=str(contract.credential_id)).get()
+    public_key = get_public_key(decrypt(bytes(stored.ciphertext), get_settings().credential_keys))
+    assert public_key in text_of(ann.get(url(destination, "review")))
+    version = submit(ann, destination)
+    partner_page = f"/admin/exports/destination/{destination.id}/change/"
+    assert public_key not in text_of(ann.get(partner_page))
+    finish_test(version)
+    confirm(version)
+    assert public_key in text_of(ann.get(partner_page))
+
+
+def test_approval_shows_the_effect(bob: RoleClient, destination: Destination) -> None:
+    for country in ("DE", "FR", "AT"):
+        ContactFactory.create(tenant=destination.tenant, country=country)
+    activate(destination, filters=GERMAN, columns=[{"field": "email", "format": "sha256"}, "city"])
+
+    version = propose(destination, contract=make_contract(columns=["email", "street", "birthday"]))
+
+    text = text_of(bob.get(version_url(version)))
+    assert "1 → 3 contacts (2 new); adds Street, Birthday; removes City; Email: SHA-256 → As imported" in text
+    assert "Conditions Country is DE None: all contacts are sent" in text
+
+
+def test_approval_page_opens_when_contacts_cannot_be_counted(bob: RoleClient, destination: Destination) -> None:
+    version = propose(destination)
+
+    with builds_blocked():
+        assert "could not be counted in time; sends ID, Email" in text_of(bob.get(version_url(version)))
+
+
+def test_condition_on_a_renamed_field_is_not_dropped(ann: RoleClient, destination: Destination) -> None:
+    activate(destination)
+    fill(ann, url(destination, "selection"), **rows("filters", {"field": "city", "operator": "not_empty"}))
+    destination.tenant.contact_fields.filter(key="city").update(key="town")
+
+    for step in ("selection", "review"):
+        assert "no field city" in text_of(fill(ann, url(destination, step), reason="x"))
+
+
+def test_declined_first_version_returns_to_its_author(
+    ann: RoleClient, bob: RoleClient, destination: Destination
+) -> None:
+    decline(propose(destination, contract=make_contract(folder="/typo")))
+
+    assert [fields_of(browser.get(url(destination)))["folder"] for browser in (ann, bob)] == ["/typo", ""]

@@ -1,0 +1,56 @@
+"""The sidebar and the tenant switcher."""
+
+import pytest
+
+from exports.admin.base import current_tenant
+from exports.models import Destination, Hold, Membership
+from tests.support import stages
+from tests.support.console.pages import EXPORTS, fields_of, listed, one_of, text_of
+from tests.support.people import a_destination, a_tenant, an_export
+from tests.support.routing import RoleClient
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
+
+SWITCH = "/admin/tenant/"
+
+
+def test_switcher_narrows_lists_but_not_access(destination: Destination) -> None:
+    other = a_destination(a_tenant())
+    first, second = an_export(destination), an_export(other)
+    Hold.objects.create(destination=destination, reason="Server move", created_by="user:ann")
+    browser = one_of("Export viewers", destination.tenant, other.tenant)
+
+    response = browser.post(f"{SWITCH}?next={EXPORTS}", {"_tenant": other.tenant_id})
+
+    assert response["Location"] == EXPORTS
+    assert listed(browser) == [str(second.id)]
+    assert destination.name not in text_of(browser.get("/admin/"))
+    assert "Server move" not in text_of(browser.get("/admin/exports/hold/"))
+    assert listed(browser, destination=destination.id) == [str(first.id)]
+    assert browser.get(f"{EXPORTS}{first.id}/change/").status_code == 200
+
+    Membership.objects.filter(tenant=other.tenant).delete()
+    assert listed(browser) == [str(first.id)]
+
+
+def test_switcher_rejects_other_tenants_and_external_redirects(viewer: RoleClient) -> None:
+    assert viewer.post(SWITCH, {"_tenant": a_tenant().id}).status_code == 404
+    assert viewer.post(f"{SWITCH}?next=//evil.example/", {"_tenant": ""})["Location"] == "/admin/"
+
+
+def test_sidebar_omits_forbidden_entries_and_a_switcher_with_one_tenant(viewer: RoleClient) -> None:
+    text = text_of(viewer.get("/admin/"))
+
+    assert "Schedules" in text
+    assert not [label for label in ("Audit log", "API clients", "All tenants") if label in text]
+
+
+def test_open_form_keeps_its_tenant_after_a_switch_in_another_tab() -> None:
+    first, second = a_tenant(), a_tenant()
+    browser, url = one_of("Export administrators", first, second), "/admin/exports/hold/freeze/"
+    browser.post(SWITCH, {"_tenant": first.id})
+    form = fields_of(browser.get(url))
+
+    browser.post(SWITCH, {"_tenant": second.id})
+
+    assert current_tenant(browser.post(url, form).wsgi_request) == first

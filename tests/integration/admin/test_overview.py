@@ -1,0 +1,180 @@
+"""The overview: what needs a person first, all is well only when it is, and the day in numbers."""
+
+import re
+from datetime import timedelta
+from typing import Any
+
+import pytest
+from django.db import connections
+from django.test.utils import CaptureQueriesContext
+from django.utils import timezone
+
+from exports.models import AttemptProgress, Destination, DestinationContract, ExportJob, Hold, ProcessHeartbeat, Tenant
+from exports.states import FailureReason, HoldCause
+from tests.support import stages
+from tests.support.attempts import cancel, delivered, delivering, running
+from tests.support.console.pages import listed, make_older, signed_in, text_of
+from tests.support.contracts import confirm, propose
+from tests.support.factories import ContactFactory
+from tests.support.gnupg import run_gnupg
+from tests.support.people import a_destination, a_person, a_tenant, an_export
+from tests.support.routing import RoleClient
+from tests.support.stages import Place
+
+pytestmark = [
+    pytest.mark.django_db(transaction=True, databases=stages.ALIASES),
+    pytest.mark.usefixtures("healthy_processes"),
+]
+
+WELL = "Nothing needs attention."
+
+
+def overview(browser: RoleClient) -> str:
+    return text_of(browser.get("/admin/")).partition("Times in UTC")[2]
+
+
+def test_all_is_well_only_when_nothing_needs_a_person(viewer: RoleClient, place: Place) -> None:
+    delivered(place.destination), delivering(place.destination), an_export(place.destination)
+    assert WELL in overview(viewer)
+
+    running(place.destination).fail(FailureReason.BUILD_FAILED)
+
+    assert WELL not in overview(viewer)
+    assert f"Failed {place.destination.name} The file could not be built." in overview(viewer)
+
+
+@pytest.mark.parametrize(
+    ("held", "says"),
+    [
+        ({"reason": "The partner moves."}, "The partner moves. 2 h ago Open partner"),
+        ({"cause": HoldCause.UNREACHABLE, "reason": "No route to host."}, "No route to host. 2 h ago Open partner"),
+        ({"cause": HoldCause.FULL, "reason": "Full."}, "The partner's limit of concurrent exports is reached."),
+        (None, "The workers are busy or unavailable. 2 h ago Check health"),
+    ],
+)
+def test_exports_that_wait_say_for_whom_since_when_and_why(
+    held: dict[str, Any] | None, says: str, viewer: RoleClient, place: Place
+) -> None:
+    if held:
+        Hold.objects.create(destination=place.destination, created_by="user:ann", **held)
+    for seconds in (600, 7_200):
+        make_older(an_export(place.destination), seconds=seconds)
+
+    text = overview(viewer)
+
+    assert f"{place.destination.name} 2 exports are waiting. {says}" in text
+    assert WELL not in text
+
+
+def test_exports_without_a_contract_in_force_are_no_silence(viewer: RoleClient, place: Place) -> None:
+    without = a_destination(place.tenant)
+    make_older(an_export(without), seconds=60)
+
+    page = viewer.get("/admin/")
+
+    assert f"{without.name} 1 export is waiting." in text_of(page)
+    assert "The contract is not approved yet" in text_of(page)
+    assert f'href="/admin/exports/destination/{without.id}/change/"' in page.content.decode()
+
+
+@pytest.mark.parametrize(
+    ("missing", "says"),
+    [
+        (["worker"], "No worker is running. Exports do not start."),
+        (["dispatcher"], "The dispatcher is not running. Exports do not start."),
+        (["beat", "exports", "maintenance"], "The scheduler is not running. Schedules and recovery do not run."),
+        (["exports"], "No worker consumes the export queue. Check the message broker."),
+    ],
+)
+def test_a_part_that_is_missing_is_named_with_what_it_means(missing: list[str], says: str, viewer: RoleClient) -> None:
+    ProcessHeartbeat.objects.filter(process_id__in=missing).delete()
+
+    text = overview(viewer)
+
+    assert says in text
+    assert text.count("Check health") == 1
+    assert says in text_of(viewer.get("/admin/health/"))
+
+
+def test_the_numbers_lead_to_as_many_exports_of_ones_own_tenants(viewer: RoleClient, place: Place) -> None:
+    for there in (place.destination, a_destination(a_tenant())):
+        an_export(there), an_export(there), running(there), delivered(there), cancel(an_export(there))
+
+    page = viewer.get("/admin/").content.decode()
+    numbers = re.findall(r'class="card stat" href="([^"]+)">.*?<strong>(\d+)', page, flags=re.DOTALL)
+
+    assert [count for _url, count in numbers] == ["1", "3"]
+    for url, count in numbers:
+        assert len(listed(viewer, url.replace("&amp;", "&"))) == int(count)
+    assert 'aria-label="Waiting: 2, Cancelled: 1, Delivered: 1, Preparing: 1"' in page
+
+
+def test_checklist_tracks_setup_until_the_first_delivery(viewer: RoleClient, tenant: Tenant) -> None:
+    assert overview(viewer).count("To do") == 4
+    ContactFactory.create(tenant=tenant)
+    destination = stages.a_place(tenant=tenant).destination
+    assert overview(viewer).count("To do") == 1
+    assert "Contacts 1 Last import" in overview(viewer)
+
+    delivered(destination)
+
+    assert "Get started" not in overview(viewer)
+
+
+def test_proposed_contract_is_listed_until_it_is_approved(viewer: RoleClient, destination: Destination) -> None:
+    version = propose(destination)
+    make_older(an_export(destination), seconds=60)
+    assert "Contract version 1 needs approval. 1 export is waiting." in overview(viewer)
+
+    confirm(version)
+
+    assert "needs approval" not in overview(viewer)
+
+
+def test_old_upload_is_stuck_only_without_progress(viewer: RoleClient, place: Place) -> None:
+    attempt = delivering(place.destination)
+    ExportJob.objects.update(delivery_authorized_at=timezone.now() - timedelta(minutes=10))
+    assert "Upload stuck" in overview(viewer)
+
+    AttemptProgress.objects.create(attempt_id=attempt.attempt_id, job=attempt.job, bytes_done=64, bytes_total=100)
+
+    assert "Upload stuck" not in overview(viewer)
+    assert "64% of 100 bytes" in text_of(viewer.get("/admin/exports/exportjob/"))
+
+
+def test_a_pgp_key_that_expires_within_30_days_is_announced(viewer: RoleClient, place: Place) -> None:
+    with run_gnupg() as partner:
+        keys = [partner.make_key(f"{lasts}@partner.example", lasts) for lasts in ("31d", "29d")]
+    version = DestinationContract.objects.get(destination=place.destination)
+    for key, is_announced in zip(keys, (False, True), strict=True):
+        DestinationContract.objects.filter(id=version.id).update(terms=version.terms | {"pgp_keys": key})
+        assert ("Ask the partner for a new key. Open partner" in overview(viewer)) is is_announced
+
+
+def test_everybody_reads_that_all_exports_are_stopped(viewer: RoleClient) -> None:
+    Hold.objects.create(cause=HoldCause.FROZEN, reason="an incident", created_by="user:otto")
+
+    for path in ("/admin/", "/admin/exports/exportjob/"):
+        assert "an incident" in text_of(viewer.get(path)), path
+
+
+def test_whoever_may_see_nothing_is_told_whom_to_ask(destination: Destination) -> None:
+    text = text_of(signed_in(a_person(destination.tenant)).get("/admin/"))
+
+    assert "You have no role yet." in text
+
+
+def test_it_asks_no_more_for_more_rows(viewer: RoleClient, place: Place) -> None:
+    asked = []
+    viewer.get("/admin/")
+    for more in (1, 4):
+        for _ in range(more):
+            elsewhere = a_destination(place.tenant)
+            Hold.objects.create(destination=elsewhere, reason="a pause", created_by="user:ann")
+            make_older(an_export(elsewhere), seconds=600)
+            running(place.destination).fail(FailureReason.BUILD_FAILED)
+        with CaptureQueriesContext(connections["api"]) as queries:
+            viewer.get("/admin/")
+        asked.append(len(queries))
+
+    assert asked[0] == asked[1]

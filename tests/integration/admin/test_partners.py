@@ -1,0 +1,164 @@
+"""The partner pages, and the approval of a contract by a second person."""
+
+import pytest
+
+from exports.contracts.contract import Contract
+from exports.models import ConnectionTest, Destination, DestinationContract, Tenant
+from tests.support.console.pages import confirm, fill, one_of, text_of
+from tests.support.contracts import confirm as confirm_contract
+from tests.support.contracts import finish_test, in_force, propose, try_to_propose
+from tests.support.people import a_destination, a_tenant, an_export
+from tests.support.routing import RoleClient
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
+
+PARTNERS = "/admin/exports/destination/"
+ADMINISTRATORS = "Export administrators"
+OTHER_KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJDbUOXyb0lPTjZBnsfRXL9B6nFLKIbKUzLhUmRGQ1p2"
+
+
+@pytest.fixture
+def ann(tenant: Tenant) -> RoleClient:
+    return one_of(ADMINISTRATORS, tenant, username="ann")
+
+
+@pytest.fixture
+def bob(tenant: Tenant) -> RoleClient:
+    return one_of(ADMINISTRATORS, tenant, username="bob")
+
+
+def contract_url(destination: Destination) -> str:
+    return f"{PARTNERS}{destination.id}/contract/"
+
+
+def version_url(version: DestinationContract) -> str:
+    return f"/admin/exports/destinationcontract/{version.id}/change/"
+
+
+def read_contract(version: DestinationContract) -> Contract:
+    return Contract.model_validate(version.terms)
+
+
+# The connection test and the second person
+
+
+def test_a_version_is_approved_by_a_second_person_after_its_test(
+    ann: RoleClient, bob: RoleClient, destination: Destination
+) -> None:
+    version = propose(destination, "user:ann", is_tested=False)
+    page = bob.get(version_url(version))
+    assert "The connection is being tested." in text_of(page)
+    assert page["Refresh"] == "2"
+    assert "Your decision" not in text_of(page)
+    finish_test(version)
+    assert "Ask a second person to approve this version." in text_of(ann.get(version_url(version)))
+
+    for browser, status in ((ann, 409), (bob, 302)):
+        answer = browser.post(version_url(version), {"do": "approve", "reason": "as in their letter"})
+        assert answer.status_code == status
+    assert in_force(destination) == version.id
+    assert "bob approved this version. as in their letter" in text_of(ann.get(version_url(version)))
+
+
+def test_a_decision_needs_a_reason_and_can_be_against(bob: RoleClient, destination: Destination) -> None:
+    version = propose(destination)
+
+    assert bob.post(version_url(version), {"do": "decline", "reason": ""}).status_code == 400
+    assert bob.post(version_url(version), {"do": "decline", "reason": "wrong folder"}).status_code == 302
+    assert in_force(destination) is None
+
+
+def test_a_failed_test_keeps_a_version_from_approval_and_offers_the_new_key(
+    ann: RoleClient, bob: RoleClient, destination: Destination
+) -> None:
+    version = propose(destination, is_tested=False)
+    problem = "The server shows another key."
+    ConnectionTest.objects.update(
+        finished_at=version.created_at, report={"problem": problem, "offered_host_key": OTHER_KEY}
+    )
+
+    assert problem in text_of(bob.get(version_url(version)))
+    assert bob.post(version_url(version), {"do": "approve", "reason": "x"}).status_code == 409
+    assert OTHER_KEY in ann.get(contract_url(destination)).content.decode()
+    assert ann.post(version_url(version), {"do": "test"}).status_code == 302
+    assert ConnectionTest.objects.filter(finished_at=None).count() == 1
+
+
+def test_what_the_test_found_is_taken_over_with_one_click(ann: RoleClient, destination: Destination) -> None:
+    version = propose(destination, is_tested=False)
+    found = {"publishing": "rename", "looking": "list", "may_read": True, "may_remove": True}
+    ConnectionTest.objects.update(finished_at=version.created_at, report={"findings": found})
+    assert "Checking for files Check each name List the folder" in text_of(ann.get(version_url(version)))
+
+    answer = ann.post(version_url(version), {"do": "adapt"})
+
+    adapted = DestinationContract.objects.get(version=2)
+    assert answer["Location"] == version_url(adapted)
+    contract = read_contract(adapted)
+    assert (contract.looking, contract.may_read) == ("list", False)
+
+
+def test_what_the_test_found_may_need_a_person_to_change_more(ann: RoleClient, destination: Destination) -> None:
+    version = propose(destination, is_tested=False)
+    ConnectionTest.objects.update(
+        finished_at=version.created_at, report={"findings": {"looking": "not_allowed", "may_read": False}}
+    )
+
+    answer = ann.post(version_url(version), {"do": "adapt"})
+
+    assert answer.status_code == 409
+    assert "Nothing could prove a delivery." in text_of(answer)
+
+
+# Settings and lists
+
+
+def test_closing_a_partner_is_confirmed_with_how_many_exports_it_rejects(
+    ann: RoleClient, destination: Destination
+) -> None:
+    an_export(destination)
+    settings = f"{PARTNERS}{destination.id}/settings/"
+
+    checked = fill(ann, settings, state="closed", reason="they went out of business")
+    assert "Queued exports are rejected permanently (currently 1)." in text_of(checked)
+    assert Destination.objects.get().is_enabled
+    confirm(ann, settings, state="closed", reason="they went out of business")
+    assert not Destination.objects.get().is_enabled
+    assert fill(ann, settings, state="open", name="Post AG", reason="they are back").status_code == 302
+
+    page = text_of(ann.get(f"{PARTNERS}{destination.id}/change/"))
+    assert "Post AG, open: they are back" in page
+
+
+def test_lists_and_pages_say_where_a_partner_stands(ann: RoleClient, destination: Destination) -> None:
+    assert "No approved contract" in text_of(ann.get(PARTNERS))
+    version = propose(destination)
+    assert "Review version 1" in text_of(ann.get(f"{PARTNERS}{destination.id}/change/"))
+    confirm_contract(version)
+
+    assert "us@sftp.example.org:22" in text_of(ann.get(PARTNERS))
+    assert "Approved by bob: as in the letter" in text_of(ann.get("/admin/exports/destinationcontract/"))
+
+
+# Who may do what
+
+
+@pytest.mark.parametrize("group", ["Export viewers", "Export operators", "Reconciliation staff"])
+def test_others_read_contracts_and_change_nothing(tenant: Tenant, destination: Destination, group: str) -> None:
+    version, browser = propose(destination), one_of(group, tenant)
+
+    assert browser.get(version_url(version)).status_code == 200
+    for path in (f"{PARTNERS}add-partner/", contract_url(destination), f"{PARTNERS}{destination.id}/settings/"):
+        assert browser.get(path).status_code == 403
+    for verb in ("test", "adapt", "approve", "decline"):
+        assert browser.post(version_url(version), {"do": verb, "reason": "x"}).status_code == 403
+
+
+def test_another_tenant_s_partner_is_missing(ann: RoleClient) -> None:
+    other = a_destination(a_tenant())
+    version = try_to_propose(other)
+    assert version is not None
+
+    for path in (contract_url(other), f"{PARTNERS}{other.id}/settings/", f"{PARTNERS}{other.id}/change/"):
+        assert ann.get(path).status_code == 404
+    assert ann.post(version_url(version), {"do": "decline", "reason": "x"}).status_code == 404

@@ -1,0 +1,105 @@
+"""Console actions for sequential partners, judged by the next file that the partner receives."""
+
+from typing import Any
+
+import pytest
+
+from config.dev.partner import PartnerAccount
+from exports.admin.partners.base import destination_url, version_url
+from exports.contracts.contract import Contract
+from exports.models import AuditEntry
+from exports.states import BaselineChoice
+from tests.support.console.pages import EXPORTS, offered, one_of, text_of
+from tests.support.contracts import in_force, propose
+from tests.support.people import a_tenant
+from tests.support.plugins.fixtures import spool, waking
+from tests.support.recovery import recover
+from tests.support.sequences import Series
+from tests.support.stages import ALIASES
+from tests.support.worker import Waking
+
+__all__ = ["spool", "waking"]
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
+
+COLUMNS = ("external_id", "email", {"header": "What", "format": "change", "value": "new/changed/gone"})
+APPROVE = {"do": "approve", "reason": "As agreed."}
+
+
+@pytest.fixture
+def series(partner: PartnerAccount, waking: Waking) -> Series:
+    series = Series(partner, waking, only_changes=True, key_column="external_id", columns=COLUMNS, header=False)
+    series.deliver()
+    return series
+
+
+def propose_change(series: Series, **changes: Any) -> str:
+    contract = Contract.model_validate(series.world.contract.terms | changes)
+    return version_url(propose(series.world.destination, contract=contract))
+
+
+@pytest.mark.parametrize(
+    ("choice", "marker"), [(BaselineChoice.SAME_LIST, ",changed"), (BaselineChoice.NEW_LIST, ",new")]
+)
+def test_approver_chooses_baseline_for_new_folder(series: Series, choice: BaselineChoice, marker: str) -> None:
+    (live := series.world.inbox / "live").mkdir()
+    approver, url = one_of("Export administrators", series.world.tenant), propose_change(series, folder="/live")
+    assert approver.post(url, APPROVE).status_code == 400
+    assert in_force(series.world.destination) == series.world.contract.id
+
+    assert approver.post(url, APPROVE | {"baseline": choice}).status_code == 302
+    series.deliver()
+
+    assert [file.read_text().count(marker) for file in live.iterdir()] == [2]
+
+
+def test_new_key_offers_only_new_list_and_can_be_declined_without_it(series: Series) -> None:
+    approver, url = one_of("Export administrators", series.world.tenant), propose_change(series, key_column="email")
+
+    assert offered(approver.get(url), "baseline") == [BaselineChoice.NEW_LIST]
+    assert approver.post(url, APPROVE | {"baseline": BaselineChoice.SAME_LIST}).status_code == 400
+    assert approver.post(url, APPROVE | {"do": "decline"}).status_code == 302
+    assert series.path(series.deliver()).read_text() == ""
+
+
+def test_approval_page_warns_if_order_is_not_guaranteed(series: Series) -> None:
+    approver, warning = one_of("Export administrators", series.world.tenant), "order of files is not guaranteed"
+
+    assert warning not in text_of(approver.get(propose_change(series, header=True)))
+    assert warning in text_of(approver.get(propose_change(series, may_remove=False)))
+    assert warning in text_of(approver.get(propose_change(series, publishing="direct")))
+
+
+def test_operator_resends_all_contacts(series: Series) -> None:
+    tenant, destination = series.world.tenant, series.world.destination
+    operator, url = one_of("Export operators", tenant), destination_url(destination, "resend")
+    data = {"reason": "The partner lost its list."}
+    assert one_of("Export viewers", tenant).post(url, data).status_code == 403
+    assert one_of("Export operators", a_tenant()).post(url, data).status_code == 404
+    assert url in operator.get(destination_url(destination)).text
+
+    assert operator.post(url, data).status_code == 302
+
+    assert series.path(series.deliver()).read_text().count(",changed") == 2
+    assert AuditEntry.objects.filter(detail=data["reason"]).exists()
+
+
+def test_export_page_offers_new_export_instead_of_replacement(series: Series) -> None:
+    user, job = one_of("Export operators", series.world.tenant, is_superuser=True), series.lose()
+
+    page = user.get(f"{EXPORTS}{job.id}/change/")
+
+    assert "Run again" in text_of(page)
+    assert f"{job.id}/replace/" not in page.text
+    assert "cannot be replaced" in text_of(user.get(f"{EXPORTS}{job.id}/replace/"))
+
+
+def test_export_page_shows_wait_for_collection(series: Series) -> None:
+    series.change_contract(file_name="people.csv")
+    series.deliver()
+    job = series.run()
+    recover()
+
+    page = one_of("Export viewers", series.world.tenant).get(f"{EXPORTS}{job.id}/change/")
+
+    assert "The partner has not collected the previous people.csv" in text_of(page)

@@ -1,0 +1,62 @@
+"""What a client needs to find its way: destinations, export summaries and the reference page."""
+
+import re
+from datetime import datetime
+from typing import Any
+
+import pytest
+
+from exports.models import AuthorizedFile, Destination, ExportAttemptEvent, ExportJob, ExportRejection, Tenant
+from tests.support import stages
+from tests.support.attempts import cancel, delivered, running
+from tests.support.console.pages import text_of
+from tests.support.people import Caller, a_caller, a_destination, a_tenant, an_export
+from tests.support.routing import RoleClient
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
+
+
+def list_destinations(caller: Caller, **query: str) -> Any:
+    return RoleClient().get("/api/v1/destinations/", query, headers=caller.headers)
+
+
+def test_destinations_are_those_of_the_clients_tenants(tenant: Tenant) -> None:
+    second, hidden = a_tenant(), a_destination(a_tenant())
+    approved, draft = stages.a_place(tenant=tenant).destination, a_destination(second)
+    caller = a_caller(tenant, second)
+
+    versions = {each["name"]: each["contract_version"] for each in list_destinations(caller).json()["results"]}
+
+    assert versions == {approved.name: 1, draft.name: None}
+    assert [each["id"] for each in list_destinations(caller, tenant=second.slug).json()["results"]] == [str(draft.id)]
+    assert list_destinations(caller, tenant=hidden.tenant.slug).json()["results"] == []
+    assert list_destinations(a_caller(tenant, verbs=["cancel"])).status_code == 403
+
+
+def test_exports_have_partner_name_contact_count_and_end_time(caller: Caller, destination: Destination) -> None:
+    done, canceled, rejected = delivered(destination).job, an_export(destination), an_export(destination)
+    ExportJob.objects.db_manager("worker").reject(job_id=rejected.id, checked_version=1, reasons=["No."])
+    expected = {
+        done: (AuthorizedFile.objects.get().rows, ExportAttemptEvent.objects.get(kind="Finished").recorded_at),
+        canceled: (None, cancel(canceled).recorded_at),
+        rejected: (None, ExportRejection.objects.get().recorded_at),
+        running(destination).job: (None, None),
+    }
+
+    listed = {each["id"]: each for each in caller.get().json()["results"]}
+
+    for job, summary in expected.items():
+        for body in (listed[str(job.id)], caller.get(f"{job.id}/").json()):
+            assert (body["contact_count"], body["ended_at"] and datetime.fromisoformat(body["ended_at"])) == summary
+            assert body["destination_name"] == destination.name
+
+
+def test_reference_covers_every_operation_and_loads_nothing_remote(browser: RoleClient) -> None:
+    page, document = browser.get("/api/v1/docs/"), browser.get("/api/v1/schema/?format=json").json()
+    html, text = page.content.decode(), text_of(page)
+
+    for path, methods in document["paths"].items():
+        assert all(f"{method.upper()} {path}" in text for method in methods)
+    assert "not_before date-time The earliest start." in text
+    assert set(re.findall(r'href="#([^"]+)"', html)) <= set(re.findall(r'id="([^"]+)"', html))
+    assert not re.search(r'(src|href)="(https?:)?//', html)

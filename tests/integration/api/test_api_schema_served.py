@@ -1,0 +1,30 @@
+"""The schema, which is answered without a token."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+import pytest
+from django.core.management import call_command
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from tests.support.routing import RoleClient
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
+
+
+def test_the_schema_is_served_to_anybody(browser: RoleClient) -> None:
+    answer = browser.get("/api/v1/schema/")
+
+    assert answer.status_code == 200
+    assert b"/api/v1/exports/{job_id}/events/" in answer.content
+
+
+def test_the_schema_is_valid_openapi(tmp_path: Path) -> None:
+    written = tmp_path / "schema.yaml"
+
+    call_command("spectacular", "--validate", "--fail-on-warn", "--file", str(written))
+
+    assert written.read_text().startswith("openapi: 3")

@@ -1,0 +1,88 @@
+"""Every endpoint rejects input that it would otherwise ignore (I13). New endpoints are covered automatically."""
+
+import re
+from collections.abc import Iterator
+from typing import Any
+from uuid import uuid4
+
+import pytest
+from drf_spectacular.generators import SchemaGenerator
+
+from exports.models import ClientVerb, Destination, ExportJob, Tenant
+from tests.support.people import EXPORTS, Caller, a_caller
+from tests.support.routing import RoleClient
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
+
+
+@pytest.fixture(scope="module")
+def document() -> Any:
+    return SchemaGenerator().get_schema(public=True)  # type: ignore[no-untyped-call]
+
+
+def object_schemas(node: Any, components: dict[str, Any]) -> Iterator[dict[str, Any]]:
+    """Yield every schema with named properties that is reachable from `node`."""
+    if isinstance(node, dict):
+        if "$ref" in node:
+            node = components[node["$ref"].rpartition("/")[2]]
+        if "properties" in node:
+            yield node
+        node = list(node.values())
+    if isinstance(node, list):
+        for child in node:
+            yield from object_schemas(child, components)
+
+
+def test_unknown_query_parameter_is_rejected_by_every_operation(document: Any, tenant: Tenant) -> None:
+    headers = a_caller(tenant, verbs=ClientVerb.values).headers
+    for path, operations in document["paths"].items():
+        url = re.sub(r"\{\w+\}", str(uuid4()), path)
+        for method in operations:
+            response = RoleClient().generic(method.upper(), f"{url}?colour=red", headers=headers)
+
+            assert response.status_code == 400, (method, path)
+            assert "colour" in response.json()["fields"]
+
+
+def test_every_request_body_is_strict_at_every_level(document: Any) -> None:
+    bodies = [operation.get("requestBody") for path in document["paths"].values() for operation in path.values()]
+
+    schemas = list(object_schemas(bodies, document["components"]["schemas"]))
+
+    assert schemas
+    assert [schema for schema in schemas if schema.get("additionalProperties") is not False] == []
+
+
+def test_unknown_body_field_creates_no_export(caller: Caller, destination: Destination) -> None:
+    response = caller.post({"destination_id": str(destination.id), "contact_ids": ["1"]})
+
+    assert (response.status_code, list(response.json()["fields"])) == (400, ["contact_ids"])
+    assert not ExportJob.objects.exists()
+
+
+def test_misspelled_field_is_reported_with_the_missing_field(caller: Caller) -> None:
+    assert set(caller.post({"destination": "x"}).json()["fields"]) == {"destination", "destination_id"}
+
+
+def test_duplicate_json_key_is_rejected(caller: Caller, destination: Destination) -> None:
+    response = caller.post(f'{{"destination_id": "{uuid4()}", "destination_id": "{destination.id}"}}')
+
+    assert (response.status_code, response.json()["code"]) == (400, "Malformed")
+
+
+@pytest.mark.parametrize("query", [{"status": ["Queued", "Failed"]}, {"format": "csv"}, {"page_size": 5}])
+def test_list_rejects_parameters_it_cannot_honour(caller: Caller, query: dict[str, Any]) -> None:
+    response = caller.get(**query)
+
+    assert (response.status_code, list(response.json()["fields"])) == (400, list(query))
+
+
+def test_list_rejects_filters_in_the_body(caller: Caller, browser: RoleClient) -> None:
+    response = browser.generic("GET", EXPORTS, '{"status": "Failed"}', "application/json", headers=caller.headers)
+
+    assert response.status_code == 400
+
+
+def test_schema_accepts_only_a_format(browser: RoleClient) -> None:
+    assert browser.get("/api/v1/schema/?format=json").status_code == 200
+    assert browser.get("/api/v1/schema/?colour=red").status_code == 400

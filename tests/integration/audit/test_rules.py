@@ -1,0 +1,461 @@
+"""Every rule of the audit: histories that the product wrote violate none, and each thing a rule asks finds its own.
+
+A violation is planted by the owner, past every grant and trigger, into one healthy export, and rolled back.
+"""
+
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+
+import psycopg
+import pytest
+from django.db import connections, transaction
+
+from exports.models import ExportJob
+from exports.operations.audit import RULES, audit
+from exports.states import Status
+from tests.support import valid_histories
+from tests.support.stages import Place, a_place, delivering, queued, running
+
+History = Callable[[Place], ExportJob]
+
+EVENT = "INSERT INTO export_attempt_events (job_id, attempt_id, kind, detail, recorded_at)"
+SOMEBODY = "gen_random_uuid()"
+AUTHORIZED = (
+    "expected_file_name = delivery_key, expected_file_bytes = 1, expected_file_sha256 = 'x',"
+    " delivery_authorized_at = clock_timestamp()"
+)
+
+
+def row(changes: str) -> str:
+    return f"UPDATE export_jobs SET {changes} WHERE id = %(job)s"
+
+
+def status(name: str, reason: str = "NULL") -> str:
+    return row(f"status = '{name}', failure_reason = {reason}")
+
+
+def event(kind: str, attempt: str = "%(attempt)s") -> str:
+    return (
+        "INSERT INTO export_attempt_events (job_id, attempt_id, kind, recorded_at)"
+        f" VALUES (%(job)s, {attempt}, '{kind}', clock_timestamp())"
+    )
+
+
+def click(outcome: str, changes: str) -> str:
+    return f"UPDATE cancellation_requests SET {changes} WHERE job_id = %(job)s AND outcome = '{outcome}'"
+
+
+def only_click(outcome: str, changes: str) -> str:
+    """Leave one click on record, and change the row."""
+    others = f"DELETE FROM cancellation_requests WHERE job_id = %(job)s AND outcome <> '{outcome}'"
+    return f"WITH others AS ({others}) {row(changes)}"
+
+
+def claimed_under(terms: str) -> str:
+    """Give the export's attempt a contract version of its own, with these JSON terms changed."""
+    return f"""WITH changed AS (
+        INSERT INTO destination_contracts (id, destination_id, version, terms, reason, created_by)
+        SELECT gen_random_uuid(), destination_id, 99, terms || '{terms}', reason, created_by
+        FROM exports_claimed_contract(%(job)s, %(attempt)s) RETURNING id)
+        UPDATE export_attempt_events SET detail = (SELECT id FROM changed)
+        WHERE job_id = %(job)s AND kind = 'Claimed'"""
+
+
+THE_SECOND = "(SELECT id FROM cancellation_requests WHERE job_id = %(job)s AND outcome = 'StopAlreadyRequested')"
+
+
+def privacy_request(kind: str) -> str:
+    """Put a contact into the export's file, and record an earlier, processed request for it under the export's ID."""
+    return f"""
+    WITH contact AS (
+        INSERT INTO contacts (id, tenant_id, external_id, id_hash)
+        SELECT 1 << 30, tenant_id, 'planted', 'planted' FROM export_jobs WHERE id = %(job)s RETURNING *),
+    file AS (INSERT INTO exported_contacts (part, attempt_id, members) VALUES (1 << 14, %(attempt)s, '\\x01'))
+    INSERT INTO privacy_requests (id, tenant_id, kind, contact_ids, created_at, process_at,
+                                  reference, subject_hash, created_by, dismissed_removals, lifted_by, lifted_reason)
+    SELECT %(job)s, tenant_id, '{kind}', ARRAY[id], '2000-01-01', NULL, '', '', '', '{{}}', '', '' FROM contact"""
+
+
+PLANTED: dict[str, list[tuple[History, str]]] = {
+    "acted_after_takeover": [
+        (
+            valid_histories.requeued,
+            f"""{EVENT} SELECT job_id, attempt_id, 'DeliveryAuthorized', 'late', clock_timestamp()
+            FROM export_attempt_events WHERE job_id = %(job)s AND kind = 'RequeuedByRecovery' LIMIT 1""",
+        ),
+        (valid_histories.stopped_by_recovery, event("DeliveryAuthorized")),
+        (valid_histories.exhausted, event("DeliveryAuthorized")),
+        (valid_histories.unknown_by_recovery, event("Finished")),
+    ],
+    "attempt_never_claimed": [
+        (
+            running,
+            "UPDATE export_jobs SET attempt_id = gen_random_uuid() WHERE id = %(job)s",
+        ),
+    ],
+    "suppressed_contact_sent": [(delivering, privacy_request("Objection"))],
+    "notice_missing": [(delivering, privacy_request("Objection"))],
+    "erased_values_kept": [(delivering, privacy_request("Erasure"))],
+    "disclosures_miscounted": [
+        (delivering, "UPDATE authorized_files SET revision = 1, rows = 7 WHERE job_id = %(job)s")
+    ],
+    "attempts_miscounted": [
+        (running, "UPDATE export_jobs SET attempt_count = 7 WHERE id = %(job)s"),
+    ],
+    "authorization_without_proof": [
+        (
+            delivering,
+            "UPDATE export_jobs SET expected_file_name = expected_file_name || '.zip' WHERE id = %(job)s",
+        ),
+        (delivering, row("delivery_authorized_at = delivery_authorized_at + interval '1 ms'")),
+        (delivering, "DELETE FROM export_attempt_events WHERE job_id = %(job)s AND kind = 'DeliveryAuthorized'"),
+        (running, event("DeliveryAuthorized")),
+    ],
+    "authorized_after_stop": [
+        (
+            delivering,
+            "UPDATE export_jobs SET stop_request_id = gen_random_uuid() WHERE id = %(job)s",
+        ),
+    ],
+    "authorized_twice": [
+        (
+            delivering,
+            f"{EVENT} VALUES (%(job)s, gen_random_uuid(), 'DeliveryAuthorized', NULL, clock_timestamp())",
+        ),
+    ],
+    "born_without_request": [
+        (queued, "DELETE FROM creation_requests WHERE job_id = %(job)s"),
+    ],
+    "claimed_in_another_version": [
+        (running, "UPDATE export_jobs SET version = 2 WHERE id = %(job)s"),
+    ],
+    "claimed_while_owned": [
+        (
+            running,
+            f"{EVENT} VALUES (%(job)s, gen_random_uuid(), 'Claimed', NULL, clock_timestamp())",
+        ),
+    ],
+    "concluded_without_evidence": [
+        (
+            valid_histories.completed,
+            "DELETE FROM export_attempt_events WHERE job_id = %(job)s AND kind = 'DeliveryEvidence'",
+        ),
+    ],
+    "delivered_twice": [
+        (
+            valid_histories.replaced,
+            """UPDATE export_jobs SET status = 'Completed', failure_reason = NULL
+           WHERE id = (SELECT replaces_job_id FROM export_jobs WHERE id = %(job)s)""",
+        ),
+    ],
+    "ended_twice": [
+        (
+            valid_histories.completed,
+            f"{EVENT} VALUES (%(job)s, %(attempt)s, 'Stopped', NULL, clock_timestamp())",
+        ),
+    ],
+    "event_of_no_attempt": [
+        (
+            running,
+            f"{EVENT} VALUES (%(job)s, gen_random_uuid(), 'DeliveryEvidence', NULL, clock_timestamp())",
+        ),
+    ],
+    "failure_not_proved": [
+        (
+            valid_histories.build_failed,
+            "UPDATE export_jobs SET failure_reason = 'NotDelivered' WHERE id = %(job)s",
+        ),
+        (valid_histories.build_failed, row("failure_reason = 'AttemptsExhausted'")),
+        (valid_histories.build_failed, row("failure_reason = 'OriginalDelivered'")),
+        (valid_histories.build_failed, row("delivery_authorized_at = clock_timestamp()")),
+        (valid_histories.exhausted, row("failure_reason = 'BuildFailed'")),
+        (valid_histories.exhausted, row("failure_reason = 'FinalNameOccupied'")),
+        (valid_histories.exhausted, row("delivery_authorized_at = clock_timestamp()")),
+        (valid_histories.reconciled, row("delivery_authorized_at = NULL")),
+    ],
+    "final_name_of_another_key": [
+        (
+            delivering,
+            "UPDATE export_jobs SET expected_file_name = 'contacts-other.csv' WHERE id = %(job)s",
+        ),
+    ],
+    "baseline_of_another_key": [
+        (
+            delivering,
+            claimed_under('{"only_changes": true, "key_column": "email"}')
+            + """; INSERT INTO delta_files (attempt_id, job_id, destination_id)
+            SELECT attempt_id, id, destination_id FROM export_jobs WHERE id = %(job)s""",
+        )
+    ],
+    "key_sent_under_two_names": [
+        (valid_histories.delivering_replacement, row("expected_file_name = 'other.csv'")),
+        (valid_histories.delivering_replacement, claimed_under('{"host": "other.example.org"}')),
+        (valid_histories.delivering_replacement, claimed_under('{"folder": "/other"}')),
+    ],
+    "sequential_file_replaced": [
+        (valid_histories.delivering_replacement, claimed_under('{"file_name": "people.csv"}'))
+    ],
+    "sequence_out_of_order": [
+        (
+            valid_histories.delivering_replacement,
+            claimed_under('{"file_name": "people.csv"}')
+            + f"""; {EVENT} SELECT id, attempt_id, 'DeliveryEvidence', '{{"kind":"about_to_publish"}}', now()
+            FROM export_jobs WHERE id = (SELECT replaces_job_id FROM export_jobs WHERE id = %(job)s)""",
+        )
+    ],
+    "impossible_history": [
+        (
+            running,
+            f"{EVENT} VALUES (%(job)s, %(attempt)s, 'Reconciled', 'Completed: x', clock_timestamp())",
+        ),
+        (running, event("Finished")),
+        (running, event("ResolvedByRecovery")),
+        (running, event("Corrected")),
+        (running, event("DeliveryAuthorized", SOMEBODY)),
+        (queued, event("Stopped", SOMEBODY)),
+        (valid_histories.completed, event("Stopped")),
+    ],
+    "kept_too_long": [
+        (
+            valid_histories.completed,
+            """UPDATE export_attempt_events SET recorded_at = recorded_at - interval '1100 days'
+           WHERE job_id = %(job)s""",
+        ),
+    ],
+    "key_minted_twice": [
+        (
+            queued,
+            """UPDATE deliveries d SET original_job_id = other.id FROM export_jobs other, export_jobs j
+           WHERE j.id = %(job)s AND d.delivery_key = j.delivery_key AND other.tenant_id = j.tenant_id
+             AND other.id <> j.id""",
+        ),
+    ],
+    "not_delivered_though_published": [
+        (
+            valid_histories.unknown_by_recovery,
+            (
+                f"{EVENT} VALUES (%(job)s, %(attempt)s, 'DeliveryEvidence', '{{\"kind\":\"about_to_publish\"}}',"
+                " clock_timestamp()); UPDATE export_attempt_events SET detail = 'Failed: nothing was published'"
+                " WHERE job_id = %(job)s AND kind = 'ResolvedByRecovery'"
+            ),
+        ),
+    ],
+    "outcome_not_of_what_was_found": [
+        (
+            valid_histories.cancelled,
+            "UPDATE cancellation_requests SET found_status = 'Delivering' WHERE job_id = %(job)s",
+        ),
+        (valid_histories.stop_requested, click("StopRequested", "found_status = 'Queued'")),
+        (valid_histories.stop_requested, click("StopAlreadyRequested", "found_status = 'Queued'")),
+        (valid_histories.cancelled, click("AlreadyCanceled", "found_status = 'Queued'")),
+        (valid_histories.cancelled, click("CanceledWhileQueued", f"found_attempt_id = {SOMEBODY}")),
+        (valid_histories.cancelled, click("CanceledWhileQueued", "outcome = 'Gone'")),
+        (valid_histories.stopped, click("AlreadyEnded", "found_status = 'Running'")),
+        (valid_histories.completed, click("TooLate", "found_status = 'Queued'")),
+        (valid_histories.completed, click("TooLate", "found_delivery_authorized_at = NULL")),
+    ],
+    "owned_without_lease": [
+        (running, "UPDATE export_jobs SET lease_expires_at = NULL WHERE id = %(job)s"),
+        (queued, row("lease_expires_at = clock_timestamp()")),
+        (valid_histories.completed, row("lease_expires_at = clock_timestamp()")),
+        (running, row("claimed_by = NULL")),
+        (running, row("attempt_id = NULL")),
+        (delivering, row("lease_expires_at = NULL")),
+    ],
+    "queued_without_wake_up": [
+        (queued, "DELETE FROM outbox WHERE job_id = %(job)s"),
+        (queued, row("woken_at = woken_at + interval '1 hour'")),
+    ],
+    "rejected_without_reasons": [
+        (queued, "UPDATE export_jobs SET status = 'Rejected' WHERE id = %(job)s"),
+    ],
+    "replacement_authorized_after_original": [
+        (
+            valid_histories.delivering_replacement,
+            f"""{EVENT} SELECT o.id, o.attempt_id, 'Corrected', 'Failed to Completed: x; y',
+                           r.delivery_authorized_at - interval '1 ms'
+            FROM export_jobs r JOIN export_jobs o ON o.id = r.replaces_job_id WHERE r.id = %(job)s""",
+        ),
+    ],
+    "row_disagrees_with_history": [
+        (
+            valid_histories.requeued,
+            "UPDATE export_jobs SET status = 'Failed', failure_reason = 'AttemptsExhausted' WHERE id = %(job)s",
+        ),
+        (queued, status("Running")),
+        (running, status("Queued")),
+        (delivering, status("Completed")),
+        (valid_histories.stopped, status("Running")),
+        (valid_histories.stopped_by_recovery, status("Running")),
+        (valid_histories.build_failed, status("Stopped")),
+        (valid_histories.exhausted, status("Stopped")),
+        (valid_histories.completed, status("Delivering")),
+        (valid_histories.unknown_by_recovery, status("Completed")),
+        (valid_histories.reconciled, status("Completed")),
+        (valid_histories.corrected_twice_over, status("Failed", "'NotDelivered'")),
+        (valid_histories.corrected_to_failed, status("Completed")),
+    ],
+    "row_not_allowed": [
+        (queued, "UPDATE export_jobs SET claimed_by = 'nobody' WHERE id = %(job)s"),
+        (queued, row("version = 0")),
+        (queued, row("attempt_count = -1")),
+        (queued, row("sweep_count = -1")),
+        (queued, row(f"attempt_id = {SOMEBODY}")),
+        (queued, row(f"stop_request_id = {SOMEBODY}")),
+        (queued, row(AUTHORIZED)),
+        (queued, row(f"cancellation_request_id = {SOMEBODY}")),
+        (valid_histories.cancelled, row("cancellation_request_id = NULL")),
+        (valid_histories.completed, row("expected_file_bytes = NULL")),
+        (valid_histories.stopped, row("stop_request_id = NULL")),
+        (valid_histories.stopped, row("attempt_id = NULL")),
+        (valid_histories.stopped, row(AUTHORIZED)),
+        (running, row("attempt_id = NULL")),
+        (running, row(AUTHORIZED)),
+        (valid_histories.build_failed, row("attempt_id = NULL")),
+        (delivering, row("attempt_id = NULL")),
+        (valid_histories.completed, row(f"stop_request_id = {SOMEBODY}")),
+    ],
+    "settled_past_its_contract": [
+        (
+            valid_histories.reconciled,
+            """UPDATE export_attempt_events SET observed_by = 'rule:acknowledgment'
+           WHERE job_id = %(job)s AND kind = 'Reconciled'""",
+        ),
+    ],
+    "feed_not_told": [
+        (
+            valid_histories.completed,
+            """WITH told AS (UPDATE feed_events SET number = 7 WHERE job_id = %(job)s)
+            INSERT INTO subscriptions (tenant_id, kinds, channel, url, interval_seconds, is_active, unsubscribe_key,
+                                       cursor, newest, last_tries)
+            SELECT tenant_id, '["export.Completed"]', 'slack', 'x', 60, true, gen_random_uuid(), 6, 6, '[]'
+            FROM export_jobs WHERE id = %(job)s""",
+        ),
+    ],
+    "feed_misses_end": [
+        (
+            valid_histories.reconciled,
+            "DELETE FROM feed_events WHERE job_id = %(job)s AND kind = 'export.OutcomeUnknown'",
+        ),
+        (
+            running,
+            (
+                "INSERT INTO feed_events (tenant_id, job_id, kind)"
+                " SELECT tenant_id, id, 'export.Failed' FROM export_jobs WHERE id = %(job)s"
+            ),
+        ),
+    ],
+    "stopped_without_request": [
+        (
+            running,
+            "UPDATE export_jobs SET stop_request_id = gen_random_uuid() WHERE id = %(job)s",
+        ),
+        (valid_histories.cancelled, row(f"cancellation_request_id = {SOMEBODY}")),
+        (valid_histories.stop_requested, row(f"stop_request_id = {THE_SECOND}")),
+    ],
+    "terms_without_record": [
+        (queued, "UPDATE export_jobs SET version = 2 WHERE id = %(job)s"),
+    ],
+    "cancellation_answer_wrong": [
+        (
+            valid_histories.cancelled,
+            "UPDATE export_jobs SET status = 'Queued', cancellation_request_id = NULL WHERE id = %(job)s",
+        ),
+        (valid_histories.stop_requested, row(f"stop_request_id = {SOMEBODY}")),
+        (valid_histories.stop_requested, only_click("StopAlreadyRequested", f"stop_request_id = {THE_SECOND}")),
+        (valid_histories.stop_requested, only_click("StopAlreadyRequested", "stop_request_id = NULL")),
+        (valid_histories.cancelled, row(f"cancellation_request_id = {SOMEBODY}")),
+        (valid_histories.cancelled, only_click("AlreadyCanceled", "status = 'Queued'")),
+        (valid_histories.stopped, only_click("AlreadyEnded", "status = 'Completed'")),
+        (valid_histories.completed, row("delivery_authorized_at = NULL")),
+        (valid_histories.completed, row("attempt_count = 0")),
+    ],
+}
+
+PLANTED_IN_THE_CATALOGUE: dict[str, tuple[str, str]] = {
+    "history_can_be_changed": (
+        "GRANT UPDATE (detail) ON export_attempt_events TO exports_worker",
+        "REVOKE UPDATE (detail) ON export_attempt_events FROM exports_worker",
+    ),
+    "rewind_not_reviewed": (
+        "UPDATE database_identity SET table_oid = table_oid + 1",
+        "UPDATE database_identity SET table_oid = table_oid - 1",
+    ),
+    "wake_ups_can_be_changed": (
+        "GRANT DELETE ON outbox TO exports_dispatcher",
+        "REVOKE DELETE ON outbox FROM exports_dispatcher",
+    ),
+    "process_owns_schema": (
+        "GRANT exports_owner TO exports_worker",
+        "REVOKE exports_owner FROM exports_worker",
+    ),
+    "guard_off": (
+        "ALTER TABLE export_jobs DISABLE TRIGGER tg_export_jobs_move",
+        "ALTER TABLE export_jobs ENABLE TRIGGER tg_export_jobs_move",
+    ),
+}
+"""Rule name to what an administrator does to the schema, and how it is undone."""
+
+
+CASES = [(rule, history, plant) for rule, plants in PLANTED.items() for history, plant in plants]
+
+
+@pytest.fixture(scope="module")
+def exports(shared_rows: None) -> dict[str, ExportJob]:  # noqa: ARG001 - where they are written
+    """Return an export of every history, by the history's name."""
+    place = a_place()
+    return {
+        history.__name__: history(place)
+        for history in (*valid_histories.HISTORIES, valid_histories.delivering_replacement)
+    }
+
+
+def find(using: str = "auditor") -> set[tuple[str, str]]:
+    return {(finding.rule.name, finding.subject) for finding in audit(using) if finding.rule.is_violation}
+
+
+def test_histories_that_the_product_wrote_violate_no_rule(exports: dict[str, ExportJob]) -> None:
+    assert {job.status for job in exports.values()} == set(Status)
+    assert find() == set()
+
+
+def test_every_rule_has_a_planted_violation() -> None:
+    assert PLANTED.keys() | PLANTED_IN_THE_CATALOGUE.keys() == {rule.name for rule in RULES if rule.is_violation}
+    assert {rule.promise for rule in RULES} >= {f"I{number}" for number in (*range(1, 13), 14)}
+
+
+@pytest.mark.parametrize(
+    ("rule", "history", "plant"), CASES, ids=lambda part: getattr(part, "__name__", str(part))[:80]
+)
+def test_each_part_of_a_rule_finds_its_own_violation(
+    exports: dict[str, ExportJob], rule: str, history: History, plant: str
+) -> None:
+    job = exports[history.__name__]
+    (asked,) = [each for each in RULES if each.name == rule]
+    with transaction.atomic():
+        with connections["default"].cursor() as cursor:
+            cursor.execute(plant, {"job": job.id, "attempt": job.attempt_id})
+        found = {finding.subject for finding in audit("default", [asked])}
+        transaction.set_rollback(True)
+    assert found
+    assert found <= {str(job.id), str(job.replaces_job_id)}
+
+
+@contextmanager
+def administered(admin_url: str, plant: str, undo: str) -> Iterator[None]:
+    """Do something to the test database's schema as its administrator, and undo it."""
+    database = connections["default"].settings_dict["NAME"]
+    with psycopg.connect(admin_url, dbname=database, autocommit=True) as admin:
+        admin.execute(plant.encode())
+        try:
+            yield
+        finally:
+            admin.execute(undo.encode())
+
+
+@pytest.mark.usefixtures("exports")
+@pytest.mark.parametrize("rule", PLANTED_IN_THE_CATALOGUE)
+def test_a_rule_finds_what_was_done_to_the_schema(rule: str, admin_url: str) -> None:
+    with administered(admin_url, *PLANTED_IN_THE_CATALOGUE[rule]):
+        assert {name for name, _ in find()} == {rule}
+    assert find() == set()

@@ -1,0 +1,52 @@
+"""A worker's slot keeps its session of the database from one export to the next."""
+
+from pathlib import Path
+from typing import Any
+
+import psycopg
+import pytest
+from django.db import connections
+
+from config.dev.stack import Stack
+from exports.queue import dispatcher
+from tests.support.plugins.fixtures import (
+    _no_session_outlives_its_test,
+    admin,
+    empty_broker,
+    pytest_configure,
+    spool,
+    world,
+)
+from tests.support.processes import a_worker, worker_environment
+from tests.support.world import World, now
+
+__all__ = ["_no_session_outlives_its_test", "admin", "empty_broker", "pytest_configure", "spool", "world"]
+
+pytestmark = [
+    pytest.mark.processes,
+    pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "dispatcher"]),
+]
+
+SESSIONS = """
+    SELECT pid FROM pg_stat_activity
+    WHERE usename = 'exports_worker' AND datname = %s AND query LIKE '%%cause = ''Full''%%'"""
+EXPORTS = 4
+
+
+@pytest.mark.usefixtures("empty_broker")
+def test_exports_one_after_the_other_share_their_slots_session(
+    stack: Stack, spool: Path, world: World, admin: psycopg.Connection[Any]
+) -> None:
+    def sessions_of_slots() -> list[int]:
+        """Return the sessions whose last statement, after an export, woke those that wait."""
+        return [row[0] for row in admin.execute(SESSIONS, [connections["default"].settings_dict["NAME"]])]
+
+    seen = set()
+    with a_worker(worker_environment(stack.broker.url(), spool), spool.parent / "worker.log", slots=1) as worker:
+        for _ in range(EXPORTS):
+            job = world.queued()
+            dispatcher.run_once(10, "dispatcher")
+            worker.until(lambda job=job: now(job).status == "Completed")  # type: ignore[misc]
+            worker.until(lambda: len(sessions_of_slots()) == 1)
+            seen.update(sessions_of_slots())
+    assert len(seen) == 1

@@ -1,0 +1,98 @@
+"""Lock-outs, rate limits and cancellation on a real Redis that is hostile, full, down or behind Sentinel."""
+
+import pickle
+import uuid
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import pytest
+from redis import Redis
+from rest_framework.throttling import ScopedRateThrottle
+
+from config.dev.broker import find_valkey_server
+from config.dev.stack import Stack
+from tests.support.people import a_caller
+from tests.support.plugins.web import web_process
+from tests.support.routing import RoleClient
+from tests.support.stages import ALIASES, a_place, queued
+
+__all__ = ["web_process"]
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
+
+ALLOWED_FAILURES = 5
+
+
+def use_cache(settings: Any, url: str) -> None:
+    """Switch to the production backend. Each URL has its own fallback, like a separate web process."""
+    shared = {"BACKEND": "config.cache.SharedCache", "LOCATION": url, "OPTIONS": {"master_name": "main"}}
+    settings.CACHES = settings.CACHES | {"default": shared}
+
+
+def is_locked_out() -> bool:
+    response: Any = RoleClient().post("/admin/account/login/", {"login": "olga", "password": "wrong"})
+    return b"Too many failed login attempts" in response.content
+
+
+@pytest.fixture
+def servers(tmp_path: Path, settings: Any) -> Iterator[Stack]:
+    stack = Stack(tmp_path / "servers")
+    try:
+        stack.broker.start()
+        use_cache(settings, stack.broker.url())
+        yield stack
+    finally:
+        stack.remove()
+
+
+def test_pickle_in_redis_is_not_executed(servers: Stack, tmp_path: Path) -> None:
+    class Exploit:
+        def __reduce__(self) -> tuple[Any, ...]:
+            return Path.touch, (tmp_path / "executed",)
+
+    is_locked_out()
+    with Redis.from_url(servers.broker.url()) as redis:
+        assert redis.keys()
+        redis.mset(dict.fromkeys(redis.keys(), pickle.dumps(Exploit())))
+
+    assert not is_locked_out()
+    assert not (tmp_path / "executed").exists()
+
+
+@pytest.mark.parametrize("fault", ["CONFIG SET maxmemory 1", "REPLICAOF 127.0.0.1 1", "down"])
+def test_cancellation_and_limits_survive_redis_fault(
+    servers: Stack, fault: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setitem(ScopedRateThrottle.THROTTLE_RATES, "cancel", "1/min")
+    place = a_place()
+    caller = a_caller(place.tenant, verbs=("view", "cancel"))
+    path = f"{queued(place).id}/cancellation-requests/"
+    assert not is_locked_out()
+    if fault == "down":
+        servers.processes.stop(["broker"])
+    else:
+        with Redis.from_url(servers.broker.url()) as redis:
+            redis.execute_command(*fault.split())
+
+    assert caller.post({"request_id": str(uuid.uuid4())}, path).json()["outcome"] == "CanceledWhileQueued"
+    assert caller.post({"request_id": str(uuid.uuid4())}, path).status_code == 429
+    assert any(is_locked_out() for _ in range(ALLOWED_FAILURES + 1))
+
+
+def test_lock_out_is_shared_through_sentinel(servers: Stack, settings: Any, tmp_path: Path) -> None:
+    password = servers.directory.get_password("broker")
+    configuration = tmp_path / "sentinel.conf"
+    configuration.write_text(
+        f"bind 127.0.0.1\nsentinel monitor main 127.0.0.1 {servers.broker.port} 1\nsentinel auth-pass main {password}\n"
+    )
+    port = servers.directory.start_server(
+        "sentinel",
+        lambda port: [find_valkey_server(), configuration, "--port", str(port), "--sentinel"],
+        ready="+monitor master",
+        cwd=tmp_path,
+    )
+    assert not any(is_locked_out() for _ in range(ALLOWED_FAILURES))
+
+    use_cache(settings, f"sentinel://:{password}@127.0.0.1:1/0;sentinel://:{password}@127.0.0.1:{port}/0")
+
+    assert is_locked_out()

@@ -1,0 +1,98 @@
+"""Every process type refuses to start with unsafe settings or an overprivileged database role."""
+
+import os
+import sys
+from collections.abc import Iterator
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+import psycopg
+import pytest
+
+from config import startup
+from config.dev.directory import find_free_port
+from config.env import URL_VARIABLE, read_environment
+from config.processes import EXIT_MISCONFIGURED, PROCESSES
+from tests.support.installation import run_python, run_service
+
+PRODUCTION = {"DJANGO_SETTINGS_MODULE": "config.settings.base"}
+
+
+def assert_refused(command: str, message: str, **variables: str) -> None:
+    environment = os.environ | PRODUCTION | {"WEB_BIND": f"127.0.0.1:{find_free_port()}"} | variables
+    environment.pop("EXPORT_ROLE", None)
+    result = run_python(environment, "manage.py", *command.split())
+    assert result.returncode == EXIT_MISCONFIGURED, result.stderr
+    assert message in result.stderr
+    assert "Traceback" not in result.stderr
+
+
+def test_all_invalid_settings_are_reported_together() -> None:
+    result = run_python({"EXPORT_LEASE_SECONDS": "soon", "MAIL_URL": "imap://mail"}, "manage.py", "setup")
+    assert result.returncode == EXIT_MISCONFIGURED
+    assert "EXPORT_LEASE_SECONDS" in result.stderr
+    assert "MAIL_URL" in result.stderr
+
+
+@pytest.mark.parametrize(
+    "command", [*(f"serve {name}" for name, process in PROCESSES.items() if process.roles), "audit_exports"]
+)
+def test_process_exits_as_table_owner(command: str) -> None:
+    as_owner = dict.fromkeys(URL_VARIABLE.values(), os.environ["MIGRATION_DATABASE_URL"])
+    assert_refused(command, "not as exports_owner", **as_owner)
+
+
+def test_command_exits_as_superuser() -> None:
+    assert_refused("sweep --once", "not as postgres", WORKER_DATABASE_URL=os.environ["ADMIN_DATABASE_URL"])
+
+
+@pytest.mark.parametrize("command", ["serve beat", "serve dispatcher worker"])
+def test_serve_exits_without_broker(command: str) -> None:
+    assert_refused(command, "BROKER_URL is not set", BROKER_URL="")
+
+
+@pytest.fixture
+def admin(admin_url: str) -> Iterator[psycopg.Connection[Any]]:
+    with psycopg.connect(admin_url, autocommit=True) as connection:
+        yield connection
+        connection.execute("ALTER ROLE exports_dispatcher LOGIN NOSUPERUSER")
+
+
+def test_checks_run_when_database_becomes_reachable(admin: psycopg.Connection[Any], tmp_path: Path) -> None:
+    admin.execute("ALTER ROLE exports_dispatcher NOLOGIN SUPERUSER")
+    command = [sys.executable, "manage.py", "serve", "dispatcher"]
+    with run_service(command, os.environ | PRODUCTION, tmp_path / "log") as dispatcher:
+        dispatcher.wait_for("database_away")
+        admin.execute("ALTER ROLE exports_dispatcher LOGIN")
+
+        assert dispatcher.wait() == EXIT_MISCONFIGURED
+        assert "is a superuser" in dispatcher.read_output()
+
+
+@pytest.mark.parametrize(
+    ("process", "changes", "message"),
+    [
+        ("beat", {}, "DEBUG may only be on"),
+        ("worker", {"spool_dir": Path(__file__) / "spool"}, "EXPORT_SPOOL_DIR"),
+        ("web", {"second_factor": False}, "EXPORT_SECOND_FACTOR may only be off"),
+        ("web", {"console_url": "http://localhost"}, "PUBLIC_URL must use https"),
+    ],
+)
+def test_unsafe_setting_is_refused_on_public_host(
+    settings: Any, capfd: pytest.CaptureFixture[str], process: str, changes: dict[str, Any], message: str
+) -> None:
+    settings.DEBUG = True
+    settings.ALLOWED_HOSTS = ["exports.example.org"]
+    settings.EXPORT_ROLE = "worker"
+    settings.EXPORTS = replace(settings.EXPORTS, **changes)
+    with pytest.raises(SystemExit):
+        startup.check(process)
+    assert message in capfd.readouterr().err
+
+
+def test_second_factor_is_required_by_default_only_in_production(settings: Any) -> None:
+    assert read_environment()[1].second_factor
+    assert not settings.EXPORTS.second_factor
+    script = "from config.settings.local import EXPORTS; print(EXPORTS.second_factor)"
+    assert run_python({"EXPORT_SECOND_FACTOR": "true"}, "-c", script).stdout == "True\n"

@@ -1,0 +1,187 @@
+"""Uploading, mapping and confirming imports, managing fields, and finding contacts in the console."""
+
+import pytest
+from django.core.files.uploadedfile import SimpleUploadedFile
+
+from exports.contacts.fields import get_fields
+from exports.models import Contact, ContactImport, ContactImportChunk, Tenant
+from tests.support.console.pages import fields_of, fill, one_of, text_of
+from tests.support.contacts import delete, import_text, preview_and_confirm, read_values, run_imports
+from tests.support.contracts import make_contract
+from tests.support.factories import ContactFactory, ContractFactory, ImportFactory, SyncFactory, TenantFactory
+from tests.support.routing import RoleClient
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
+
+CRM_FILE = """Nr;E-Mail;Land;Geburtstag;Opt Out;Salary
+1;zoe@example.org;Deutschland;05.06.2007;FALSE;10
+2;n/a;Germany;05.06.07;TRUE;20
+"""
+
+
+def upload(browser: RoleClient, content: str, mode: str = "merge") -> str:
+    """Upload a file and return the URL of its import."""
+    file = SimpleUploadedFile("crm.csv", content.encode())
+    response = browser.post("/admin/imports/new/", {"file": file, "mode": mode})
+    assert response.status_code == 302, text_of(response)
+    return response["Location"].removesuffix("mapping/")
+
+
+def use_in_contract(tenant: Tenant, key: str) -> None:
+    ContractFactory.create(destination__tenant=tenant, terms=make_contract(columns=[key]).model_dump(mode="json"))
+
+
+def test_upload_is_mapped_previewed_confirmed_and_remembered(manager: RoleClient, tenant: Tenant) -> None:
+    url = upload(manager, CRM_FILE)
+    suggested = fields_of(manager.get(f"{url}mapping/"))
+    assert [suggested[f"column_{n}"] for n in range(1, 6)] == [
+        "email",
+        "country",
+        "birthday",
+        "new:boolean",
+        "new:number",
+    ]
+    assert "Several columns" in text_of(fill(manager, f"{url}mapping/", id_column="Nr", column_5="country"))
+
+    fill(manager, f"{url}mapping/", id_column="Nr", date_order="dmy", column_0="", column_5="")
+    run_imports()
+
+    preview = text_of(manager.get(url))
+    assert "3 Invalid value in: email, birthday." in preview
+    assert "Ignored columns Salary" in preview
+    assert not Contact.objects.exists()
+    assert "opt_out" not in get_fields(tenant.id)
+
+    fill(manager, url, action="confirm")
+    run_imports()
+    assert read_values(tenant, "opt_out", normalized=True) == {"1": "false", "2": "true"}
+
+    second = CRM_FILE.splitlines()[0] + "\n1;zoe@example.org;DE;06.05.2007;yes;10\n"
+    preview_and_confirm(manager, upload(manager, second, "full"))
+    assert read_values(tenant, "birthday", normalized=True) == {"1": "2007-05-06"}
+    assert "salary" not in get_fields(tenant.id)
+    assert "crm.csv Completed Upload 0 1 1 0 0" in text_of(manager.get("/admin/imports/"))
+
+
+def test_confirmation_of_an_earlier_mapping_does_nothing(manager: RoleClient) -> None:
+    url = upload(manager, "id,x\n1,a\n")
+    fill(manager, f"{url}mapping/", column_1="notes")
+    run_imports()
+    stale_page = fields_of(manager.get(url))
+    fill(manager, f"{url}mapping/", column_1="city")
+    run_imports()
+
+    assert "Nothing was done" in text_of(manager.post(url, stale_page | {"action": "confirm"}, follow=True))
+
+    assert "Import waiting" in text_of(manager.get("/admin/"))
+    fill(manager, url, action="cancel")
+    assert (ContactImport.objects.get().status, ContactImportChunk.objects.count()) == ("Canceled", 0)
+    assert manager.get(f"{url}mapping/")["Location"] == url
+
+
+def test_failed_import_is_on_the_overview_until_dismissed(manager: RoleClient) -> None:
+    url = upload(manager, "id,notes\n1,a\n1,b\n")
+    fill(manager, f"{url}mapping/")
+    run_imports()
+    assert "Line 3 repeats the ID" in text_of(manager.get("/admin/"))
+
+    fill(manager, url, action="dismiss")
+
+    assert "Line 3" not in text_of(manager.get("/admin/"))
+
+
+def test_field_can_be_renamed_and_converted_until_a_contract_uses_it(manager: RoleClient, tenant: Tenant) -> None:
+    for key, status in [("joined", 302), ("joined", 400), ("external_id", 400), ("No Key", 400)]:
+        assert fill(manager, "/admin/fields/new/", label="Joined", key=key).status_code == status
+    content = "id,joined\n1,05.06.2007\n2,\n"
+    import_text(tenant, content)
+    url = f"/admin/fields/{get_fields(tenant.id)['joined'].id}/"
+
+    preview = fill(manager, url, key="since", label="Since", type="date", date_order="dmy").url
+    run_imports()
+    assert get_fields(tenant.id)["since"].type == "text"
+    fill(manager, preview, action="confirm")
+    run_imports()
+
+    assert read_values(tenant, "since", normalized=True) == {"1": "2007-06-05", "2": None}
+    assert "joined -> since" in import_text(tenant, content)
+
+    fill(manager, url, type="number")
+    use_in_contract(tenant, "since")
+    run_imports()
+    fill(manager, url, key="other", type="text", label="Member since")
+    field = get_fields(tenant.id)["since"]
+    assert (field.type, field.label) == ("date", "Member since")
+    assert "are fixed by contracts" in ContactImport.objects.latest("created_at").detail
+
+
+def test_search_finds_only_the_tenants_matching_contacts(manager: RoleClient, tenant: Tenant) -> None:
+    def search(text: str) -> list[int]:
+        return [contact.id for contact, _ in manager.post("/admin/contacts/", {"q": text}).context["rows"]]
+
+    values = {"given_name": "Zoë", "family_name": "Müller-Weiß", "phone": "+49301234567", "email": "o'b@müller.de"}
+    ContactFactory.create(external_id="C-1", **values)
+    ContactFactory.create(tenant=tenant, external_id="C-2", given_name="Zoë")
+    contact = ContactFactory.create(tenant=tenant, external_id="C-1", **values)
+
+    for text in ("C-1", "zoe mull", "WEISS", "O'B@MÜLLER.DE", "o'b@m", "+49 (0)30 123"):
+        assert search(text) == [contact.id], text
+    for text in ("nobody", "!&|", "a\\@'b:*\\"):
+        assert search(text) == [], text
+    delete(tenant, "C-1")
+    assert [search(text) for text in ("weiss", "C-1", "o'b@müller.de")] == [[], [contact.id], [contact.id]]
+    assert "This contact was deleted" in text_of(manager.get(f"/admin/contacts/{contact.id}/"))
+
+
+def test_contact_list_is_paginated(manager: RoleClient, tenant: Tenant) -> None:
+    import_text(tenant, "id\n" + "".join(f"ü_/~ {number:02}\n" for number in range(51)))
+
+    cursor = manager.get("/admin/contacts/").context["page"].following
+
+    assert [str(row[0]) for row in manager.get("/admin/contacts/", {"at": cursor}).context["rows"]] == ["ü_/~ 50"]
+
+
+def test_viewing_contacts_is_logged_without_their_values(
+    manager: RoleClient, tenant: Tenant, caplog: pytest.LogCaptureFixture
+) -> None:
+    contact = ContactFactory.create(tenant=tenant, email="zoe@example.org", country="Germany", birthday="soon")
+
+    with caplog.at_level("INFO"):
+        assert "zoe@example.org" in text_of(manager.get("/admin/contacts/"))
+        page = text_of(manager.get(f"/admin/contacts/{contact.id}/"))
+
+    assert "Germany → DE" in page
+    assert "soon Invalid" in page
+    logged = [(each.message, each.actor) for each in caplog.records if hasattr(each, "actor")]
+    assert logged == [("contacts_listed", "user:ann"), ("contact_seen", "user:ann")]
+    assert "zoe" not in str([vars(each) for each in caplog.records])
+
+
+def test_pages_check_permission_and_tenant(manager: RoleClient) -> None:
+    other = TenantFactory.create()
+    administrator = one_of("Export administrators", other)
+    record, sync = ImportFactory.create(tenant=other, name="theirs"), SyncFactory.create(tenant=other, name="theirs")
+    contact_url = f"/admin/contacts/{ContactFactory.create(tenant=other).id}/"
+    forms = [
+        f"/admin/fields/{get_fields(other.id)['city'].id}/",
+        *(f"/admin/imports/{record.id}/{page}" for page in ("", "mapping/")),
+        *(f"/admin/imports/syncs/{sync.id}/{page}" for page in ("", "run/", "delete/")),
+    ]
+
+    for url in forms:
+        assert [browser.post(url, {"action": "cancel"}).status_code for browser in (manager, administrator)] == [
+            404,
+            403,
+        ]
+    for url in (contact_url, f"/admin/imports/{record.id}/"):
+        assert manager.get(url).status_code == 404
+    for url in (
+        contact_url,
+        "/admin/contacts/",
+        "/admin/fields/new/",
+        "/admin/imports/new/",
+        "/admin/imports/syncs/new/",
+    ):
+        assert administrator.get(url).status_code == 403
+    assert "theirs" not in text_of(manager.get("/admin/imports/")) + text_of(manager.get("/admin/"))
+    assert "zoe@" not in text_of(administrator.get(f"/admin/imports/{record.id}/"))

@@ -1,0 +1,165 @@
+"""Imports and single contacts over REST."""
+
+import io
+import json
+import os
+import subprocess
+import uuid
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from config.dev.processes import PROJECT
+from exports.contacts.store import changing_contacts
+from exports.models import ClientVerb, Contact, ContactImport, Tenant
+from tests.support.browser.live_server import address
+from tests.support.contacts import read_values, run_imports
+from tests.support.docs.pages import blocks
+from tests.support.factories import ContactFactory, ImportFactory, TenantFactory
+from tests.support.people import Caller, a_caller
+from tests.support.routing import RoleClient
+
+__all__ = ["address"]
+pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
+
+JSON_LINES = "application/x-ndjson"
+
+
+@pytest.fixture
+def caller(tenant: Tenant) -> Caller:
+    return a_caller(tenant, verbs=ClientVerb.values)
+
+
+def call(caller: Caller, request: str, body: Any = "", media_type: str = "text/csv", **extra: Any) -> Any:
+    method, path = request.split(" ", 1)
+    if not isinstance(body, str):
+        body, media_type = json.dumps(body), "application/json"
+    return RoleClient().generic(method, f"/api/v1/{path}", body, media_type, headers=caller.headers, **extra)
+
+
+def import_body(caller: Caller, body: str, query: str = "", media_type: str = "text/csv") -> Any:
+    response = call(caller, f"POST imports/?{query}", body, media_type)
+    assert response.status_code == 201, response.content
+    run_imports()
+    return RoleClient().get(response["Location"], headers=caller.headers).json()
+
+
+def test_import_is_idempotent(caller: Caller, tenant: Tenant) -> None:
+    query = f"id={uuid.uuid4()}"
+    result = import_body(caller, "id\n1\n", query)
+
+    replay = call(caller, f"POST imports/?{query}", "id\n1\n")
+
+    assert (result["status"], result["added"]) == ("Completed", 1)
+    assert (replay.status_code, replay.json()) == (200, result)
+    assert call(caller, f"POST imports/?{query}", "id\n2\n").json()["code"] == "IdReused"
+    assert call(caller, f"POST imports/?{query}&mode=full", "id\n1\n").status_code == 409
+    assert call(a_caller(tenant, verbs=["import"]), f"POST imports/?{query}", "id\n1\n").status_code == 409
+    assert call(caller, "GET imports/").json()["results"] == [result]
+
+
+def test_omitted_json_key_is_kept_by_a_merge_and_cleared_by_a_full_import(caller: Caller, tenant: Tenant) -> None:
+    first = '{"id": 1, "consent": true}\n{"id": 2, "consent": true}\nnot json\n{"id": 3, "consent": []}\n'
+    second = '{"id": 1}\n{"id": 2, "consent": null}\n'
+    result = import_body(caller, first, "unknown_columns=add", JSON_LINES)
+    assert [problem["line"] for problem in result["problems"]] == [3, 4]
+
+    import_body(caller, second, "", JSON_LINES)
+    assert read_values(tenant, "consent") == {"1": "true", "2": None}
+    import_body(caller, second, "mode=full", JSON_LINES)
+    assert read_values(tenant, "consent") == {"1": None, "2": None}
+
+
+def test_unknown_column_fails_unless_it_is_mapped_or_ignored(caller: Caller, tenant: Tenant) -> None:
+    assert import_body(caller, "id,a,b\n1,x,y\n")["detail"].startswith("Unknown columns: a, b.")
+
+    assert import_body(caller, "id,a,b\n1,x,y\n", 'columns={"a":"city","b":""}')["ignored_columns"] == ["b"]
+    assert read_values(tenant, "city") == {"1": "x"}
+
+
+def test_waiting_import_is_confirmed_or_canceled(caller: Caller) -> None:
+    import_body(caller, "id\n1\n2\n")
+    canceled, confirmed = (import_body(caller, body, "mode=full") for body in ("id\n1\n", "id\n2\n"))
+    confirm = f"POST imports/{confirmed['id']}/confirmation/"
+
+    assert call(caller, f"POST imports/{canceled['id']}/cancellation/").json()["status"] == "Canceled"
+    assert call(caller, confirm, {"preview_digest": canceled["preview_digest"]}).status_code == 409
+    for _ in range(2):
+        assert call(caller, confirm, {"preview_digest": confirmed["preview_digest"]}).status_code == 200
+        run_imports()
+
+    assert Contact.objects.get().external_id == "2"
+    assert call(caller, f"POST imports/{confirmed['id']}/cancellation/").status_code == 409
+
+
+def test_malformed_request_creates_no_import(caller: Caller) -> None:
+    for query in ("full=true", "mode=all", "columns=[]", "default_country=Atlantis"):
+        assert call(caller, f"POST imports/?{query}", "id\n1\n").status_code == 400
+    assert call(caller, "POST imports/", {"id": 1}).status_code == 415
+    assert call(caller, "POST imports/?delimiter=|", '{"id": 1}', JSON_LINES).status_code == 400
+    assert call(caller, "POST imports/", "id\n1\n", CONTENT_LENGTH=str(3 * 1024**3)).status_code == 413
+    truncated: dict[str, Any] = {"wsgi.input": io.BytesIO(b"id\n1\n")}
+    assert "shorter" in call(caller, "POST imports/?mode=full", "id\n1\n2\n", **truncated).json()["detail"]
+
+    assert not ContactImport.objects.exists()
+
+
+def test_contact_is_put_read_replaced_and_deleted(caller: Caller) -> None:
+    values = {"phone": "(202) 555-0102", "birthday": "05.06.07", "postal_code": 20500, "city": None}
+
+    assert call(caller, "PUT contacts/a/1/?default_country=US", {"values": values}).status_code == 201
+
+    contact = call(caller, "GET contacts/a/1/").json()
+    assert (contact["normalized"]["phone"], contact["values"]["postal_code"]) == ("+12025550102", "20500")
+    assert contact["invalid"] == ["birthday"]
+    for wrong in ({"shoe_size": "9"}, {"city": ["Bonn"]}, {"city": "\0"}):
+        assert call(caller, "PUT contacts/a/1/", {"values": wrong}).status_code == 400
+    replaced = call(caller, "PUT contacts/a/1/", {"values": {"city": "Bonn"}})
+    assert (replaced.status_code, replaced.json()["values"]["phone"]) == (200, None)
+    assert [call(caller, f"{method} contacts/a/1/").status_code for method in ("DELETE", "GET")] == [204, 404]
+
+
+def test_write_is_busy_during_an_import(caller: Caller, tenant: Tenant) -> None:
+    with changing_contacts(tenant.id):
+        response = call(caller, "PUT contacts/1/", {"values": {}})
+
+    assert (response.status_code, response.json()["code"], response["Retry-After"]) == (503, "Busy", "5")
+
+
+def test_requests_check_scope_and_tenant(caller: Caller, tenant: Tenant) -> None:
+    other = TenantFactory.create()
+    ContactFactory.create(tenant=other, external_id="1")
+    record = ImportFactory.create(tenant=other)
+    requests = [
+        ("read_contacts", f"GET contacts/1/?tenant={other.slug}", ""),
+        ("read_contacts", "GET contacts/1/", ""),
+        ("write_contacts", f"PUT contacts/1/?tenant={other.slug}", {"values": {}}),
+        ("write_contacts", "DELETE contacts/1/", ""),
+        ("import", f"POST imports/?tenant={other.slug}", "id\n1\n"),
+        ("import", f"GET imports/{record.id}/", ""),
+        ("import", f"POST imports/{record.id}/confirmation/", {"preview_digest": "x"}),
+        ("import", f"POST imports/{record.id}/cancellation/", ""),
+    ]
+
+    for scope, request, body in requests:
+        without_scope = a_caller(other, verbs=[each for each in ClientVerb.values if each != scope])
+        assert [call(each, request, body).status_code for each in (caller, without_scope)] == [404, 403], request
+    assert call(caller, "GET imports/").json()["results"] == []
+    assert "tenant" in call(a_caller(tenant, other, verbs=["read_contacts"]), "GET contacts/1/").json()["fields"]
+
+
+def test_examples_in_the_guide_work(caller: Caller, address: str, tmp_path: Path) -> None:
+    (tmp_path / "contacts.csv").write_text("id,email\n1,a@example.org\n")
+    environment = {
+        "PATH": os.environ["PATH"],
+        "ADDRESS": address,
+        "TOKEN": caller.token,
+        "IMPORT_ID": str(uuid.uuid4()),
+    }
+
+    for example in blocks(PROJECT / "docs/contacts.md", "bash"):
+        subprocess.run(["/bin/sh", "-ec", example], cwd=tmp_path, env=environment, check=True, timeout=60)
+    run_imports()
+
+    assert {contact.external_id for contact in Contact.all_objects.all()} == {"1", None}

@@ -1,0 +1,204 @@
+"""Database syncs, set up in the console, against real PostgreSQL and MariaDB servers."""
+
+from collections.abc import Iterator
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+import pytest
+from django.utils import timezone
+
+from exports.contacts.lifecycle import cancel_open_imports, start_sync
+from exports.models import Contact, ContactImport, DatabaseSync, Tenant
+from exports.network import LOOPBACK_NETWORKS
+from tests.support.console.pages import fill, text_of
+from tests.support.contacts import preview_and_confirm, read_values, run_imports
+from tests.support.factories import SyncFactory
+from tests.support.faults.relay import Relay, Wire
+from tests.support.routing import RoleClient
+from tests.support.servers.crm_databases import CrmDatabase, run_mariadb, run_postgresql
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
+
+
+@pytest.fixture(scope="module", params=[run_postgresql, run_mariadb], ids=["postgresql", "mariadb"])
+def server(request: pytest.FixtureRequest) -> Iterator[CrmDatabase]:
+    with request.param() as running:
+        running.execute("CREATE TABLE people (id int, email text, notes text, birthday date, consent boolean)")
+        yield running
+
+
+@pytest.fixture
+def crm(server: CrmDatabase, settings: Any) -> CrmDatabase:
+    settings.EXPORTS = replace(settings.EXPORTS, sync_allowed_networks=LOOPBACK_NETWORKS)
+    server.execute("DELETE FROM people")
+    server.execute("INSERT INTO people VALUES (1, 'private@example.org', '🚀 \"a\",\nb', '1984-02-29', true)")
+    server.execute("INSERT INTO people (id) VALUES (2), (3), (4), (5)")
+    return server
+
+
+def set_up(manager: RoleClient, crm: CrmDatabase, **changes: str) -> str:
+    """Submit the form and run the query. Return the URL of the import."""
+    values = {
+        "name": "CRM",
+        "engine": crm.engine,
+        "host": "127.0.0.1",
+        "port": str(crm.port),
+        "database": "crm",
+        "username": "crm",
+        "password": crm.password,
+        "ca_certificate": "" if "tls_mode" in changes else crm.certificate,
+        "query": "SELECT * FROM people WHERE 'a' LIKE '%' ORDER BY id;",
+    }
+    response = fill(manager, "/admin/imports/syncs/new/", **values | changes)
+    assert response.status_code == 302, text_of(response)
+    run_imports()
+    return str(response.url)
+
+
+def run_now(manager: RoleClient) -> ContactImport:
+    manager.post(f"/admin/imports/syncs/{DatabaseSync.objects.get().id}/run/")
+    run_imports()
+    return ContactImport.objects.latest("created_at")
+
+
+def test_sync_is_mapped_once_and_then_runs_on_schedule(manager: RoleClient, tenant: Tenant, crm: CrmDatabase) -> None:
+    preview_and_confirm(manager, set_up(manager, crm, cron_line="0 5 1 1 *"))
+    assert read_values(tenant, "notes")["1"] == '🚀 "a",\nb'
+    assert read_values(tenant, "birthday", normalized=True)["1"] == "1984-02-29"
+    assert crm.password not in str(DatabaseSync.objects.values().get())
+
+    crm.execute("UPDATE people SET consent = false WHERE id = 1")
+    crm.execute("DELETE FROM people WHERE id = 5")
+    DatabaseSync.objects.update(next_run_at=timezone.now())
+    run_imports()
+    run_imports()
+
+    assert read_values(tenant, "consent", normalized=True) == {"1": "false", "2": None, "3": None, "4": None}
+    assert ContactImport.objects.count() == 2
+    DatabaseSync.objects.update(query="SELECT id, email, notes, birthday FROM people")
+    assert "are missing: consent" in run_now(manager).detail
+
+
+def test_connection_cut_mid_sync_deletes_nobody(manager: RoleClient, crm: CrmDatabase) -> None:
+    class CutNearTheEnd(Wire):
+        """Cuts so late that the missing contacts would be too few to need confirmation."""
+
+        def from_server(self, data: bytes) -> None:
+            before, marker, _ = data.partition(b"CUT")
+            self.link.to_client(before)
+            if marker:
+                self.link.cut()
+
+    crm.execute("INSERT INTO people (id) VALUES " + ", ".join(f"({number})" for number in range(6, 2_201)))
+    with Relay("127.0.0.1", crm.port, CutNearTheEnd) as relay:
+        preview_and_confirm(manager, set_up(manager, crm, port=str(relay.port), tls_mode="off"))
+        crm.execute("UPDATE people SET notes = 'CUTCUT' WHERE id = 2100")
+
+        assert run_now(manager).status == "Failed"
+
+        assert Contact.objects.count() == 2_200
+        assert "Could not read from 127.0.0.1" in text_of(manager.get("/admin/"))
+        crm.execute("UPDATE people SET notes = NULL WHERE id = 2100")
+        assert run_now(manager).unchanged == 2_200
+        assert "Could not read" not in text_of(manager.get("/admin/"))
+
+
+def test_query_cannot_write(manager: RoleClient, crm: CrmDatabase) -> None:
+    body = {
+        "postgresql": "LANGUAGE sql AS 'DELETE FROM people; SELECT 1'",
+        "mysql": "BEGIN DELETE FROM people; RETURN 1; END",
+    }
+    crm.execute(f"CREATE FUNCTION wipe() RETURNS int {body[crm.engine]}")
+    for query in ("DELETE FROM people", "SELECT wipe() AS id", "SELECT 1; COMMIT; DELETE FROM people"):
+        set_up(manager, crm, query=query)
+
+    assert [record.status for record in ContactImport.objects.all()] == ["Failed"] * 3
+    preview_and_confirm(manager, set_up(manager, crm, tls_mode="encrypt"))
+    assert Contact.objects.count() == 5
+
+
+def test_failures_are_explained_without_contact_data(manager: RoleClient, crm: CrmDatabase, settings: Any) -> None:
+    def fail(**changes: str) -> str:
+        set_up(manager, crm, **changes)
+        record = ContactImport.objects.latest("created_at")
+        assert record.status == "Failed"
+        return record.detail
+
+    quoting_error = {"postgresql": "email::int", "mysql": "extractvalue(1, concat('~', email))"}
+    assert "private" not in fail(query=f"SELECT {quoting_error[crm.engine]} AS id FROM people")
+    assert "shoe_size" in fail(query="SELECT shoe_size FROM people")
+    assert "password" in fail(password="wrong")
+    assert "certificate" in fail(ca_certificate="")
+    assert "certificate" in fail(host="localhost")
+    settings.EXPORTS = replace(settings.EXPORTS, allowed_networks=LOOPBACK_NETWORKS, sync_allowed_networks=())
+    assert "EXPORT_SYNC_ALLOWED_NETWORKS" in fail()
+
+
+def test_tls_cannot_be_stripped(manager: RoleClient, crm: CrmDatabase) -> None:
+    class StripTls(Wire):
+        def from_server(self, data: bytes) -> None:
+            if crm.engine == "postgresql":
+                self.link.to_client(b"N")
+                return
+            greeting = bytearray(data)
+            greeting[data.index(0, 5) + 15] &= ~0x08  # the CLIENT_SSL capability
+            self.link.to_client(bytes(greeting))
+
+    with Relay("127.0.0.1", crm.port, StripTls) as relay:
+        set_up(manager, crm, port=str(relay.port), tls_mode="encrypt")
+
+    detail = ContactImport.objects.get(status="Failed").detail
+    assert "SSL was required" in detail or "SSL is required" in detail
+
+
+def test_server_cannot_request_a_local_file(manager: RoleClient, crm: CrmDatabase, tmp_path: Path) -> None:
+    if crm.engine != "mysql":
+        pytest.skip("only the MySQL protocol has LOCAL INFILE")
+    (secret := tmp_path / "secret").write_text("top secret")
+    sent = []
+
+    class RequestFile(Wire):
+        def from_client(self, data: bytes) -> None:
+            sent.append(data)
+            if b"FROM people" in data:
+                request = b"\xfb" + bytes(secret)
+                self.link.to_client(len(request).to_bytes(3, "little") + b"\x01" + request)
+            else:
+                self.link.to_server(data)
+
+    with Relay("127.0.0.1", crm.port, RequestFile) as relay:
+        set_up(manager, crm, port=str(relay.port), tls_mode="off")
+
+    assert b"FROM people" in b"".join(sent)
+    assert b"top secret" not in b"".join(sent)
+    assert ContactImport.objects.get().status == "Failed"
+
+
+def test_changing_the_server_needs_the_password_again(manager: RoleClient, tenant: Tenant) -> None:
+    url = f"/admin/imports/syncs/{SyncFactory.create(tenant=tenant).id}/"
+
+    for name, value in {"host": "other.example", "port": "1", "engine": "mysql", "tls_mode": "off"}.items():
+        assert "Enter the password again" in text_of(fill(manager, url, **{name: value}))
+    for name, value in {"host": "/run/postgresql", "database": "host=other", "cron_line": "daily"}.items():
+        assert fill(manager, url, password="again", **{name: value}).status_code == 400
+
+    assert fill(manager, url, cron_line="0 5 * * *").url == "/admin/imports/"
+    assert fill(manager, url, host="other.example", password="again").status_code == 302
+    fill(manager, f"{url}delete/")
+    assert (DatabaseSync.objects.count(), ContactImport.objects.get().status) == (0, "Canceled")
+
+
+def test_unconfirmed_change_is_not_applied_on_schedule(manager: RoleClient, tenant: Tenant, crm: CrmDatabase) -> None:
+    preview_and_confirm(manager, set_up(manager, crm, cron_line="0 5 1 1 *"))
+    before = read_values(tenant, "notes")
+    crm.execute("UPDATE people SET notes = 'unreviewed'")
+    start_sync(DatabaseSync.objects.get(), "user:ann", needs_review=True)
+    run_imports()
+    cancel_open_imports(tenant.id, "The preview was wrong.")
+
+    DatabaseSync.objects.update(next_run_at=timezone.now())
+    run_imports()
+
+    assert ContactImport.objects.count() == 3
+    assert read_values(tenant, "notes") == before

@@ -1,0 +1,298 @@
+"""An import applies exactly its data, atomically, and deletes contacts only when that is safe or confirmed."""
+
+import io
+import signal
+import subprocess
+import sys
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import replace
+from datetime import timedelta
+from typing import Any
+from unittest.mock import patch
+
+import pytest
+from django.core.management import CommandError, call_command
+from django.db import connection, connections
+from django.utils import timezone
+
+from exports.contacts import store
+from exports.contacts.fields import get_fields
+from exports.contacts.hashing import get_hasher
+from exports.contacts.imports import import_file
+from exports.contacts.lease import Progress
+from exports.contacts.lifecycle import cancel_import, confirm_import, submit_import
+from exports.credentials import new_key
+from exports.models import Contact, ContactImport, ContactImportChunk, ContactStore, FeedEvent, Tenant
+from exports.notifications.messages import write_sentences
+from tests.support.builds import until
+from tests.support.contacts import delete, import_text, read_values, run_imports
+from tests.support.factories import ContactFactory
+from tests.support.routing import role
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
+
+
+def make_csv(ids: str) -> str:
+    return "id,email\n" + "".join(f"{each},{each}@example.org\n" for each in ids)
+
+
+def get_ids(tenant: Tenant) -> str:
+    return "".join(sorted(read_values(tenant, "email")))
+
+
+def get_latest() -> ContactImport:
+    return ContactImport.objects.latest("created_at")
+
+
+def queue(tenant: Tenant, content: str, **values: Any) -> ContactImport:
+    record = ContactImport(tenant=tenant, source="api", created_by="client:crm", **values)
+    submit_import(record, io.BytesIO(content.encode()))
+    return record
+
+
+def confirm_latest() -> None:
+    record = get_latest()
+    assert confirm_import(record, record.preview_digest, "user:ann")
+    run_imports()
+
+
+def import_observed(tenant: Tenant, content: str, observe: Progress) -> ContactImport:
+    """Import a file, calling `observe` on another connection after each batch, before the commit."""
+
+    def on_progress(rows: int, percent: int) -> None:
+        with role("default"):
+            observe(rows, percent)
+
+    with role("api"):
+        return import_file(tenant.id, io.BytesIO(content.encode()), created_by="user:ann", on_progress=on_progress)
+
+
+def test_merge_keeps_other_fields_contacts_and_tenants(tenant: Tenant) -> None:
+    ContactFactory.create(tenant=tenant, external_id="1", email="old@example.org", city="Bonn")
+    ContactFactory.create(tenant=tenant, external_id="3")
+    other = ContactFactory.create(external_id="1", email="other@example.org")
+
+    assert "1 added, 1 changed, 0 unchanged, 0 deleted" in import_text(tenant, make_csv("12"))
+
+    assert read_values(tenant, "city") == {"1": "Bonn", "2": None, "3": None}
+    assert read_values(tenant, "email")["1"] == "1@example.org"
+    assert read_values(other.tenant, "email") == {"1": "other@example.org"}
+    assert ContactStore.objects.get(tenant=tenant).imported_at is not None
+
+
+def test_only_changed_rows_are_parsed(tenant: Tenant) -> None:
+    import_text(tenant, make_csv("123"))
+    ContactFactory.create(tenant=tenant, external_id="2", email="edited@example.org")
+
+    with patch("exports.contacts.store.normalize", return_value="parsed") as normalize:
+        assert "0 added, 1 changed, 2 unchanged" in import_text(tenant, make_csv("123"))
+        assert normalize.call_count == 1
+        with patch("exports.contacts.pipeline.PARSER_VERSION", "next"):
+            assert "0 added, 2 changed, 1 unchanged" in import_text(tenant, make_csv("123"))
+
+
+def test_settings_are_remembered_and_changing_them_parses_again(tenant: Tenant) -> None:
+    content = "Nr,Born\n1,05.06.2007\n"
+    assert "Line 2: Invalid value in: birthday." in import_text(
+        tenant, content, "--map=nr=external_id", "--map=Born=birthday"
+    )
+    assert read_values(tenant, "birthday") == {"1": "05.06.2007"}
+
+    assert "1 changed" in import_text(tenant, content, "--date-order=dmy")
+    import_text(tenant, make_csv("1"))
+    import_text(tenant, "Nr,Born\n2,06.05.2007\n")
+
+    assert read_values(tenant, "birthday", normalized=True) == {"1": "2007-06-05", "2": "2007-05-06"}
+
+
+def test_phone_follows_the_contacts_country(tenant: Tenant) -> None:
+    content = "id,phone,country\n1,030 1234567,Germany\n2,(202) 555-0102,\n3,(202) 555-0102,Atlantis\n"
+    import_text(tenant, content, "--default-country=US")
+    assert read_values(tenant, "phone", normalized=True) == {"1": "+49301234567", "2": "+12025550102", "3": None}
+
+    import_text(tenant, "id,country\n1,AT\n2,\n3,United States\n", "--default-country=")
+
+    expected = {"1": "+43301234567", "2": "+12025550102", "3": "+12025550102"}
+    assert read_values(tenant, "phone", normalized=True) == expected
+
+
+def test_invalid_values_are_counted_on_every_import(tenant: Tenant) -> None:
+    content = "id,email\n" + "".join(f"{number},n/a\n" for number in range(2_100))
+    for _ in range(2):
+        import_text(tenant, content)
+        assert (get_latest().invalid, len(get_latest().problems)) == (2_100, 100)
+
+
+def test_deleted_contact_leaves_a_tombstone_and_returns_with_its_number(tenant: Tenant, settings: Any) -> None:
+    other = ContactFactory.create()
+    import_text(tenant, make_csv("12345"))
+    contact = ContactFactory.create(tenant=tenant, external_id="5", email="moved@example.org", city="Bonn")
+
+    assert "4 unchanged, 1 deleted" in import_text(tenant, make_csv("1234"), "--full")
+
+    keys = (new_key(), *settings.EXPORTS.credential_keys)
+    settings.EXPORTS = replace(settings.EXPORTS, credential_keys=keys)
+    call_command("reencrypt_credentials", stdout=io.StringIO())
+    settings.EXPORTS = replace(settings.EXPORTS, credential_keys=keys[:1])
+    former_address = get_hasher(tenant.id).hash_email("5@example.org")
+    tombstone = Contact.all_objects.values().get(known_email_hashes__contains=[former_address])
+    assert "example" not in str(tombstone)
+    assert "1 added" in import_text(tenant, make_csv("5"))
+    assert Contact.objects.get(id=contact.id, external_id="5").values["city"] == ""
+    assert Contact.objects.filter(id=other.id).exists()
+
+
+@pytest.mark.parametrize(
+    ("before", "content", "reason", "after"),
+    [
+        ("1234", make_csv("123"), "delete 1 of 4 contacts, more than 20%", "123"),
+        ("1234", make_csv(""), "delete 4 of 4 contacts", ""),
+        ("123456", make_csv("12345") + "6", "unreadable rows", "12345"),
+    ],
+)
+def test_risky_deletion_waits_and_notifies(tenant: Tenant, before: str, content: str, reason: str, after: str) -> None:
+    import_text(tenant, make_csv(before))
+
+    with pytest.raises(CommandError, match="--allow-deletions") as waiting:
+        import_text(tenant, content, "--full")
+
+    assert (waiting.value.returncode, get_ids(tenant)) == (3, before)
+    (message,) = write_sentences([FeedEvent.objects.get(kind="import.Waiting")], {})
+    assert reason in message.headline
+    confirm_latest()
+    assert get_ids(tenant) == after
+    assert (get_latest().sample, ContactImportChunk.objects.count()) == ([], 0)
+
+
+def test_allowed_deletions_supersede_the_waiting_import(tenant: Tenant) -> None:
+    import_text(tenant, make_csv("12"))
+    with pytest.raises(CommandError):
+        import_text(tenant, make_csv("1"), "--full")
+
+    import_text(tenant, make_csv("2"), "--full", "--allow-deletions")
+
+    assert get_ids(tenant) == "2"
+    assert not ContactImport.objects.filter(finished_at=None).exists()
+
+
+def test_overtaken_preview_is_computed_again_even_if_the_counts_match(tenant: Tenant) -> None:
+    import_text(tenant, make_csv("12"))
+    queue(tenant, make_csv("1"), mode="full")
+    run_imports()
+    first_preview = get_latest()
+    delete(tenant, "2")
+    ContactFactory.create(tenant=tenant, external_id="3")
+
+    confirm_latest()
+
+    assert (get_latest().status, get_ids(tenant)) == ("Waiting", "13")
+    assert not confirm_import(first_preview, first_preview.preview_digest, "user:ann")
+    confirm_latest()
+    assert get_ids(tenant) == "1"
+
+
+def test_missing_mapped_column_fails_the_import(tenant: Tenant) -> None:
+    import_text(tenant, "id,Opt Out\n1,no\n", "--full", "--map=Opt Out=opt_out:boolean")
+
+    with pytest.raises(CommandError, match="previous import are missing: Opt Out"):
+        import_text(tenant, "id,Opted Out\n1,yes\n", "--full")
+    with pytest.raises(CommandError, match="column “Other” is missing"):
+        import_text(tenant, "id\n1\n", "--map=Other=notes")
+    with pytest.raises(CommandError, match="Cannot map a column to “shoe”"):
+        import_text(tenant, "id,x\n1,2\n", "--map=x=shoe")
+
+    assert FeedEvent.objects.filter(kind="import.Failed").count() == 3
+    assert "Ignored columns: Other" in import_text(tenant, "id,Other\n1,x\n", "--full", "--map=Opt Out=")
+
+
+def test_check_changes_nothing(tenant: Tenant) -> None:
+    output = import_text(tenant, "id,Consent\n1,yes\n", "--check", "--add-fields")
+
+    assert "Consent -> consent (boolean)\nPreview: 1 added" in output
+    assert (Contact.all_objects.count(), ContactImport.objects.count()) == (0, 0)
+    assert "consent" not in get_fields(tenant.id)
+
+
+def test_running_import_shows_progress_but_no_rows_and_can_be_canceled(tenant: Tenant) -> None:
+    visible = []
+
+    def cancel(rows: int, _percent: int) -> None:
+        if rows <= store.BATCH_SIZE:  # no row is written yet
+            return
+        until(lambda: get_latest().rows_read == rows)
+        visible.append(get_ids(tenant))
+        cancel_import(get_latest(), "user:bob")
+
+    record = import_observed(tenant, "id\n" + "".join(f"{number}\n" for number in range(store.BATCH_SIZE + 1)), cancel)
+
+    assert (record.status, visible, get_ids(tenant)) == ("Canceled", [""], "")
+
+
+def test_attempt_that_lost_its_lease_cannot_commit(tenant: Tenant) -> None:
+    def take_over(_rows: int, _percent: int) -> None:
+        ContactImport.objects.update(attempt_id=tenant.id)
+
+    assert import_observed(tenant, make_csv("1"), take_over).status == "Running"
+    assert get_ids(tenant) == ""
+
+
+def test_import_waits_for_another_writer_beyond_the_lock_timeout(tenant: Tenant) -> None:
+    ContactFactory.create(tenant=tenant, external_id="2")
+    checkpoints: list[int] = []
+
+    with ThreadPoolExecutor(1) as pool, store.changing_contacts(tenant.id):
+        ContactFactory.create(tenant=tenant, external_id="1", email="first@example.org")
+        second = pool.submit(import_observed, tenant, make_csv("1"), lambda rows, _: checkpoints.append(rows))
+        pool.submit(connections.close_all)
+        assert until(lambda: checkpoints) == [0]
+
+    assert (second.result().added, second.result().changed) == (0, 1)
+
+
+KILLED_WORKER = """
+import os, signal, sys, django
+django.setup()
+from django.db import connection
+from exports.contacts import background, imports
+connection.settings_dict["NAME"] = sys.argv[1]
+imports._complete = lambda *_: os.kill(os.getpid(), signal.SIGKILL)
+background.run_queued_imports()
+"""
+
+
+def test_killed_import_changes_nothing_and_is_retried_before_later_imports(tenant: Tenant) -> None:
+    import_text(tenant, make_csv("12345"))
+    queue(tenant, make_csv("12346"), mode="full")
+
+    command = [sys.executable, "-c", KILLED_WORKER, connection.settings_dict["NAME"]]
+    assert subprocess.run(command, check=False, timeout=120).returncode == -signal.SIGKILL
+
+    queue(tenant, make_csv("7"))
+    run_imports()
+    assert get_ids(tenant) == "12345"
+    ContactImport.objects.update(lease_expires_at=timezone.now())
+    run_imports()
+    assert get_ids(tenant) == "123467"
+
+
+def test_abandoned_and_repeatedly_interrupted_imports_fail_and_lose_their_files(tenant: Tenant) -> None:
+    queue(tenant, make_csv("1"), status="Waiting", created_at=timezone.now() - timedelta(days=8))
+    queue(tenant, make_csv("2"), status="Running", lease_expires_at=timezone.now(), interruptions=2)
+
+    run_imports()
+
+    assert [record.status for record in ContactImport.objects.all()] == ["Failed", "Failed"]
+    assert (get_ids(tenant), ContactImportChunk.objects.count()) == ("", 0)
+
+
+def test_stored_file_is_read_across_chunks_and_never_truncated(tenant: Tenant) -> None:
+    content = "id,notes\n" + "".join(f"{number},{'é' * 200_000}\n" for number in range(6))
+    damaged = queue(tenant, content)
+    ContactImportChunk.objects.filter(contact_import=damaged, index=2).delete()
+    queue(tenant, content)
+
+    run_imports()
+
+    damaged.refresh_from_db()
+    assert (damaged.status, get_latest().added) == ("Failed", 6)
+    assert set(read_values(tenant, "notes").values()) == {"é" * 200_000}

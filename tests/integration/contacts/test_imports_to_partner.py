@@ -1,0 +1,90 @@
+"""Imported data, as it arrives at a real SFTP server."""
+
+import pytest
+from django.core.management import CommandError
+
+from config.dev.partner import PartnerAccount
+from exports.models import Contact, ContactImport, ContactImportChunk
+from tests.support.console.pages import one_of, text_of
+from tests.support.contacts import import_text
+from tests.support.faults.scenarios import ALIASES
+from tests.support.plugins.fixtures import spool, waking
+from tests.support.privacy import deliver, erase, suppress
+from tests.support.worker import Waking
+from tests.support.world import World, a_world
+
+__all__ = ["spool", "waking"]
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
+
+CRM_REPORT = """Weekly contact report
+
+Contact ID,Email,Phone,Country,Birthday,Opt Out
+1,a@example.org,030\u20131234567,Germany,05.06.2007,no
+2,b@example.org,(202) 555-0102,United States,05.06.07,FALSE
+3,c@example.org,\uff0b49 30 1234567,AT,,0
+4,INFO@MÜLLER.DE,,DE,,no
+5,e@example.org,,DE,,Yes
+6,f@example.org,,DE,,1
+7,g@example.org,,DE,,unclear
+8,h@example.org,,France,,no
+Total: 8 records,,,,,
+"""
+
+
+def export(world: World, waking: Waking) -> list[str]:
+    return world.final(deliver(world, waking)).read_text().splitlines()[1:]
+
+
+def test_messy_report_arrives_filtered_and_formatted(partner: PartnerAccount, waking: Waking) -> None:
+    world = a_world(
+        partner,
+        contacts=0,
+        columns=["external_id", {"field": "phone", "format": "e164"}, {"field": "birthday", "format": "yyyy-mm-dd"}],
+        filters=[
+            {"field": "country", "operator": "one_of", "values": ["DE", "US", "AT"]},
+            {"field": "opt_out", "operator": "is_not", "values": ["TRUE"]},
+        ],
+        max_invalid_percent=100,
+    )
+    import_text(world.tenant, CRM_REPORT, "--add-fields", "--date-order=dmy")
+    suppress(world.tenant, email="info@müller.de")
+    expected = ["1,+49301234567,2007-06-05", "2,+12025550102,", "3,+49301234567,"]
+
+    assert export(world, waking) == expected
+
+    import_text(world.tenant, "id,Salary\n1,100\n", "--add-fields")
+    assert export(world, waking) == expected
+    manager = one_of("Contact managers", world.tenant)
+    sent, suppressed = (
+        text_of(manager.get(f"/admin/contacts/{Contact.objects.get(external_id=each).id}/")) for each in "14"
+    )
+    assert [world.destination.name in page for page in (sent, suppressed)] == [True, False]
+    assert ["Suppressed" in page for page in (sent, suppressed)] == [False, True]
+
+
+def test_delta_reports_a_contact_that_a_full_import_deleted(partner: PartnerAccount, waking: Waking) -> None:
+    columns = ["external_id", {"header": "change", "format": "change", "value": "new/changed/gone"}]
+    world = a_world(
+        partner, contacts=0, columns=columns, only_changes=True, key_column="external_id", max_removed_percent=100
+    )
+    import_text(world.tenant, "id\n1\n2\n3\n4\n")
+    export(world, waking)
+
+    import_text(world.tenant, "id\n1\n2\n3\n", "--full", "--allow-deletions")
+
+    assert export(world, waking) == ["4,gone"]
+
+
+def test_erased_person_leaves_waiting_files_and_is_not_imported_again(partner: PartnerAccount, waking: Waking) -> None:
+    world = a_world(partner, contacts=0, columns=["external_id"])
+    content = "id,email\n1,erased@example.org\n2,b@example.org\n"
+    import_text(world.tenant, content + "3,c@example.org\n")
+    with pytest.raises(CommandError, match="Confirm the import"):
+        import_text(world.tenant, content, "--full")
+
+    erase(world.tenant, external_id="1")
+
+    assert not ContactImportChunk.objects.exists()
+    assert "erased@" not in str(list(ContactImport.objects.values()))
+    assert "Line 2: Skipped: this person was erased." in import_text(world.tenant, content)
+    assert export(world, waking) == ["2", "3"]

@@ -1,0 +1,65 @@
+"""Name patterns, and the combinations of terms that a sequential destination rejects."""
+
+from datetime import date
+from typing import Any
+
+import pytest
+from django.db import connection
+from pydantic import ValidationError
+
+from exports.contracts.contract import Contract, list_problems
+from exports.contracts.name_patterns import ParsedName, parse_name
+from tests.support.stages import NOBODYS_KEY
+
+BASE = {"host": "sftp.example.org", "user": "crm", "host_keys": [NOBODYS_KEY], "folder": "/in", "columns": ["email"]}
+FIXED = {"file_name": "people.csv"}
+OVERWRITE = FIXED | {"if_name_taken": "overwrite", "overwrite_agreement": "ticket 7", "may_read": True}
+DELTAS = {"only_changes": True, "key_column": "email"}
+
+
+@pytest.mark.parametrize(
+    ("terms", "field"),
+    [
+        (OVERWRITE | DELTAS, "if_name_taken"),
+        (OVERWRITE | {"file_name": "{n}.csv"}, "if_name_taken"),
+        (OVERWRITE | {"may_read": False}, "if_name_taken"),
+        (OVERWRITE | {"overwrite_agreement": " "}, "overwrite_agreement"),
+        (OVERWRITE | {"if_name_taken": "wait"}, "overwrite_agreement"),
+        (OVERWRITE | {"control_files": [{"suffix": ".ready"}], "may_remove": False}, "may_remove"),
+        (FIXED | {"looking": "not_allowed", "accepted_is_delivered": True}, "looking"),
+        (FIXED | DELTAS | {"rejection_name": "{name}.nak"}, "rejection_name"),
+        ({"only_changes": True}, "key_column"),
+        ({"key_column": "email"}, "key_column"),
+        (DELTAS | {"key_column": "phone"}, "key_column"),
+    ],
+)
+def test_unsafe_combination_is_rejected(terms: dict[str, Any], field: str) -> None:
+    with pytest.raises(ValidationError) as raised:
+        Contract.model_validate(BASE | terms)
+    assert list(list_problems(raised.value)) == [field]
+
+
+@pytest.mark.django_db
+@pytest.mark.parametrize(
+    ("terms", "expected"),
+    [({}, False), ({"file_name": "{nnn}"}, False), ({"file_name": "n{unix}"}, True), (OVERWRITE, True), (DELTAS, True)],
+)
+def test_database_and_model_agree_on_sequential(terms: dict[str, Any], *, expected: bool) -> None:
+    contract = Contract.model_validate(BASE | terms)
+    with connection.cursor() as cursor:
+        cursor.execute("SELECT exports_is_sequential(%s::jsonb)", [contract.model_dump_json()])
+        assert cursor.fetchone()[0] is contract.is_sequential is expected
+
+
+@pytest.mark.parametrize(
+    ("pattern", "name", "expected"),
+    [
+        ("c_{yy}{mm}{dd}{nn}.csv", "c_270131100.csv", ParsedName(None, date(2027, 1, 31), 100)),
+        ("c-{key}-{unix}.csv", "c-0b5e-7a-1769902205.csv", ParsedName("0b5e-7a", None, None)),
+        ("people.csv", "people.csv", ParsedName(None, None, None)),
+        ("people.csv", "people_csv", None),
+        ("{yyyy}{mm}{dd}", "20270231", None),
+    ],
+)
+def test_parse_name_inverts_pattern(pattern: str, name: str, expected: ParsedName | None) -> None:
+    assert parse_name(pattern, name) == expected

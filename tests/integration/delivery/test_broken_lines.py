@@ -1,0 +1,67 @@
+"""Deliveries to a server that breaks the connection at random, before or after doing what it was asked."""
+
+from collections import Counter
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
+from pathlib import Path
+
+import pytest
+
+from exports.delivery import delivery_connection, publishing
+from exports.delivery.verdicts.proof_rules import Conclusion
+from exports.errors import ExportError
+from tests.support.sftp.flaky_server import Behaviour, run_breaking_server, take_files_at_once
+from tests.support.sftp.partner import Export, TestPartner
+
+
+@pytest.fixture(autouse=True)
+def _hurry(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Pause a hundredth of the time: the server here is never still at a rename when it breaks the line."""
+    monkeypatch.setattr(delivery_connection, "PAUSES", tuple(each / 100 for each in delivery_connection.PAUSES))
+    monkeypatch.setattr(publishing, "PAUSES", delivery_connection.PAUSES)
+    monkeypatch.setattr(publishing, "SHORTEST_WAIT_SECONDS", 0.02)
+
+
+def deliver_many(partner: TestPartner, count: int) -> dict[str, Conclusion]:
+    """Deliver so many files, four at a time; return by its final name what each came to."""
+
+    def deliver(_: int) -> tuple[str, Conclusion]:
+        for _try in range(20):  # an attempt that was given back is tried again by the queue
+            with suppress(ExportError):
+                export = Export(partner, content=b"contact" * 3_000)
+                return export.file.name, export.deliver().conclusion
+        pytest.fail("The server never let a delivery begin.")
+
+    with ThreadPoolExecutor(4) as pool:
+        return dict(pool.map(deliver, range(count)))
+
+
+def assert_told_rightly(outcomes: dict[str, Conclusion], arrived: Counter[str]) -> None:
+    """Nothing was published twice or told wrongly, and at most one file in a hundred needs a person."""
+    certain = {name: each for name, each in outcomes.items() if each is not Conclusion.OUTCOME_UNKNOWN}
+    assert certain == {name: Conclusion.COMPLETED if arrived[name] else Conclusion.NOT_DELIVERED for name in certain}
+    assert set(arrived.values()) == {1}
+    assert list(outcomes.values()).count(Conclusion.COMPLETED) >= 0.99 * len(outcomes)
+
+
+many = pytest.mark.parametrize(
+    ("count", "chance"),
+    [(60, 0.05), (40, 0.15), *(pytest.param(1_000, chance, marks=pytest.mark.soak) for chance in (0.05, 0.15))],
+)
+
+
+@many
+def test_files_arrive_once_over_a_line_that_breaks(tmp_path: Path, count: int, chance: float) -> None:
+    behaviour = Behaviour(chance=chance)
+    with run_breaking_server(tmp_path, behaviour) as partner:
+        outcomes = deliver_many(partner, count)
+    assert behaviour.breaks
+    assert_told_rightly(outcomes, behaviour.published)
+
+
+@many
+def test_files_that_are_taken_at_once_arrive_once(tmp_path: Path, count: int, chance: float) -> None:
+    behaviour = Behaviour(chance=chance)
+    with run_breaking_server(tmp_path, behaviour) as partner, take_files_at_once(tmp_path) as taken:
+        outcomes = deliver_many(partner.agree(taken_at_once=True), count)
+    assert_told_rightly(outcomes, taken)

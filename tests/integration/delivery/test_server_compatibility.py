@@ -1,0 +1,154 @@
+"""Deliveries and connection tests at servers with restricted or unusual behaviour."""
+
+import subprocess
+from dataclasses import replace
+from functools import partial
+from pathlib import Path
+from typing import Any
+
+import asyncssh
+import pytest
+
+from exports.contracts.connection_report import ConnectionReport, StepName
+from exports.credentials import Secret
+from exports.delivery import connections
+from exports.delivery.connection_test import run_connection_test
+from exports.delivery.publishing import PartnerRefuses
+from exports.delivery.verdicts.evidence import ServerAnswer
+from exports.delivery.verdicts.proof_rules import Conclusion, Proof
+from exports.sftp.keys import CredentialUnusable, KeyType, generate_private_key, get_public_key
+from exports.states import HoldCause
+from tests.support.sftp.flaky_server import Behaviour, Files, run_breaking_server
+from tests.support.sftp.partner import Export, TestPartner
+from tests.support.sftp.servers import make_key, require_program, run_erlang, run_openssh
+
+HIDES_FILES = "ForceCommand internal-sftp -P stat,lstat,opendir"
+
+
+def run_test(partner: TestPartner) -> ConnectionReport:
+    return run_connection_test(partner.contract, partial(connections.connect, secret=partner.secret))
+
+
+def read_folder(partner: TestPartner) -> dict[str, bytes]:
+    return {path.name: path.read_bytes() for path in partner.root.iterdir()}
+
+
+def test_erlang_server_passes_the_connection_test_and_receives_a_file(tmp_path: Path) -> None:
+    with run_erlang(tmp_path) as partner:
+        assert run_test(partner).problem == ""
+        export = Export(partner.agree(may_read=True))
+        export.deliver_completely()
+    assert read_folder(partner) == {export.file.name: export.content}
+
+
+@pytest.mark.parametrize("publishing", ["rename", "direct"])
+def test_server_that_requires_trunc_receives_a_file_that_is_never_truncated(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, publishing: str
+) -> None:
+    original_open = Files.open
+
+    async def require_trunc(self: Files, path: bytes, flags: int, attributes: Any) -> Any:
+        if flags & asyncssh.FXF_WRITE and not flags & asyncssh.FXF_TRUNC:
+            raise asyncssh.SFTPFailure("Unknown flags")
+        return await original_open(self, path, flags & ~asyncssh.FXF_EXCL, attributes)
+
+    monkeypatch.setattr(Files, "open", require_trunc)
+    with run_breaking_server(tmp_path, Behaviour()) as partner:
+        export = Export(partner.agree(publishing=publishing))
+        export.deliver_completely()
+        with partner.session() as session:
+            assert isinstance(session.create(export.file.name), ServerAnswer)
+    assert read_folder(partner) == {export.file.name: export.content}
+
+
+@pytest.mark.parametrize("looking", ["stat", "list", "not_allowed"])
+def test_hidden_file_is_proved_by_read_back_and_not_sent_twice(tmp_path: Path, looking: str) -> None:
+    with run_openssh(tmp_path, HIDES_FILES) as partner:
+        export = Export(partner.agree(may_read=True, looking=looking))
+        assert export.deliver_completely().proof is Proof.CONTENT
+        assert export.replace().deliver().conclusion is Conclusion.ORIGINAL_DELIVERED
+    assert read_folder(partner) == {export.file.name: export.content}
+
+
+def test_unprovable_delivery_is_refused_before_sending(tmp_path: Path) -> None:
+    with run_openssh(tmp_path, HIDES_FILES) as partner:
+        with pytest.raises(PartnerRefuses, match="could not be proved"):
+            Export(partner).deliver()
+        assert read_folder(partner) == {}
+        assert run_test(partner).suggest_changes(partner.contract) == {"looking": "not_allowed", "may_read": True}
+
+
+@pytest.mark.parametrize("error", [asyncssh.SFTPOpUnsupported, asyncssh.SFTPPermissionDenied])
+@pytest.mark.parametrize("loses_response", [False, True])
+def test_refused_posix_rename_falls_back_to_one_plain_rename(
+    tmp_path: Path, error: type[Exception], *, loses_response: bool
+) -> None:
+    async def refuse(request: str, files: Files) -> None:
+        if request == "posix_rename":
+            raise error("Not here")
+        if request == "rename" and loses_response:
+            await files.drop()
+
+    behaviour = Behaviour(before=refuse)
+    with run_breaking_server(tmp_path, behaviour) as partner:
+        verdict = Export(partner.agree(taken_at_once=True)).deliver()
+    assert verdict.conclusion is (Conclusion.OUTCOME_UNKNOWN if loses_response else Conclusion.COMPLETED)
+    assert behaviour.requests.count("rename") == 1
+
+
+def test_unsupported_rename_holds_the_partner(tmp_path: Path) -> None:
+    async def refuse(request: str, _files: Files) -> None:
+        if "rename" in request:
+            raise asyncssh.SFTPOpUnsupported("Not here")
+
+    with run_breaking_server(tmp_path, Behaviour(before=refuse)) as partner:
+        export = Export(partner.agree(taken_at_once=True))
+        assert export.deliver().conclusion is Conclusion.NOT_DELIVERED
+    assert [cause for cause, _ in export.records.holds] == [HoldCause.PAUSED]
+
+
+def test_connection_test_can_avoid_the_delivery_folder(tmp_path: Path) -> None:
+    (tmp_path / "live").mkdir()
+    (tmp_path / "test").mkdir()
+    behaviour = Behaviour()
+    with run_breaking_server(tmp_path, behaviour) as partner:
+        report = run_test(partner.agree(folder="/live", test_writes_files=False))
+        assert [(step.name, step.passed) for step in report.steps] == [(StepName.CONNECT, True)]
+        assert behaviour.requests == []
+
+        modified_at = (tmp_path / "live").stat().st_mtime_ns
+        assert run_test(partner.agree(folder="/live", temporary_folder="/live", test_folder="/test")).problem == ""
+    assert behaviour.published
+    assert (tmp_path / "live").stat().st_mtime_ns == modified_at
+
+
+def test_keyscan_output_and_trailing_slash_are_accepted(openssh: TestPartner) -> None:
+    command = [require_program("ssh-keyscan"), "-t", "ed25519", "-p", str(openssh.contract.port), "127.0.0.1"]
+    output = subprocess.check_output(command, stderr=subprocess.STDOUT, text=True, timeout=30)
+    assert openssh.agree(host_keys=output.splitlines(), folder=f"{openssh.root}/").contract == openssh.contract
+
+
+@pytest.mark.parametrize("key_type", KeyType)
+def test_generated_key_authenticates(tmp_path: Path, key_type: KeyType) -> None:
+    secret = Secret(private_key=generate_private_key(key_type))
+    with run_openssh(tmp_path) as partner:
+        (tmp_path / "authorized_keys").write_text(get_public_key(secret))
+        Export(replace(partner, secret=secret)).deliver_completely()
+
+
+@pytest.mark.parametrize("key_format", ["openssh", "rfc4716", "pkcs8-pem"])
+def test_public_key_pasted_as_credential_is_identified(key_format: str) -> None:
+    with pytest.raises(CredentialUnusable, match="This is a public key"):
+        get_public_key(Secret(private_key=make_key().export_public_key(key_format).decode()))
+
+
+def test_putty_key_error_gives_a_working_conversion_command(tmp_path: Path) -> None:
+    generate = [require_program("puttygen"), "-t", "ed25519", "-o", "key.ppk", "--new-passphrase", "/dev/null"]
+    subprocess.run(generate, cwd=tmp_path, check=True, timeout=30)
+    with pytest.raises(CredentialUnusable, match="PuTTY") as raised:
+        get_public_key(Secret(private_key=(tmp_path / "key.ppk").read_text()))
+
+    convert = str(raised.value).partition("“")[2].partition("”")[0]
+    subprocess.run(convert.split(), cwd=tmp_path, check=True, timeout=30)
+
+    assert get_public_key(Secret(private_key=(tmp_path / "key").read_text())).startswith("ssh-ed25519 ")

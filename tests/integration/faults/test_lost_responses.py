@@ -1,0 +1,163 @@
+"""The test matrix's row "Lost responses": whole attempts against a real partner, with the database's answers lost."""
+
+from __future__ import annotations
+
+import json
+from itertools import product
+from typing import TYPE_CHECKING
+
+import pytest
+
+from exports.database import lost_response
+from exports.states import Status, Written
+from reconciliation import recovery
+from reconciliation.managers import Takeovers
+from tests.support.faults.relay import Doors
+from tests.support.faults.wire_proxy import Fault
+from tests.support.world import evidence, expire, kinds, now
+
+if TYPE_CHECKING:
+    from exports.models import ExportJob
+    from tests.support.faults.wire_proxy import WireProxy
+    from tests.support.worker import Waking
+    from tests.support.world import World
+
+pytestmark = [
+    pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "lossy"]),
+    pytest.mark.usefixtures("audited"),
+]
+
+DELIVERED = ["Claimed", "DeliveryAuthorized", "Finished"]
+
+
+@pytest.fixture(autouse=True)
+def _short_rereads(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Give an unreachable database up as in production, only sooner."""
+    monkeypatch.setattr(lost_response, "REREAD_SECONDS", 0.3)
+
+
+def test_a_connection_lost_after_the_claim_committed_is_found_running_as_its_own_and_goes_on(
+    proxy: WireProxy, lossy: str, world: World, waking: Waking
+) -> None:
+    job = world.queued()
+    laid = proxy.ambush("claim", Fault.CUT_REPLY)
+
+    assert waking.run(job, lossy)
+
+    laid.wait()
+    # The worker reads the row again, finds the expected state with its own attempt, and continues.
+    assert kinds(job) == DELIVERED
+    assert now(job).status == Status.COMPLETED
+    assert now(job).attempt_count == 1
+    assert world.arrived() == [world.final(job).name]
+
+
+def test_a_connection_lost_after_cutoff_2_committed_is_found_delivering_as_its_own_and_goes_on(
+    proxy: WireProxy, lossy: str, world: World, waking: Waking
+) -> None:
+    job = world.queued()
+    laid = proxy.ambush("authorize_delivery", Fault.CUT_REPLY)
+
+    assert waking.run(job, lossy)
+
+    laid.wait()
+    # The same again after cutoff 2: state and ownership agree, and the delivery goes on, once.
+    assert proxy.sent("authorize_delivery") == 1
+    assert kinds(job) == DELIVERED
+    assert now(job).status == Status.COMPLETED
+    assert world.arrived_as_recorded(job)
+
+
+def test_a_claim_lost_before_it_committed_with_a_failed_reread_is_delivered_again_and_runs_once(
+    proxy: WireProxy, lossy: str, world: World, waking: Waking
+) -> None:
+    job = world.queued()
+    laid = proxy.ambush("claim", Fault.DROP_REQUEST, then=lambda: proxy.set_doors(Doors.CLOSED))
+
+    # Lost before the claim commits, and the re-read fails: the message stays unsettled.
+    assert not waking.run(job, lossy)
+    laid.wait()
+    assert waking.message.acknowledged == 0
+    assert now(job).status == Status.QUEUED
+
+    # It is delivered again, and the next claim runs the job once.
+    proxy.set_doors(Doors.OPEN)
+    assert waking.run(job, lossy)
+    assert kinds(job) == DELIVERED
+    assert now(job).attempt_count == 1
+    assert world.arrived() == [world.final(job).name]
+
+
+def test_a_claim_lost_after_it_committed_with_a_failed_reread_is_left_to_recovery(
+    proxy: WireProxy, lossy: str, world: World, waking: Waking
+) -> None:
+    job = world.queued()
+    laid = proxy.ambush("claim", Fault.CUT_REPLY, then=lambda: proxy.set_doors(Doors.CLOSED))
+
+    assert not waking.run(job, lossy)
+    laid.wait()
+    proxy.set_doors(Doors.OPEN)
+
+    # The redelivered message finds the job Running and does nothing.
+    assert waking.run(job, lossy)
+    assert kinds(job) == ["Claimed"]
+    assert world.arrived() == []
+
+    # Recovery takes the attempt over when its lease expires.
+    expire(job)
+    assert recovery.recover("worker")["requeued"] == 1
+    assert now(job).status == Status.QUEUED
+    assert waking.run(job, lossy)
+    assert now(job).status == Status.COMPLETED
+    assert world.arrived() == [world.final(job).name]
+
+
+def test_an_attempt_that_recovery_resolved_before_the_reread_does_nothing_further(
+    proxy: WireProxy, lossy: str, world: World, waking: Waking
+) -> None:
+    job = world.queued()
+    laid = proxy.ambush("authorize_delivery", Fault.CUT_REPLY, then=lambda: resolve_as_unknown(job))
+
+    assert waking.run(job, lossy)
+
+    laid.wait()
+    # Recovery moved the attempt to OutcomeUnknown first: the worker sees its own id in the wrong state …
+    assert now(job).status == Status.OUTCOME_UNKNOWN
+    # … and does nothing further: no write to the row, no evidence of an upload, nothing at the partner.
+    assert kinds(job) == ["Claimed", "DeliveryAuthorized", "ResolvedByRecovery"]
+    assert evidence(job) == []
+    assert world.arrived() == []
+
+
+def resolve_as_unknown(job: ExportJob) -> None:
+    """Let the lease lapse and a recovery run resolve the attempt, from whatever thread this is."""
+    expire(job)
+    expired = now(job).attempt_id
+    assert expired is not None
+    written = Takeovers("worker").resolve(
+        job_id=job.id,
+        expired_attempt_id=expired,
+        resolution=Status.OUTCOME_UNKNOWN,
+        evidence_summary="nothing was seen",
+        recovery_run_id="recovery:test",
+    )
+    assert written is Written.APPLIED
+
+
+@pytest.mark.parametrize(
+    "lost", [*product(["record_publishing", "finish_delivery"], [Fault.CUT_REPLY, Fault.DROP_REQUEST])]
+)
+def test_a_lost_answer_after_cutoff_2_is_asked_of_the_database_and_nothing_is_published_or_written_twice(
+    lost: tuple[str, Fault], proxy: WireProxy, lossy: str, world: World, waking: Waking
+) -> None:
+    job = world.queued()
+    laid = proxy.ambush(*lost)
+
+    waking.run(job, lossy)
+
+    laid.wait()
+    assert now(job).status == Status.COMPLETED
+    assert kinds(job) == DELIVERED
+    assert [json.loads(each)["kind"] for each in evidence(job)] == ["about_to_publish", "published"]
+    assert world.arrived() == [world.final(job).name]
+    assert world.arrived_as_recorded(job)

@@ -1,0 +1,236 @@
+"""What can break or stop a build: it ends promptly, in words without contact data, and leaves no file."""
+
+import threading
+import uuid
+from collections.abc import Iterator
+from functools import partial
+from pathlib import Path
+from typing import Any
+
+import psycopg
+import pytest
+from django.db import connections
+
+from exports.errors import BuildInterrupted, BuildStopped, ExportBuildException
+from exports.files.spool import ExportFile
+from exports.models import Tenant
+from exports.stop_signal import StopSignal, StopWhy
+from tests.support import samples
+from tests.support.builds import RunningBuild, build_file, load_large_contacts, until, wait_until_blocked
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "worker"])
+
+
+@pytest.fixture
+def failing_query() -> Iterator[None]:
+    """Make the worker's queries of contacts fail with an error that quotes an email address."""
+    with connections["default"].cursor() as owner:
+        owner.execute("ALTER TABLE contacts ENABLE ROW LEVEL SECURITY")
+        owner.execute("CREATE POLICY failing ON contacts USING (originals[1]::int > 0)")
+        yield
+        owner.execute("DROP POLICY failing ON contacts; ALTER TABLE contacts DISABLE ROW LEVEL SECURITY")
+
+
+@pytest.mark.usefixtures("failing_query")
+def test_query_error_is_reported_without_contact_data(tenant: Tenant, spool: Path) -> None:
+    samples.load_one(tenant, "1", email="private@example.org")
+
+    with pytest.raises(ExportBuildException, match=r"^The database refused .* \(SQLSTATE 22P02\)\.$") as failed:
+        build_file(tenant)
+
+    assert "private" not in repr(failed.value.__cause__) + repr(failed.value.__context__)
+    assert not spool.exists() or not list(spool.iterdir())
+
+
+def test_the_negative_control_the_database_does_quote_the_contact(tenant: Tenant) -> None:
+    samples.load_one(tenant, "1", email="private@example.org")
+
+    with pytest.raises(psycopg.Error, match="private"), connections["worker"].cursor() as cursor:
+        cursor.cursor.execute("SELECT originals[1]::int FROM contacts")
+
+
+@pytest.mark.parametrize(
+    "fields", [{"columns": ("email", "shoe_size")}, {"filters": ({"field": "shoe_size", "operator": "not_empty"},)}]
+)
+def test_an_unknown_column_is_named_with_those_there_are(tenant: Tenant, fields: dict[str, Any]) -> None:
+    with pytest.raises(ExportBuildException, match=r"no field shoe_size\. The fields are: external_id, email, "):
+        build_file(tenant, **fields)
+
+
+def test_a_source_the_role_may_not_read_is_reported_with_the_cure(tenant: Tenant) -> None:
+    with connections["default"].cursor() as owner:
+        owner.execute("REVOKE SELECT ON contacts FROM exports_worker")
+    try:
+        with pytest.raises(ExportBuildException, match="Run provision_roles"):
+            build_file(tenant)
+    finally:
+        with connections["default"].cursor() as owner:
+            owner.execute("GRANT SELECT ON contacts TO exports_worker")
+
+
+def test_a_database_that_cannot_be_reached_interrupts_the_build(tenant: Tenant, spool: Path) -> None:
+    connections["worker"].close()
+    values = connections["worker"].settings_dict
+    port, values["PORT"] = values["PORT"], 1
+    try:
+        with pytest.raises(BuildInterrupted, match="The database could not be reached"):
+            build_file(tenant)
+    finally:
+        values["PORT"] = port
+    assert list(spool.glob("*")) == []
+
+
+def test_a_session_that_is_ended_from_outside_interrupts_the_build(tenant: Tenant, spool: Path, admin_url: str) -> None:
+    load_large_contacts(tenant)
+    running = RunningBuild(tenant)
+    running.wait_until_streaming()
+
+    with psycopg.connect(admin_url) as admin:
+        admin.execute("SELECT pg_terminate_backend(%s)", [running.find_server_process(admin)])
+
+    assert isinstance(running.end(), BuildInterrupted)
+    assert list(spool.iterdir()) == []
+
+
+def test_a_bug_of_ours_is_a_build_failure_and_no_stop(tenant: Tenant, spool: Path) -> None:
+    def fail(_rows: int, _size: int) -> None:
+        raise RuntimeError("private")
+
+    with pytest.raises(ExportBuildException, match=r"could not be built: RuntimeError\.$"):
+        build_file(tenant, progress=fail)
+
+    assert list(spool.iterdir()) == []
+
+
+def test_a_second_build_of_the_same_attempt_leaves_the_first_one_s_file(tenant: Tenant) -> None:
+    ids: dict[str, Any] = {"job_id": uuid.uuid4(), "attempt_id": uuid.uuid4()}
+    first = build_file(tenant, **ids)
+
+    with pytest.raises(ExportBuildException, match="already exists"):
+        build_file(tenant, **ids)
+
+    assert first.path.exists()
+
+
+def test_a_full_disk_is_a_build_failure_and_leaves_no_file(tenant: Tenant, small_disk: Path) -> None:
+    samples.load(tenant, samples.awkward_rows(20_000))
+
+    with pytest.raises(ExportBuildException, match=r"^The disk of the spool directory is full\.$"):
+        build_file(tenant)
+
+    assert list(small_disk.iterdir()) == []
+
+
+# Stops
+
+
+def has_ended(admin: psycopg.Connection[Any], pid: int) -> bool:
+    return not admin.execute("SELECT 1 FROM pg_stat_activity WHERE pid = %s", [pid]).fetchall()
+
+
+def test_a_stop_ends_a_streaming_build_and_the_server_s_work_for_it(
+    tenant: Tenant, spool: Path, admin_url: str
+) -> None:
+    load_large_contacts(tenant)
+    taken = []
+    for _ in range(3):
+        running = RunningBuild(tenant)
+        running.wait_until_streaming()
+        with psycopg.connect(admin_url, autocommit=True) as admin:
+            pid = running.find_server_process(admin)
+            taken.append(running.seconds_to_stop())
+            until(partial(has_ended, admin, pid))
+        assert isinstance(running.end(), BuildStopped)
+    assert list(spool.iterdir()) == []
+    assert min(taken) < 0.1  # the best of three: a busy machine may hold any thread up for longer than that
+
+
+def test_a_stop_ends_a_build_that_waits_for_a_lock(
+    tenant: Tenant, spool: Path, holder: psycopg.Connection[Any], admin_url: str
+) -> None:
+    taken = []
+    for _ in range(3):
+        running = RunningBuild(tenant)
+        wait_until_blocked(running, holder, admin_url)
+        taken.append(running.seconds_to_stop())
+        assert isinstance(running.end(), BuildStopped)
+    assert list(spool.iterdir()) == []
+    assert min(taken) < 0.1
+
+
+def test_a_stop_before_the_build_began_leaves_nothing_behind(tenant: Tenant, spool: Path) -> None:
+    stop = StopSignal()
+    stop.set(StopWhy.DRAINING)
+
+    with pytest.raises(BuildStopped):
+        build_file(tenant, stop=stop)
+
+    assert not spool.exists()
+
+
+def test_a_stop_after_the_last_row_is_obeyed(tenant: Tenant, spool: Path) -> None:
+    stop = StopSignal()
+
+    with pytest.raises(BuildStopped):
+        build_file(tenant, stop=stop, progress=lambda *_: stop.set(StopWhy.LEASE_LOST))
+
+    assert list(spool.iterdir()) == []
+
+
+def test_progress_counts_rows_and_bytes_up_to_the_whole_file(tenant: Tenant) -> None:
+    samples.load(tenant, samples.awkward_rows(3_000))
+    counts: list[tuple[int, int]] = []
+
+    file = build_file(tenant, progress=lambda rows, size: counts.append((rows, size)))
+
+    assert counts == sorted(counts)
+    assert len(counts) > 3
+    assert counts[-1] == (file.rows, file.bytes)
+
+
+# Locks
+
+
+def refill(holder: psycopg.Connection[Any], tenant: Tenant) -> None:
+    """Do what a nightly load does: empty the table and fill it again, in one transaction."""
+    holder.execute("TRUNCATE contacts CASCADE")
+    for key in ("new-1", "new-2"):
+        values = [tenant.id, key, key.encode()]
+        holder.execute("INSERT INTO contacts (tenant_id, external_id, id_hash) VALUES (%s, %s, %s)", values)
+
+
+def test_a_table_refilled_while_the_build_waits_for_it_is_exported_whole(
+    tenant: Tenant, holder: psycopg.Connection[Any], admin_url: str
+) -> None:
+    refill(holder, tenant)
+    running = RunningBuild(tenant)
+    wait_until_blocked(running, holder, admin_url)
+    holder.commit()
+
+    file = running.end()
+
+    assert isinstance(file, ExportFile)
+    assert file.rows == 2
+
+
+def test_the_negative_control_a_bare_copy_sees_the_refilled_table_empty(
+    tenant: Tenant, holder: psycopg.Connection[Any], admin_url: str
+) -> None:
+    refill(holder, tenant)
+    seen: list[bytes] = []
+    bare = psycopg.connect(admin_url, dbname=connections["default"].settings_dict["NAME"], autocommit=True)
+
+    def copy() -> None:
+        with bare.cursor().copy("COPY (SELECT external_id FROM contacts) TO STDOUT") as rows:
+            seen.extend(bytes(row) for row in rows)
+
+    thread = threading.Thread(target=copy)
+    thread.start()
+    with psycopg.connect(admin_url, autocommit=True) as admin:
+        ask = "SELECT cardinality(pg_blocking_pids(%s)) > 0"
+        until(lambda: admin.execute(ask, [bare.info.backend_pid]).fetchone() == (True,))
+    holder.commit()
+    thread.join(20)
+    bare.close()
+
+    assert seen == []

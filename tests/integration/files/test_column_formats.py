@@ -1,0 +1,113 @@
+"""The columns as partners ask for them: whatever a contact holds, who reads the file finds it again."""
+
+import csv
+import hashlib
+import io
+from typing import Any
+
+import pytest
+from hypothesis import HealthCheck, given, settings
+from hypothesis import strategies as st
+
+from exports.contracts.file_format import Delimiter, Encoding, LineEnd
+from exports.errors import ExportBuildException
+from exports.files.preview import preview_file
+from exports.files.source import ContactQuery
+from exports.models import Contact, Tenant
+from tests.support import samples
+from tests.support.builds import build_file, build_text, read
+from tests.support.contracts import make_contract
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "worker", "api"])
+
+CODECS = {Encoding.WINDOWS_1252: "cp1252", Encoding.UTF_8_SIG: "utf-8"}
+"""What Python calls an encoding, where that differs."""
+
+
+def characters_of(encoding: Encoding) -> st.SearchStrategy[str]:
+    """Return texts that an encoding can hold, with many of those that matter in a CSV."""
+    any_character = st.characters(codec=CODECS.get(encoding, encoding), exclude_characters="\0")
+    return st.text(st.sampled_from(",;\t|\"\r\n\\.'= ü") | any_character, max_size=12)
+
+
+@given(
+    data=st.data(), delimiter=st.sampled_from(Delimiter), encoding=st.sampled_from(Encoding), has_phone=st.booleans()
+)
+@settings(max_examples=150, deadline=None, suppress_health_check=[HealthCheck.function_scoped_fixture])
+def test_every_file_reads_back_equal(
+    tenant: Tenant,
+    data: st.DataObject,
+    delimiter: Delimiter,
+    encoding: Encoding,
+    has_phone: bool,  # noqa: FBT001 - hypothesis passes by name
+) -> None:
+    text = characters_of(encoding)
+    headings = data.draw(st.lists(text.filter(str.isprintable), min_size=1, max_size=3))
+    names = samples.COLUMNS[1 : 1 + len(headings)]
+    rows = data.draw(st.lists(st.tuples(*[text] * len(headings)), max_size=5))
+    options = data.draw(
+        st.fixed_dictionaries(
+            {"quote_all": st.booleans(), "header": st.booleans(), "line_end": st.sampled_from(LineEnd)}
+        )
+    )
+    columns: list[Any] = [{"field": name, "header": title} for name, title in zip(names, headings, strict=True)]
+    Contact.objects.all().delete()
+    for at, row in enumerate(rows):
+        samples.load_one(tenant, str(at), phone="+49 30 1234567", **dict(zip(names, row, strict=True)))
+
+    phone = [{"field": "phone", "format": "e164"}] if has_phone else []
+    file = build_file(tenant, columns=[*columns, *phone], delimiter=delimiter, encoding=encoding, **options)
+
+    content = io.StringIO(read(file).decode(encoding if encoding != "windows-1252" else "cp1252"), newline="")
+    found = list(csv.reader(content, delimiter=delimiter, strict=True))
+    first = [[title or name for title, name in zip(headings, names, strict=True)] + ["phone"] * has_phone]
+    assert found == first * options["header"] + [
+        [*(value if value.strip() else "" for value in row), *["+49301234567"] * has_phone] for row in rows
+    ]
+    assert file.rows == len(rows)
+
+
+def test_a_partner_gets_its_own_headings_constants_and_formats(tenant: Tenant) -> None:
+    samples.load_one(tenant, "1", email=" Ann@Example.org", phone="030/123 45 67", country="de", birthday="2001-12-31")
+    samples.load_one(tenant, "2", phone="+41 44 668 18 00", birthday="1999-01-02 10:30+00")
+    samples.load_one(tenant, "3", phone="ask Bob")
+    columns = (
+        {"value": "100 %(tenant_id)s", "header": "Quelle", "format": "constant"},
+        {"field": "email", "header": "EMAIL_SHA256", "format": "sha256"},
+        {"field": "phone", "header": "Telefon", "format": "e164"},
+        {"field": "birthday", "header": "Seit", "format": "dd.mm.yyyy"},
+        "external_id",
+    )
+
+    text = build_text(tenant, columns=columns, delimiter=";")
+
+    sha256 = hashlib.sha256(b"ann@example.org").hexdigest()
+    assert text.splitlines() == [
+        "Quelle;EMAIL_SHA256;Telefon;Seit;external_id",
+        f"100 %(tenant_id)s;{sha256};+49301234567;31.12.2001;1",
+        "100 %(tenant_id)s;;+41446681800;02.01.1999;2",
+        "100 %(tenant_id)s;;;;3",
+    ]
+
+
+def test_phone_numbers_are_marked_too_where_people_open_the_file(tenant: Tenant) -> None:
+    samples.load_one(tenant, "1", phone="+49 30 1234567")
+
+    text = build_text(tenant, columns=({"field": "phone", "format": "e164"},), spreadsheet_safe=True)
+
+    assert text == '"phone"\n"\'+49301234567"\n'
+
+
+def test_format_of_another_field_type_fails_the_build(tenant: Tenant) -> None:
+    with pytest.raises(ExportBuildException, match="Notes has the type text and cannot be written as yyyy-mm-dd"):
+        build_file(tenant, columns=({"field": "notes", "format": "yyyy-mm-dd"},))
+
+
+def test_preview_equals_the_file_and_hides_contacts_on_request(tenant: Tenant) -> None:
+    samples.load_one(tenant, "real", birthday="2001-12-31")
+    columns = ("external_id", {"field": "birthday", "header": "100%", "format": "dd/mm/yyyy"})
+    terms: dict[str, Any] = {"columns": columns, "delimiter": ";", "quote_all": True, "trailer_record": "END {rows}"}
+    query = ContactQuery.load(tenant.id, make_contract(**terms))
+
+    assert preview_file(query, show_contacts=True).text == build_text(tenant, **terms)
+    assert preview_file(query, show_contacts=False).text == '"external_id";"100%"\n"C-1001";"29/02/1984"\nEND 1\n'

@@ -1,0 +1,142 @@
+"""Typed conditions fail closed (I11), and builds count what they leave out (I13)."""
+
+from datetime import UTC, datetime, timedelta
+from typing import Any
+
+import pytest
+
+from exports.contracts.selection import Condition
+from exports.errors import SelectionError
+from exports.models import Tenant
+from tests.support.builds import build_file, build_text, read
+from tests.support.factories import ContactFactory, ContactFieldFactory, TenantFactory
+from tests.support.privacy import suppress
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "worker", "api"])
+
+
+@pytest.fixture
+def tenant(spool: object) -> Tenant:  # noqa: ARG001 - builds need it
+    """Return a tenant in which contacts a and b have valid values, e has empty ones and i has invalid ones."""
+    tenant = TenantFactory.create()
+    ContactFieldFactory.create(tenant=tenant, key="opt_out", type="boolean")
+    ContactFieldFactory.create(tenant=tenant, key="score", type="number")
+    keys = ("external_id", "email", "country", "phone", "birthday", "opt_out", "score", "city")
+    for row in (
+        ("a", "INFO@MÜLLER.DE", "Germany", "030 1234567", "1984-02-29", "no", "9", "ÜBERLINGEN"),
+        ("b", "b@example.org", "AT", "+43 1 5551234", "2001-12-31", "TRUE", "10.50", "100% O'Fallon"),
+        ("e", "", "", "", "", "", "", ""),
+        ("i", "n/a", "Atlantis", "ask Bob", "soon", "perhaps", "many", ""),
+    ):
+        ContactFactory.create(tenant=tenant, **dict(zip(keys, row, strict=True)))
+    return tenant
+
+
+def where(field: str, operator: str, *values: str, include_empty: bool = False) -> Condition:
+    return Condition.model_validate(
+        {"field": field, "operator": operator, "values": values, "include_empty": include_empty}
+    )
+
+
+def select(tenant: Tenant, *filters: Condition, **narrowing: Any) -> str:
+    return "".join(build_text(tenant, columns=["external_id"], header=False, filters=filters, **narrowing).split())
+
+
+def test_operators_match_only_valid_values(tenant: Tenant) -> None:
+    expected = {
+        where("country", "is", "DE"): "a",
+        where("country", "is", "austria"): "b",
+        where("country", "is_not", "DE"): "b",
+        where("country", "is_not", "DE", include_empty=True): "be",
+        where("country", "one_of", "DE", "AT", "CH"): "ab",
+        where("country", "empty"): "e",
+        where("country", "not_empty"): "ab",
+        where("opt_out", "is_not", "TRUE"): "a",
+        where("opt_out", "is", "no", include_empty=True): "ae",
+        where("email", "is", "info@müller.de"): "a",
+        where("email", "contains", "@EXAMPLE."): "b",
+        where("email", "contains", "n/a"): "",
+        where("phone", "is", "+49 (30) 123 45 67"): "a",
+        where("birthday", "before", "2001-12-31"): "a",
+        where("birthday", "after", "1984-02-29"): "b",
+        where("score", "greater", "9"): "b",
+        where("score", "less", "10.5"): "a",
+        where("score", "one_of", "10.5", "3"): "b",
+        where("city", "is", "überlingen"): "a",
+        where("city", "contains", "% o'"): "b",
+        where("city", "contains", "_"): "",
+        where("city", "is", "' OR true --"): "",
+        where("city", "is", "%s {} %(tenant_id)s \\"): "",
+        where("external_id", "one_of", "A", "b"): "b",
+    }
+
+    assert {condition: select(tenant, condition) for condition in expected} == expected
+
+
+def test_conditions_must_all_match(tenant: Tenant) -> None:
+    assert select(tenant, where("country", "is", "DE", include_empty=True), where("score", "empty")) == "e"
+
+
+def test_opt_out_is_honoured_in_every_usual_spelling(tenant: Tenant) -> None:
+    for spelling in ("true", "True", "1", "yes", "Y", "t", "ja", "x", "on"):
+        ContactFactory.create(tenant=tenant, opt_out=spelling)
+
+    assert select(tenant, where("opt_out", "is_not", "TRUE")) == "a"
+
+
+def test_within_days_includes_both_ends_and_excludes_the_future(tenant: Tenant) -> None:
+    today = datetime.now(UTC).date()
+    for key, days_ago in {"p": 31, "q": 30, "r": 0, "s": -1}.items():
+        ContactFactory.create(tenant=tenant, external_id=key, birthday=str(today - timedelta(days_ago)))
+
+    assert select(tenant, where("birthday", "within_days", "30")) == "qr"
+
+
+def test_condition_that_does_not_fit_its_field_fails_the_build(tenant: Tenant) -> None:
+    for condition, message in (
+        (where("country", "is_not", "Atlantis"), "enter a valid country"),
+        (where("birthday", "after", "05.06.07"), "such as 2027-01-31"),
+        (where("birthday", "within_days", "-1"), "number of days"),
+        (where("city", "greater", "5"), "has the type text"),
+        (where("shoe_size", "empty"), "no field shoe_size"),
+    ):
+        with pytest.raises(SelectionError, match=message):
+            select(tenant, condition)
+
+
+def test_narrowing_never_widens_the_contract(tenant: Tenant) -> None:
+    german = where("country", "is", "DE")
+    everyone = list(tenant.contacts.values_list("id", flat=True))
+
+    assert select(tenant, german, numbers=everyone) == "a"
+    assert select(tenant, german, conditions=[where("country", "is", "AT", include_empty=True)]) == ""
+    assert select(tenant, numbers=[ContactFactory.create().id]) == ""
+    counts = build_file(tenant, numbers=[]).counts
+    assert (counts.selected, counts.contract_size) == (0, 4)
+
+
+def test_invalid_values_are_blanked_only_in_formatted_columns_and_counted(tenant: Tenant) -> None:
+    columns = ["country", {"field": "phone", "format": "e164"}, {"field": "email", "format": "sha256"}]
+
+    file = build_file(tenant, columns=columns)
+
+    assert read(file).endswith(b"\n,,\nAtlantis,,\n")
+    assert file.counts.invalid == {"country": 1, "phone": 1, "email": 1}
+    assert file.counts.blanked == {"phone": 1, "email": 1}
+
+
+def test_contacts_excluded_only_by_an_invalid_value_are_counted(tenant: Tenant) -> None:
+    ContactFactory.create(tenant=tenant, country="FR", opt_out="perhaps")
+
+    counts = build_file(tenant, filters=[where("country", "is", "DE"), where("opt_out", "is", "no")]).counts
+
+    assert (counts.selected, counts.unmatched_invalid, counts.invalid) == (1, 1, {})
+
+
+def test_suppressed_contacts_are_counted_only_if_they_match(tenant: Tenant) -> None:
+    for key in "abi":
+        suppress(tenant, external_id=key)
+
+    counts = build_file(tenant, filters=[where("country", "is", "DE", include_empty=True)]).counts
+
+    assert (counts.selected, counts.suppressed, counts.unmatched_invalid) == (1, 1, 0)

@@ -1,0 +1,109 @@
+"""Zip archives and PGP keys, checked against the programs that partners use."""
+
+import hashlib
+import io
+import subprocess
+import zipfile
+from collections.abc import Iterator
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+import pytest
+from pydantic import ValidationError
+from pysequoia import Tsk
+
+from exports.contracts.pgp import find_usable_keys
+from exports.errors import ExportBuildException
+from exports.files.packing import pack
+from tests.support.contracts import make_contract
+from tests.support.gnupg import GnuPG, run_gnupg
+from tests.support.sftp.servers import require_program, skip
+
+CONTENT = b"".join(hashlib.sha256(bytes(size)).hexdigest().encode() + b"\n" for size in range(2000))
+NAME = "files@partner.example"
+BOUNCY_CASTLE = [Path("/usr/share/java", name) for name in ("bcpg.jar", "bcprov.jar")]
+
+
+class Unseekable(io.BytesIO):
+    """A write-only stream, like the builder's."""
+
+    def seek(self, *_: int) -> int:
+        raise OSError
+
+
+@pytest.fixture
+def gnupg() -> Iterator[GnuPG]:
+    with run_gnupg() as keyring:
+        yield keyring
+
+
+def make_file(**terms: Any) -> bytes:
+    target = Unseekable()
+    with pack(target, make_contract(**terms), "people.zip") as stream:
+        stream.write(CONTENT)
+    return target.getvalue()
+
+
+def export_key(gnupg: GnuPG) -> str:
+    return gnupg.run("--armor", "--export", NAME).decode()
+
+
+def make_sha1_key(gnupg: GnuPG, *options: str) -> str:
+    gnupg.run(*options, "--cert-digest-algo", "SHA1", "--quick-gen-key", NAME, "rsa2048", "sign,encr", "1y")
+    return export_key(gnupg)
+
+
+def test_zip_opens_in_streaming_readers(tmp_path: Path) -> None:
+    archive = make_file(compression="zip")
+    assert subprocess.check_output([require_program("funzip")], input=archive, timeout=60) == CONTENT
+    # jar reads standard input with ZipInputStream.
+    subprocess.run([require_program("jar"), "x"], input=archive, cwd=tmp_path, check=True, timeout=60)
+    assert (tmp_path / "people.csv").read_bytes() == CONTENT
+
+
+def test_zip_over_the_size_limit_fails_with_advice(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(zipfile, "ZIP64_LIMIT", len(CONTENT) - 1)
+    with pytest.raises(ExportBuildException, match="Choose gzip"):
+        make_file(compression="zip")
+
+
+def test_key_with_sha1_self_signature_receives_a_signed_file(gnupg: GnuPG, settings: Any) -> None:
+    signing_key = Tsk.generate("exports@acme.example")
+    settings.EXPORTS = replace(settings.EXPORTS, signing_key=str(signing_key))
+    gnupg.run("--import", stdin=bytes(signing_key.extract_certificate()))
+
+    encrypted = make_file(pgp_keys=make_sha1_key(gnupg), signed=True)
+
+    assert gnupg.decrypt(encrypted) == CONTENT
+    assert b"GOODSIG" in gnupg.run("--status-fd", "1", "--decrypt", stdin=encrypted)
+
+
+def test_key_without_key_flags_receives_a_file(gnupg: GnuPG) -> None:
+    if not all(path.exists() for path in BOUNCY_CASTLE):
+        skip("BouncyCastle is not installed")
+    source = str(Path(__file__).with_name("LegacyKey.java"))
+    command = [require_program("java"), "-cp", ":".join(map(str, BOUNCY_CASTLE)), source, NAME]
+    gnupg.run("--import", stdin=subprocess.check_output(command, timeout=120))
+
+    assert gnupg.decrypt(make_file(pgp_keys=export_key(gnupg))) == CONTENT
+
+
+def test_expired_legacy_key_is_not_used(gnupg: GnuPG) -> None:
+    assert find_usable_keys(make_sha1_key(gnupg, "--faked-system-time", "20200101T000000")) == []
+
+
+def test_legacy_key_without_gnupg_fails_with_advice(gnupg: GnuPG, monkeypatch: pytest.MonkeyPatch) -> None:
+    key = make_sha1_key(gnupg)
+    with monkeypatch.context() as patch:
+        patch.setenv("PATH", "")
+        with pytest.raises(ExportBuildException, match="Install GnuPG"):
+            make_file(pgp_keys=key)
+
+
+@pytest.mark.parametrize(("selection", "reason"), [("", "has been revoked"), ("key 1\n", "subkeys .* revoked")])
+def test_revoked_key_is_rejected_with_the_reason(gnupg: GnuPG, selection: str, reason: str) -> None:
+    gnupg.make_key(NAME)
+    gnupg.run("--command-fd", "0", "--edit-key", NAME, stdin=f"{selection}revkey\ny\n0\n\ny\nsave\n".encode())
+    with pytest.raises(ValidationError, match=reason):
+        make_contract(pgp_keys=export_key(gnupg))

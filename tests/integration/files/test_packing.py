@@ -1,0 +1,227 @@
+"""Compressed and encrypted files: the partner opens them with its own programs, and only they reach the disk."""
+
+import gzip
+import hashlib
+import io
+import os
+import signal
+import uuid
+import zipfile
+from collections.abc import Callable, Iterator
+from dataclasses import replace
+from datetime import UTC, datetime, timedelta
+from pathlib import Path
+from typing import Any
+
+import psutil
+import pytest
+from pydantic import ValidationError
+
+from exports.conf import get_settings
+from exports.contracts.contract import list_problems
+from exports.contracts.file_format import Compression
+from exports.contracts.pgp import describe_keys, find_expiry
+from exports.errors import BuildInterrupted, BuildStopped, ExportBuildException
+from exports.models import Destination, Tenant
+from exports.queries.holds import find_holds
+from exports.queue.policy import EXPIRED_KEY, NO_SIGNING_KEY, Allow, PolicyHold, allow_under
+from tests.support import samples
+from tests.support.builds import RunningBuild, build_file, read
+from tests.support.contracts import confirm, in_force, make_contract, propose
+from tests.support.gnupg import GnuPG, run_gnupg
+from tests.support.people import an_export, ask_policy
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "worker", "api"])
+
+IN_2020 = ("--faked-system-time", "20200101T000000")
+
+
+@pytest.fixture(scope="module")
+def partner() -> Iterator[GnuPG]:
+    with run_gnupg() as gnupg:
+        yield gnupg
+
+
+@pytest.fixture(scope="module")
+def key(partner: GnuPG) -> str:
+    return partner.make_key("Partner <files@partner.example>")
+
+
+@pytest.fixture(scope="module")
+def old_key(partner: GnuPG) -> str:
+    return partner.make_key("old@partner.example", "1y", *IN_2020)
+
+
+def unzip(content: bytes) -> bytes:
+    with zipfile.ZipFile(io.BytesIO(content)) as archive:
+        assert archive.testzip() is None
+        assert archive.namelist() == ["acme-1.csv"]
+        return archive.read("acme-1.csv")
+
+
+OPEN: dict[Compression, Callable[[bytes], bytes]] = {
+    Compression.NONE: bytes,
+    Compression.GZIP: gzip.decompress,
+    Compression.ZIP: unzip,
+}
+
+
+@pytest.mark.parametrize("is_encrypted", [True, False])
+@pytest.mark.parametrize("compression", Compression)
+def test_the_partner_finds_the_same_contacts_in_every_packing(
+    compression: Compression,
+    is_encrypted: bool,  # noqa: FBT001 - a parameter
+    tenant: Tenant,
+    partner: GnuPG,
+    key: str,
+) -> None:
+    rows = list(samples.awkward_rows(20_000))
+    samples.load(tenant, rows)
+
+    file = build_file(tenant, compression=compression, pgp_keys=key if is_encrypted else "", name="acme-1.csv.zip.pgp")
+
+    sent = read(file)
+    assert (file.rows, file.bytes, file.sha256) == (20_000, len(sent), hashlib.sha256(sent).digest())
+    assert OPEN[compression](partner.decrypt(sent) if is_encrypted else sent) == samples.csv_file(rows).encode()
+
+
+def test_nothing_readable_is_on_the_disk_while_the_file_is_built(tenant: Tenant, spool: Path, key: str) -> None:
+    samples.load(tenant, samples.awkward_rows(20_000))
+    seen: list[bytes] = []
+
+    file = build_file(
+        tenant, pgp_keys=key, progress=lambda *_: seen.extend(each.read_bytes() for each in spool.iterdir())
+    )
+
+    assert len(max(seen, key=len)) > 100_000
+    assert not any(b"@example.org" in content for content in [*seen, read(file)])
+
+
+def test_both_keys_open_the_file_while_a_partner_changes_them(tenant: Tenant, key: str, old_key: str) -> None:
+    with run_gnupg() as colleague:
+        new_key = colleague.make_key("new@partner.example")
+        file = build_file(tenant, pgp_keys=key + old_key + new_key)
+        assert colleague.decrypt(read(file)).startswith(b"external_id")
+
+
+def test_the_memory_of_the_building_process_stays_flat(tenant: Tenant, key: str) -> None:
+    samples.load(tenant, samples.awkward_rows(200_000))
+    before, most = psutil.Process().memory_info().rss, [0]
+
+    def measure(*_: int) -> None:
+        most[0] = max(most[0], psutil.Process().memory_info().rss)
+
+    file = build_file(tenant, pgp_keys=key, progress=measure)
+
+    assert file.bytes > 40_000_000
+    assert most[0] - before < 15_000_000
+
+
+def test_a_full_disk_ends_the_build_and_the_encryption(tenant: Tenant, small_disk: Path, key: str) -> None:
+    samples.load(tenant, samples.awkward_rows(20_000))
+
+    with pytest.raises(ExportBuildException, match=r"^The disk of the spool directory is full\."):
+        build_file(tenant, pgp_keys=key)
+
+    assert list(small_disk.iterdir()) == []
+    assert encrypting() == []
+
+
+def test_a_stop_ends_the_encryption_too(tenant: Tenant, spool: Path, key: str) -> None:
+    samples.load(tenant, samples.awkward_rows(20_000))
+    running = RunningBuild(tenant, pgp_keys=key, compression="gzip")
+    running.wait_until_streaming()
+
+    running.seconds_to_stop()
+
+    assert isinstance(running.end(), BuildStopped)
+    assert (encrypting(), list(spool.iterdir())) == ([], [])
+
+
+def test_whoever_kills_the_encryption_fails_no_export(tenant: Tenant, spool: Path, key: str) -> None:
+    samples.load(tenant, samples.awkward_rows(20_000))
+
+    def kill(*_: int) -> None:
+        for pid in encrypting():
+            os.kill(pid, signal.SIGKILL)
+
+    with pytest.raises(BuildInterrupted):
+        build_file(tenant, pgp_keys=key, compression="zip", progress=kill)
+
+    assert list(spool.iterdir()) == []
+
+
+def encrypting() -> list[int]:
+    """Return the processes that encrypt for this one."""
+    return [each.pid for each in psutil.Process().children() if "encrypt_file" in " ".join(each.cmdline())]
+
+
+def test_exports_wait_for_a_new_key_when_the_last_one_has_expired(tenant: Tenant, key: str, old_key: str) -> None:
+    place = Destination.objects.create(id=uuid.uuid4(), tenant=tenant, name="Partner")
+    confirm(propose(place, contract=make_contract(pgp_keys=old_key)))
+    assert allow_under(in_force(place), "worker") == PolicyHold(EXPIRED_KEY)
+
+    confirm(propose(place, contract=make_contract(pgp_keys=old_key + key)))
+    assert isinstance(allow_under(in_force(place), "worker"), Allow)
+
+
+def test_a_key_is_shown_with_owner_fingerprint_and_end(key: str, old_key: str) -> None:
+    (shown,) = describe_keys(key)
+
+    assert "Partner <files@partner.example>, expires on 20" in shown
+    assert len(shown.split()[0]) == 40
+    assert find_expiry(old_key) is not None
+    assert find_expiry(key + old_key) is None
+    assert find_expiry("") is None
+
+
+def test_a_key_ends_with_its_last_subkey_for_encryption(partner: GnuPG) -> None:
+    fingerprint = next(describe_keys(partner.make_key("sub@partner.example", "never"))).split()[0]
+    partner.run("--quick-set-expire", fingerprint, "20d", "*")
+    ending = partner.run("--armor", "--export", fingerprint).decode()
+
+    expiry = find_expiry(ending)
+
+    assert expiry is not None
+    assert timedelta(days=19) < expiry - datetime.now(UTC) <= timedelta(days=20)
+    assert f"expires on {expiry:%Y-%m-%d}" in next(describe_keys(ending))
+
+    partner.run("--quick-add-key", fingerprint, "cv25519", "encr", "never")
+    assert find_expiry(partner.run("--armor", "--export", fingerprint).decode()) is None
+
+
+def test_a_partner_can_tell_that_a_file_is_ours(tenant: Tenant, partner: GnuPG, key: str, settings: Any) -> None:
+    with run_gnupg() as us:
+        partner.run("--import", stdin=us.make_key("exports@acme.example").encode())
+        private = us.run("--armor", "--export-secret-keys").decode()
+    place = Destination.objects.create(tenant=tenant, name="Partner")
+    confirm(propose(place, contract=make_contract(pgp_keys=key, signed=True)))
+    place.refresh_from_db()
+    job = an_export(place)
+    assert ask_policy(job) == PolicyHold(NO_SIGNING_KEY)
+    assert find_holds([job]) == {}, "the console never has the key"
+
+    settings.EXPORTS = replace(get_settings(), signing_key=private)
+
+    assert isinstance(ask_policy(job), Allow)
+    sent = read(build_file(tenant, pgp_keys=key, signed=True))
+    opened = partner.run("--status-fd", "1", "--decrypt", stdin=sent)
+    assert b"GOODSIG" in opened
+    assert b"exports@acme.example" in opened
+
+
+def test_a_contract_takes_only_public_keys_that_encrypt(partner: GnuPG, key: str) -> None:
+    secret = partner.run("--armor", "--export-secret-keys", "files@partner.example").decode()
+    partner.run("--quick-gen-key", "signs@partner.example", "ed25519", "sign", "never")
+    signing = partner.run("--armor", "--export", "signs@partner.example").decode()
+
+    def refuse(text: str) -> str:
+        with pytest.raises(ValidationError) as refused:
+            make_contract(pgp_keys=text)
+        return list_problems(refused.value)["pgp_keys"][0]
+
+    assert refuse("nonsense") == refuse(key[:200]) == refuse(key.replace("PUBLIC", "SECRET"))
+    assert "private key" in refuse(secret)
+    assert "cannot encrypt" in refuse(signing)
+    again: Any = make_contract(pgp_keys=f"  {key}\r\n").pgp_keys
+    assert make_contract(pgp_keys=again).pgp_keys == again

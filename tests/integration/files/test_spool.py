@@ -1,0 +1,318 @@
+"""The spool: private, never through a link, never over somebody else's file, and clean once an attempt is over."""
+
+import logging
+import os
+import stat
+import subprocess
+import sys
+import time
+import uuid
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import replace
+from io import StringIO
+from pathlib import Path
+from typing import Any
+
+import psycopg
+import pytest
+from django.core.management import CommandError, call_command
+from django.db import connections
+
+from exports.conf import get_settings
+from exports.files.spool import (
+    ExportFile,
+    SpoolRefused,
+    create_file,
+    file_name,
+    open_spool,
+    parse_file_name,
+    require_space,
+)
+from exports.models import ExportJob
+from exports.worker import spool_clean_up
+from exports.worker.spool_clean_up import CleanUp
+from tests.support import stages
+from tests.support.builds import until
+
+JOB, ATTEMPT = uuid.UUID(int=1), uuid.UUID(int=2)
+NAME = file_name(JOB, ATTEMPT)
+OLD_SECONDS = 1_000.0
+
+
+def write(spool: Path, content: bytes = b"id\n1\n") -> ExportFile:
+    with create_file(JOB, ATTEMPT) as stream:
+        stream.write(content)
+    return ExportFile(spool / NAME, rows=1, bytes=len(content), sha256=b"")
+
+
+def mode(path: Path) -> int:
+    return stat.S_IMODE(path.lstat().st_mode)
+
+
+def test_directory_and_file_are_the_process_s_alone(spool: Path) -> None:
+    umask = os.umask(0)
+    try:
+        file = write(spool)
+    finally:
+        os.umask(umask)
+
+    assert (mode(spool), mode(file.path)) == (0o700, 0o600)
+    assert parse_file_name(file.path.name) == (JOB, ATTEMPT)
+
+
+@pytest.mark.parametrize("shared", [0o701, 0o710, 0o750, 0o755, 0o777, 0o2750, 0o500])
+def test_a_directory_with_another_mode_is_refused(spool: Path, shared: int) -> None:
+    spool.mkdir()
+    spool.chmod(shared)
+
+    with pytest.raises(SpoolRefused, match="must have mode 0700"):
+        write(spool)
+
+    assert list(spool.iterdir()) == []
+
+
+def test_a_set_group_id_bit_that_the_parent_passed_on_is_no_sharing(spool: Path) -> None:
+    spool.parent.chmod(0o2700)
+
+    assert mode(write(spool).path) == 0o600
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="only root can give a directory away")
+def test_somebody_else_s_directory_is_refused(spool: Path) -> None:
+    spool.mkdir(mode=0o700)
+    os.chown(spool, 65534, 65534)
+
+    with pytest.raises(SpoolRefused, match="must belong to the account"):
+        write(spool)
+
+
+def test_directories_that_cannot_be_used_are_refused_in_words(spool: Path, settings: Any) -> None:
+    for directory, words in ((Path("spool"), "absolute path"), (spool / "missing" / "spool", "No such file")):
+        settings.EXPORTS = replace(get_settings(), spool_dir=directory)
+        with pytest.raises(SpoolRefused, match=words), open_spool():
+            pass
+
+
+@pytest.mark.parametrize("target", ["directory", "nothing", "file"])
+def test_a_link_or_a_file_in_the_directory_s_place_is_refused(spool: Path, tmp_path: Path, target: str) -> None:
+    elsewhere = tmp_path / "elsewhere"
+    if target == "directory":
+        elsewhere.mkdir(mode=0o700)
+    if target == "file":
+        spool.write_text("")
+    else:
+        spool.symlink_to(elsewhere)
+
+    with pytest.raises(SpoolRefused, match="it is a link or a file"):
+        write(spool)
+
+    assert not elsewhere.exists() or list(elsewhere.iterdir()) == []
+
+
+def test_no_link_is_written_through_read_or_followed_when_it_is_removed(spool: Path, tmp_path: Path) -> None:
+    other = tmp_path / "other"
+    other.write_text("kept")
+    spool.mkdir(mode=0o700)
+    (spool / NAME).symlink_to(other)
+    file = ExportFile(spool / NAME, rows=1, bytes=4, sha256=b"")
+
+    with pytest.raises(FileExistsError):
+        write(spool)
+    with pytest.raises(OSError, match="Too many levels of symbolic links"):
+        file.open()
+    file.delete()
+
+    assert not file.path.is_symlink()
+    assert other.read_text() == "kept"
+
+
+@pytest.mark.parametrize("end", [RuntimeError, KeyboardInterrupt, SystemExit])
+def test_an_unfinished_file_disappears_whatever_ends_it(spool: Path, end: type[BaseException]) -> None:
+    with pytest.raises(end), create_file(JOB, ATTEMPT):
+        raise end
+
+    assert list(spool.iterdir()) == []
+
+
+def test_a_file_that_cannot_be_removed_is_logged_with_its_attempt(
+    spool: Path, caplog: pytest.LogCaptureFixture
+) -> None:
+    file = write(spool)
+    file.delete()
+    file.delete()
+    assert caplog.records == []
+    file.path.mkdir()  # a directory: unlink refuses it, for root too
+
+    file.delete()
+
+    [record] = caplog.records
+    assert (record.levelno, record.message) == (logging.ERROR, "spool_file_not_removed")
+    facts: dict[str, Any] = vars(record)
+    assert (facts["job_id"], facts["attempt_id"]) == (str(JOB), str(ATTEMPT))
+
+
+@pytest.mark.parametrize("name", ["", "x.part", f"../{NAME}", f"{NAME}\n", f"{JOB}.part", "." + NAME])
+def test_other_names_are_nobody_s(name: str) -> None:
+    assert parse_file_name(name) is None
+
+
+@pytest.mark.usefixtures("spool")
+def test_too_little_free_space_is_refused_before_anything_is_written(settings: Any) -> None:
+    settings.EXPORTS = replace(get_settings(), spool_floor_bytes=1)
+    require_space()
+
+    settings.EXPORTS = replace(get_settings(), spool_floor_bytes=2**62)
+    with pytest.raises(SpoolRefused, match="bytes free"):
+        require_space()
+
+
+# Cleaning up
+
+in_database = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
+
+
+def leave(spool: Path, job: ExportJob | None = None, *, age_seconds: float = OLD_SECONDS) -> Path:
+    """Leave a file of a job's current attempt, or of one nobody knows, last written so long ago."""
+    spool.mkdir(mode=0o700, exist_ok=True)
+    job_id, attempt_id = (job.id, job.attempt_id) if job else (uuid.uuid4(), None)
+    file = spool / file_name(job_id, attempt_id or uuid.uuid4())
+    file.write_bytes(b"a contact")
+    age(file, age_seconds)
+    return file
+
+
+def age(file: Path, seconds: float) -> None:
+    then = time.time() - seconds
+    os.utime(file, (then, then), follow_symlinks=False)
+
+
+def clean_up(limit: int = 100) -> CleanUp:
+    return spool_clean_up.run_once(limit, using="worker")
+
+
+@in_database
+def test_only_files_of_attempts_that_are_over_are_removed(spool: Path, caplog: pytest.LogCaptureFixture) -> None:
+    expired = stages.running(stages.a_place())
+    stages.expire(expired)
+    kept = [leave(spool, job) for job in (expired, stages.delivering(stages.a_place()))]
+    ended = stages.finish(stages.delivering(stages.a_place()))
+    gone = [leave(spool), leave(spool, ended)]
+
+    assert clean_up() == CleanUp(removed=2, kept=2)
+
+    assert [file.exists() for file in (*kept, *gone)] == [True, True, False, False]
+    assert [each.message for each in caplog.records] == ["spool_leftover_removed"] * 2
+
+
+@in_database
+@pytest.mark.parametrize(("leases", "removed"), [(1.9, 0), (2.1, 1)])
+def test_a_file_stays_for_two_leases_after_it_was_last_written(spool: Path, leases: float, removed: int) -> None:
+    leave(spool, age_seconds=leases * get_settings().lease_seconds)
+
+    assert clean_up() == CleanUp(removed=removed)
+
+
+@in_database
+def test_other_entries_are_not_touched(spool: Path, tmp_path: Path) -> None:
+    leave(spool).unlink()
+    outside = tmp_path / file_name(uuid.uuid4(), uuid.uuid4())
+    outside.write_text("not in the spool")
+    (spool / "notes.txt").write_text("mine")
+    (spool / file_name(uuid.uuid4(), uuid.uuid4())).mkdir()
+    (spool / file_name(uuid.uuid4(), uuid.uuid4())).symlink_to(outside)
+    for each in (outside, *spool.iterdir()):
+        age(each, OLD_SECONDS)
+
+    assert clean_up() == CleanUp()
+    assert len(list(spool.iterdir())) == 3
+    assert outside.exists()
+
+
+@in_database
+def test_a_run_removes_no_more_than_its_limit_and_the_next_one_goes_on(spool: Path) -> None:
+    for _ in range(5):
+        leave(spool)
+
+    assert [clean_up(limit=2).removed for _ in range(4)] == [2, 2, 1, 0]
+
+
+@in_database
+def test_without_the_database_nothing_is_removed(spool: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    file = leave(spool)
+    connections["default"].close()
+    monkeypatch.setitem(connections["default"].settings_dict, "PORT", 1)
+
+    assert spool_clean_up.run_here() == CleanUp()
+    assert file.exists()
+
+
+@in_database
+def test_the_command_prints_its_counts_and_refuses_a_spool_that_is_a_link(
+    spool: Path, tmp_path: Path, settings: Any
+) -> None:
+    leave(spool)
+    out = StringIO()
+    call_command("clean_up", once=True, stdout=out)
+    assert out.getvalue().strip() == '{"removed": 1, "failed": 0, "kept": 0}'
+
+    (tmp_path / "link").symlink_to(spool)
+    settings.EXPORTS = replace(get_settings(), spool_dir=tmp_path / "link")
+    with pytest.raises(CommandError, match="it is a link or a file"):
+        call_command("clean_up", once=True)
+
+
+BUILD = """
+import sys, uuid, django
+django.setup()
+from exports.files.builder import build
+from exports.stop_signal import StopSignal
+from exports.contracts.contract import Contract
+contract = Contract(
+    host="a.example", user="us", folder="/", columns=("email",), host_keys=("ssh-ed25519 AAAAC3NzaC1lZDI1NTE5",)
+)
+build(*map(uuid.UUID, sys.argv[1:]), contract, StopSignal())
+"""
+
+
+@contextmanager
+def build_elsewhere(job: ExportJob, spool: Path) -> Iterator[subprocess.Popen[bytes]]:
+    """Build this attempt's file in a process of its own, under the worker's role."""
+    values = connections["worker"].settings_dict
+    url = f"postgresql://{values['USER']}:{values['PASSWORD']}@{values['HOST']}:{values['PORT']}/{values['NAME']}"
+    changes = {
+        "DJANGO_SETTINGS_MODULE": "config.settings.local",
+        "EXPORT_ROLE": "worker",
+        "WORKER_DATABASE_URL": url,
+        "EXPORT_SPOOL_DIR": str(spool),
+    }
+    ids = map(str, (job.id, job.attempt_id, job.tenant_id))
+    process = subprocess.Popen([sys.executable, "-c", BUILD, *ids], env=os.environ | changes, cwd=Path.cwd())
+    try:
+        yield process
+    finally:
+        process.kill()
+        process.wait(20)
+
+
+@in_database
+def test_a_worker_killed_while_building_leaves_a_file_that_goes_when_its_attempt_is_taken_over(
+    spool: Path, admin_url: str
+) -> None:
+    job = stages.running(stages.a_place())
+    database = connections["default"].settings_dict["NAME"]
+    with psycopg.connect(admin_url, autocommit=True) as admin, psycopg.connect(admin_url, dbname=database) as holder:
+        holder.execute("LOCK TABLE contacts IN ACCESS EXCLUSIVE MODE")
+        ask = "SELECT 1 FROM pg_stat_activity WHERE application_name = %s AND %s = ANY (pg_blocking_pids(pid))"
+        wanted = [f"contact-exports build {job.attempt_id}", holder.info.backend_pid]
+        with build_elsewhere(job, spool) as process:
+            until(lambda: admin.execute(ask, wanted).fetchone(), seconds=60)
+            process.kill()  # SIGKILL: no finally of the worker runs
+
+    [file] = spool.iterdir()
+    age(file, OLD_SECONDS)
+    assert clean_up() == CleanUp(kept=1)
+    with connections["default"].cursor() as owner:
+        owner.execute("UPDATE export_jobs SET status = 'Queued', attempt_id = NULL WHERE id = %s", [job.id])
+    assert clean_up() == CleanUp(removed=1)
+    assert not file.exists()

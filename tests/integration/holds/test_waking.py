@@ -1,0 +1,190 @@
+"""Holds keep exports waiting, and whatever ends one writes their wake-ups, as many as there is room for (I5)."""
+
+from datetime import timedelta
+from typing import Any
+
+import pytest
+
+from exports.contracts.contract import Contract
+from exports.files.safety import Check, Finding
+from exports.models import DestinationContract, ExportJob, Hold
+from exports.models.base import ClockTimestamp
+from exports.queue import sweeper
+from exports.queue.holds import MAINTENANCE, Woken, hold_destination, hold_full, hold_guarded, run_once, wake_next
+from exports.queue.policy import Allow, PolicyHold, Reject
+from exports.states import HoldCause
+from tests.support import stages
+from tests.support.database.sessions import run, session
+from tests.support.holds import close
+from tests.support.many_held import queue_many
+from tests.support.people import ask_policy
+from tests.support.stages import Place
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
+
+
+def pause(place: Place, **scope: Any) -> Hold:
+    chosen = scope or {"destination": place.destination, "tenant": place.tenant}
+    return Hold.objects.using("api").create(cause=HoldCause.PAUSED, reason="pause", created_by="user:ada", **chosen)
+
+
+def end(hold: Hold) -> None:
+    Hold.objects.using("api").filter(id=hold.id).update(ended_at=ClockTimestamp(), ended_by="user:ada")
+
+
+def old(place: Place) -> ExportJob:
+    """Return a queued export whose wake-up came long ago."""
+    job = stages.queued(place)
+    stages.age(job, seconds=3600)
+    return job
+
+
+def wake() -> Woken:
+    return run_once("worker")
+
+
+def woken(*jobs: ExportJob) -> list[bool]:
+    """Return of each export whether it got a wake-up beside its first."""
+    return [len(stages.wake_ups_of(job)) > 1 for job in jobs]
+
+
+def test_policy_holds_what_its_destination_its_tenant_or_everything_holds_and_nothing_else() -> None:
+    place, elsewhere = stages.a_place(), stages.a_place()
+    job = stages.queued(place)
+    for scope in ({}, {"tenant": place.tenant}, {"destination": None}):
+        hold = pause(place, **scope)
+        assert isinstance(ask_policy(job), PolicyHold), scope
+        end(hold)
+    pause(elsewhere)
+    hold_guarded(stages.queued(place), [Finding(check=Check.NO_CONTACTS)], "worker:test", "worker")
+    assert isinstance(ask_policy(job), Allow)
+
+
+def test_while_a_hold_stands_nothing_wakes_what_it_keeps_and_the_rest_is_swept() -> None:
+    held, free = stages.a_place(), stages.a_place()
+    queue_many(held.destination, 5_000)
+    waiting, due = old(held), old(free)
+    pause(held)
+
+    assert wake() == Woken()
+    assert sweeper.run_once(500, time_budget_seconds=20, using="worker").woken == 1
+    assert [stages.now(job.id).sweep_count for job in (waiting, due)] == [0, 1]
+
+
+def test_the_end_of_a_hold_wakes_what_it_kept_once_and_raises_no_sweep_count() -> None:
+    place = stages.a_place()
+    jobs = [old(place) for _ in range(3)]
+    end(pause(place))
+
+    assert wake() == Woken(woken=3, released=1)
+    assert woken(*jobs) == [True] * 3
+    assert [stages.now(job.id).sweep_count for job in jobs] == [0] * 3
+    assert wake() == Woken()
+
+
+def test_as_many_are_woken_as_may_run_and_each_attempt_that_ends_wakes_the_next() -> None:
+    place = stages.a_place(max_running=2)
+    jobs = [old(place) for _ in range(5)]
+    for hold in (pause(place), pause(place, tenant=place.tenant), pause(place, destination=None)):
+        end(hold)
+    assert wake().woken == 2, "though they waited behind three holds"
+    assert wake() == Woken(), "the two are on their way"
+
+    for job in jobs:
+        if woken(job) == [True]:
+            stages.claim(stages.now(job.id), place)
+    assert wake() == Woken(), "there is no room, and others wait"
+    for number in range(3, 6):
+        wake_next(place.destination.id, "worker")
+        assert sum(woken(*jobs)) == number
+
+
+def test_where_nobody_waits_for_room_the_end_of_an_attempt_wakes_nobody() -> None:
+    place = stages.a_place()
+    job = old(place)
+    wake_next(place.destination.id, "worker")
+    assert woken(job) == [False]
+
+
+def test_who_found_the_destination_full_is_woken_after_half_a_minute_though_no_attempt_there_ended() -> None:
+    place = stages.a_place(max_running=1)
+    job = stages.queued(place)
+    for _ in range(3):
+        hold_full(place.destination.id, "worker:test", "worker")
+    assert Hold.objects.count() == 1, "however many find it full"
+    assert wake() == Woken()
+    stages.age(job, seconds=31)
+    assert wake() == Woken(woken=1)
+    stages.claim(stages.now(job.id), place)
+    assert wake() == Woken(released=1), "nobody else waits there"
+    assert Hold.objects.get().ended_by == MAINTENANCE
+
+
+def test_at_a_closed_destination_everybody_is_woken_to_be_refused() -> None:
+    place = stages.a_place(max_running=1)
+    stages.delivering(place)
+    jobs = [old(place) for _ in range(3)]
+    hold_full(place.destination.id, "worker:test", "worker")
+    close(place.destination)
+    assert wake().woken == 3
+    assert all(isinstance(ask_policy(job), Reject) for job in jobs)
+
+
+def test_many_exports_that_resume_keeps_nobody_else_waiting() -> None:
+    busy = stages.a_place()
+    queue_many(busy.destination, 1_000)
+    alone = old(stages.a_place())
+    end(pause(busy, destination=None))
+    assert wake() == Woken(woken=Contract.model_fields["max_running"].default + 1, released=1)
+    assert woken(alone) == [True]
+
+
+def test_the_end_of_a_wide_hold_does_not_wake_what_a_narrow_one_still_keeps() -> None:
+    held, guarded, free = stages.a_place(), stages.a_place(), stages.a_place()
+    jobs = [old(place) for place in (held, guarded, free)]
+    everything = pause(held, destination=None)
+    pause(held)
+    hold_guarded(jobs[1], [Finding(check=Check.NO_CONTACTS)], "worker:test", "worker")
+    end(everything)
+    wake()
+    assert woken(*jobs) == [False, False, True]
+
+
+def test_a_guarded_export_alone_is_woken_when_a_person_lets_it_go_on() -> None:
+    place = stages.a_place()
+    guarded, other = old(place), old(place)
+    hold_guarded(guarded, [Finding(check=Check.NO_CONTACTS)], "worker:test", "worker")
+    end(Hold.objects.get())
+    assert wake() == Woken(woken=1, released=1)
+    assert woken(guarded, other) == [True, False]
+
+
+def test_a_row_that_somebody_locks_is_woken_later() -> None:
+    place = stages.a_place()
+    job = old(place)
+    end(pause(place))
+    with session("api") as holder:
+        holder.execute("BEGIN")
+        run(holder, "lock_for_cancellation", tenant_id=job.tenant_id, job_id=job.id)
+        assert wake().woken == 0
+    assert wake().woken == 1
+
+
+def test_what_an_outage_held_is_woken_when_its_time_is_over() -> None:
+    place = stages.a_place()
+    job = old(place)
+    hold_destination(place.destination.id, HoldCause.UNREACHABLE, "nobody answered", "worker:test", "worker")
+    assert (wake(), isinstance(ask_policy(job), PolicyHold)) == (Woken(), True)
+    Hold.objects.update(until=ClockTimestamp() - timedelta(seconds=1))
+    assert wake() == Woken(woken=1, released=1)
+
+
+def test_a_contract_that_cannot_be_read_holds_its_exports_and_stops_no_others() -> None:
+    broken, sound = stages.a_place(), stages.a_place()
+    DestinationContract.objects.filter(id=broken.contract_id).update(terms={"format": 99})
+    jobs = [old(broken), old(sound)]
+    end(pause(broken, destination=None))
+    assert wake().woken == 2
+    decision = ask_policy(jobs[0])
+    assert isinstance(decision, PolicyHold)
+    assert "breaks a rule that was added since" in decision.reason

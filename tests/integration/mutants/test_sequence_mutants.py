@@ -1,0 +1,41 @@
+"""Each guard of names and sequences passes its check, and fails it when mutated."""
+
+from collections.abc import Callable
+from dataclasses import replace
+
+import pytest
+from django.db import connection
+
+from exports.sql import STATEMENTS
+from tests.support.mutants.sequence_guards import FUNCTION_GUARDS, STATEMENT_GUARDS
+from tests.support.mutants.sql_mutants import make_mutants
+from tests.support.stages import ALIASES
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
+
+
+def test_unmutated_guards_pass_their_checks() -> None:
+    checks = {*STATEMENT_GUARDS.values(), *(check for *_, check in FUNCTION_GUARDS)}
+    assert [check.__name__ for check in checks if not check()] == []
+
+
+@pytest.mark.mutants
+@pytest.mark.parametrize("name", STATEMENT_GUARDS)
+def test_mutated_statement_is_detected(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    statement = STATEMENTS[name.partition(" ")[0]]
+    (mutant,) = (each for each in make_mutants(statement.name, statement.text) if str(each) == name)
+    monkeypatch.setitem(STATEMENTS, statement.name, replace(statement, text=mutant.text))
+    assert not STATEMENT_GUARDS[name]()
+
+
+@pytest.mark.mutants
+@pytest.mark.parametrize(("function", "guard", "mutation", "check"), FUNCTION_GUARDS)
+def test_mutated_function_is_detected(function: str, guard: str, mutation: str, check: Callable[[], bool]) -> None:
+    with connection.cursor() as cursor:
+        cursor.execute("SELECT pg_get_functiondef(%s::regproc)", [function])
+        (definition,) = cursor.fetchone()
+        cursor.execute(definition.replace(guard, mutation))
+        try:
+            assert not check()
+        finally:
+            cursor.execute(definition)

@@ -1,0 +1,177 @@
+"""The events feed: what happened is in it once, in an order in which nobody misses anything."""
+
+from __future__ import annotations
+
+import uuid
+from contextlib import closing
+from typing import TYPE_CHECKING, Any
+
+import psycopg
+import pytest
+from django.db import connections, transaction
+
+from exports.actions.holds import Pause, open_hold
+from exports.files.safety import Check, Finding
+from exports.models import ExportJob, FeedEvent, Hold
+from exports.notifications.feed import number_events, report_late_exports
+from exports.queue.holds import hold_destination, hold_guarded
+from exports.states import FailureReason, FeedKind, HoldCause, Status
+from tests.support import valid_histories
+from tests.support.attempts import a_contract, cancel, running
+from tests.support.people import a_caller, a_destination, a_tenant, an_export
+from tests.support.routing import RoleClient
+from tests.support.stages import ALIASES, a_place
+
+if TYPE_CHECKING:
+    from exports.models import Destination, Tenant
+    from tests.support.people import Caller
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
+FEED = "/api/v1/events/"
+
+
+def read(caller: Caller, after: str = "") -> list[dict[str, Any]]:
+    answer = RoleClient().get(FEED, {"after": after} if after else {}, headers=caller.headers)
+    assert answer.status_code == 200, answer.content
+    found: list[dict[str, Any]] = answer.json()["results"]
+    return found
+
+
+def kinds_of(job: ExportJob) -> list[str]:
+    return list(FeedEvent.objects.filter(job_id=job.id).order_by("id").values_list("kind", flat=True))
+
+
+@pytest.mark.parametrize("history", valid_histories.HISTORIES, ids=lambda each: each.__name__)
+def test_each_end_of_an_export_is_told_once_whoever_brought_it_about(history: Any) -> None:
+    job = history(a_place())
+
+    kinds = kinds_of(job)
+
+    ends = {"reconciled": 2, "corrected_twice_over": 3, "corrected_to_failed": 2}
+    has_ended = job.status not in {Status.QUEUED, Status.RUNNING, Status.DELIVERING}
+    assert len(kinds) == (ends.get(history.__name__, 1) if has_ended else 0)
+    assert not has_ended or kinds[-1] == f"export.{job.status}"
+
+
+def test_what_holds_exports_up_is_told_with_the_reason_and_what_people_did_is_not(destination: Destination) -> None:
+    job = an_export(destination)
+    for words in ("no route to host", "no route to host, still"):
+        hold_destination(destination.id, HoldCause.UNREACHABLE, words, "worker:1", "worker")
+    hold_destination(destination.id, HoldCause.FULL, "full", "worker:1", "worker")
+    hold_guarded(job, [Finding(check=Check.NO_CONTACTS)], "worker:1", "worker")
+    open_hold(Pause(id=uuid.uuid4(), created_by="user:ann", reason="lunch", destination_id=destination.id), using="api")
+    a_contract(destination)
+
+    found = FeedEvent.objects.order_by("id").values_list("kind", "destination_id", "detail")
+    assert list(found) == [
+        (FeedKind.UNREACHABLE, destination.id, "no route to host"),
+        (FeedKind.GUARDED, destination.id, "No contacts are selected."),
+        (FeedKind.PROPOSED, destination.id, "first"),
+    ]
+    assert set(FeedEvent.objects.values_list("tenant_id", flat=True)) == {destination.tenant_id}
+
+
+def test_what_was_rolled_back_is_not_told(destination: Destination) -> None:
+    job = an_export(destination)
+    with transaction.atomic("worker"):
+        ExportJob.objects.db_manager("worker").reject(job_id=job.id, checked_version=1, reasons=["no"])
+        transaction.set_rollback(rollback=True, using="worker")
+
+    assert kinds_of(job) == []
+
+
+def test_of_two_transactions_that_commit_in_the_other_order_none_is_missed(destination: Destination) -> None:
+    caller = a_caller(destination.tenant)
+    early, late = an_export(destination), an_export(destination)
+    parameters = connections["default"].get_connection_params()
+    with closing(psycopg.connect(**parameters)) as slow:
+        slow.execute(
+            "INSERT INTO feed_events (tenant_id, job_id, kind) VALUES (%s, %s, 'export.Failed')",
+            [destination.tenant_id, early.id],
+        )
+        cancel(late)
+        assert read(caller) == [], "what has no place in the feed yet is not seen"
+        number_events("worker")
+        (first,) = read(caller)
+        assert first["data"]["job_id"] == str(late.id)
+        slow.commit()
+
+    number_events("worker")
+    (second,) = read(caller, after=first["id"])
+    assert second["data"]["job_id"] == str(early.id), "written earlier, committed later, and still found"
+    assert FeedEvent.objects.get(job_id=early.id).id < FeedEvent.objects.get(job_id=late.id).id
+    assert read(caller, after=second["id"]) == []
+
+
+def test_while_one_process_numbers_another_leaves_it_alone(destination: Destination) -> None:
+    cancel(an_export(destination))
+    with transaction.atomic("worker"):
+        assert number_events("worker") == 1
+        assert number_events("default") == 0
+    assert number_events("default") == 0, "and nothing was left to do"
+
+
+def test_after_the_restore_of_a_backup_numbers_go_on_above_those_already_seen(destination: Destination) -> None:
+    cancel(an_export(destination))
+    number_events("worker")
+    (seen,) = FeedEvent.objects.values_list("number", flat=True)
+    FeedEvent.objects.all().delete()  # the backup is older than the event
+
+    cancel(an_export(destination))
+    number_events("worker")
+
+    assert FeedEvent.objects.filter(number__gt=seen).exists()
+
+
+def test_a_client_reads_its_own_tenants_events_in_the_form_of_standard_webhooks(
+    tenant: Tenant, destination: Destination
+) -> None:
+    job = running(destination).fail(FailureReason.BUILD_FAILED).job
+    cancel(an_export(a_destination(a_tenant())))
+    number_events("worker")
+
+    event = read(a_caller(tenant))[-1]
+
+    recorded = FeedEvent.objects.get(job_id=job.id)
+    data = {"tenant_id": str(tenant.id), "destination_id": str(destination.id), "job_id": str(job.id)}
+    assert event == {
+        "id": str(recorded.number),
+        "type": "export.Failed",
+        "timestamp": recorded.recorded_at.isoformat(),
+        "data": {**data, "detail": "BuildFailed"},
+    }
+    assert read(a_caller(a_tenant())) == []
+    assert RoleClient().get(FEED).status_code == 401
+    assert RoleClient().get(FEED, headers=a_caller(tenant, verbs=()).headers).status_code == 403
+
+
+@pytest.mark.parametrize("after", ["x", "-1", str(2**63)])
+def test_what_is_no_id_of_the_feed_is_a_wrong_field(tenant: Tenant, after: str) -> None:
+    answer = RoleClient().get(FEED, {"after": after}, headers=a_caller(tenant).headers)
+    assert answer.status_code == 400
+    assert list(answer.json()["fields"]) == ["after"]
+
+
+def wait_since(job: ExportJob, minutes: int) -> None:
+    with connections["default"].cursor() as cursor:
+        cursor.execute(
+            "UPDATE export_jobs SET woken_at = clock_timestamp() - make_interval(mins => %s) WHERE id = %s",
+            [minutes, job.id],
+        )
+
+
+def test_an_export_that_waits_too_long_is_told_once_unless_something_is_known_to_hold_it(
+    tenant: Tenant, destination: Destination
+) -> None:
+    late, fresh, held, guarded = [
+        an_export(place) for place in (destination, destination, a_destination(tenant), destination)
+    ]
+    for job, minutes in ((late, 11), (fresh, 9), (held, 11), (guarded, 11)):
+        wait_since(job, minutes)
+    Hold.objects.create(tenant=tenant, destination=held.destination, reason="lunch", created_by="user:ann")
+    hold_guarded(guarded, [Finding(check=Check.NO_CONTACTS)], "worker:1", "worker")
+
+    assert [report_late_exports("worker"), report_late_exports("worker")] == [1, 0]
+
+    assert kinds_of(late) == [FeedKind.WAITING]
+    assert kinds_of(fresh) == kinds_of(held) == []

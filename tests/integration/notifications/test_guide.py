@@ -1,0 +1,63 @@
+"""The guide's examples of webhooks and of the feed, run as they stand there."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+from typing import Any
+
+import pytest
+from standardwebhooks import WebhookVerificationError
+
+from config.dev.demo.receivers import WebhookReceiver
+from config.dev.processes import PROJECT
+from exports.notifications import sending
+from exports.notifications.feed import number_events
+from exports.notifications.subscribe import issue_secret
+from tests.support.attempts import cancel
+from tests.support.browser.live_server import address
+from tests.support.docs.pages import block_with, blocks
+from tests.support.people import a_caller, an_export
+from tests.support.subscriptions import a_subscription, send_all
+
+__all__ = ["address"]
+pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
+SECRET = "whsec_c2VjcmV0IHdpdGggYSBudWxsIABieXRl"
+READ_FEED, SEND_TEST = blocks(PROJECT / "docs/integrating.md", "bash")
+
+
+def run(script: str, **variables: str) -> str:
+    environment = {"PATH": os.defpath, "no_proxy": "127.0.0.1", **variables}
+    done = subprocess.run(["/bin/sh", "-ec", script], env=environment, capture_output=True, text=True, check=False)
+    assert done.returncode == 0, done.stderr
+    return done.stdout
+
+
+def test_the_python_of_the_guide_accepts_our_webhooks_and_no_others(
+    tenant: Any, destination: Any, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    guide: dict[str, Any] = {}
+    exec(block_with("integrating.md", "def read_webhook"), guide)  # noqa: S102 - the guide's own example
+    sent: list[Any] = []
+    monkeypatch.setattr(sending, "post", lambda _url, body, headers: sent.append((headers, body)))
+    secret = issue_secret(a_subscription(tenant, url="https://crm.example.org/"), "api")
+    job = cancel(an_export(destination)).job_id
+    send_all()
+
+    ((headers, body),) = sent
+    assert guide["read_webhook"](secret, headers, body)["data"]["job_id"] == str(job)
+    with pytest.raises(WebhookVerificationError):
+        guide["read_webhook"](SECRET, headers, body)
+
+
+def test_the_webhook_that_the_guide_sends_with_curl_is_accepted() -> None:
+    with WebhookReceiver() as receiver:
+        receiver.secret = SECRET
+        run(SEND_TEST, SECRET=SECRET, RECEIVER=receiver.url)
+        assert [event["type"] for event in receiver.events] == ["export.Completed"]
+
+
+def test_the_feed_is_read_with_curl_as_the_guide_says(address: str, tenant: Any, destination: Any) -> None:
+    job = cancel(an_export(destination)).job_id
+    number_events("worker")
+    assert str(job) in run(READ_FEED, ADDRESS=address, TOKEN=a_caller(tenant).token, LAST_ID="0")

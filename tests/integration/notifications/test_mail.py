@@ -1,0 +1,195 @@
+"""Mail to people, over a real mail server: what happened, once for an outage, and an end to it with one click."""
+
+from __future__ import annotations
+
+import re
+import socketserver
+import time
+from contextlib import suppress
+from datetime import timedelta
+from typing import TYPE_CHECKING, Any
+
+import pytest
+from django.urls import reverse
+from django.utils import timezone
+
+from config.dev.demo.receivers import MailServer
+from config.service_urls import mail_options
+from exports.models import Channel, FeedEvent, Membership, Subscription
+from exports.notifications import connections as receivers
+from exports.notifications.subscribe import change_subscription
+from exports.queue.holds import hold_destination
+from exports.states import FailureReason, FeedKind, HoldCause
+from tests.support.attempts import cancel, running, unknown
+from tests.support.people import a_person, an_export
+from tests.support.routing import role
+from tests.support.subscriptions import a_subscription, make_due, send_all
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator
+
+    from exports.models import Destination, Tenant
+    from tests.support.routing import RoleClient
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
+CONSOLE = "https://exports.example.org"
+
+
+@pytest.fixture
+def use_server(settings: Any) -> Callable[[str], None]:
+    """Return a function that has mails sent to a server, as MAIL_URL does."""
+    settings.EMAIL_BACKEND = "exports.notifications.connections.BoundedEmailBackend"
+    settings.EXPORTS = type(settings.EXPORTS)(console_url=CONSOLE)
+
+    def use(url: str) -> None:
+        for name, value in mail_options(url).items():
+            setattr(settings, name, value)
+
+    return use
+
+
+@pytest.fixture
+def server(use_server: Callable[[str], None]) -> Iterator[MailServer]:
+    with MailServer() as serving:
+        use_server(serving.url)
+        yield serving
+
+
+def now(subscription: Subscription) -> Subscription:
+    return Subscription.objects.get(id=subscription.id)
+
+
+def test_a_mail_says_what_happened_what_it_means_and_where_one_acts(
+    server: MailServer, tenant: Tenant, destination: Destination
+) -> None:
+    a_subscription(tenant, Channel.MAIL)
+    job = running(destination).fail(FailureReason.BUILD_FAILED).job
+    FeedEvent.objects.filter(kind=FeedKind.PROPOSED).delete()
+
+    send_all()
+
+    (mail,) = server.mails
+    text = mail.get_content()
+    assert (mail["To"], mail["Subject"]) == ("vera@example.org", f"Failed: 1 export to {destination.name}")
+    assert "The file could not be built. Nothing was sent. It is not retried automatically." in text
+    assert CONSOLE + reverse("admin:exports_exportjob_change", args=[job.id]) in text
+
+
+def test_an_outage_is_one_mail_an_hour_and_not_two_hundred(
+    server: MailServer, tenant: Tenant, destination: Destination
+) -> None:
+    made = a_subscription(tenant, Channel.MAIL)
+    hold_destination(destination.id, HoldCause.UNREACHABLE, "no route to host\x1b[2J", "worker:1", "worker")
+    send_all()
+    events = [FeedEvent(tenant=tenant, destination=destination, kind=FeedKind.CANCELED) for _ in range(200)]
+    FeedEvent.objects.bulk_create(events)
+    unknown(destination)
+    assert send_all() == 0
+
+    make_due(made)
+    assert send_all() == 1
+
+    first, second = server.mails
+    assert first["Subject"] == f"Partner cannot be reached: {destination.name}"
+    assert "no route to host␛[2J" in first.get_content()
+    assert second["Subject"] == f"Outcome unknown: 1 export to {destination.name} and 2 more"
+    assert f"Cancelled before it started: 200 exports to {destination.name}" in second.get_content()
+    assert (
+        f"{CONSOLE}{reverse('admin:exports_exportjob_changelist')}?destination={destination.id}" in second.get_content()
+    )
+
+
+class GreetsForever(socketserver.StreamRequestHandler):
+    """Greets without end; each line comes in time."""
+
+    def handle(self) -> None:
+        with suppress(OSError):
+            while True:
+                self.wfile.write(b"220-and\r\n")
+                time.sleep(0.02)
+
+
+class Refuses(socketserver.StreamRequestHandler):
+    def handle(self) -> None:
+        self.wfile.write(b"554 no service\r\n")
+
+
+@pytest.mark.parametrize("handler", [GreetsForever, Refuses, None])
+def test_a_mail_server_that_does_not_work_loses_nothing_and_holds_nobody_up(
+    handler: Any, use_server: Callable[[str], None], tenant: Tenant, destination: Destination, monkeypatch: Any
+) -> None:
+    monkeypatch.setattr(receivers, "SECONDS", 0.6)
+    made = a_subscription(tenant, Channel.MAIL)
+    cancel(an_export(destination))
+    with MailServer(handler) as bad:
+        use_server(bad.url if handler else "smtp://127.0.0.1:9")
+        began = time.monotonic()
+        assert send_all() == 1
+        assert time.monotonic() - began < 2.5
+    assert now(made).last_tries[0]["problem"]
+
+    with MailServer() as good:
+        use_server(good.url)
+        make_due(made, failing_since=timezone.now() - timedelta(days=9))
+        assert send_all() == 1
+        assert len(good.mails) == 1, "mail is never given up"
+
+
+def test_whoever_may_no_longer_see_exports_is_told_nothing(
+    server: MailServer, tenant: Tenant, destination: Destination
+) -> None:
+    left, moved, gone, stays = (
+        a_person(tenant, group="Export viewers", email=f"{name}@example.org")
+        for name in ("left", "moved", "gone", "stays")
+    )
+    for person in (left, moved, gone, stays):
+        a_subscription(tenant, Channel.MAIL, user=person)
+    left.is_active = False
+    left.save()
+    Membership.objects.filter(user=moved).delete()
+    gone.groups.clear()
+    cancel(an_export(destination))
+
+    send_all()
+
+    assert [mail["To"] for mail in server.mails] == ["stays@example.org"]
+
+
+def test_one_click_ends_the_mails_and_a_mere_look_does_not(
+    server: MailServer, tenant: Tenant, destination: Destination, browser: RoleClient
+) -> None:
+    made = a_subscription(tenant, Channel.MAIL)
+    cancel(an_export(destination))
+    send_all()
+    (mail,) = server.mails
+    (path,) = re.findall(rf"<{CONSOLE}(.*)>", mail["List-Unsubscribe"])
+    assert f"{CONSOLE}{path}" in mail.get_content()
+    assert mail["List-Unsubscribe-Post"] == "List-Unsubscribe=One-Click"
+
+    assert browser.get(path).status_code == 200, "programs that check links only look"
+    assert now(made).is_active
+    browser.handler.enforce_csrf_checks = True
+    assert browser.post(path, {"List-Unsubscribe": "One-Click"}).status_code == 200
+
+    assert not now(made).is_active
+    assert browser.post(f"{path[:-3]}00/").status_code == 404
+
+
+def test_whoever_wants_mails_again_is_not_told_of_the_time_without(
+    server: MailServer, tenant: Tenant, destination: Destination
+) -> None:
+    made = a_subscription(tenant, Channel.MAIL, is_active=False)
+    for is_active in (False, True):
+        cancel(an_export(destination))
+        assert send_all() == is_active
+        made.is_active = True
+        with role("api"):
+            change_subscription(made, ["is_active"])
+    assert "1 export to" in server.mails[0].get_content()
+
+
+def test_the_settings_of_a_mail_server_come_from_one_address() -> None:
+    plain, tls = mail_options("smtp://mail:2525"), mail_options("smtp+tls://ann:p%40ss@mail")
+    assert (plain["EMAIL_HOST"], plain["EMAIL_PORT"], plain["EMAIL_USE_TLS"]) == ("mail", 2525, False)
+    assert (tls["EMAIL_PORT"], tls["EMAIL_HOST_PASSWORD"], tls["EMAIL_USE_TLS"]) == (587, "p@ss", True)
+    assert (mail_options("smtps://mail")["EMAIL_PORT"], mail_options("smtps://mail")["EMAIL_USE_SSL"]) == (465, True)

@@ -1,0 +1,94 @@
+"""Each fact is counted once, where it happens, by what really happened."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+import pytest
+
+from exports.models import Destination, DestinationContract, ExportJob
+from exports.models.base import ClockTimestamp
+from exports.queue import dispatcher, sweeper
+from exports.states import Status
+from exports.worker.lease_renewer import HeldLease
+from reconciliation import recovery
+from tests.support.attempts import running
+from tests.support.counters import Moved
+from tests.support.world import now
+
+if TYPE_CHECKING:
+    from tests.support.worker import Waking
+    from tests.support.world import World
+
+pytestmark = [
+    pytest.mark.usefixtures("spool"),
+    pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "dispatcher"]),
+]
+
+
+@pytest.fixture
+def moved() -> Moved:
+    return Moved()
+
+
+def test_a_delivered_export_is_counted_at_every_step(world: World, waking: Waking, moved: Moved) -> None:
+    job = world.queued()
+
+    waking.run(job)
+
+    size = len(world.final(job).read_bytes())
+    assert now(job).status == Status.COMPLETED
+    assert moved.by("policy_decisions_total", decision="Allow") == 1
+    assert moved.by("claims_total", answer="Claimed") == 1
+    assert moved.by("authorizations_total", word="Authorized") == 1
+    assert moved.by("terminal_writes_total", to="Completed", reason="", answer="Applied") == 1
+    assert moved.by("verdicts_total", conclusion="Completed", proof="size") == 1
+    assert [moved.by("phase_seconds_count", phase=phase) for phase in ("build", "connect", "deliver")] == [1, 1, 1]
+    assert (moved.by("built_rows_total"), moved.by("built_bytes_total")) == (20, size)
+    assert moved.by("delivered_bytes_total") == size
+
+
+def test_an_export_that_policy_refuses_is_counted_as_refused(world: World, waking: Waking, moved: Moved) -> None:
+    job = world.queued()
+    Destination.objects.update(is_enabled=False)
+
+    waking.run(job)
+
+    assert now(job).status == Status.REJECTED
+    assert moved.by("policy_decisions_total", decision="Reject") == 1
+    assert moved.by("rejections_total", reason="destination_disabled") == 1
+    assert moved.by("claims_total", answer="Claimed") == 0
+
+
+def test_a_partner_that_cannot_be_reached_is_counted_by_its_kind(world: World, waking: Waking, moved: Moved) -> None:
+    terms = world.contract.terms | {"port": 1}
+    DestinationContract.objects.filter(id=world.contract.id).update(terms=terms)
+
+    waking.run(world.queued())
+
+    assert moved.by("sftp_errors_total", step="connect", kind="no_answer") == 1
+    assert moved.by("terminal_writes_total", to="Running", reason="", answer="Applied") == 1
+
+
+def test_a_takeover_is_counted_by_its_case_and_the_renewal_it_beat_as_lost(world: World, moved: Moved) -> None:
+    attempted = running(world.destination)
+    ExportJob.objects.filter(id=attempted.job.id).update(lease_expires_at=ClockTimestamp())
+
+    recovery.recover("worker")
+    HeldLease(attempted.job.id, attempted.attempt_id, lambda: None, 0.0).renew("worker")
+
+    assert moved.by("takeovers_total", case="requeued") == 1
+    assert moved.by("renewals_failed_total", why="lost") == 1
+
+
+@pytest.mark.usefixtures("empty_broker")
+def test_what_was_swept_and_dispatched_is_counted(world: World, moved: Moved) -> None:
+    job = world.queued()
+    dispatcher.run_once(10, "dispatcher")
+    ExportJob.objects.filter(id=job.id).update(woken_at="2020-01-01T00:00:00Z", sweep_count=2)
+
+    sweeper.run_once(10, time_budget_seconds=10, using="worker")
+    dispatcher.run_once(10, "dispatcher")
+
+    assert (moved.by("sweeps_per_job_count"), moved.by("sweeps_per_job_sum")) == (1, 3)
+    assert (moved.by("swept_total"), moved.by("swept_often_total"), moved.by("dispatched_total")) == (1, 1, 2)

@@ -1,0 +1,31 @@
+"""Random histories never violate I8 or I11-I14.
+
+EXPORT_TEST_ORACLE_STEPS sets the length of the long run. EXPORT_TEST_SEED repeats a run and shrinks its failure.
+"""
+
+import os
+import secrets
+
+import pytest
+
+from tests.support.oracle.driver import Outcome, Servers
+from tests.support.oracle.machine import run_oracle
+
+pytestmark = pytest.mark.django_db(transaction=True, databases="__all__")
+
+
+def test_short_run_finds_no_violation(servers: Servers) -> None:
+    counts = run_oracle(servers, steps=100, first_seed=1)
+    assert counts["rows"]
+
+
+@pytest.mark.soak
+def test_long_run_finds_no_violation(servers: Servers) -> None:
+    given_seed = os.environ.get("EXPORT_TEST_SEED")
+    seed = int(given_seed or secrets.randbits(32))
+    steps = int(os.environ.get("EXPORT_TEST_ORACLE_STEPS", "20000"))
+    print(f"EXPORT_TEST_SEED={seed}")  # noqa: T201 - shown on failure
+    counts = run_oracle(servers, steps=steps, first_seed=seed, shrinks=bool(given_seed))
+    print(dict(counts))  # noqa: T201 - shown with -s
+    exercised = {"erasures", "notices", "removal rows", "replacements", "reconciliations", "corrections"}
+    assert set(+counts) >= exercised | {each.name.lower() for each in Outcome}

@@ -1,0 +1,158 @@
+"""After an erasure, its notices and its removal rows, the database holds none of the person's values."""
+
+import io
+import subprocess
+import uuid
+from hashlib import sha256
+from typing import Any
+
+import pytest
+from django.db import DatabaseError, connection, connections
+from psycopg.conninfo import make_conninfo
+
+from config.dev.partner import PartnerAccount
+from config.dev.postgres import find_postgres_programs
+from config.dev.stack import Stack
+from exports.actions.create_export import create_export
+from exports.contacts.imports import import_file
+from exports.contacts.lifecycle import submit_import
+from exports.models import ContactImport, ContactImportChunk, ImportMode, ImportSource, PrivacyRequest, Selection
+from reconciliation.recovery import recover
+from tests.support.console.pages import signed_in, text_of
+from tests.support.people import a_destination, a_person
+from tests.support.privacy import (
+    ALIASES,
+    OFFICER,
+    collect_notices,
+    deliver,
+    erase,
+    process_requests,
+    suppress,
+)
+from tests.support.routing import role
+from tests.support.worker import Waking, standing_at
+from tests.support.world import World, a_world, agree
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
+
+ID = "000003"
+PERSON = {
+    "external_id": "ZX-4711",
+    "email": "Zelda.Quist@example.org",
+    "family_name": "Quistorp",
+    "phone": "+49 30 7654321",
+    "street": "Ulmenhof 17",
+    "birthday": "the 31st of Never",
+    "notes": "prefers marzipan",
+}
+FORMER_ADDRESS = "zq@former.example"
+DIGEST = sha256(PERSON["email"].lower().encode()).hexdigest()
+VALUES = {*PERSON.values(), FORMER_ADDRESS, DIGEST, "+49307654321"}
+DELTAS: dict[str, Any] = {
+    "only_changes": True,
+    "key_column": "email",
+    "columns": [{"field": "email", "format": "sha256"}, {"format": "change", "header": "op", "value": "a/c/r"}],
+    "notices_to": "/privacy",
+}
+
+
+def make_csv(**changes: str) -> io.BytesIO:
+    return io.BytesIO(f"{','.join(PERSON)}\n{','.join((PERSON | changes).values())}\n".encode())
+
+
+def import_person(world: World, **changes: str) -> ContactImport:
+    with role("api"):
+        return import_file(world.tenant.id, make_csv(**changes), mode=ImportMode.MERGE, created_by=OFFICER)
+
+
+def find_in_dump(stack: Stack) -> set[str]:
+    """Return the person's values that pg_dump writes, as text in any case or inside a bytea."""
+    url = make_conninfo(stack.postgres.url(), dbname=connection.settings_dict["NAME"])
+    dump = (
+        subprocess.check_output([find_postgres_programs() / "pg_dump", "--data-only", url], timeout=60).decode().lower()
+    )
+    return {value for value in VALUES if value.lower() in dump or value.encode().hex() in dump}
+
+
+@pytest.mark.usefixtures("audited")
+def test_dump_contains_no_value_after_erasure(stack: Stack, partner: PartnerAccount, waking: Waking) -> None:
+    full = a_world(partner, columns=list(PERSON), notices_to="/privacy", max_invalid_percent=100)
+    account, destination = stack.partner.add_account(f"{partner.username}-delta"), a_destination(full.tenant)
+    deltas = World(full.tenant, destination, agree(destination, account, **DELTAS), account.directory)
+    (deltas.inbox / "privacy").mkdir()
+    for address in (FORMER_ADDRESS, PERSON["email"]):
+        import_person(full, email=address)
+        deliver(full, waking)
+    deliver(deltas, waking)
+    condition = {"field": "phone", "operator": "is", "values": [PERSON["phone"]]}
+    create_export(
+        full.destination,
+        OFFICER,
+        selection=Selection(id=uuid.uuid4(), tenant=full.tenant, conditions=[condition], unknown_count=0),
+        using="api",
+    )
+    submit_import(
+        ContactImport(source=ImportSource.API, tenant=full.tenant, mode=ImportMode.MERGE, created_by=OFFICER),
+        make_csv(),
+    )
+    assert find_in_dump(stack) == VALUES
+
+    officer = signed_in(a_person(full.tenant, group="Privacy officers"))
+    form = {
+        "email": FORMER_ADDRESS,
+        "external_id": PERSON["external_id"],
+        "kind": "Erasure",
+        "request_id": uuid.uuid4(),
+    }
+    page = officer.post("/admin/privacy-requests/search/", form)["Location"]
+    assert not ContactImportChunk.objects.exists()
+    assert not find_in_dump(stack) & {PERSON[key] for key in ("notes", "birthday", "street", "family_name")}
+    (notice,) = collect_notices(full)
+    assert {each["email"] for each in notice["identifiers"]} == {FORMER_ADDRESS, PERSON["email"]}
+    assert find_in_dump(stack) == {DIGEST}
+    assert "key is kept until" in text_of(officer.get(page))
+
+    assert deltas.final(deliver(deltas, waking)).read_text() == f"email,op\n{DIGEST},r\n"
+    assert import_person(full).skipped == import_person(full, external_id="other").skipped == 1
+    process_requests()
+    assert find_in_dump(stack) == set()
+    assert PrivacyRequest.objects.get().status == "Completed"
+
+
+def test_dismissed_removal_row_completes_the_erasure(stack: Stack, partner: PartnerAccount, waking: Waking) -> None:
+    world = a_world(partner, **DELTAS)
+    import_person(world)
+    deliver(world, waking)
+    request = erase(world.tenant, email=PERSON["email"])
+    collect_notices(world)
+    assert PrivacyRequest.objects.get().status == "InProgress"
+    officer = signed_in(a_person(world.tenant, group="Privacy officers"))
+    officer.post(
+        f"/admin/privacy-requests/{request.id}/partners/{world.destination.id}/dismiss-removal/",
+        {"reason": "Contract ended"},
+    )
+    process_requests()
+    assert find_in_dump(stack) == set()
+
+
+def test_erasure_waits_for_a_running_build(stack: Stack, partner: PartnerAccount, waking: Waking) -> None:
+    world = a_world(partner, **DELTAS)
+    import_person(world)
+    with standing_at("build.after") as stand:
+        attempt = waking.start(world.queued())
+        stand.wait()
+        erase(world.tenant, email=PERSON["email"])
+        process_requests()
+        assert PrivacyRequest.objects.get().erased_at is None
+    attempt.result()
+    recover("worker")
+    assert collect_notices(world) == []
+    assert find_in_dump(stack) == set()
+
+
+@pytest.mark.parametrize("alias", ["api", "worker"])
+def test_erase_function_refuses_without_an_erasure_request(world: World, alias: str) -> None:
+    objection = suppress(world.tenant, external_id=ID)
+    process_requests()
+    with pytest.raises(DatabaseError, match=r"may not erase|no rows"), connections[alias].cursor() as cursor:
+        cursor.execute("SELECT exports_erase(%s)", [objection.id])

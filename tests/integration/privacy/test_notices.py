@@ -1,0 +1,153 @@
+"""A notice names a person only as the partner knows them (I11), or becomes an operator task."""
+
+import base64
+import json
+from hashlib import sha256
+from http.server import BaseHTTPRequestHandler
+from typing import Any
+
+import pytest
+from pysequoia import Tsk, decrypt
+
+from config.dev.demo.receivers import MailServer, WebhookReceiver
+from config.dev.partner import PartnerAccount
+from config.service_urls import mail_options
+from exports.contacts.store import save_contacts
+from exports.models import PrivacyNotice, PrivacyRequest
+from exports.models.base import ClockTimestamp
+from exports.notifications.subscribe import issue_secret
+from exports.states import Status
+from tests.support import decisions
+from tests.support.privacy import (
+    ALIASES,
+    collect_notices,
+    deliver,
+    deliver_unknown,
+    erase,
+    process_requests,
+    suppress,
+)
+from tests.support.subscriptions import a_subscription
+from tests.support.worker import Waking, standing_at
+from tests.support.world import a_world, agree, now
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
+
+ID, ADDRESS = "000003", "person3@example.org"
+HASHED = {"field": "email", "header": "Hash", "format": "sha256"}
+KEY = Tsk.generate("files@partner.example")
+PUBLIC_KEY = str(KEY.extract_certificate())
+
+
+def read_encrypted(message: bytes) -> Any:
+    return json.loads(decrypt(message, decryptor=KEY.decryptor()).bytes or b"")["data"]
+
+
+def test_notice_uses_the_values_and_formats_that_were_sent(partner: PartnerAccount, waking: Waking) -> None:
+    world = a_world(partner, columns=[HASHED, "notes"])
+    for address in ("never@example.org", ADDRESS):
+        save_contacts(world.tenant.id, {ID: {"email": address, "notes": "private"}})
+    job = deliver(world, waking)
+    save_contacts(world.tenant.id, {ID: {"email": "later@example.org"}})
+    agree(world.destination, partner, columns=["external_id", "email"], notices_to="/privacy")
+    erase(world.tenant, external_id=ID)
+    digest = sha256(ADDRESS.encode()).hexdigest()
+    assert collect_notices(world) == [{"identifiers": [{"Hash": digest}], "files": [job.expected_file_name]}]
+    assert collect_notices(world) == []
+
+
+def test_notice_to_a_mailing_house_needs_name_and_street(partner: PartnerAccount, waking: Waking) -> None:
+    postal = {"family_name": "Weiß", "street": "Hof 1", "city": "Ulm"}
+    world = a_world(partner, columns=[*postal, "notes"], notices_to="/privacy")
+    save_contacts(world.tenant.id, {ID: postal | {"notes": "private"}, "vague": {"city": "Ulm"}})
+    deliver(world, waking)
+    vague = erase(world.tenant, external_id="vague")
+    erase(world.tenant, external_id=ID)
+    assert [each["identifiers"] for each in collect_notices(world)] == [[postal]]
+    assert "Contact the partner" in vague.notices.get().problem
+
+
+def test_export_that_is_being_sent_counts_as_received(partner: PartnerAccount, waking: Waking) -> None:
+    world = a_world(partner, notices_to="/privacy")
+    with standing_at("delivery.before_write") as stand:
+        waking.start(world.queued())
+        stand.wait()
+        suppress(world.tenant, external_id=ID)
+        assert len(collect_notices(world)) == 1
+
+
+def test_late_correction_triggers_a_notice_or_a_task(partner: PartnerAccount, waking: Waking) -> None:
+    world = a_world(partner, columns=["email"], notices_to="/privacy")
+    job = deliver_unknown(world, waking)
+    decisions.reconcile(job, Status.FAILED)
+    suppress(world.tenant, external_id=ID)
+    erasure = erase(world.tenant, external_id="000004")
+    assert collect_notices(world) == []
+    PrivacyRequest.objects.update(process_at=None)  # as after COMMIT_MARGIN
+    decisions.correct_to_delivered(now(job))
+    assert [each["identifiers"] for each in collect_notices(world)] == [[{"email": ADDRESS}]]
+    assert erasure.status == "NeedsAttention"
+
+
+@pytest.mark.parametrize("pgp_keys", ["", PUBLIC_KEY], ids=["plain", "encrypted"])
+def test_email_notice_is_encrypted_if_files_are(
+    partner: PartnerAccount, waking: Waking, settings: Any, pgp_keys: str
+) -> None:
+    world = a_world(partner, columns=["email"], notices_to="dpo@example.com", pgp_keys=pgp_keys)
+    deliver(world, waking)
+    erase(world.tenant, external_id=ID)
+    settings.EMAIL_BACKEND = "exports.notifications.connections.BoundedEmailBackend"
+    with MailServer() as server:
+        for name, value in mail_options(server.url).items():
+            setattr(settings, name, value)
+        process_requests()
+        (mail,) = server.mails
+    assert mail["To"] == "dpo@example.com"
+    assert (ADDRESS in mail.as_string()) == (not pgp_keys)
+    if pgp_keys:
+        (attachment,) = mail.iter_attachments()
+        assert read_encrypted(attachment.get_content())["identifiers"] == [{"email": ADDRESS}]
+
+
+def test_webhook_notice_is_signed_and_encrypted(partner: PartnerAccount, waking: Waking) -> None:
+    with WebhookReceiver() as receiver:
+        world = a_world(partner, columns=["email"], notices_to=receiver.url, pgp_keys=PUBLIC_KEY)
+        receiver.secret = issue_secret(a_subscription(world.tenant, url=receiver.url), "api")
+        deliver(world, waking)
+        erase(world.tenant, external_id=ID)
+        process_requests()
+    (event,) = receiver.events
+    assert (event["type"], list(event["data"])) == ("person.Erasure", ["pgp_message"])
+    assert read_encrypted(base64.b64decode(event["data"]["pgp_message"]))["identifiers"] == [{"email": ADDRESS}]
+
+
+def test_notice_with_an_expired_key_becomes_a_task(
+    partner: PartnerAccount, waking: Waking, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    world = a_world(partner, notices_to="/privacy", pgp_keys=PUBLIC_KEY)
+    deliver(world, waking)
+    monkeypatch.setattr("exports.files.encryption.find_usable_keys", lambda _keys: [])
+    request = suppress(world.tenant, external_id=ID)
+    assert collect_notices(world) == []
+    assert "PGP key" in request.notices.get().problem
+
+
+class Unavailable(BaseHTTPRequestHandler):
+    """Counts requests and refuses them."""
+
+    def do_POST(self) -> None:
+        self.server.events.append(self.rfile.read(int(self.headers["Content-Length"])))  # type: ignore[attr-defined]
+        self.send_error(503)
+
+
+def test_failing_partner_is_tried_once_per_round(partner: PartnerAccount, waking: Waking) -> None:
+    with WebhookReceiver(Unavailable) as receiver:
+        world = a_world(partner, notices_to=receiver.url)
+        deliver(world, waking)
+        for person in (ID, "000004", "000005"):
+            suppress(world.tenant, external_id=person)
+        for tries in (1, 2):
+            PrivacyNotice.objects.update(due_at=ClockTimestamp())
+            process_requests()
+            assert len(receiver.events) == tries
+    assert PrivacyNotice.objects.filter(problem__contains="503").count() == 3

@@ -1,0 +1,91 @@
+"""A CRM reports objections and erasures, and fetches disclosure lists."""
+
+import uuid
+from typing import Any
+
+import pytest
+
+from exports.models import Contact, PrivacyRequest
+from tests.support.factories import ContactFactory, TenantFactory
+from tests.support.people import Caller, a_caller
+from tests.support.privacy import (
+    ALIASES,
+    deliver,
+    process_requests,
+    suppress,
+)
+from tests.support.routing import RoleClient
+from tests.support.worker import Waking
+from tests.support.world import World
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
+
+ID, ADDRESS = "000003", "person3@example.org"
+URL = "/api/v1/privacy-requests/"
+
+
+@pytest.fixture
+def crm(world: World) -> Caller:
+    return a_caller(world.tenant, verbs=["privacy"])
+
+
+def post(caller: Caller, path: str = "", **body: Any) -> Any:
+    return RoleClient().post(URL + path, body, content_type="application/json", headers=caller.headers)
+
+
+def get(caller: Caller, path: str = "") -> Any:
+    return RoleClient().get(URL + path, headers=caller.headers)
+
+
+@pytest.mark.parametrize("kind", ["Objection", "Erasure"])
+def test_request_suppresses_and_returns_the_disclosure_list(
+    world: World, waking: Waking, crm: Caller, kind: str
+) -> None:
+    job = deliver(world, waking)
+    body = {"id": str(uuid.uuid4()), "kind": kind, "email": ADDRESS.upper()}
+    created = post(crm, **body)
+    assert created.status_code == 201
+    assert [each["export_id"] for each in created.json()["disclosures"]] == [str(job.id)]
+    assert ADDRESS not in world.final(deliver(world, waking)).read_text()
+    assert Contact.objects.filter(external_id=ID).exists() == (kind == "Objection")
+
+    replay = post(crm, **body)
+    assert (replay.status_code, replay.json()) == (200, created.json())
+    assert post(crm, **body | {"email": "person4@example.org"}).json()["code"] == "IdReused"
+    assert post(crm, "search/", external_id=ID).json()["disclosures"] == created.json()["disclosures"]
+    process_requests()
+    assert get(crm, f"{body['id']}/").json()["status"] == "NeedsAttention"
+    assert [each["id"] for each in get(crm).json()["results"]] == [body["id"]]
+
+
+def test_erasure_by_shared_address_needs_confirmation(world: World, crm: Caller) -> None:
+    spouse = ContactFactory.create(tenant=world.tenant, email=ADDRESS)
+    refused = post(crm, kind="Erasure", email=ADDRESS).json()
+    assert refused["code"] == "ConfirmationRequired"
+    assert [each["external_id"] for each in refused["matches"]] == [ID, spouse.external_id]
+    assert not PrivacyRequest.objects.exists()
+    assert post(crm, kind="Erasure", email=ADDRESS, contacts=[spouse.id]).status_code == 201
+    assert list(Contact.all_objects.filter(external_id=None)) == [spouse]
+
+
+def test_invalid_requests_record_nothing(crm: Caller) -> None:
+    other = ContactFactory.create(email=ADDRESS)
+    bodies: list[dict[str, Any]] = [
+        {},
+        {"email": "n/a"},
+        {"email": ADDRESS, "contacts": [other.id]},
+        {"email": ADDRESS, "name": "x"},
+    ]
+    assert {post(crm, kind="Erasure", **body).status_code for body in bodies} == {400}
+    assert not PrivacyRequest.objects.exists()
+
+
+def test_endpoints_check_scope_and_tenant(world: World) -> None:
+    request = suppress(world.tenant, external_id=ID)
+    unscoped, outsider = a_caller(world.tenant), a_caller(TenantFactory.create(), verbs=["privacy"])
+    responses = get(unscoped), get(unscoped, f"{request.id}/"), post(unscoped), post(unscoped, "search/")
+    assert {each.status_code for each in responses} == {403}
+    assert get(outsider).json()["results"] == []
+    assert get(outsider, f"{request.id}/").status_code == 404
+    assert post(outsider, "search/", email=ADDRESS).json()["matches"] == []
+    assert post(outsider, f"?tenant={world.tenant.slug}", kind="Erasure", email=ADDRESS).status_code == 404

@@ -1,0 +1,72 @@
+"""Beat as it runs in a deployment: twice, through an outage of the broker, and before a queue that nobody empties."""
+
+from datetime import timedelta
+from functools import partial
+from pathlib import Path
+
+import pytest
+import redis
+from django.utils import timezone
+
+from config import celery
+from config.celery import BoundedScheduler, app
+from config.dev.stack import Stack
+from exports.models import ExportJob, Schedule
+from tests.integration.queue.test_heartbeats import a_celery
+from tests.support.faults.relay import Doors, Relay
+from tests.support.people import a_destination, a_schedule, a_tenant
+from tests.support.processes import behind, worker_environment
+from tests.support.waiting import blocked_by, held_tables, until
+
+
+@pytest.mark.processes
+@pytest.mark.django_db(transaction=True)
+def test_beat_goes_on_after_an_outage_of_the_broker(stack: Stack, spool: Path, empty_broker: redis.Redis) -> None:
+    with Relay("127.0.0.1", stack.broker.port) as relay:
+        environment = worker_environment(behind(relay, stack.broker.url()), spool)
+        with a_celery(environment, spool.parent / "beat.log", "beat", "--pidfile=", ready="beat_started") as beat:
+            until(lambda: empty_broker.llen("maintenance") > 0)
+            relay.set_doors(Doors.RESET)
+            relay.cut()
+            beat.until(lambda: beat.read_output().count("periodic_task_not_sent") > 1)
+            before = empty_broker.llen("maintenance")
+            relay.set_doors(Doors.OPEN)
+            beat.until(lambda: empty_broker.llen("maintenance") > before + 3)
+
+
+@pytest.mark.processes
+@pytest.mark.django_db(transaction=True)
+@pytest.mark.usefixtures("empty_broker")
+def test_two_beats_and_three_restarts_across_a_due_time_make_one_export(stack: Stack, spool: Path) -> None:
+    due_at = timezone.now() + timedelta(seconds=5)
+    schedule = a_schedule(a_destination(a_tenant()), next_run_at=due_at)
+    environment, logs = worker_environment(stack.broker.url(), spool, "api"), spool.parent
+    a_beat = partial(a_celery, environment, ready="beat_started")
+    a_worker = partial(a_celery, environment, ready="ready.")
+    on_bulk = ("worker", "-Q", "bulk", "-c", "2", "--without-gossip", "--without-mingle")
+
+    with a_beat(logs / "beat-1", "beat", "--pidfile="), a_beat(logs / "beat-2", "beat", "--pidfile="):
+        with a_worker(logs / "1", *on_bulk):
+            pass  # killed before the time has come
+        with held_tables() as holder, a_worker(logs / "2", *on_bulk) as worker:
+            worker.until(lambda: bool(blocked_by(holder)))  # killed while it creates the export
+        with a_worker(logs / "3", *on_bulk) as worker:
+            worker.until(schedule.runs.exists)
+        Schedule.objects.update(next_run_at=due_at)  # as after a clock was set back
+        with a_worker(logs / "4", *on_bulk) as worker:
+            worker.until(Schedule.objects.exclude(next_run_at=due_at).exists)
+
+    assert ExportJob.objects.get().id == schedule.export_id(due_at)
+
+
+def test_beat_adds_nothing_to_a_queue_that_nobody_empties(
+    empty_broker: redis.Redis, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(celery, "MOST_WAITING", 3)
+    beat = BoundedScheduler(app)
+    for _ in range(10):
+        beat.apply_async(beat.schedule["heartbeat_exports"], producer=beat.producer, advance=False)
+        beat.apply_async(beat.schedule["sweep"], producer=beat.producer, advance=False)
+    beat.close()
+
+    assert [empty_broker.llen(queue) for queue in ("exports", "maintenance")] == [3, 3]

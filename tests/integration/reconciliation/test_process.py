@@ -1,0 +1,54 @@
+"""The process that visits partners, as a deployment runs it: under its own login, on a queue of its own."""
+
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from config.dev.processes import PROJECT
+from config.dev.stack import Stack
+from exports.contracts.connection_report import ConnectionReport
+from exports.models import ConnectionTest, DestinationContract
+from tests.integration.reconciliation.conftest import MakePlace
+from tests.support.plugins.fixtures import empty_broker
+from tests.support.processes import Process, worker_environment
+from tests.support.stages import ALIASES
+
+__all__ = ["empty_broker"]
+
+pytestmark = [pytest.mark.processes, pytest.mark.django_db(transaction=True, databases=ALIASES)]
+
+
+@pytest.fixture
+def environment(stack: Stack, key: str, tmp_path: Path) -> dict[str, str]:
+    """Return what such a process is told."""
+    extra = {"CREDENTIAL_KEYS": key, "EXPORT_ALLOWED_NETWORKS": "127.0.0.0/8"}
+    return worker_environment(stack.broker.url(), tmp_path / "none", "acknowledger", **extra)
+
+
+@pytest.mark.usefixtures("empty_broker")
+def test_a_worker_runs_requested_connection_tests_without_beat(
+    environment: dict[str, str], make_place: MakePlace, tmp_path: Path
+) -> None:
+    contract = DestinationContract.objects.get(destination=make_place().destination)
+    command = [sys.executable, "-m", "celery", "-A", "config", "--quiet", "worker", "-Q", "acknowledgments", "-c", "2"]
+    worker = Process(command, environment, tmp_path / "log")
+    try:
+        worker.wait_for("ready.")
+        for _ in range(2):
+            test = ConnectionTest.objects.create(contract=contract, requested_by="user:ann")
+            worker.until(ConnectionTest.objects.filter(id=test.id, finished_at__isnull=False).exists)
+            test.refresh_from_db()
+            assert ConnectionReport.model_validate(test.report).problem == ""
+    finally:
+        worker.end()
+
+
+def test_the_command_visits_without_a_worker(environment: dict[str, str], make_place: MakePlace) -> None:
+    place = make_place()
+    command = [sys.executable, "manage.py", "visit_partners", "--once"]
+    subprocess.run(command, cwd=PROJECT, env=environment, check=True, timeout=60)
+
+    place.destination.refresh_from_db()
+    assert place.destination.visited_at is not None

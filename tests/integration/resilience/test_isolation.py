@@ -1,0 +1,150 @@
+"""A failing partner or broker does not stop other exports. The processes are real, with their default timings."""
+
+import asyncio
+import signal
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
+from datetime import timedelta
+from pathlib import Path
+
+import asyncssh
+import pytest
+import redis
+from django.utils import timezone
+
+from config.dev.partner import PartnerAccount
+from exports import tasks
+from exports.models import ExportAttemptEvent, ExportJob, Hold, OutboxMessage
+from exports.queue import broker_loss, dispatcher, holds
+from exports.states import HoldCause, Status
+from tests.support.console.pages import one_of, text_of
+from tests.support.factories import ExportFactory
+from tests.support.people import a_caller
+from tests.support.routing import role
+from tests.support.services import Services
+from tests.support.sftp.flaky_server import PASSWORD, Behaviour, Files, run_breaking_server
+from tests.support.waiting import until
+from tests.support.world import World, a_world, now
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "dispatcher"])
+
+NO_SPACE = "No space left on device"
+
+
+@dataclass
+class FullDisk:
+    """A partner whose server rejects every write until `free` is called."""
+
+    world: World
+    behaviour: Behaviour
+
+    def free(self) -> None:
+        self.behaviour.before = None
+
+    def stall_four_exports(self) -> list[ExportJob]:
+        """Start one export for each thread of the worker, and reject their writes once all four are authorized."""
+        jobs = [self.world.queued() for _ in range(4)]
+        dispatcher.run_once(10, "dispatcher")
+        refused = ExportAttemptEvent.objects.filter(detail__contains=NO_SPACE).values("job_id").distinct()
+        until(lambda: refused.count() == 4 and Hold.objects.filter(cause=HoldCause.REFUSED).exists())
+        return jobs
+
+
+@pytest.fixture
+def full_disk(tmp_path: Path, partner: PartnerAccount) -> Iterator[FullDisk]:
+    async def refuse_writes(request: str, _files: Files) -> None:
+        if request == "open" and behaviour.requests.count("open") == 4:
+            all_started.set()
+        if request == "write":
+            await all_started.wait()
+            raise asyncssh.SFTPFailure(NO_SPACE)
+
+    all_started = asyncio.Event()
+    behaviour = Behaviour(before=refuse_writes)
+    with run_breaking_server(tmp_path / "full", behaviour) as server:
+        account = replace(partner, password=PASSWORD, directory=server.root)
+        yield FullDisk(a_world(account, port=server.contract.port, host_keys=server.contract.host_keys), behaviour)
+
+
+@pytest.mark.processes
+def test_full_disk_is_reported_and_does_not_block_other_partners(
+    full_disk: FullDisk, world: World, services: Services
+) -> None:
+    worker = services.start("worker")
+    stalled = full_disk.stall_four_exports()
+
+    other = world.queued()
+    dispatcher.run_once(10, "dispatcher")
+    until(world.final(other).exists, 10)
+
+    crm = a_caller(full_disk.world.tenant)
+    assert NO_SPACE in crm.get(f"{stalled[0].id}/").json()["held"]["reason"]
+    assert [NO_SPACE in row["held"]["reason"] for row in crm.get().json()["results"]] == [True] * 4
+    assert NO_SPACE in text_of(one_of("Export viewers", full_disk.world.tenant).get("/admin/"))
+
+    # A shutdown waits for the deliveries outside the pool, too.
+    worker.send(signal.SIGTERM)
+    full_disk.free()
+    assert worker.wait(60) == 0
+    assert {now(job).status for job in stalled} == {Status.COMPLETED}
+    assert full_disk.behaviour.published == {world.final(job).name: 1 for job in stalled}
+
+
+@pytest.mark.soak
+@pytest.mark.processes
+def test_exports_resume_within_a_minute_after_a_worker_restart(full_disk: FullDisk, services: Services) -> None:
+    worker = services.start("worker", "beat", "dispatcher", EXPORT_DRAIN_SECONDS="1")
+    full_disk.stall_four_exports()
+    waiting = full_disk.world.queued()
+    worker.wait_for("export_held")
+    worker.send(signal.SIGTERM)
+    assert worker.wait() == 0
+    services.start("worker")
+
+    full_disk.free()
+
+    until(full_disk.world.final(waiting).exists, 60)
+
+
+@pytest.mark.parametrize(("renewed_seconds_ago", "is_open"), [(5, True), (35, False)])
+def test_refused_hold_lasts_only_while_a_worker_retries(renewed_seconds_ago: int, *, is_open: bool) -> None:
+    lease = timezone.now() + timedelta(seconds=60 - renewed_seconds_ago)
+    job = ExportFactory.create(status=Status.DELIVERING, lease_expires_at=lease)
+    holds.hold_destination(job.destination_id, HoldCause.REFUSED, NO_SPACE, "worker", "worker")
+    Hold.objects.update(until=timezone.now())
+
+    holds.run_once("worker")
+
+    assert Hold.objects.filter(ended_at=None).exists() is is_open
+
+
+@pytest.mark.parametrize("loss", [("FLUSHALL",), ("SET", broker_loss.RUN_ID_KEY, "the previous server")])
+def test_broker_loss_wakes_queued_exports_once(loss: tuple[str, ...], world: World, empty_broker: redis.Redis) -> None:
+    def count_wake_ups() -> int:
+        with role("worker"):
+            tasks.wake_after_broker_loss()
+        return OutboxMessage.objects.count()
+
+    assert count_wake_ups() == 0
+    world.queued()
+    assert count_wake_ups() == 1
+    empty_broker.execute_command(*loss)  # type: ignore[no-untyped-call]
+    assert count_wake_ups() == 2
+    assert count_wake_ups() == 2
+
+
+@pytest.mark.soak
+@pytest.mark.processes
+def test_exports_are_delivered_within_30_seconds_after_redis_loses_its_data(
+    world: World, services: Services, empty_broker: redis.Redis
+) -> None:
+    worker = services.start("worker", "beat", "dispatcher")
+    until(lambda: empty_broker.get(broker_loss.RUN_ID_KEY) not in (None, b"waking"))
+    worker.send(signal.SIGSTOP)
+    jobs = [world.queued() for _ in range(12)]
+    until(lambda: not OutboxMessage.objects.filter(published_at=None).exists())
+
+    empty_broker.flushall()
+    worker.send(signal.SIGCONT)
+
+    until(lambda: all(world.final(job).exists() for job in jobs), 30)

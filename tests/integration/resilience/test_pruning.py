@@ -1,0 +1,124 @@
+"""The retention command deletes old working data, and keeps history and everything still in use."""
+
+from datetime import datetime, timedelta
+
+import pytest
+from allauth.usersessions.models import UserSession
+from django.contrib.sessions.models import Session
+from django.db import DatabaseError
+from django.db.models import Model
+from django.utils import timezone
+
+from exports.models import (
+    ConnectionTest,
+    ContractDecision,
+    DestinationContract,
+    DestinationSecret,
+    ExportAttemptEvent,
+    ExportJob,
+    FeedEvent,
+    Hold,
+    OutboxMessage,
+    RefusedEvent,
+    Subscription,
+)
+from exports.notifications.feed import number_events
+from exports.operations.audit import audit
+from exports.operations.pruning import prune
+from exports.states import Approval, EventKind, HoldCause
+from tests.support import decisions, stages
+from tests.support.factories import ContractFactory, DestinationFactory
+from tests.support.people import a_person
+from tests.support.services import Services
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
+
+Expectations = dict[Model, bool]
+"""For each row, whether it must survive."""
+
+
+def days_ago(days: int) -> datetime:
+    return timezone.now() - timedelta(days=days)
+
+
+def add_exports() -> Expectations:
+    place = stages.a_place()
+    old, unsent, retried, abandoned = (decisions.delivered(place) for _ in range(4))
+    queued = stages.queued(place)
+    ExportJob.objects.update(created_at=days_ago(91))
+    OutboxMessage.objects.exclude(job_id=unsent.id).update(published_at=days_ago(8))
+    FeedEvent.objects.update(recorded_at=days_ago(91))
+    recent = decisions.delivered(place)
+    OutboxMessage.objects.filter(job_id=recent.id).update(published_at=days_ago(6))
+    number_events()
+    events = {event.job_id: event for event in FeedEvent.objects.all()}
+    messages = {message.job_id: message for message in OutboxMessage.objects.all()}
+    webhook = Subscription.objects.create(tenant=place.tenant, channel="webhook", url="https://crm.example/hook")
+    Subscription.objects.update(cursor=events[old.id].number, newest=events[unsent.id].number)
+    RefusedEvent.objects.create(subscription=webhook, event=events[retried.id], since=days_ago(91), due_at=days_ago(0))
+    RefusedEvent.objects.create(subscription=webhook, event=events[abandoned.id], since=days_ago(91))
+    return {
+        messages[old.id]: False,
+        **{messages[job.id]: True for job in (unsent, queued, recent)},
+        **{events[job.id]: False for job in (old, abandoned)},
+        **{events[job.id]: True for job in (unsent, retried, recent)},
+        webhook.secrets.create(ciphertext=b"", ends_at=days_ago(1)): False,
+        webhook.secrets.create(ciphertext=b"", ends_at=days_ago(-1)): True,
+        webhook.secrets.create(ciphertext=b""): True,
+        Hold.objects.create(cause=HoldCause.FULL, ended_at=days_ago(8), released_at=days_ago(8)): False,
+        Hold.objects.create(cause=HoldCause.PAUSED, ended_at=days_ago(8), released_at=days_ago(8)): True,
+        **dict.fromkeys(ExportAttemptEvent.objects.all(), True),
+    }
+
+
+def add_sessions() -> Expectations:
+    rows: Expectations = {}
+    for key, days in (("expired", 1), ("current", -1)):
+        rows[Session.objects.create(session_key=key, expire_date=days_ago(days))] = key == "current"
+        rows[UserSession.objects.create(session_key=key, user=a_person(), ip="127.0.0.1")] = key == "current"
+    return rows
+
+
+def add_contracts() -> Expectations:
+    destination = DestinationFactory.create()
+
+    def approve(days: int) -> tuple[DestinationContract, DestinationSecret]:
+        secret = destination.secrets.create(ciphertext=b"", created_at=days_ago(days))
+        terms = {"credential_id": str(secret.id)}
+        contract = ContractFactory.create(destination=destination, terms=terms, created_at=days_ago(days))
+        ContractDecision.objects.create(
+            contract=contract,
+            decision=Approval.CONFIRMED,
+            proposed_by=contract.created_by,
+            decided_by="user:bob",
+            decided_at=days_ago(days),
+        )
+        return contract, secret
+
+    contract, of_unknown_export = approve(300)
+    unknown = decisions.unknown(stages.a_place())
+    ExportAttemptEvent.objects.filter(job_id=unknown.id, kind=EventKind.CLAIMED).update(detail=str(contract.id))
+    return {
+        of_unknown_export: True,
+        approve(200)[1]: False,
+        approve(100)[1]: True,  # superseded only yesterday
+        approve(1)[1]: True,
+        ConnectionTest.objects.create(contract=contract, finished_at=days_ago(50)): False,
+        ConnectionTest.objects.create(contract=contract, finished_at=days_ago(40)): True,
+    }
+
+
+@pytest.mark.processes
+def test_retention_command_prunes_only_unneeded_rows(services: Services) -> None:
+    expected = add_exports() | add_sessions() | add_contracts()
+
+    status, output = services.manage("retention", "remove_expired", "--once")
+
+    assert status == 0, output
+    assert {row: type(row)._base_manager.filter(pk=row.pk).exists() for row in expected} == expected
+    assert [str(finding) for finding in audit("auditor") if finding.rule.is_violation] == []
+
+
+def test_pruning_requires_the_retention_role() -> None:
+    with pytest.raises(DatabaseError, match="may not prune"):
+        prune()

@@ -1,0 +1,163 @@
+"""Which observations freeze exports, and what the freeze prevents."""
+
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import replace
+from typing import Any
+from uuid import uuid4
+
+import pytest
+import redis
+from django.db import DatabaseError, connections
+from django.db.models import F
+
+from config.dev.directory import LOOPBACK, find_free_port, is_ready
+from exports.actions import run_schedules
+from exports.actions.holds import Ending, NotByPeople, end_hold
+from exports.database.rewinds import MARK_KEY, check_for_rewind
+from exports.models import DatabaseIdentity, DatabaseRewind, ExportJob
+from exports.states import Authorization, Status
+from tests.support import stages
+from tests.support.heartbeats import EVERYBODY, seen
+from tests.support.people import a_schedule
+from tests.support.recovery import recover
+from tests.support.rewinds import lose_an_hour, rewind_database
+from tests.support.routing import RoleClient
+from tests.support.services import Services
+from tests.support.waiting import until
+from tests.support.worker import Waking, standing_at
+from tests.support.world import World, expire, now
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
+
+
+@pytest.fixture(autouse=True)
+def _restore_identity(transactional_db: None) -> Iterator[None]:  # noqa: ARG001 - runs before the tables are emptied
+    yield
+    check_for_rewind("worker")
+
+
+def detect() -> list[str]:
+    check_for_rewind("worker")
+    return [signal for rewind in DatabaseRewind.objects.all() for signal in rewind.signals]
+
+
+@pytest.mark.parametrize("is_synchronous", [False, True])
+@pytest.mark.parametrize("signal", ["system_identifier", "timeline", "table_oid", "high_water_mark"])
+def test_synchronous_replication_waives_only_the_timeline(signal: str, settings: Any, *, is_synchronous: bool) -> None:
+    settings.EXPORTS = replace(settings.EXPORTS, synchronous_replication=is_synchronous)
+    if signal == "high_water_mark":
+        lose_an_hour()
+    else:
+        DatabaseIdentity.objects.update(**{signal: F(signal) + 1})
+
+    expected = [] if is_synchronous and signal == "timeline" else [signal]
+    assert detect() == expected
+    assert detect() == expected
+
+
+@pytest.mark.parametrize(
+    "mark",
+    [None, b"\x80garbage", f'{{"installation_id": "{uuid4()}", "checked_at": "2999-01-01T00:00:00Z"}}'],
+    ids=["missing", "invalid", "another installation"],
+)
+def test_unusable_mark_does_not_freeze(mark: bytes | str | None, empty_broker: redis.Redis) -> None:
+    lose_an_hour()
+    empty_broker.delete(MARK_KEY)
+    if mark is not None:
+        empty_broker.set(MARK_KEY, mark)
+    assert detect() == []
+
+
+def test_rewind_during_a_redis_outage_is_detected_afterwards(empty_broker: redis.Redis) -> None:
+    lose_an_hour()
+    empty_broker.acl_setuser("default", enabled=True, commands=["-get"])
+    try:
+        assert detect() == []
+    finally:
+        empty_broker.acl_setuser("default", enabled=True, commands=["+get"])
+    assert detect() == ["high_water_mark"]
+
+
+def test_concurrent_checks_record_one_rewind() -> None:
+    def check_repeatedly(_: int) -> None:
+        for _round in range(10):
+            check_for_rewind("worker")
+        connections.close_all()
+
+    lose_an_hour()
+    with ThreadPoolExecutor(8) as pool:
+        list(pool.map(check_repeatedly, range(8)))
+    assert detect() == ["high_water_mark"]
+
+
+@pytest.mark.processes
+def test_first_connection_of_a_process_detects_the_rewind(services: Services) -> None:
+    lose_an_hour()
+    assert services.manage("worker", "sweep", "--once")[0] == 0
+    assert DatabaseRewind.objects.exists()
+
+
+@pytest.mark.soak
+@pytest.mark.processes
+def test_frozen_installation_counts_as_started_although_it_is_not_ready(services: Services) -> None:
+    port = find_free_port()
+    lose_an_hour()
+    services.start("web", GUNICORN_CMD_ARGS=f"--bind {LOOPBACK}:{port}")
+    until(lambda: not is_ready(LOOPBACK, port) and DatabaseRewind.objects.exists())
+
+    seen(*EVERYBODY)
+
+    until(lambda: is_ready(LOOPBACK, port))
+    assert RoleClient().get("/healthz/ready").status_code == 503
+
+
+def test_running_attempt_is_not_authorized(world: World, waking: Waking) -> None:
+    job = world.queued()
+    with standing_at("authorize.before") as stand:
+        running = waking.start(job)
+        stand.wait()
+        rewind_database()
+    running.result()
+
+    assert now(job).delivery_authorized_at is None
+    assert world.arrived() == []
+
+
+def test_tables_restored_under_an_open_session_refuse_authorization() -> None:
+    place = stages.a_place()
+    job = stages.running(place)
+    DatabaseIdentity.objects.update(table_oid=F("table_oid") + 1)
+    assert stages.authorize(job, place) is Authorization.FROZEN
+
+
+@pytest.mark.parametrize(("is_rewound", "status"), [(False, Status.FAILED), (True, Status.OUTCOME_UNKNOWN)])
+def test_missing_publish_record_proves_nothing_after_a_rewind(
+    world: World, waking: Waking, status: Status, *, is_rewound: bool
+) -> None:
+    job = world.queued()
+    with standing_at("delivery.before_write") as stand:
+        waking.start(job)
+        stand.wait()
+        if is_rewound:
+            rewind_database()
+        expire(job)
+        recover()
+        assert now(job).status == status
+
+
+def test_schedules_do_not_run_while_frozen(world: World) -> None:
+    schedule = a_schedule(world.destination)
+    rewind_database()
+    assert not run_schedules.run_next(schedule.id, "api")
+    assert not ExportJob.objects.exists()
+
+
+def test_freeze_cannot_be_ended_like_other_holds() -> None:
+    ending = Ending(hold_id=rewind_database().hold_id, ended_by="user:ann", reason="in a hurry")
+    assert end_hold(ending, using="api") == NotByPeople()
+
+
+def test_read_only_role_cannot_freeze() -> None:
+    with pytest.raises(DatabaseError, match="may not check for rewinds"):
+        check_for_rewind("auditor")

@@ -1,0 +1,177 @@
+"""Real failovers and restores under running processes, evaluated by the files at the partner."""
+
+import json
+import uuid
+from collections import Counter
+from collections.abc import Callable, Iterator
+from pathlib import Path
+
+import pytest
+from django.db.models.functions import Now
+
+from config.dev.partner import PartnerAccount
+from config.dev.stack import Stack
+from exports.models import DatabaseRewind, ExportJob, OutboxMessage, RewindScan, Schedule
+from exports.states import Status
+from tests.support.console.pages import signed_in, text_of
+from tests.support.people import a_caller, a_person, a_schedule, an_export
+from tests.support.rewinds import REVIEW_URL, decide, finish
+from tests.support.routing import RoleClient
+from tests.support.servers.clusters import Cluster, run_program, use_cluster
+from tests.support.services import Services
+from tests.support.waiting import until
+from tests.support.world import World, agree, now
+
+pytestmark = [pytest.mark.processes, pytest.mark.django_db(transaction=True, databases=["default", "api"])]
+
+Restore = Callable[[], None]
+Backup = Callable[[Cluster, Path], Restore]
+
+
+@pytest.fixture
+def cluster(stack: Stack, world: World) -> Iterator[Cluster]:  # noqa: ARG001 - the copy must contain the world
+    with use_cluster(stack) as cluster:
+        yield cluster
+
+
+def lagging_replica(cluster: Cluster, _directory: Path) -> Restore:
+    standby = cluster.add_standby()
+    standby.configure("primary_conninfo", "")
+    until(lambda: cluster.primary.query("SELECT count(*) FROM pg_stat_replication") == 0)
+
+    def promote() -> None:
+        cluster.primary.crash()
+        assert standby.query("SELECT pg_promote()")
+        cluster.switch_to(standby)
+
+    return promote
+
+
+def dump(cluster: Cluster, directory: Path) -> Restore:
+    """Restore in place, which leaves the running processes' sessions open."""
+    file = directory / "exports.dump"
+    run_program("pg_dump", "--format=custom", "--file", file, cluster.primary.conninfo)
+    return lambda: run_program("pg_restore", "--clean", "--dbname", cluster.primary.conninfo, file)
+
+
+def data_directory_copy(cluster: Cluster, _directory: Path) -> Restore:
+    copy = cluster.copy_data_directory()
+
+    def restore() -> None:
+        cluster.primary.stop()
+        copy.start()
+        cluster.switch_to(copy)
+
+    return restore
+
+
+def count_publications(stack: Stack, world: World) -> Counter[str]:
+    """Return how often the partner's server saw each final name appear."""
+    events = [json.loads(line) for line in stack.partner.journal.read_text().splitlines()]
+    paths = [Path(event["path"]) for event in events if event["did"] in ("renamed", "replaced")]
+    return Counter(path.name for path in paths if path.parent == world.inbox)
+
+
+def count_completed() -> int:
+    return ExportJob.objects.filter(status=Status.COMPLETED).count()
+
+
+@pytest.mark.parametrize(
+    ("back_up", "signals"),
+    [
+        (lagging_replica, ["timeline", "high_water_mark"]),
+        pytest.param(dump, ["table_oid", "high_water_mark"], marks=pytest.mark.soak),
+        pytest.param(data_directory_copy, ["high_water_mark"], marks=pytest.mark.soak),
+    ],
+)
+def test_rewind_freezes_before_anything_is_sent(
+    back_up: Backup, signals: list[str], *, world: World, cluster: Cluster, services: Services, tmp_path: Path
+) -> None:
+    delivered = an_export(world.destination)
+    cancelled = an_export(world.destination)
+    restore = back_up(cluster, tmp_path)
+    crm = a_caller(world.tenant, verbs=["cancel"])
+    assert crm.post({"request_id": uuid.uuid4()}, f"{cancelled.id}/cancellation-requests/").status_code == 201
+    worker = services.start("worker", "dispatcher")
+    worker.until(lambda: now(delivered).status == Status.COMPLETED)
+    world.final(delivered).unlink()  # The partner collects the file, so its name no longer prevents a second one.
+
+    restore()
+
+    worker.wait_for("database_rewind_detected")
+    until(lambda: not OutboxMessage.objects.filter(published_at=None).exists())
+    worker.until(lambda: worker.read_output().count("export_held") >= 2)
+    assert world.arrived() == []
+    assert {now(delivered).status, now(cancelled).status} == {Status.QUEUED}
+    assert DatabaseRewind.objects.get().signals == signals
+    assert RoleClient().get("/healthz/ready").json()["checks"]["database_history"] == "unavailable"
+    status, output = services.manage("auditor", "audit_exports")
+    assert status == 1
+    assert "rewind_not_reviewed" in output
+
+
+@pytest.mark.soak
+def test_review_after_failover_repeats_no_run_and_reuses_no_number(
+    stack: Stack, partner: PartnerAccount, world: World, *, cluster: Cluster, services: Services, tmp_path: Path
+) -> None:
+    agree(world.destination, partner, file_name="people-{nnn}.csv")
+    a_schedule(world.destination)
+    restore = lagging_replica(cluster, tmp_path)
+    worker = services.start("worker", "dispatcher", "beat", "bulk", "partners")
+    worker.until(lambda: count_completed() == 1)
+
+    restore()
+
+    until(RewindScan.objects.filter(files=["people-001.csv"]).exists)
+    (world.inbox / "people-001.csv").unlink()
+    new = an_export(world.destination)
+    administrator = signed_in(a_person(is_superuser=True))
+    assert "Scheduled run" in text_of(administrator.get(REVIEW_URL))
+    decide(administrator, {"others": "drop"})
+    assert finish(administrator).status_code == 302
+
+    worker.until(lambda: count_completed() == 1 and Schedule.objects.filter(next_run_at__gt=Now()).exists())
+    assert ExportJob.objects.get() == new
+    assert count_publications(stack, world) == {"people-001.csv": 1, "people-002.csv": 1}
+    assert services.manage("auditor", "audit_exports")[0] == 0
+
+
+@pytest.mark.soak
+def test_restart_and_crash_do_not_freeze(world: World, cluster: Cluster, services: Services) -> None:
+    worker = services.start("worker", "dispatcher", "beat")
+    for count, interrupt in enumerate((cluster.primary.stop, cluster.primary.crash, cluster.primary.crash), start=1):
+        interrupt()
+        cluster.primary.start()
+        cluster.switch_to(cluster.primary)
+        an_export(world.destination)
+        worker.until(lambda: count_completed() == count)  # noqa: B023 - called within the iteration
+
+    assert len(world.arrived()) == 3
+    assert not DatabaseRewind.objects.exists()
+
+
+@pytest.mark.soak
+def test_synchronous_failover_under_load_delivers_each_export_once(
+    stack: Stack, world: World, cluster: Cluster, services: Services
+) -> None:
+    standby = cluster.add_standby()
+    cluster.primary.configure("synchronous_standby_names", "*")
+    until(lambda: cluster.primary.query("SELECT sync_state FROM pg_stat_replication") == "sync")
+    timings = {"EXPORT_LEASE_SECONDS": "15", "EXPORT_RENEW_SECONDS": "3", "EXPORT_RECOVER_EVERY_SECONDS": "1"}
+    services.start("worker", "beat", EXPORT_SYNCHRONOUS_REPLICATION="true", **timings)
+    jobs = [an_export(world.destination) for _ in range(200)]
+    services.start("dispatcher")
+    until(lambda: count_completed() >= 30, 60)
+
+    cluster.primary.crash()
+    assert standby.query("SELECT pg_promote()")
+    assert len(world.arrived()) < len(jobs)
+    cluster.switch_to(standby)
+
+    unfinished = ExportJob.objects.filter(status__in=(Status.QUEUED, Status.RUNNING, Status.DELIVERING))
+    until(lambda: not unfinished.exists(), 120)
+    assert list(ExportJob.objects.exclude(status=Status.COMPLETED).values_list("status", "failure_reason")) == []
+    assert count_publications(stack, world) == {world.final(job).name: 1 for job in jobs}
+    assert all(world.arrived_as_recorded(job) for job in jobs)
+    assert not DatabaseRewind.objects.exists()
+    assert services.manage("auditor", "audit_exports")[0] == 0

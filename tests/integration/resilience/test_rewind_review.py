@@ -1,0 +1,234 @@
+"""The review page after a database rewind, evaluated by what the partner receives afterwards."""
+
+from uuid import uuid4
+
+import pytest
+
+from config.dev.partner import PartnerAccount
+from exports.actions import run_schedules
+from exports.models import CancellationRequest, ExportJob, RewindScan, RunOutcome
+from exports.queries.rewinds import find_open_rewind
+from exports.states import FailureReason, Status, derive_delivery_key
+from reconciliation.polling import visit_due_destinations
+from tests.support import stages
+from tests.support.console.pages import fields_of, one_of, signed_in, text_of
+from tests.support.factories import ExportFactory, TenantFactory
+from tests.support.people import a_caller, a_person, a_schedule, an_export
+from tests.support.privacy import process_requests, suppress
+from tests.support.rewinds import REVIEW_URL, decide, finish, rewind_database
+from tests.support.routing import RoleClient
+from tests.support.worker import Waking
+from tests.support.world import CONTACTS, World, a_world, now
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
+
+
+@pytest.fixture
+def administrator() -> RoleClient:
+    return signed_in(a_person(is_superuser=True))
+
+
+def rewind_and_scan() -> None:
+    rewind_database()
+    visit_due_destinations("acknowledger")
+
+
+def run_queued(waking: Waking) -> None:
+    for job in ExportJob.objects.filter(status=Status.QUEUED).order_by("created_at"):
+        waking.run(job)
+
+
+def test_only_released_and_new_exports_are_sent(world: World, waking: Waking, administrator: RoleClient) -> None:
+    recorded, sent, cancelled, wanted = (an_export(world.destination) for _ in range(4))
+    waking.run(recorded)
+    world.final(sent).write_text("sent in the lost period")
+    (world.inbox / "unrelated.txt").touch()
+    rewind_and_scan()
+    new = an_export(world.destination)
+
+    assert RewindScan.objects.get().files == [world.final(sent).name]
+    assert REVIEW_URL in administrator.get("/admin/").content.decode()
+    assert "All exports are frozen" in text_of(administrator.get("/admin/attention/"))
+    assert "3 undecided" in text_of(administrator.get(REVIEW_URL))
+    assert "already has this file" in text_of(decide(administrator, {sent.id: "send"}))
+    decide(administrator, {cancelled.id: "drop", "others": "send"})
+    assert "Decide on every" in text_of(finish(administrator))
+    decide(administrator, {sent.id: "drop"})
+    assert finish(administrator, privacy_requests="").status_code == 400
+    for file in world.inbox.iterdir():
+        file.unlink()
+    run_queued(waking)
+    assert world.arrived() == []
+
+    assert finish(administrator).status_code == 302
+    run_queued(waking)
+
+    assert set(world.arrived()) == {world.final(wanted).name, world.final(new).name}
+    assert "was found at the partner" in str(CancellationRequest.objects.get(job_id=sent.id).reason)
+    for job, warning in ((sent, "was found at the partner after"), (cancelled, "may have been sent in the period")):
+        page = text_of(administrator.get(f"/admin/exports/exportjob/{job.id}/change/"))
+        assert warning in page
+        assert "Nothing was sent" not in page
+    assert administrator.get("/healthz/ready").json()["checks"]["database_history"] == "ok"
+
+
+def test_missed_runs_start_only_by_decision(world: World, waking: Waking, administrator: RoleClient) -> None:
+    schedule = a_schedule(world.destination)
+    assert schedule.next_run_at is not None
+    due = [schedule.next_run_at.replace(year=schedule.next_run_at.year - years) for years in (2, 1, 0)]
+    schedule.next_run_at = due[0]
+    schedule.save()
+    skipped, wanted, sent = map(schedule.export_id, due)
+    file = world.inbox / f"contacts-{derive_delivery_key(sent)}.csv"
+    file.touch()
+    rewind_and_scan()
+    file.unlink()
+
+    assert finish(administrator).status_code == 400
+    decide(administrator, {skipped: "drop", sent: "drop", "others": "send"})
+    assert finish(administrator).status_code == 302
+    run_schedules.run("api")
+    run_queued(waking)
+
+    assert world.arrived() == [f"contacts-{derive_delivery_key(wanted)}.csv"]
+    assert schedule.runs.filter(outcome=RunOutcome.MISSED).count() == 2
+
+
+def test_retry_of_a_lost_request_is_not_sent_again(world: World, waking: Waking, administrator: RoleClient) -> None:
+    during_freeze, after_freeze = uuid4(), uuid4()
+    for export_id in (during_freeze, after_freeze):
+        (world.inbox / f"contacts-{derive_delivery_key(export_id)}.csv").touch()
+    rewind_and_scan()
+    crm = a_caller(world.tenant)
+
+    crm.post({"id": during_freeze, "destination_id": world.destination.id})
+    assert finish(administrator).status_code == 400
+    decide(administrator, {during_freeze: "drop"})
+    assert finish(administrator).status_code == 302
+    crm.post({"id": after_freeze, "destination_id": world.destination.id})
+    run_queued(waking)
+
+    assert ExportJob.objects.get(id=after_freeze).failure_reason == FailureReason.FINAL_NAME_OCCUPIED
+    assert [file.read_bytes() for file in world.inbox.iterdir()] == [b"", b""]
+
+
+def test_later_scan_overrides_a_release_and_keeps_collected_files(world: World, administrator: RoleClient) -> None:
+    job = an_export(world.destination)
+    rewind_and_scan()
+    decide(administrator, {job.id: "send"})
+
+    for change in (world.final(job).touch, world.final(job).unlink):
+        change()
+        administrator.post(REVIEW_URL, fields_of(administrator.get(REVIEW_URL), "scan-form"))
+        visit_due_destinations("acknowledger")
+        assert "File found" in text_of(finish(administrator))
+
+
+def test_sequence_continues_and_delta_baseline_starts_empty(
+    partner: PartnerAccount, waking: Waking, administrator: RoleClient
+) -> None:
+    delta = {"only_changes": True, "key_column": "external_id", "columns": ["external_id", "email"]}
+    world = a_world(partner, CONTACTS, file_name="delta-{nnn}.csv", **delta)
+    waking.run(an_export(world.destination))
+    (world.inbox / "delta-003.csv").touch()
+    job = an_export(world.destination)
+    rewind_and_scan()
+    page = administrator.get(REVIEW_URL)
+    assert "May be one of the files above" in text_of(page)
+    ((field, suggested),) = [each for each in fields_of(page, "finish-form").items() if each[0].startswith("next-")]
+    assert suggested == "4"
+    decide(administrator, {"others": "send"})
+    assert "1 undecided" in text_of(finish(administrator))
+
+    decide(administrator, {job.id: "send"})
+    assert finish(administrator, **{field: "3"}).status_code == 400
+    assert finish(administrator, **{field: "5"}).status_code == 302
+    waking.run(job)
+
+    assert (world.inbox / "delta-005.csv").read_text().count("@example.org") == CONTACTS
+
+
+def test_found_file_counts_as_possibly_disclosed(world: World, administrator: RoleClient) -> None:
+    name = f"contacts-{uuid4()}.csv"
+    (world.inbox / name).touch()
+    rewind_and_scan()
+    request = suppress(world.tenant, external_id="000003")
+    process_requests()
+    process_requests()
+
+    assert "may contain the person" in request.notices.get().problem
+    url = f"/admin/privacy-requests/{request.id}/"
+
+    assert f"Possibly disclosed {world.destination.name}: {name}" in text_of(administrator.get(url))
+    assert f"{world.destination.name},Possibly disclosed" in administrator.post(url, {"download": "yes"}).text
+    for tenant, expected in ((world.tenant, [[name]]), (TenantFactory.create(), [])):
+        headers = a_caller(tenant, verbs=["privacy"]).headers
+        response = RoleClient().post(
+            "/api/v1/privacy-requests/search/", {"external_id": "000003"}, "application/json", headers=headers
+        )
+        (gap,) = response.json()["disclosure_gaps"]
+        assert [each["file_names"] for each in gap["possible_disclosures"]] == expected
+
+
+def test_reusable_name_is_reported_although_it_is_recorded(partner: PartnerAccount, waking: Waking) -> None:
+    job = an_export(a_world(partner, file_name="people.csv").destination)
+    waking.run(job)
+    rewind_and_scan()
+    assert (now(job).status, RewindScan.objects.get().files) == (Status.COMPLETED, ["people.csv"])
+
+
+def test_review_waits_for_scans_but_not_for_an_unreachable_partner(
+    partner: PartnerAccount, administrator: RoleClient
+) -> None:
+    a_world(partner, port=1)
+    rewind_database()
+    assert "servers have been checked" in text_of(finish(administrator))
+
+    visit_due_destinations("acknowledger")
+
+    assert "Ask the partner" in text_of(administrator.get(REVIEW_URL))
+    assert finish(administrator).status_code == 302
+
+
+def test_review_waits_for_running_attempts(administrator: RoleClient) -> None:
+    job = ExportFactory.create(status=Status.RUNNING)
+    ExportFactory.create(status=Status.DELIVERING)
+    rewind_database()
+    decide(administrator, {job.id: "send"})
+
+    page = text_of(finish(administrator))
+    assert "returned to the queue" in page
+    assert "Already authorized" in page
+
+
+def test_second_rewind_discards_decisions_and_open_forms(administrator: RoleClient) -> None:
+    job = ExportFactory.create()
+    first = rewind_database()
+    stale_form = fields_of(administrator.get(REVIEW_URL), "decide-form")
+    decide(administrator, {job.id: "send"})
+
+    second = rewind_database()
+    administrator.post(REVIEW_URL, stale_form | {str(job.id): "send"})
+
+    assert second.lost_from == first.lost_from
+    assert "1 undecided" in text_of(finish(administrator))
+
+
+def test_review_requires_an_administrator_of_all_tenants() -> None:
+    tenants = TenantFactory.create_batch(2)
+    form = {"rewind": rewind_database().pk, "step": "finish"}
+    for user in (one_of("Export operators", *tenants), one_of("Export administrators", tenants[0])):
+        assert user.get(REVIEW_URL).status_code == 403
+        assert user.post(REVIEW_URL, form).status_code == 403
+        assert "may have lost recent changes" in text_of(user.get("/admin/"))
+
+    assert finish(one_of("Export administrators", *tenants)).status_code == 302
+    assert find_open_rewind() is None
+
+
+def test_review_does_not_expose_an_inactive_tenant() -> None:
+    administrator = one_of("Export administrators", TenantFactory.create())
+    TenantFactory.create(is_active=False)
+    rewind_database()
+
+    assert administrator.get(REVIEW_URL).status_code == 403

@@ -1,0 +1,206 @@
+"""A one-off selection narrows an export and never widens it (I11), judged by the file at the partner."""
+
+import json
+import uuid
+from datetime import timedelta
+from typing import Any
+
+import pytest
+from django.utils import timezone
+
+from config.dev.processes import PROJECT
+from exports.actions import run_schedules
+from exports.actions.create_export import Created
+from exports.files.selections import ERASED, MAX_LISTED_CONTACTS, SEQUENTIAL
+from exports.models import ExportJob, ExportRejection, Schedule, Selection
+from exports.states import Status
+from tests.support import decisions
+from tests.support.attempts import cancel
+from tests.support.console.pages import EXPORTS, fields_of, fill, one_of, text_of
+from tests.support.contacts import delete
+from tests.support.docs.pages import blocks
+from tests.support.factories import ContactFactory
+from tests.support.people import a_destination, a_tenant
+from tests.support.privacy import erase
+from tests.support.routing import RoleClient
+from tests.support.stages import ALIASES
+from tests.support.terms import GermanList
+from tests.support.world import agree
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
+
+START, ADD_SCHEDULE = f"{EXPORTS}start/", "/admin/exports/schedule/add/"
+BERLIN = {"field": "city", "operator": "is", "values": ["berlin"]}
+BERLIN_ROW = {"filters-0-field": "city", "filters-0-operator": "is", "filters-0-value": "Berlin"}
+
+
+def run_schedule() -> Any:
+    Schedule.objects.update(next_run_at=timezone.now() - timedelta(seconds=1))
+    run_schedules.run("api")
+    return ExportJob.objects.latest("created_at")
+
+
+def test_selection_narrows_within_the_contract(german: GermanList) -> None:
+    both = {"conditions": [BERLIN], "external_ids": ["bob", "cy", "dee"]}
+
+    assert german.receive(german.create()) == ["ann", "bob", "cy"]
+    assert german.receive(german.create(selection={"external_ids": ["bob", "dee"]})) == ["bob"]
+    assert german.receive(german.create(selection={"conditions": [BERLIN]})) == ["ann", "cy"]
+    assert german.receive(german.create(selection=both)) == ["cy"]
+    assert german.receive(german.create()) == ["ann", "bob", "cy"]
+
+
+def test_unknown_ids_are_reported_and_select_nobody(german: GermanList) -> None:
+    ContactFactory.create(external_id="of-another-tenant", country="DE")
+    german.change_contract(send_empty=True)
+
+    body = german.post(selection={"external_ids": ["typo", "of-another-tenant"]}).json()
+
+    assert body["unknown_ids"] == ["of-another-tenant", "typo"]
+    assert body["selection"] == {"conditions": [], "listed_count": 0, "unknown_count": 2, "erased_count": 0}
+    assert german.receive(ExportJob.objects.get()) == []
+
+
+def test_empty_or_invalid_selection_creates_nothing(german: GermanList) -> None:
+    changes: list[Any] = [{"field": "town"}, {"values": []}, {"operator": "before"}, {"negate": True}]
+    selections: list[Any] = [None, {}, {"conditions": []}, {"external_ids": []}, {"ids": ["ann"]}]
+    selections.append({"external_ids": ["ann"] * (MAX_LISTED_CONTACTS + 1)})
+
+    for selection in [*selections, *({"conditions": [BERLIN | change]} for change in changes)]:
+        assert list(german.post(selection=selection).json()["fields"]) == ["selection"]
+
+    assert (ExportJob.objects.count(), Selection.objects.count()) == (0, 0)
+
+
+def test_retry_compares_the_selection_as_requested(german: GermanList) -> None:
+    job_id = str(german.create(selection={"external_ids": ["ann", "bob"]}).id)
+    delete(german.tenant, "bob")
+    german.change_contract(file_name="people.csv")
+
+    assert german.post(id=job_id, selection={"external_ids": ["bob", "ann"]}).status_code == 200
+    assert german.post(id=job_id, selection={"external_ids": ["ann"]}).status_code == 409
+    assert german.post(id=job_id).status_code == 409
+    assert Selection.objects.count() == 1
+
+
+def test_replacement_inherits_the_selection(german: GermanList) -> None:
+    original = german.lose(german.create(selection={"external_ids": ["bob"]}))
+
+    result = decisions.replacement(original)
+
+    assert isinstance(result, Created)
+    assert german.receive(result.job) == ["bob"]
+    assert german.caller.get(f"{result.job.id}/receipt/").json()["selection"]["listed_count"] == 1
+
+
+@pytest.mark.parametrize("terms", [{"file_name": "people.csv"}, {"only_changes": True, "key_column": "external_id"}])
+def test_sequential_partner_rejects_selections(german: GermanList, operator: RoleClient, terms: dict[str, Any]) -> None:
+    selection, other = {"external_ids": ["ann"]}, a_destination(german.tenant)
+    agree(other, german.account)
+    queued, moved = german.create(selection=selection), german.create(selection=selection, destination_id=str(other.id))
+    partner_id = str(german.destination.id)
+
+    german.change_contract(**terms)
+    german.caller.post({"destination_id": partner_id, "expected_version": 1}, f"{moved.id}/terms/")
+
+    assert german.post(selection=selection).json()["fields"] == {"selection": [SEQUENTIAL]}
+    assert SEQUENTIAL in text_of(fill(operator, START, destination=partner_id, external_ids="ann"))
+    assert [german.run(job).status for job in (queued, moved)] == [Status.REJECTED] * 2
+    assert list(ExportRejection.objects.values_list("reasons", flat=True)) == [[SEQUENTIAL]] * 2
+    assert german.world.arrived() == []
+
+
+def test_console_reviews_and_sends_a_selection(german: GermanList, operator: RoleClient) -> None:
+    german.change_contract(console_cancellation_seconds=0)
+    with_row = fill(operator, START, edit="filters-add", external_ids="ann\r\nbob\r\n\r\ntypo")
+
+    review = operator.post(START, fields_of(with_row) | BERLIN_ROW)
+
+    for text in ("Unknown IDs (1): typo", "City is Berlin", "1 contact 1 listed contact is suppressed or filtered out"):
+        assert text in text_of(review)
+    assert fields_of(operator.post(START, fields_of(review) | {"edit": "back"})).items() >= BERLIN_ROW.items()
+    for _ in range(2):
+        page = operator.post(START, fields_of(review) | {"confirmed": "yes"}, follow=True)
+    assert "City is Berlin" in text_of(page)
+    assert german.receive(ExportJob.objects.get()) == ["ann"]
+
+
+def test_truncated_form_does_not_send_everyone(operator: RoleClient) -> None:
+    fields = fields_of(operator.get(START)) | BERLIN_ROW | {"confirmed": "yes"}
+    del fields["filters-TOTAL_FORMS"]
+
+    assert operator.post(START, fields).status_code == 400
+
+
+def test_run_again_keeps_the_selection(german: GermanList, operator: RoleClient) -> None:
+    german.change_contract(console_cancellation_seconds=0)
+    first = german.create(selection={"conditions": [BERLIN], "external_ids": ["ann", "bob"]})
+    cancel(first)
+    url = operator.get(f"{EXPORTS}{first.id}/again/")["Location"]
+
+    fill(operator, url, confirmed="yes")
+
+    assert german.receive(ExportJob.objects.exclude(id=first.id).get()) == ["ann"]
+    assert one_of("Export operators", a_tenant()).get(url).status_code == 404
+    assert operator.get(START, {"selection": str(uuid.uuid4())}).status_code == 404
+
+
+def test_schedule_edit_applies_to_later_runs_only(german: GermanList) -> None:
+    browser = one_of("Export administrators", german.tenant)
+    assert "Unknown IDs (1): typo" in text_of(fill(browser, ADD_SCHEDULE, at="06:00", external_ids="ann\ntypo"))
+    page = fill(browser, ADD_SCHEDULE, at="06:00", external_ids="ann")["Location"]
+    first = run_schedule()
+
+    fill(browser, page, external_ids="bob")
+
+    assert german.receive(first) == ["ann"]
+    assert german.receive(run_schedule()) == ["ann", "bob"]
+    fill(browser, page, keep_list="")
+    assert german.receive(run_schedule()) == ["ann", "bob", "cy"]
+
+
+def test_saving_a_schedule_whose_contacts_are_gone_does_not_widen_it(german: GermanList) -> None:
+    german.change_contract(send_empty=True)
+    browser = one_of("Export administrators", german.tenant)
+    page = fill(browser, ADD_SCHEDULE, at="06:00", external_ids="ann")["Location"]
+    delete(german.tenant, "ann")
+
+    assert fill(browser, page, at="07:00").status_code == 302
+
+    assert german.receive(run_schedule()) == []
+
+
+def test_documented_example_works(german: GermanList) -> None:
+    (example,) = (block for block in blocks(PROJECT / "docs/integrating.md", "json") if '"selection"' in block)
+
+    assert german.receive(german.create(**json.loads(example))) == ["ann"]
+
+
+def test_erasure_removes_the_person_and_keeps_the_rest(german: GermanList) -> None:
+    addresses = ["ann@example.org", "CY@Example.org", "stranger@example.org"]
+    by_email = {"field": "email", "operator": "one_of", "values": addresses}
+    by_id = {"field": "external_id", "operator": "one_of", "values": ["ann", "cy"]}
+    requested = {"conditions": [BERLIN, by_email, by_id], "external_ids": ["ann", "cy"]}
+    job = german.create(selection=requested)
+
+    erase(german.tenant, external_id="cy")
+    erase(german.tenant, email="stranger@example.org")
+
+    retry = german.post(id=str(job.id), selection=requested)
+    stored = retry.json()["selection"]
+    assert [condition["values"] for condition in stored["conditions"]] == [["berlin"], ["ann@example.org"], ["ann"]]
+    assert (retry.status_code, stored["listed_count"], stored["erased_count"]) == (200, 1, 4)
+    assert german.receive(job) == ["ann"]
+
+
+def test_condition_emptied_by_erasure_rejects_the_export(german: GermanList, operator: RoleClient) -> None:
+    job = german.create(
+        selection={"conditions": [{"field": "phone", "operator": "is", "values": ["+49 (30) 1234567"]}]}
+    )
+
+    erase(german.tenant, external_id="cy")
+
+    assert Selection.objects.get().conditions[0]["values"] == []
+    assert (german.run(job).status, german.world.arrived()) == (Status.REJECTED, [])
+    assert ERASED in text_of(operator.get(f"{EXPORTS}{job.id}/change/"))
+    assert fill(operator, operator.get(f"{EXPORTS}{job.id}/again/")["Location"], confirmed="yes").status_code == 400

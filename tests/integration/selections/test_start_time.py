@@ -1,0 +1,178 @@
+"""An export stays Queued until its start time and through its cancellation window, and is then woken (I5)."""
+
+import uuid
+from dataclasses import replace
+from datetime import UTC, datetime, timedelta
+from typing import Any
+
+import pytest
+from django.utils import timezone
+
+from exports.access import TenantScope
+from exports.actions import run_schedules
+from exports.contracts.contract import Contract
+from exports.files.names import find_file_time
+from exports.models import ExportJob, Hold, OutboxMessage
+from exports.models.base import ClockTimestamp
+from exports.operations.prometheus import Gauges
+from exports.queries.attention import find_waiting
+from exports.queue.holds import run_once
+from exports.queue.policy import Decision, allow_under
+from exports.states import HoldCause, Status
+from tests.support.console.pages import EXPORTS, fields_of, fill, make_older, text_of
+from tests.support.people import a_destination, a_schedule
+from tests.support.routing import RoleClient
+from tests.support.sequences import find_violations
+from tests.support.stages import ALIASES
+from tests.support.terms import GermanList
+from tests.support.world import agree
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
+
+START = f"{EXPORTS}start/"
+TOMORROW = (timezone.now() + timedelta(days=1)).replace(second=0, microsecond=0)
+
+
+class AllowEverything:
+    """A custom policy that ignores holds."""
+
+    def evaluate(self, job: Any, using: str) -> Decision:
+        return allow_under(job.contract_id, using)
+
+
+def start(operator: RoleClient, **fields: str) -> ExportJob:
+    assert fill(operator, START, confirmed="yes", **fields).status_code == 302
+    job: ExportJob = ExportJob.objects.latest("created_at")
+    return job
+
+
+def wait_seconds(job: ExportJob) -> float:
+    hold = Hold.objects.filter(job_id=job.id).first()
+    return round((hold.until - hold.created_at).total_seconds(), -1) if hold and hold.until else 0
+
+
+def reach_start_time(job: ExportJob) -> None:
+    Hold.objects.filter(job_id=job.id).update(until=ClockTimestamp())
+
+
+def test_export_waits_for_its_start_time_and_is_woken_once(german: GermanList) -> None:
+    job = german.run(german.create(not_before=TOMORROW.isoformat()))
+
+    assert (job.status, job.attempt_count, german.world.arrived()) == (Status.QUEUED, 0, [])
+    assert datetime.fromisoformat(german.caller.get(f"{job.id}/").json()["held"]["until"]) == TOMORROW
+    assert (run_once("worker").woken, find_violations()) == (0, [])
+
+    reach_start_time(job)
+
+    assert [run_once("worker").woken for _ in range(2)] == [1, 0]
+    assert OutboxMessage.objects.filter(job_id=job.id).count() == 2
+    assert german.receive(job) == ["ann", "bob", "cy"]
+
+
+def test_windows_depend_on_the_origin_and_the_contract(german: GermanList, operator: RoleClient) -> None:
+    def windows() -> list[float]:
+        schedule = a_schedule(german.destination)
+        run_schedules.run("api")
+        scheduled = ExportJob.objects.get(created_by=schedule.actor)
+        through_api = german.create(not_before="2020-01-01T00:00:00Z")
+        return [wait_seconds(job) for job in (start(operator), through_api, scheduled)]
+
+    assert windows() == [60, 0, 0]
+    german.change_contract(console_cancellation_seconds=0, cancellation_seconds=300)
+    assert windows() == [0, 300, 300]
+
+
+def test_cancel_within_the_window_sends_nothing(german: GermanList, operator: RoleClient) -> None:
+    job = german.run(start(operator))
+    assert b"data-seconds-left" in operator.get(f"{EXPORTS}{job.id}/change/").content
+
+    fill(operator, f"{EXPORTS}{job.id}/cancel/")
+
+    assert "no longer waiting" in text_of(operator.post(f"{EXPORTS}{job.id}/send_now/", follow=True))
+    assert run_once("worker").woken == 0
+    assert (german.run(job).status, german.world.arrived()) == (Status.CANCELED, [])
+    assert not Hold.objects.filter(released_at=None).exists()
+
+
+def test_send_now_wakes_the_export_and_is_recorded(german: GermanList, operator: RoleClient) -> None:
+    job = german.run(start(operator))
+
+    operator.post(f"{EXPORTS}{job.id}/send_now/")
+
+    assert run_once("worker").woken == 1
+    assert german.receive(job) == ["ann", "bob", "cy"]
+    assert Hold.objects.get(job_id=job.id).ended_by == "user:olga"
+    assert operator.get(f"{EXPORTS}{job.id}/change/").status_code == 200
+
+
+def test_send_now_does_not_override_a_pause(german: GermanList, operator: RoleClient) -> None:
+    job = start(operator)
+    Hold.objects.create(destination=german.destination, reason="Moving.", created_by="user:ann")
+
+    operator.post(f"{EXPORTS}{job.id}/send_now/")
+
+    assert german.run(job).status == Status.QUEUED
+
+
+def test_start_time_survives_a_change_of_partner_and_a_custom_policy(german: GermanList, settings: Any) -> None:
+    job, other = german.create(not_before=TOMORROW.isoformat()), a_destination(german.tenant)
+    agree(other, german.account)
+    settings.EXPORTS = replace(settings.EXPORTS, policy=f"{__name__}.AllowEverything")
+
+    edited = german.caller.post({"destination_id": str(other.id), "expected_version": 1}, f"{job.id}/terms/").json()
+
+    assert (edited["version"], edited["held"]["scope"]) == (2, "export")
+    assert german.run(job).status == Status.QUEUED
+    reach_start_time(job)
+    assert run_once("worker").woken == 1
+    german.deliver(job)
+
+
+def test_waiting_exports_take_no_slot_at_the_partner(german: GermanList, operator: RoleClient) -> None:
+    german.change_contract(max_running=1)
+    reach_start_time(start(operator))
+    start(operator)
+
+    assert run_once("worker").woken == 1
+
+
+def test_file_is_dated_by_its_start_time(german: GermanList) -> None:
+    german.change_contract(file_name="c_{yyyy}{mm}{dd}_{key}.csv")
+    job = german.create(not_before=TOMORROW.isoformat())
+    Hold.objects.update(until=datetime(2020, 3, 4, 12, tzinfo=UTC))
+
+    assert german.path(german.deliver(job)).name.startswith("c_20200304_")
+    contract = Contract.model_validate(german.world.contract.terms)
+    assert find_file_time(job, contract, "api").day == 4, "also for an export that no worker has read"
+
+
+def test_retry_compares_the_start_time(german: GermanList) -> None:
+    job_id, later = str(uuid.uuid4()), TOMORROW + timedelta(hours=1)
+    bodies = [{"not_before": at.isoformat()} for at in (TOMORROW, TOMORROW, later)]
+
+    assert [german.post(id=job_id, **body).status_code for body in (*bodies, {})] == [201, 200, 409, 409]
+    assert Hold.objects.filter(cause=HoldCause.DELAYED).count() == 1
+
+
+def test_ambiguous_or_implausible_start_time_is_rejected(german: GermanList, operator: RoleClient) -> None:
+    for not_before in (f"{TOMORROW:%Y-%m-%dT%H:%M}", "2999-01-01T00:00:00Z", None):
+        assert list(german.post(not_before=not_before).json()["fields"]) == ["not_before"]
+    assert "This time is in the past." in text_of(fill(operator, START, not_before="2020-01-01T09:00"))
+
+
+def test_console_reads_the_start_time_in_the_users_zone(operator: RoleClient) -> None:
+    operator.cookies["timezone"] = "Asia/Tokyo"
+    review = fill(operator, START, not_before=f"{TOMORROW:%Y-%m-%dT%H:%M}")
+
+    operator.post(START, fields_of(review) | {"confirmed": "yes"})
+
+    assert Hold.objects.get().until == TOMORROW - timedelta(hours=9)
+
+
+def test_waiting_for_the_start_time_is_not_reported_as_late(german: GermanList) -> None:
+    job = german.create(not_before=TOMORROW.isoformat())
+    make_older(job, 86_400)
+
+    assert find_waiting(TenantScope(None)) == []
+    (oldest,) = (gauge for gauge in Gauges().collect() if gauge.name == "exports_oldest_seconds")
+    assert {sample.value for sample in oldest.samples} == {0}

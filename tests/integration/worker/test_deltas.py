@@ -1,0 +1,305 @@
+"""Deltas: a partner that applies the files in order holds the current selection (I11, I12, I13)."""
+
+import csv
+import hashlib
+import random
+from typing import Any
+from uuid import UUID
+
+import psycopg
+import pytest
+from django.db import connection
+
+from config.dev.partner import PartnerAccount
+from exports.files.baseline import resend_all
+from exports.management.commands.remove_expired import remove_expired
+from exports.models import AuthorizedFile, Contact, DeltaFile, DeltaRow, ExportJob, Hold
+from exports.states import BaselineChoice, Status
+from reconciliation.actions import DecisionResult
+from tests.support import decisions, stages
+from tests.support.attempts import cancel
+from tests.support.contacts import delete
+from tests.support.factories import ContactFactory
+from tests.support.privacy import suppress
+from tests.support.recovery import recover
+from tests.support.sequences import Series, find_violations
+from tests.support.worker import Waking, standing_at
+from tests.support.world import now
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=[*stages.ALIASES, "retention"])
+
+MARKER = {"value": "new/changed/gone", "header": "What", "format": "change"}
+TERMS: dict[str, Any] = {
+    "only_changes": True,
+    "key_column": "external_id",
+    "columns": ("external_id", "email", MARKER),
+    "header": False,
+    "send_empty": True,
+    "check_size_change": False,
+    "max_removed_percent": 100,
+}
+ZERO, ONE, TWO = "000000", "000001", "000002"
+
+
+@pytest.fixture
+def series(partner: PartnerAccount, waking: Waking) -> Series:
+    """Return a delta partner that has received both contacts."""
+    series = Series(partner, waking, **TERMS)
+    assert export(series) == ["000000,person0@example.org,new", "000001,person1@example.org,new"]
+    return series
+
+
+def export(series: Series) -> list[str]:
+    return series.path(series.deliver()).read_text().splitlines()
+
+
+def save(series: Series, external_id: str, **values: str) -> None:
+    ContactFactory.create(tenant=series.world.tenant, external_id=external_id, **values)
+
+
+def last_job() -> ExportJob:
+    job: ExportJob = ExportJob.objects.latest("created_at")
+    return job
+
+
+def respond(series: Series, job: ExportJob, suffix: str) -> None:
+    series.path(job, suffix).touch()
+    series.poll()
+
+
+def erase_keys(number: int, *dismissed: UUID) -> list[UUID]:
+    with connection.cursor() as cursor:
+        cursor.execute("SELECT exports_erase_delta_keys(%s::bigint[], %s::uuid[])", [[number], list(dismissed)])
+        return [destination_id for (destination_id,) in cursor.fetchall()]
+
+
+def test_delta_lists_removed_changed_and_added_contacts(series: Series) -> None:
+    assert export(series) == []
+    save(series, ZERO, email="new@example.org")
+    delete(series.world.tenant, ONE)
+    save(series, TWO, email="two@example.org")
+
+    assert export(series) == ["000001,,gone", "000000,new@example.org,changed", "000002,two@example.org,new"]
+    assert export(series) == []
+    assert find_violations() == []
+
+
+def test_suppressed_contact_is_removed_once_without_data(series: Series) -> None:
+    suppress(series.world.tenant, external_id=ONE)
+
+    assert export(series) == ["000001,,gone"]
+    assert export(series) == []
+
+
+def test_removal_row_has_only_key_marker_and_constants(series: Series) -> None:
+    columns = (
+        {"value": "acme", "header": "Source", "format": "constant"},
+        {"field": "email", "format": "sha256"},
+        {"field": "phone", "format": "e164"},
+        MARKER | {"value": "+%/~/-%"},
+    )
+    series.change_contract(columns=columns, key_column="phone", quote_all=True, line_end="crlf", header_record="{rows}")
+    save(series, ONE, phone="030 1234567", country="DE")
+    export(series)
+    series.change_contract(filters=[{"field": "country", "operator": "empty"}])
+
+    assert series.path(series.deliver()).read_bytes() == b'1\r\n"acme","","+49301234567","-%"\r\n'
+
+
+def test_delta_without_marker_has_no_removal_rows(series: Series) -> None:
+    series.change_contract(columns=("external_id", "email"))
+    delete(series.world.tenant, ONE)
+
+    assert export(series) == ["000000,person0@example.org"]
+
+
+def test_lowest_contact_number_wins_duplicate_key(series: Series) -> None:
+    series.change_contract(key_column="email")
+    save(series, ONE, email="person0@example.org")
+    save(series, TWO, email="")
+    assert export(series) == ["000000,person0@example.org,new"]
+    counts = AuthorizedFile.objects.get(job=last_job()).counts
+    assert (counts["selected"], counts["duplicate_keys"], counts["empty_keys"]) == (3, 1, 1)
+
+    delete(series.world.tenant, ZERO)
+
+    assert export(series) == ["000001,person0@example.org,changed"]
+
+
+def test_delta_that_would_remove_everyone_is_held(series: Series) -> None:
+    series.change_contract(send_empty=False, max_removed_percent=20)
+    assert export(series) == []
+    delete(series.world.tenant)
+
+    held = series.run()
+
+    assert recover().returned == 1
+    findings = [(each["check"], each["value"], each["reference"]) for each in Hold.objects.get(job_id=held.id).findings]
+    assert findings == [("no_contacts", 0, 0), ("many_removals", 2, 2)]
+    cancel(held)
+    save(series, ZERO, email="person0@example.org")
+    save(series, ONE, email="person1@example.org")
+    assert export(series) == []
+
+
+def test_keys_of_unknown_delta_are_sent_again(series: Series) -> None:
+    save(series, ONE, email="new@example.org")
+    save(series, TWO, email="two@example.org")
+    series.lose()
+    assert export(series) == ["000001,new@example.org,changed", "000002,two@example.org,new"]
+
+    save(series, ONE, email="brief@example.org")
+    save(series, "brief")
+    series.lose()
+    save(series, ONE, email="new@example.org")
+    delete(series.world.tenant, "brief")
+
+    assert export(series) == ["brief,,gone", "000001,new@example.org,changed"]
+
+
+@pytest.mark.parametrize("cause", ["rejection", "correction"])
+def test_keys_of_disputed_delta_are_sent_again_after_compaction(series: Series, cause: str) -> None:
+    series.change_contract(rejection_name="{name}.nak")
+    save(series, ZERO, email="new@example.org")
+    delete(series.world.tenant, ONE)
+    lines, disputed = export(series), last_job()
+    assert export(series) == []
+
+    if cause == "rejection":
+        respond(series, disputed, ".nak")
+    else:
+        assert decisions.correct(disputed) is DecisionResult.RECORDED
+
+    assert export(series) == lines
+    assert export(series) == []
+
+
+def test_failed_delta_counts_only_once_corrected(series: Series) -> None:
+    save(series, TWO)
+    failed = series.lose()
+    assert decisions.reconcile(failed, Status.FAILED) is DecisionResult.RECORDED
+    delete(series.world.tenant, TWO)
+    assert export(series) == []
+
+    stages.append(failed, decisions.proof(failed))
+    assert decisions.correct(now(failed), Status.COMPLETED) is DecisionResult.RECORDED
+
+    assert export(series) == ["000002,,gone"]
+
+
+def test_key_format_change_during_build_discloses_no_old_key(series: Series) -> None:
+    series.change_contract(columns=("email", MARKER), key_column="email")
+    export(series)
+    delete(series.world.tenant, ONE)
+    with standing_at("authorize.before") as stand:
+        worker = series.waking.start(job := series.world.queued())
+        stand.wait()
+        series.change_contract(columns=({"field": "email", "format": "sha256"}, MARKER))
+    assert worker.result(60)
+    assert recover().returned == 1
+
+    content = series.path(series.deliver(job)).read_text()
+
+    assert content == f"{hashlib.sha256(b'person0@example.org').hexdigest()},new\n"
+    assert find_violations() == []
+
+
+@pytest.mark.parametrize(
+    ("choice", "expected"),
+    [
+        (BaselineChoice.SAME_LIST, "000001,,gone\n000000,person0@example.org,changed\n"),
+        (BaselineChoice.NEW_LIST, "000000,person0@example.org,new\n"),
+    ],
+)
+def test_new_location_receives_all_contacts(series: Series, choice: BaselineChoice, expected: str) -> None:
+    (live := series.world.inbox / "live").mkdir()
+    series.change_contract(baseline=choice, folder="/live")
+    delete(series.world.tenant, ONE)
+
+    series.deliver()
+
+    assert [file.read_text() for file in live.iterdir()] == [expected]
+
+
+def test_resend_lasts_until_a_delta_arrives(series: Series) -> None:
+    resend_all(series.world.destination.id, "api")
+    assert decisions.reconcile(series.lose(), Status.FAILED) is DecisionResult.RECORDED
+
+    assert len(export(series)) == 2
+    assert export(series) == []
+
+
+def test_header_change_resends_all_contacts(series: Series) -> None:
+    series.change_contract(columns=({"field": "external_id", "header": "ID"}, "email", MARKER), key_column="ID")
+
+    assert export(series) == ["000000,person0@example.org,changed", "000001,person1@example.org,changed"]
+
+
+def test_late_commit_is_in_next_delta(series: Series) -> None:
+    with psycopg.connect(**connection.get_connection_params()) as late:
+        late.execute("UPDATE contacts SET originals[1] = 'late@example.org' WHERE external_id = '000000'")
+        save(series, ONE, email="soon@example.org")
+        assert export(series) == ["000001,soon@example.org,changed"]
+    assert export(series) == ["000000,late@example.org,changed"]
+
+
+def test_baseline_is_compacted_and_kept_only_while_deltas_are_sent(series: Series) -> None:
+    for number in range(4):
+        save(series, ONE, email=f"{number}@example.org")
+        export(series)
+    export(series)
+    remove_expired("retention")
+    assert (DeltaRow.objects.count(), DeltaFile.objects.count()) == (2, 2)
+
+    series.change_contract(only_changes=False, key_column="", columns=["email"])
+    remove_expired("retention")
+
+    assert (DeltaRow.objects.count(), DeltaFile.objects.count()) == (0, 0)
+
+
+def test_erased_key_is_kept_until_removal_is_accepted(series: Series) -> None:
+    series.change_contract(acknowledgment_name="{name}.ack", rejection_name="{name}.nak")
+    number, pending = Contact.objects.get(external_id=ONE).id, [series.world.destination.id]
+    delete(series.world.tenant, ONE)
+    series.lose()
+    for response in (".nak", ".ack"):
+        assert erase_keys(number) == pending
+        assert export(series) == ["000001,,gone"]
+        assert erase_keys(number) == pending
+        respond(series, last_job(), response)
+
+    assert erase_keys(number) == []
+    assert [row.key for row in DeltaRow.objects.all()] == [ZERO]
+    assert export(series) == []
+
+
+def test_dismissed_removal_erases_key_immediately(series: Series) -> None:
+    assert erase_keys(Contact.objects.get(external_id=ONE).id, series.world.destination.id) == []
+    assert [row.key for row in DeltaRow.objects.all()] == [ZERO]
+
+
+def test_partner_converges_after_random_history(series: Series) -> None:
+    """Files arrive or not, their outcomes are known or not, and unknown outcomes are reconciled later."""
+    dice = random.Random(15)  # noqa: S311 - reproducible test data
+    at_partner = {ZERO: "person0@example.org", ONE: "person1@example.org"}
+    unknown: list[tuple[ExportJob, bool]] = []
+    for step in range(40):
+        for number in dice.sample(range(8), 3):
+            if dice.random() < 0.3:
+                delete(series.world.tenant, f"{number:06}")
+            else:
+                save(series, f"{number:06}", email=f"{dice.randrange(3)}@example.org")
+        lines, job = export(series), last_job()
+        has_arrived, is_known = dice.random() < 0.6, dice.random() < 0.5
+        if has_arrived:
+            at_partner |= {key: "" if marker == "gone" else email for key, email, marker in csv.reader(lines)}
+        if has_arrived and is_known:
+            expected = {contact.external_id: contact.values["email"] for contact in Contact.objects.all()}
+            assert {key: email for key, email in at_partner.items() if email} == expected, step
+        else:
+            ExportJob.objects.filter(id=job.id).update(status=Status.OUTCOME_UNKNOWN)
+            unknown.append((job, has_arrived))
+        if unknown and dice.random() < 0.5:
+            job, has_arrived = unknown.pop(dice.randrange(len(unknown)))
+            status = Status.COMPLETED if has_arrived else Status.FAILED
+            assert decisions.reconcile(now(job), status) is DecisionResult.RECORDED

@@ -1,0 +1,36 @@
+"""An earlier attempt is fenced at the location, and until the deadline, of its own contract."""
+
+import time
+from types import SimpleNamespace
+from typing import Any
+
+import pytest
+
+from config.dev.partner import PartnerAccount
+from exports.contracts.contract import Contract
+from exports.worker.fencing import begin_fencing
+from tests.support.faults.replacements import a_replacement
+from tests.support.stages import about_to_publish, append
+from tests.support.world import a_world, agree, now_of
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
+
+
+@pytest.mark.parametrize(("changes", "folder"), [({}, "/"), ({"folder": "/new"}, "/"), ({"user": "other"}, None)])
+def test_fencing_uses_folder_and_deadline_of_earlier_contract(
+    partner: PartnerAccount, changes: dict[str, Any], folder: str | None
+) -> None:
+    world = a_world(partner, deadline_seconds=1_000, may_remove=False)
+    job = a_replacement(world)
+    assert job.replaces_job_id is not None
+    original = now_of(job.replaces_job_id)
+    append(original, about_to_publish(original))
+    version = agree(world.destination, partner, deadline_seconds=10, **changes)
+    attempt: Any = SimpleNamespace(
+        job=job, contract=Contract(**version.terms), worker=SimpleNamespace(using="worker"), read=lambda query: query()
+    )
+
+    [file] = begin_fencing(attempt)
+
+    assert (file.name, file.folder) == (about_to_publish(original).files[0].temporary, folder)
+    assert file.harmless_at - time.monotonic() == pytest.approx(1_060, abs=20)

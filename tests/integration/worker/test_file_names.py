@@ -1,0 +1,202 @@
+"""File names: patterns, sequence numbers, and the one name of a delivery key (I8)."""
+
+import secrets
+from dataclasses import replace
+from datetime import UTC, date, datetime, timedelta
+from typing import Any
+
+import pytest
+from django.db import IntegrityError
+
+from config.dev.partner import PartnerAccount
+from config.dev.stack import Stack
+from exports.actions.change_terms import Changed, TermsEdit, change_terms
+from exports.actions.create_export import Created
+from exports.actions.create_replacement import ReplacementRefused
+from exports.actions.run_schedules import run_next
+from exports.contracts.contract import Contract
+from exports.files.names import advance_sequence, reserve_name
+from exports.models import ExportJob, ExportRejection, FileName, Schedule
+from exports.queue import replacements
+from exports.states import Status
+from tests.support import decisions
+from tests.support.factories import DestinationFactory
+from tests.support.faults.attempt_writes import running
+from tests.support.recovery import recover
+from tests.support.sequences import Series, find_violations
+from tests.support.stages import ALIASES, attempt_of
+from tests.support.worker import Waking, standing_at
+from tests.support.world import agree, expire, now
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
+
+DAILY = "c_{yyyy}{mm}{dd}_{nnn}.csv"
+CREATED_AT = datetime(2026, 1, 31, 23, 30, 5, tzinfo=UTC)
+
+
+@pytest.fixture
+def series(partner: PartnerAccount, waking: Waking) -> Series:
+    return Series(partner, waking, file_name="c_{nn}.csv")
+
+
+@pytest.fixture
+def other_account(stack: Stack) -> PartnerAccount:
+    return stack.partner.add_account(f"other-{secrets.token_hex(4)}")
+
+
+def deliver_created_at(series: Series, created_at: datetime = CREATED_AT) -> str:
+    job = series.world.queued()
+    ExportJob.objects.filter(id=job.id).update(created_at=created_at)
+    path = series.path(series.deliver(job))
+    assert path.exists()
+    return path.name
+
+
+def replace_export(job: ExportJob) -> ExportJob:
+    result = decisions.replacement(now(job))
+    assert isinstance(result, Created), result
+    return result.job
+
+
+def test_name_follows_pattern_in_contract_time_zone(series: Series) -> None:
+    names = {
+        "people.csv": "people.csv",
+        "c_{yyyy}-{mm}-{dd}.csv": "c_2026-02-01.csv",
+        "c_{yy}{mm}{dd}_{hh}{mi}{ss}.csv": "c_260201_003005.csv",
+        "c_{unix}.csv": "c_1769902205.csv",
+        DAILY: "c_20260201_001.csv",
+    }
+    for pattern, name in names.items():
+        series.change_contract(file_name=pattern, time_zone="Europe/Berlin")
+        assert deliver_created_at(series) == name
+    assert find_violations() == []
+
+
+def test_sequence_restarts_daily_only_with_full_date(series: Series) -> None:
+    tomorrow = CREATED_AT + timedelta(days=1)
+    assert [deliver_created_at(series, at) for at in (CREATED_AT, tomorrow)] == ["c_01.csv", "c_02.csv"]
+
+    series.change_contract(file_name=DAILY)
+
+    names = [deliver_created_at(series, at) for at in (CREATED_AT, tomorrow, CREATED_AT)]
+    assert names == ["c_20260131_001.csv", "c_20260201_001.csv", "c_20260131_002.csv"]
+
+
+def test_contract_change_does_not_restart_sequence(series: Series, other_account: PartnerAccount) -> None:
+    series.change_contract(file_name=DAILY)
+    assert deliver_created_at(series) == "c_20260131_001.csv"
+    series.change_contract(other_account)
+    assert deliver_created_at(series) == "c_20260131_002.csv"
+    series.change_contract(file_name=f"new_{DAILY}")
+    assert deliver_created_at(series) == "new_c_20260131_003.csv"
+
+
+def test_scheduled_run_is_named_after_due_time(series: Series) -> None:
+    series.change_contract(file_name="c_{unix}.csv")
+    due_at = datetime.now(UTC) - timedelta(minutes=30)
+    schedule = Schedule.objects.create(
+        destination=series.world.destination, cron_line="0 0 29 2 *", time_zone="UTC", next_run_at=due_at
+    )
+    assert run_next(schedule.id, "api")
+
+    series.deliver(ExportJob.objects.get())
+
+    assert series.world.arrived() == [f"c_{int(due_at.timestamp())}.csv"]
+
+
+def test_concurrent_exports_get_consecutive_numbers(series: Series) -> None:
+    jobs = [series.world.queued() for _ in range(4)]
+    workers = [series.waking.start(job) for job in jobs]
+
+    assert all(worker.result(60) for worker in workers)
+    assert series.world.arrived() == ["c_01.csv", "c_02.csv", "c_03.csv", "c_04.csv"]
+
+
+@pytest.mark.parametrize("pattern", ["c_{nn}.csv", "c_0{n}.csv"])
+def test_destinations_with_same_location_share_no_name(series: Series, pattern: str) -> None:
+    other = DestinationFactory.create(tenant=series.world.tenant)
+    agree(other, series.account, file_name=pattern)
+    series.path(series.deliver()).unlink()
+
+    series.deliver(replace(series.world, destination=other).queued())
+
+    assert series.world.arrived() == ["c_02.csv"]
+
+
+def test_database_refuses_to_release_or_reuse_consumed_name(series: Series) -> None:
+    series.deliver()
+    names = FileName.objects.using("worker")
+    assert (names.update(is_consumed=False), names.all().delete()[0]) == (0, 0)
+    taken = FileName.objects.values().get() | {"id": None, "job_id": None, "number": 9}
+    for change in ({"location": "elsewhere"}, {"destination_id": DestinationFactory.create().id}):
+        with pytest.raises(IntegrityError):
+            FileName.objects.create(**taken | change)
+
+
+def test_takeover_keeps_reserved_number(series: Series) -> None:
+    job, contract = running(series.world), Contract.model_validate(series.world.contract.terms)
+    assert reserve_name(job, attempt_of(job), contract, job.created_at, "worker") == "c_01.csv"
+    expire(job)
+    assert recover().requeued == 1
+
+    assert series.deliver().expected_file_name == "c_02.csv"
+    assert series.deliver(job).expected_file_name == "c_01.csv"
+
+
+def test_queued_export_follows_new_contract_or_destination(series: Series) -> None:
+    stays, moves = series.world.queued(), series.world.queued()
+    series.change_contract(file_name="new_{n}.csv")
+    other = DestinationFactory.create(tenant=series.world.tenant)
+    agree(other, series.account, file_name="other_{n}.csv")
+    edit = TermsEdit(
+        tenant_id=moves.tenant_id, job_id=moves.id, destination_id=other.id, expected_version=1, changed_by="user:ann"
+    )
+    assert change_terms(edit, using="api") == Changed(2)
+
+    series.deliver(stays)
+    series.deliver(moves)
+
+    assert series.world.arrived() == ["new_1.csv", "other_1.csv"]
+
+
+def test_advanced_sequence_never_moves_back(series: Series) -> None:
+    contract = Contract.model_validate(series.world.contract.terms)
+    for next_number in (8, 8, 3):
+        advance_sequence(series.world.destination.id, contract, date(2026, 1, 31), next_number)
+
+    assert series.deliver().expected_file_name == "c_08.csv"
+
+
+def test_replacement_keeps_name_and_fences_old_account(series: Series, other_account: PartnerAccount) -> None:
+    with series.freeze() as original:
+        series.change_contract(other_account, file_name="new_{nnn}.csv")
+        series.deliver(replace_export(original))
+
+    assert [file.name for file in other_account.directory.iterdir()] == ["c_01.csv"]
+    assert series.world.arrived() == []
+    assert find_violations() == []
+
+
+@pytest.mark.parametrize(
+    ("change", "reason"),
+    [
+        ({"host": "localhost"}, replacements.MOVED),
+        ({"folder": "/new"}, replacements.MOVED),
+        ({"compression": "gzip"}, replacements.REPACKAGED),
+        ({"file_name": "people.csv"}, replacements.SEQUENTIAL),
+    ],
+)
+def test_replacement_is_refused_after_contract_change(series: Series, change: dict[str, Any], reason: str) -> None:
+    original = series.lose()
+    replacement = replace_export(original)
+    with standing_at("authorize.before") as stand:
+        worker = series.waking.start(replacement)
+        stand.wait()
+        series.change_contract(**change)
+    assert worker.result(60)
+    assert recover().returned == 1
+
+    assert series.run(replacement).status == Status.REJECTED
+    assert ExportRejection.objects.get().reasons == [reason]
+    assert decisions.replacement(now(original)) == ReplacementRefused(reason)
+    assert series.world.arrived() == []

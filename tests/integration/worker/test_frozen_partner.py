@@ -1,0 +1,87 @@
+"""A partner that stands still before cutoff 2 keeps an attempt only seconds longer than it may go on."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import TYPE_CHECKING, Any
+
+import pytest
+
+from exports.delivery import delivery_connection, publishing
+from exports.models import ExportAttemptEvent, Hold
+from exports.states import Status
+from reconciliation import recovery
+from tests.support.faults.relay import Doors, Relay
+from tests.support.faults.scenarios import BY_NAME
+from tests.support.waiting import until
+from tests.support.worker import standing_at
+from tests.support.world import a_world, evidence, kinds, lease_is_over, now
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+    from concurrent.futures import Future
+
+    from config.dev.partner import PartnerAccount
+    from exports.models import ExportJob
+    from tests.support.worker import Waking
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
+
+WITHIN_SECONDS = 20
+"""Far less than the contract lets an answer (60 s) or a connection (30 s) take."""
+
+
+@pytest.fixture
+def relay(partner: PartnerAccount, settings: Any, monkeypatch: pytest.MonkeyPatch) -> Iterator[Relay]:
+    """Stand before the partner; the drain bound is reached at once, and a partner is left at once."""
+    settings.EXPORTS = replace(settings.EXPORTS, drain_seconds=0.2, stop_poll_seconds=0.1)
+    monkeypatch.setattr(publishing, "LEAVING_SECONDS", 0.2)
+    monkeypatch.setattr(delivery_connection, "LEAVING_SECONDS", 0.2)
+    with Relay(partner.host, partner.port) as between:
+        yield between
+
+
+@pytest.fixture(params=["connecting", "looking"])
+def stuck(
+    request: pytest.FixtureRequest,
+    relay: Relay,
+    partner: PartnerAccount,
+    transactional_db: None,  # noqa: ARG001 - the database exists first
+    waking: Waking,
+) -> tuple[ExportJob, Future[bool]]:
+    """Return an export whose attempt waits for a partner that froze as it connected, or looked at the final name."""
+    job = a_world(replace(partner, port=relay.port)).queued()
+    if request.param == "connecting":
+        relay.set_doors(Doors.SILENT)
+        running = waking.start(job)
+        until(lambda: relay.accepted == 1)
+        return job, running
+    with standing_at("connect.after") as connected:
+        running = waking.start(job)
+        connected.wait()
+        relay.mute()
+    return job, running
+
+
+def test_an_attempt_at_the_drain_bound_leaves_it_and_is_not_burnt(
+    stuck: tuple[ExportJob, Future[bool]], waking: Waking
+) -> None:
+    job, running = stuck
+    waking.drain.begin()
+    running.result(WITHIN_SECONDS)
+
+    assert kinds(job) == ["Claimed"]
+    assert lease_is_over(job)
+    assert evidence(job) == []
+    assert not Hold.objects.exists()  # that we went says nothing of the partner
+    assert recovery.recover("worker")["returned"] == 1
+    assert ExportAttemptEvent.objects.get(job_id=job.id, kind="RequeuedByRecovery").detail == "returned"
+
+
+def test_an_attempt_that_is_to_stop_leaves_it_and_is_stopped(stuck: tuple[ExportJob, Future[bool]]) -> None:
+    job, running = stuck
+    BY_NAME["cancel"].act(job.id, "api")
+    running.result(WITHIN_SECONDS)
+
+    assert kinds(job) == ["Claimed", "Stopped"]
+    assert now(job).status == Status.STOPPED

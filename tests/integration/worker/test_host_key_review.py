@@ -1,0 +1,59 @@
+"""A changed host key holds exports until one user has verified the key and another has approved it."""
+
+from datetime import timedelta
+
+import pytest
+from django.utils import timezone
+
+from config.dev.partner import PartnerAccount
+from exports.models import Hold
+from exports.queue.holds import hold_destination
+from exports.states import HoldCause, Status
+from tests.support import stages
+from tests.support.console.pages import one_of, text_of
+from tests.support.plugins.web import web_process
+from tests.support.recovery import recover
+from tests.support.sequences import Series
+from tests.support.sftp.servers import make_key, public_line
+from tests.support.worker import Waking
+
+__all__ = ["web_process"]
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
+
+
+@pytest.fixture
+def series(partner: PartnerAccount, waking: Waking) -> Series:
+    return Series(partner, waking, host_keys=[public_line(make_key())])
+
+
+def test_export_is_delivered_after_the_new_key_is_approved(
+    series: Series, partner: PartnerAccount, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("exports.queries.attention.MIN_WAIT", timedelta(0))
+    job = series.run()
+    recover()
+    author, approver = (one_of("Export administrators", series.world.tenant) for _ in range(2))
+    url = f"/admin/exports/destination/{job.destination_id}/host-key/"
+    for page in ("", f"exports/exportjob/{job.id}/change/", f"exports/destination/{job.destination_id}/change/"):
+        assert url in author.get(f"/admin/{page}").content.decode(), page
+    assert "Confirm the current key's fingerprint" in text_of(author.get(url))
+
+    assert author.post(url, {"host_key": public_line(make_key()), "reason": "By phone"}).status_code == 400
+    version_url = author.post(url, {"host_key": partner.host_key, "reason": "By phone"})["Location"]
+    assert series.run(job).status == Status.QUEUED
+    assert list(partner.directory.iterdir()) == []
+
+    assert approver.post(version_url, {"do": "approve", "reason": "Checked"}).status_code == 302
+    assert b"person0@example.org" in series.path(series.deliver(job)).read_bytes()
+
+
+def test_hold_reports_a_key_that_changed_during_an_outage(series: Series) -> None:
+    hold_destination(series.world.destination.id, HoldCause.UNREACHABLE, "Connection refused.", "worker:1", "worker")
+    Hold.objects.update(until=timezone.now())
+
+    series.poll()
+
+    hold = Hold.objects.get()
+    assert hold.has_new_host_key
+    assert "host key" in hold.reason

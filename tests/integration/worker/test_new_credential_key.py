@@ -1,0 +1,43 @@
+"""Credentials come under a new key while exports go on; afterwards the old key is needed by nobody."""
+
+from __future__ import annotations
+
+import io
+from dataclasses import replace
+from typing import TYPE_CHECKING, Any
+
+import pytest
+from django.core.management import call_command
+
+from exports.credentials import new_key
+from exports.queue import dispatcher
+from exports.states import Status
+from tests.support.processes import a_worker, worker_environment
+from tests.support.world import now
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from config.dev.stack import Stack
+    from tests.support.world import World
+
+pytestmark = [
+    pytest.mark.processes,
+    pytest.mark.usefixtures("empty_broker"),
+    pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "dispatcher"]),
+]
+
+
+def test_the_old_key_can_go_when_the_command_says_so(stack: Stack, spool: Path, world: World, settings: Any) -> None:
+    old, new = settings.EXPORTS.credential_keys[0], new_key()
+    settings.EXPORTS = replace(settings.EXPORTS, credential_keys=(new, old))
+    output = io.StringIO()
+    for keys in (f"{new},{old}", new):
+        environment = worker_environment(stack.broker.url(), spool, CREDENTIAL_KEYS=keys)
+        with a_worker(environment, spool.parent / f"{len(keys)}.log") as worker:
+            jobs = [world.queued() for _ in range(10)]
+            dispatcher.run_once(100, "dispatcher")
+            if keys != new:
+                call_command("reencrypt_credentials", stdout=output)
+            worker.until(lambda jobs=jobs: {now(job).status for job in jobs} == {Status.COMPLETED})  # type: ignore[misc]
+    assert "The older keys can go" in output.getvalue()

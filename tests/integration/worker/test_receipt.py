@@ -1,0 +1,74 @@
+"""The receipt, the export page and its contact list agree with the bytes at the partner."""
+
+import csv
+import hashlib
+
+import asyncssh
+import pytest
+
+from config.dev.partner import PartnerAccount
+from exports.contacts.store import save_contacts
+from exports.models import AuditEntry, ContractDecision
+from tests.support.console.pages import EXPORTS, one_of, signed_in, text_of
+from tests.support.people import a_caller, a_person, a_tenant
+from tests.support.recovery import recover
+from tests.support.stages import NOBODYS_KEY
+from tests.support.worker import Waking
+from tests.support.world import World, agree
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "lossy", "reconciliation"])
+
+ICELAND = {"field": "country", "operator": "is", "values": ["IS"]}
+
+
+def test_receipt_describes_the_delivered_file_after_a_contract_change(
+    world: World, waking: Waking, partner: PartnerAccount, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    save_contacts(world.tenant.id, {f"R-{n}": {"country": "IS" if n % 2 else "SE"} for n in range(6)})
+    version = agree(world.destination, partner, columns=["external_id", "country"], filters=[ICELAND])
+    approval = {"decision": "Confirmed", "proposed_by": version.created_by, "decided_by": "user:bob"}
+    ContractDecision.objects.update_or_create(contract=version, defaults=approval)
+    job, caller, viewer = world.queued(), a_caller(world.tenant), one_of("Export viewers", world.tenant)
+    assert caller.get(f"{job.id}/receipt/").json()["code"] == "NoReceipt"
+    waking.start(job).result()
+    agree(world.destination, partner, columns=["email"], folder="/moved")
+    (file,) = partner.directory.iterdir()
+    content = file.read_bytes()
+    sent_ids = [row["external_id"] for row in csv.DictReader(content.decode().splitlines())]
+    sha256, host_key = hashlib.sha256(content).hexdigest(), asyncssh.import_public_key(partner.host_key)
+
+    receipt = caller.get(f"{job.id}/receipt/").json()
+
+    assert (receipt["status"], receipt["contract"]["approved_by"]) == ("Completed", "user:bob")
+    assert receipt["file"].items() >= {"name": file.name, "bytes": len(content), "sha256": sha256, "rows": 3}.items()
+    assert receipt["server"]["host_keys"] == [f"ssh-ed25519 {host_key.get_fingerprint()}"]
+    assert (receipt["server"]["port"], receipt["server"]["folder"]) == (partner.port, "/")
+    assert [column["field"] for column in receipt["contract"]["columns"]] == ["external_id", "country"]
+    assert [record["kind"] for record in receipt["evidence"]] == ["about_to_publish", "published"]
+    download = viewer.get(f"{EXPORTS}{job.id}/receipt/?format=json").json()
+    assert download | {"issued_at": None} == receipt | {"issued_at": None}
+    assert sha256 in text_of(viewer.get(f"{EXPORTS}{job.id}/receipt/"))
+    assert "Contacts 3 Selection Country is IS" in text_of(viewer.get(f"{EXPORTS}{job.id}/change/"))
+
+    monkeypatch.setattr("exports.admin.exports.detail.PAGE_SIZE", 2)
+    root, contacts_url = signed_in(a_person(is_superuser=True)), f"{EXPORTS}{job.id}/contacts/"
+    first = root.get(contacts_url).context["page"]
+    second = root.get(contacts_url, {"at": first.following}).context["page"]
+    assert sorted(contact.external_id for contact, _values in first.rows + second.rows) == sorted(sent_ids)
+    assert AuditEntry.objects.about(job).count() == 2
+    assert viewer.get(contacts_url).status_code == 403
+
+    outsider = one_of("Export viewers", a_tenant())
+    assert a_caller(a_tenant()).get(f"{job.id}/receipt/").status_code == 404
+    assert {outsider.get(f"{EXPORTS}{job.id}/{page}/").status_code for page in ("receipt", "contacts")} == {404}
+
+
+def test_changed_host_key_is_named_as_the_cause(world: World, waking: Waking, partner: PartnerAccount) -> None:
+    agree(world.destination, partner, host_keys=[NOBODYS_KEY])
+    job = world.queued()
+
+    waking.start(job).result()
+    recover()
+
+    page = one_of("Export viewers", world.tenant).get(f"{EXPORTS}{job.id}/change/")
+    assert "On hold: Host key changed" in text_of(page)

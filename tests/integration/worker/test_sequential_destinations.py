@@ -1,0 +1,284 @@
+"""Reusable names, fencing, and evidence that must belong to one delivery (I8, I12)."""
+
+from datetime import timedelta
+from typing import Any
+
+import pytest
+from django.db.models import F
+
+from config.dev.partner import PartnerAccount
+from exports import failpoints
+from exports.actions.create_replacement import ReplacementRefused
+from exports.delivery.verdicts.proof_rules import Asker, Conclusion, judge
+from exports.models import ExportJob, FeedEvent, Hold
+from exports.queries.delivery_case import load_case
+from exports.queue.holds import run_once
+from exports.queue.replacements import SEQUENTIAL
+from exports.states import FeedKind, HoldCause, Status
+from reconciliation import remote_file_checks
+from reconciliation.actions import DecisionResult
+from tests.support import decisions, stages
+from tests.support.attempts import cancel
+from tests.support.factories import ContactFactory
+from tests.support.recovery import recover
+from tests.support.sequences import Series, find_violations
+from tests.support.worker import Waking, standing_at
+from tests.support.world import kinds, now
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
+
+OVERWRITE: dict[str, Any] = {"if_name_taken": "overwrite", "overwrite_agreement": "Pat, ticket 7"}
+DELTAS: dict[str, Any] = {"file_name": "d_{n}.csv", "only_changes": True, "key_column": "external_id"}
+MARKER: dict[str, Any] = {"control_files": [{"suffix": ".ready"}]}
+ACKNOWLEDGED: dict[str, Any] = {"acknowledgment_name": "{name}.ack", "acknowledgment_completes": True}
+
+
+@pytest.fixture
+def series(partner: PartnerAccount, waking: Waking) -> Series:
+    return Series(partner, waking, file_name="people.csv")
+
+
+def conclude(job: ExportJob) -> Conclusion:
+    case = load_case(now(job))
+    assert case is not None
+    return judge(case, Asker.PERSON).conclusion
+
+
+def list_waiting() -> list[Any]:
+    holds = Hold.objects.filter(cause=HoldCause.UNCOLLECTED, ended_at=None)
+    return list(holds.order_by("created_at").values_list("job_id", flat=True))
+
+
+def test_taken_name_holds_exports_until_collected(series: Series) -> None:
+    file = series.path(series.deliver())
+    waiting = []
+    for _ in range(3):
+        waiting.append(series.run())
+        assert recover().returned == 1
+    cancelled, first, second = waiting
+    cancel(cancelled)
+    series.poll()
+    assert list_waiting() == [first.id, second.id]
+    assert (series.run(first).status, series.world.arrived()) == (Status.QUEUED, ["people.csv"])
+
+    file.unlink()
+    ContactFactory.create(tenant=series.world.tenant, email="late@example.org")
+    series.poll()
+
+    assert list_waiting() == [second.id]
+    assert run_once("worker").woken == 1
+    assert "late@example.org" in series.path(series.deliver(first)).read_text()
+    assert find_violations() == []
+
+
+def test_name_taken_during_build_holds_export(series: Series) -> None:
+    with standing_at("build.after") as stand:
+        worker = series.waking.start(job := series.world.queued())
+        stand.wait()
+        (series.world.inbox / "people.csv").write_text("earlier")
+    assert worker.result(60)
+
+    assert (list_waiting(), series.world.arrived()) == ([job.id], ["people.csv"])
+
+
+def test_waiting_export_does_not_block_other_names(series: Series) -> None:
+    series.change_contract(file_name="c_{yyyy}{mm}{dd}.csv")
+    first, second = series.world.queued(), series.world.queued()
+    ExportJob.objects.update(created_at=first.created_at - timedelta(days=1))
+    series.deliver(first)
+    series.run(second)
+    recover()
+
+    series.deliver()
+
+    assert (list_waiting(), len(series.world.arrived())) == ([second.id], 2)
+
+
+def test_overwrite_removes_old_marker_first_and_accepts_identical_bytes(series: Series) -> None:
+    series.change_contract(**OVERWRITE, **MARKER)
+    marker, had_marker = series.path(series.deliver(), ".ready"), []
+    failpoints.arm("delivery.before_publish", lambda: had_marker.append(marker.exists()))
+    try:
+        identical = series.deliver()
+    finally:
+        failpoints.disarm("delivery.before_publish")
+    ContactFactory.create(tenant=series.world.tenant, email="late@example.org")
+
+    assert "late@example.org" in series.path(series.deliver()).read_text()
+    assert (had_marker, identical.overwrite_agreement_ref) == ([False, False], None)
+    assert series.world.arrived() == ["people.csv", "people.csv.ready"]
+
+
+def test_worker_frozen_during_upload_leaves_later_marker(series: Series) -> None:
+    series.change_contract(**OVERWRITE, **MARKER)
+    with series.freeze("delivery.before_write"):
+        series.deliver()
+
+    assert series.world.arrived() == ["people.csv", "people.csv.ready"]
+
+
+def test_numbers_follow_delivery_order_without_gaps(series: Series) -> None:
+    series.change_contract(**DELTAS)
+    stopped, *jobs = (series.world.queued() for _ in range(9))
+    with standing_at("authorize.before") as stand:
+        worker = series.waking.start(stopped)
+        stand.wait()
+        assert series.run(jobs[0]).status == Status.QUEUED
+        cancel(stopped)
+    assert worker.result(60)
+
+    names = [series.deliver(job).expected_file_name for job in reversed(jobs)]
+
+    assert names == [f"d_{number}.csv" for number in range(1, 9)]
+
+
+def test_overtaken_delta_is_not_dated_before_its_predecessor(series: Series) -> None:
+    series.change_contract(**DELTAS | {"file_name": "d_{yyyy}{mm}{dd}_{n}.csv"})
+    overtaken = series.world.queued()
+    ExportJob.objects.update(created_at=F("created_at") - timedelta(days=1))
+
+    names = [series.deliver(job).expected_file_name for job in (None, overtaken)]
+
+    assert names == series.world.arrived()
+
+
+@pytest.mark.parametrize("is_reconciled", [False, True])
+@pytest.mark.parametrize("terms", [{"taken_at_once": True}, OVERWRITE, DELTAS], ids=["wait", "overwrite", "deltas"])
+def test_worker_frozen_before_rename_is_fenced(series: Series, terms: dict[str, Any], *, is_reconciled: bool) -> None:
+    series.change_contract(**terms)
+    with series.freeze() as frozen:
+        if is_reconciled:
+            assert decisions.reconcile(frozen, Status.FAILED) is DecisionResult.RECORDED
+        series.path(series.deliver()).unlink()
+
+    assert series.world.arrived() == []
+    assert conclude(frozen) is Conclusion.OUTCOME_UNKNOWN
+    assert find_violations() == []
+
+
+def test_frozen_worker_publishes_late_without_fencing(series: Series, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Negative control of the previous test."""
+    monkeypatch.setattr("exports.worker.preparing.begin_fencing", lambda _: [])
+    with series.freeze() as frozen:
+        series.path(later := series.deliver()).unlink()
+
+    assert series.world.arrived() == ["people.csv"]
+    assert find_violations() == [f"I12 sequence_out_of_order: {later.id} did not fence {frozen.id}"]
+
+
+def test_fencing_reaches_previous_folder(series: Series) -> None:
+    (series.world.inbox / "new").mkdir()
+    with series.freeze():
+        series.change_contract(folder="/new")
+        series.deliver()
+
+    assert series.world.arrived() == ["new"]
+
+
+@pytest.mark.parametrize("terms", [{"may_remove": False}, {"publishing": "direct"}], ids=["no removal", "direct"])
+def test_export_waits_out_deadline_if_nothing_can_be_removed(series: Series, terms: dict[str, Any]) -> None:
+    series.change_contract(**DELTAS, **terms)
+    with series.freeze() as frozen:
+        worker = series.waking.start(waiting := series.world.queued())
+        with pytest.raises(TimeoutError):
+            worker.result(1)
+        cancel(waiting)
+        assert worker.result(60)
+        assert "DeliveryAuthorized" not in kinds(waiting)
+
+        ExportJob.objects.filter(id=frozen.id).update(delivery_authorized_at=frozen.created_at - timedelta(hours=2))
+        series.deliver()
+
+
+def test_later_identical_file_does_not_prove_earlier_delivery(series: Series) -> None:
+    with series.freeze() as frozen:
+        later = series.deliver()
+    remote_file_checks.look_at_partners([frozen], "test", "worker")
+    stages.append(frozen, decisions.proof(frozen))
+
+    assert stages.hash_of(frozen) == stages.hash_of(later)
+    assert conclude(frozen) is Conclusion.OUTCOME_UNKNOWN
+
+
+def test_marker_of_fenced_delivery_is_never_published(series: Series, monkeypatch: pytest.MonkeyPatch) -> None:
+    series.change_contract(**DELTAS, **MARKER)
+    with series.freeze("delivery.after_publish") as frozen:
+        series.deliver()
+    stages.append(frozen, decisions.proof(frozen).model_copy(update={"lacks_control_files": True}))
+    series.poll()
+    # A poll that read the evidence just before the fence was recorded must not publish either.
+    monkeypatch.setattr(remote_file_checks, "are_control_files_missing", lambda _: True)
+    remote_file_checks.look_at_partners([frozen], "test", "acknowledger")
+
+    assert sorted(file.name for file in series.world.inbox.glob("d_*")) == ["d_1.csv", "d_2.csv", "d_2.csv.ready"]
+
+
+def test_sequential_file_cannot_be_replaced_under_any_contract(series: Series) -> None:
+    series.change_contract(**DELTAS)
+    lost = series.lose()
+    assert decisions.replacement(lost) == ReplacementRefused(SEQUENTIAL)
+    series.change_contract(only_changes=False, key_column="")
+    assert decisions.replacement(lost) == ReplacementRefused(SEQUENTIAL)
+
+
+def test_existing_acknowledgment_counts_only_once_rewritten_with_hash(series: Series) -> None:
+    series.change_contract(file_name="c_{n}.csv", **ACKNOWLEDGED)
+    acknowledgment = series.world.inbox / "c_1.csv.ack"
+    acknowledgment.write_text("received")
+    job = series.lose()
+    series.poll()
+    assert now(job).status == Status.OUTCOME_UNKNOWN
+
+    acknowledgment.write_text(stages.hash_of(job))
+    series.poll()
+
+    assert now(job).status == Status.COMPLETED
+
+
+@pytest.mark.parametrize(("has_hash", "status"), [(False, Status.OUTCOME_UNKNOWN), (True, Status.COMPLETED)])
+def test_acknowledgment_of_reused_name_must_identify_delivery(
+    series: Series, status: Status, *, has_hash: bool
+) -> None:
+    series.change_contract(**ACKNOWLEDGED)
+    first = series.lose()
+    ContactFactory.create(tenant=series.world.tenant)
+    second = series.lose()
+
+    series.path(second, ".ack").write_text(stages.hash_of(second) if has_hash else "received")
+    series.poll()
+
+    assert (now(first).status, now(second).status) == (Status.OUTCOME_UNKNOWN, status)
+
+
+def test_overwrites_without_read_back_complete_by_acknowledgment(series: Series) -> None:
+    series.change_contract(may_read=False, **OVERWRITE, **ACKNOWLEDGED)
+    for status in (Status.COMPLETED, Status.OUTCOME_UNKNOWN, Status.OUTCOME_UNKNOWN):
+        job = series.run()
+        series.path(job, ".ack").touch()
+        series.poll()
+        series.path(job, ".ack").unlink()
+        assert (job.status, now(job).status) == (status, Status.COMPLETED)
+
+
+def test_acknowledgment_in_new_folder_does_not_prove_old_delivery(series: Series) -> None:
+    series.change_contract(**ACKNOWLEDGED)
+    job = series.lose()
+    (series.world.inbox / "new").mkdir()
+    (series.world.inbox / "new/people.csv.ack").touch()
+    series.change_contract(folder="/new")
+
+    series.poll()
+
+    assert now(job).status == Status.OUTCOME_UNKNOWN
+
+
+def test_rejection_after_acknowledgment_is_reported_once(series: Series) -> None:
+    series.change_contract(rejection_name="{name}.nak", **ACKNOWLEDGED)
+    series.path(series.deliver()).unlink()
+    job = series.deliver()
+    for suffix in (".ack", ".nak", ".nak"):
+        series.path(job, suffix).touch()
+        series.poll()
+
+    assert FeedEvent.objects.get(kind=FeedKind.REJECTED_BY_PARTNER).job_id == job.id
+    assert find_violations() == []

@@ -1,0 +1,42 @@
+"""`make pictures`: starts a fresh demo and takes the README's screenshots."""
+
+from typing import Final
+
+from playwright.sync_api import Page, sync_playwright
+
+from config.dev.processes import PROJECT
+from tests.support.browser.screenshots import find_chromium
+from tests.support.demo import running_demo
+
+PICTURES: Final = PROJECT / "docs" / "pictures"
+MAX_BYTES: Final = 200_000
+
+
+def take_pictures(page: Page) -> None:
+    """Save the overview, the export list and an export's page. `page` shows the overview."""
+
+    def save(name: str) -> None:
+        page.wait_for_load_state("networkidle")
+        page.mouse.move(0, 0)
+        page.screenshot(path=PICTURES / f"{name}.png")
+
+    page.locator("#demo").evaluate("card => card.remove()")  # not part of the product
+    save("overview")
+    page.get_by_role("link", name="Exports", exact=True).click()
+    save("list")
+    page.get_by_role("row").filter(has_text="Outcome unknown").get_by_role("link").first.click()
+    save("export")
+
+
+def main() -> None:
+    """Regenerate all pictures."""
+    chromium = find_chromium()
+    if chromium is None:
+        raise SystemExit("Install Chromium first.")
+    with running_demo() as demo, sync_playwright() as playwright:
+        browser = playwright.chromium.launch(executable_path=chromium, args=["--no-sandbox", "--disable-lcd-text"])
+        take_pictures(demo.sign_in(browser))
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,61 @@
+"""People who agree on contracts with partners, under the web process's own role."""
+
+from typing import Any
+
+from exports.actions.change_contract import ContractAnswer, decide_contract, propose_contract
+from exports.contracts.contract import Contract
+from exports.contracts.versions import load_versions
+from exports.models import ConnectionTest, Destination, DestinationContract
+from exports.models.base import ClockTimestamp
+from exports.states import Approval
+from tests.support.samples import COLUMNS
+from tests.support.stages import NOBODYS_KEY
+
+ANN, BOB, CID = "user:ann", "user:bob", "user:cid"
+
+
+def make_contract(**fields: Any) -> Contract:
+    return Contract(
+        **{"host": "sftp.example.org", "user": "us", "columns": COLUMNS, "host_keys": (NOBODYS_KEY,), "folder": "/in"}
+        | fields
+    )
+
+
+def try_to_propose(destination: Destination, by: str = ANN, **changes: Any) -> DestinationContract | None:
+    """Propose the next version, each with another folder, as the web process does."""
+    number = load_versions(destination).latest_number
+    values: dict[str, Any] = {"expected_version": number, "reason": "agreed by mail", "proposed_by": by}
+    contract = changes.pop("contract", make_contract(folder=f"/in/{number}"))
+    return propose_contract(destination, contract, **values | changes, using="api")
+
+
+def propose(destination: Destination, by: str = ANN, *, is_tested: bool = True, **changes: Any) -> DestinationContract:
+    version = try_to_propose(destination, by, **changes)
+    assert version is not None
+    if is_tested:
+        finish_test(version)
+    return version
+
+
+def finish_test(version: DestinationContract, problem: str = "") -> None:
+    """End the connection test that the proposal has requested."""
+    tests = ConnectionTest.objects.filter(contract=version, finished_at=None)
+    assert tests.update(finished_at=ClockTimestamp(), report={"problem": problem}) == 1
+
+
+def confirm(version: DestinationContract, by: str = BOB, **changes: Any) -> ContractAnswer:
+    return _decide(version, Approval.CONFIRMED, by, changes)
+
+
+def decline(version: DestinationContract, by: str = BOB, **changes: Any) -> ContractAnswer:
+    return _decide(version, Approval.DECLINED, by, changes)
+
+
+def _decide(version: DestinationContract, decision: Approval, by: str, changes: dict[str, Any]) -> ContractAnswer:
+    values = {"reason": "as in the letter", "using": "api"} | changes
+    return decide_contract(version, decision, decided_by=by, **values)
+
+
+def in_force(destination: Destination) -> Any:
+    destination.refresh_from_db()
+    return destination.active_contract_id

@@ -1,0 +1,65 @@
+"""A database of its own on the running server, for what cannot be tried on the one all tests share."""
+
+from __future__ import annotations
+
+import os
+import secrets
+import subprocess
+import sys
+from contextlib import contextmanager
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+from urllib.parse import urlsplit
+
+import psycopg
+from psycopg import sql
+from psycopg.conninfo import make_conninfo
+
+from config.dev.processes import PROJECT
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+_COMMAND_SECONDS = 120  # a command takes two seconds; two minutes on a machine that does much else
+
+
+@dataclass(frozen=True)
+class Scratch:
+    """A database that does not exist until somebody makes it."""
+
+    name: str
+    admin_url: str
+    environment: dict[str, str]
+
+
+@contextmanager
+def scratch_database(admin_url: str) -> Iterator[Scratch]:
+    """Yield the name and the addresses of a database; drop it afterwards, whoever is still connected."""
+    name = f"scratch_{secrets.token_hex(4)}"
+    urls = {key: _renamed(url, name) for key, url in os.environ.items() if key.endswith("_DATABASE_URL")}
+    settings = {"DJANGO_SETTINGS_MODULE": "config.settings.local", "PATH": os.environ["PATH"]}
+    kept = {key: os.environ[key] for key in ("SECRET_KEY", "BROKER_URL", "CREDENTIAL_KEYS", "EXPORT_SPOOL_DIR")}
+    try:
+        yield Scratch(name, make_conninfo(admin_url, dbname=name), urls | settings | kept)
+    finally:
+        with psycopg.connect(admin_url, autocommit=True) as admin:
+            admin.execute(sql.SQL("DROP DATABASE IF EXISTS {} WITH (FORCE)").format(sql.Identifier(name)))
+
+
+def _renamed(url: str, name: str) -> str:
+    return urlsplit(url)._replace(path=f"/{name}").geturl()
+
+
+def manage(scratch: Scratch, *command: str, **changes: str) -> str:
+    """Run a command of manage.py against the database; return what it printed, or fail with what it said."""
+    done = subprocess.run(
+        [sys.executable, "manage.py", *command],
+        cwd=PROJECT,
+        env=scratch.environment | changes,
+        capture_output=True,
+        text=True,
+        check=False,
+        timeout=_COMMAND_SECONDS,
+    )
+    assert done.returncode == 0, done.stdout + done.stderr
+    return done.stdout

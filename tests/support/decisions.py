@@ -1,0 +1,109 @@
+"""Exports whose outcome a person has to decide, and decisions about them."""
+
+import uuid
+from dataclasses import replace
+from typing import Any
+
+from exports.actions.create_replacement import Answers, Judged, Replacement, ReplacementRequest, create_replacement
+from exports.delivery.verdicts.evidence import PartnerStatement
+from exports.models import ExportJob
+from exports.states import FailureReason, Status
+from reconciliation.actions import (
+    Decision,
+    DecisionResult,
+    add_evidence,
+    correct_outcome,
+    count_evidence,
+    reconcile_outcome,
+)
+from tests.support import stages
+from tests.support.stages import Place
+
+ROSA, RUDI, RUTH = "user:rosa", "user:rudi", "user:ruth"
+FOR_IT = Answers(
+    original_may_still_upload=Judged(yes=False, source="its credentials were revoked"),
+    reconciliation_was_tried=Judged(yes=True, source="ticket 7"),
+    partner_deduplicates=Judged(yes=True, source="contract, section 4"),
+)
+
+
+def unknown(place: Place) -> ExportJob:
+    """Return an export that was announced and whose outcome its worker left unknown."""
+    job = stages.delivering(place)
+    stages.append(job, stages.about_to_publish(job))
+    return stages.finish(job, Status.OUTCOME_UNKNOWN)
+
+
+def delivered(place: Place) -> ExportJob:
+    """Return an export that is recorded as delivered."""
+    job = stages.delivering(place)
+    stages.append(job, stages.about_to_publish(job))
+    return stages.finish(job)
+
+
+def proof(job: ExportJob) -> PartnerStatement:
+    """Return the partner's word that it has this file."""
+    return PartnerStatement(
+        received=True,
+        reference="mail of 3 May",
+        observed_by=RUDI,
+        observed_at=job.created_at,
+        size=job.expected_file_bytes,
+        sha256=stages.hash_of(job),
+    )
+
+
+def decision(job: ExportJob, status: Status = Status.COMPLETED, **changes: Any) -> Decision:
+    """Return a decision about an export as it is now."""
+    made = Decision(
+        tenant_id=job.tenant_id,
+        job_id=job.id,
+        attempt_id=stages.attempt_of(job),
+        found_status=Status(job.status),
+        status=status,
+        failure_reason=FailureReason.NOT_DELIVERED if status is Status.FAILED else None,
+        judged_evidence=count_evidence(job.id, job.attempt_id, "reconciliation"),
+        decided_by=ROSA,
+        evidence_ref="ticket 7",
+        reason="the partner confirmed it by telephone",
+    )
+    return replace(made, **changes)
+
+
+def reconcile(
+    job: ExportJob,
+    status: Status = Status.COMPLETED,
+    why_against: str = "the evidence alone does not tell",
+    **changes: Any,
+) -> DecisionResult:
+    """Have Rosa reconcile an export."""
+    return reconcile_outcome(decision(job, status, **changes), why_against)
+
+
+def correct(job: ExportJob, status: Status = Status.FAILED, **changes: Any) -> DecisionResult:
+    """Have Rudi correct an export's record."""
+    return correct_outcome(decision(job, status, **{"decided_by": RUDI} | changes))
+
+
+def correct_to_delivered(job: ExportJob) -> DecisionResult:
+    """Record the partner's confirmation of a failed export, and correct the export on that evidence."""
+    assert add_evidence(job.tenant_id, job.id, stages.attempt_of(job), proof(job))
+    return correct(job, Status.COMPLETED)
+
+
+def wish(job: ExportJob, **changes: Any) -> ReplacementRequest:
+    """Return Ruth's wish to send an export again."""
+    made = ReplacementRequest(
+        tenant_id=job.tenant_id,
+        replaced_job_id=job.id,
+        decided_by=RUTH,
+        reason="the partner asked for it",
+        answers=replace(FOR_IT, why_nevertheless="nobody can settle it any more"),
+        job_id=uuid.uuid4(),
+    )
+    return replace(made, **changes)
+
+
+def replacement(job: ExportJob, **changes: Any) -> Replacement:
+    """Have Ruth send an export again."""
+    return create_replacement(wish(job, **changes), using="api")

@@ -1,0 +1,54 @@
+"""A replacement of an original whose outcome nobody knew, and the original settled as Completed after all."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from exports.models import ExportJob
+from exports.states import Status, Written
+from reconciliation.actions import count_evidence
+from reconciliation.managers import Settlements
+from tests.support.faults.attempt_writes import WORKER_ID, delivering
+from tests.support.people import replacement_of
+from tests.support.world import BY, now_of
+
+if TYPE_CHECKING:
+    from tests.support.world import World
+
+
+def a_replacement(world: World) -> ExportJob:
+    """Return a queued replacement."""
+    return replacement_of(_unknown(world))
+
+
+def _unknown(world: World) -> ExportJob:
+    original = delivering(world)
+    assert original.attempt_id is not None
+    written = ExportJob.objects.db_manager("worker").finish_delivery(
+        job_id=original.id,
+        attempt_id=original.attempt_id,
+        worker_id=WORKER_ID,
+        outcome=Status.OUTCOME_UNKNOWN,
+        reason=None,
+        detail="OutcomeUnknown: no answer",
+    )
+    assert written is Written.APPLIED
+    return original
+
+
+def complete_original_of(job: ExportJob) -> None:
+    """Settle a replacement's original as Completed, as somebody from reconciliation does."""
+    assert job.replaces_job_id is not None
+    original = now_of(job.replaces_job_id)
+    assert original.attempt_id is not None
+    written = Settlements("reconciliation").reconcile(
+        tenant_id=original.tenant_id,
+        job_id=original.id,
+        attempt_id=original.attempt_id,
+        resolution=Status.COMPLETED,
+        judged_evidence=count_evidence(original.id, original.attempt_id, "reconciliation"),
+        reconciled_by=BY,
+        evidence_ref="a letter",
+        reason="it had arrived",
+    )
+    assert written is Written.APPLIED

@@ -1,0 +1,16 @@
+"""A pytest plugin: puts the file that EXPORT_TEST_VERDICT_TABLE names in the place of the verdict table."""
+
+import importlib.util
+import os
+import sys
+
+import exports.delivery.verdicts
+
+_spec = importlib.util.spec_from_file_location(
+    "exports.delivery.verdicts.proof_rules", os.environ["EXPORT_TEST_VERDICT_TABLE"]
+)
+assert _spec is not None
+assert _spec.loader is not None
+_table = importlib.util.module_from_spec(_spec)
+sys.modules["exports.delivery.verdicts.proof_rules"] = exports.delivery.verdicts.proof_rules = _table  # type: ignore[attr-defined] # as an import does
+_spec.loader.exec_module(_table)

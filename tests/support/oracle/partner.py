@@ -1,0 +1,180 @@
+"""The oracle's model partner, which reads only file names and bytes. Imports no product code."""
+
+import csv
+import gzip
+import io
+import json
+import zipfile
+from dataclasses import dataclass, field
+from typing import Any
+from uuid import UUID
+
+from pysequoia import Tsk, decrypt
+
+from tests.support.oracle.model import IDENTIFIERS, Row, Terms
+
+PRIVATE_KEY = Tsk.generate("files@partner.example")
+PUBLIC_KEY = str(PRIVATE_KEY.extract_certificate())
+
+
+@dataclass(eq=False)
+class Export:
+    """The truth about one export, beside the status that the product recorded."""
+
+    id: UUID
+    delivery_key: str
+    terms: Terms = field(repr=False)
+    status: str
+    rows: dict[str, Row] = field(default_factory=dict)
+    """The data rows that left the company, by person."""
+    only: set[str] | None = None
+    """The ID list of a narrowed export."""
+    has_arrived: bool = False
+    is_corrected: bool = False
+    is_expired: bool = False
+
+    @property
+    def counts_as_received(self) -> bool:
+        """Whether the company must assume that the partner has the file."""
+        return self.status in ("Completed", "OutcomeUnknown")
+
+    @property
+    def is_unknown(self) -> bool:
+        """Whether the export can be reconciled."""
+        return self.status == "OutcomeUnknown"
+
+    @property
+    def is_replaceable(self) -> bool:
+        """Whether an operator could want a replacement."""
+        return self.status != "Completed"
+
+    @property
+    def is_misrecorded(self) -> bool:
+        """Whether the status is definite and wrong."""
+        return self.status == ("Failed" if self.has_arrived else "Completed")
+
+
+def unpack(content: bytes, packaging: str) -> bytes:
+    """Decompress or decrypt a file."""
+    match packaging:
+        case "gzip":
+            return gzip.decompress(content)
+        case "zip":
+            with zipfile.ZipFile(io.BytesIO(content)) as archive:
+                return archive.read(archive.namelist()[0])
+        case "pgp":
+            return bytes(decrypt(content, decryptor=PRIVATE_KEY.decryptor()).bytes or b"")
+    return content
+
+
+def parse(content: bytes, terms: Terms) -> list[Row]:
+    """Read a file in the agreed format."""
+    text = unpack(content, terms.packaging).decode(terms.encoding)
+    lines = list(csv.reader(io.StringIO(text, newline=""), delimiter=terms.delimiter, strict=True))
+    if terms.has_header:
+        assert lines.pop(0) == terms.columns, "I11: the header is not the approved one"
+    assert all(len(line) == len(terms.columns) for line in lines), f"I11: unapproved columns in {lines}"
+    return [dict(zip(terms.columns, line, strict=True)) for line in lines]
+
+
+class Partner:
+    """Applies files to its list in order of arrival, and drops a file whose unique name it has seen."""
+
+    def __init__(self, terms: Terms) -> None:
+        self.terms = terms
+        self.exports: list[Export] = []
+        self.held: dict[str, tuple[str, Row]] = {}
+        """The list: person and row, by delta key or, for full files, by person."""
+        self.notified: set[tuple[str, str]] = set()
+        """Header and value of every identifier in a notice."""
+        self.excused: set[str] = set()
+        """Erased people whose key was deleted while no removal row was due. Only a notice can remove them."""
+        self._delivery_keys: dict[str, str] = {}
+
+    def change_terms(self, terms: Terms, *, is_new_list: bool) -> None:
+        """Agree on new terms. Switching to deltas, or to another key, always starts a new list."""
+        if terms.is_delta and (is_new_list or not self.terms.is_delta or terms.key != self.terms.key):
+            self.held = {}
+        self.terms = terms
+
+    def check_name(self, export: Export, name: str) -> bool:
+        """Check I8 for a file that has arrived, and return whether the file is a repeat."""
+        names = {known for known, key in self._delivery_keys.items() if key == export.delivery_key}
+        assert names <= {name}, f"I8: {names} was delivered again as {name}"
+        is_repeat = any(each.has_arrived and each.delivery_key == export.delivery_key for each in self.exports)
+        assert names or not is_repeat, f"I8: {name} is a repeat that the partner cannot recognize"
+        if export.terms.has_unique_names:
+            key = self._delivery_keys.setdefault(name, export.delivery_key)
+            assert key == export.delivery_key, f"I8: two deliveries are named {name}"
+        return is_repeat
+
+    def check_content(self, content: bytes, selection: dict[str, Row]) -> tuple[dict[str, Row], set[str]]:
+        """Check I11 for a file that left the company. Return its data rows by person, and its removed keys."""
+        rows: dict[str, Row] = {}
+        removed: set[str] = set()
+        for row in parse(content, self.terms):
+            if row.pop("change", "") == "removed":
+                key = row[self.terms.key]
+                bare = dict.fromkeys(row, "") | {self.terms.key: key, "brand": self.terms.brand}
+                assert row == bare, f"I11: the removal row {row} has more than the key and constants"
+                assert self._was_sent({self.terms.key: key}), f"I11: the removal row {row} reveals a new value"
+                removed.add(key)
+            else:
+                people = [person for person, allowed in selection.items() if allowed == row and person not in rows]
+                assert people, f"I11: {row} is not in the approved selection {selection}"
+                rows[people[0]] = row
+        assert not removed & {row[self.terms.key] for row in selection.values()}, "I12: a selected key was removed"
+        return rows, removed
+
+    def apply(self, export: Export, removed: set[str]) -> None:
+        """Replace the list with a full file, or update it with a delta or a narrowed file."""
+        if not self.terms.is_delta and export.only is None:
+            self.held = {}
+        self.held = {key: entry for key, entry in self.held.items() if key not in removed}
+        for person, row in export.rows.items():
+            self.held[row[self.terms.key] if self.terms.is_delta else person] = person, row
+
+    def check_convergence(self, selection: dict[str, Row]) -> None:
+        """Check I12 after an accepted file."""
+        if not self.terms.is_delta:
+            assert self.held.keys() >= selection.keys(), f"I12: the partner lacks some of {selection}"
+            return
+        if any(each.is_misrecorded for each in self.exports):
+            return  # a delta can only be as right as the records that it builds on
+        rows = [row for _, row in self.held.values()]
+        missing = [row for row in selection.values() if row not in rows]
+        assert not missing, f"I12: the partner lacks {missing} and holds {rows}"
+        if self.terms.has_removals:
+            surplus = [key for key, (_, row) in self.held.items() if row not in selection.values()]
+            stale = [key for key in surplus if not self._was_sent({self.terms.key: key}) & self.excused]
+            assert not stale, f"I12: the partner still holds {stale}"
+
+    def read_notice(self, content: bytes, requesters: set[str]) -> None:
+        """Check I11 for a notice: it names only people who made a request, by values that were sent here."""
+        if self.terms.packaging == "pgp":
+            assert not content.startswith(b"{"), "I11: files are encrypted, but a notice is not"
+            content = unpack(content, "pgp")
+        data: dict[str, Any] = json.loads(content)["data"]
+        assert data.keys() == {"identifiers", "files"}, f"I11: a notice has unapproved content: {data}"
+        assert data["identifiers"], "I11: a notice names nobody"
+        for cells in data["identifiers"]:
+            assert cells.keys() <= set(IDENTIFIERS), f"I11: a notice has more than identifiers: {cells}"
+            assert not {"n/a", "-", ""} & set(cells.values()), f"I11: a notice names a placeholder: {cells}"
+            assert self._was_sent(cells) & requesters, f"I11: a notice reveals {cells}"
+            self.notified |= cells.items()
+
+    def check_disclosures(self, records: dict[tuple[str, UUID], list[str]]) -> None:
+        """Check I14, given the recorded columns by person and export. Only expired records may be missing."""
+        sent = {(who, each.id): each for each in self.exports if each.counts_as_received for who in each.rows}
+        assert records.keys() <= sent.keys(), f"I14: recorded but never sent: {records.keys() - sent.keys()}"
+        for entry, export in sent.items():
+            if entry in records or not export.is_expired:
+                columns = [header for header in export.terms.columns if header not in ("brand", "change")]
+                assert records.get(entry) == columns, f"I14: {entry} had {columns}, not {records.get(entry)}"
+        if not any(each.is_misrecorded for each in self.exports):
+            forgotten = {who for who, _ in self.held.values()} - {who for who, _ in records}
+            assert not forgotten, f"I14: no record shows that the partner holds {forgotten}"
+
+    def _was_sent(self, cells: Row) -> set[str]:
+        """Return the people whose row in an earlier file had all of these cells."""
+        return {who for each in self.exports for who, row in each.rows.items() if cells.items() <= row.items()}

@@ -1,0 +1,133 @@
+"""Disposable copies of the test run's PostgreSQL cluster, for failover and restore drills."""
+
+import os
+import shutil
+import signal
+import subprocess
+import tempfile
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager
+from pathlib import Path
+from typing import Any
+
+import psycopg
+import pytest
+from django.db import connections
+from psycopg.conninfo import make_conninfo
+
+from config.dev.directory import LOOPBACK, StackDirectory
+from config.dev.postgres import Postgres, find_postgres_programs, get_server_account
+from config.dev.stack import Stack
+from tests.support.faults.relay import Relay
+from tests.support.processes import behind
+
+_OTHER_PROGRAMS = os.environ.get("EXPORT_TEST_POSTGRES_BIN")
+PROGRAMS = Path(_OTHER_PROGRAMS) if _OTHER_PROGRAMS else None
+
+
+def run_program(name: str, *arguments: str | Path) -> None:
+    """Run one of PostgreSQL's client programs, and fail with its output if it does."""
+    command = [(PROGRAMS or find_postgres_programs()) / name, *arguments]
+    done = subprocess.run(command, capture_output=True, text=True, check=False, timeout=120)
+    assert done.returncode == 0, done.stderr
+
+
+class Server:
+    """One PostgreSQL server, whose data directory the caller fills before `start`."""
+
+    def __init__(self, admin_url: str) -> None:
+        self.directory = StackDirectory(Path(tempfile.mkdtemp(prefix="contact-exports-drill-")))
+        self.directory.path.chmod(0o711)
+        self.data = self.directory.path / "postgres" / "data"
+        self.postgres = Postgres(self.directory, PROGRAMS, options=["fsync=off"])
+        self._admin_url = admin_url
+
+    @property
+    def conninfo(self) -> str:
+        """The superuser's connection string for the test database."""
+        return make_conninfo(
+            self._admin_url, port=self.postgres.port, dbname=connections["default"].settings_dict["NAME"]
+        )
+
+    def start(self) -> None:
+        if account := get_server_account(self.data):
+            for path in (self.data.parent, self.data, *self.data.rglob("*")):
+                os.chown(path, account["user"], account["group"])
+        self.postgres.start()
+
+    def stop(self) -> None:
+        self.postgres.stop()
+
+    def crash(self) -> None:
+        """Stop without a checkpoint, so that the next start runs crash recovery."""
+        postmaster = int((self.data / "postmaster.pid").read_text().split()[0])
+        os.kill(postmaster, signal.SIGQUIT)
+        self.stop()
+
+    def query(self, statement: str) -> Any:
+        """Run a statement as the superuser; return its first value, if it has one."""
+        with psycopg.connect(self.conninfo, autocommit=True) as connection:
+            cursor = connection.execute(statement.encode())
+            row = cursor.fetchone() if cursor.description else None
+        return row[0] if row else None
+
+    def configure(self, name: str, value: str) -> None:
+        self.query(f"ALTER SYSTEM SET {name} = '{value}'")
+        self.query("SELECT pg_reload_conf()")
+
+
+class Cluster:
+    """A primary server behind a fixed address, as behind a managed service's DNS name."""
+
+    def __init__(self, stack: Stack, cleanup: ExitStack) -> None:
+        self._admin_url = stack.postgres.url()
+        self._cleanup = cleanup
+        self.primary = self._clone(self._admin_url)
+        # Otherwise this cluster's high-water mark would freeze the original in later tests.
+        self.primary.query("UPDATE database_identity SET installation_id = gen_random_uuid()")
+        self.address = cleanup.enter_context(Relay(LOOPBACK, self.primary.postgres.port))
+
+    def add_standby(self) -> Server:
+        """Start a streaming replica of the primary."""
+        return self._clone(self.primary.conninfo, "--write-recovery-conf")
+
+    def copy_data_directory(self) -> Server:
+        """Copy the primary's files while it is stopped; return a server for the copy, not yet started."""
+        copy = self._add_server()
+        self.primary.stop()
+        shutil.copytree(self.primary.data, copy.data)
+        self.primary.start()
+        self.switch_to(self.primary)
+        return copy
+
+    def switch_to(self, server: Server) -> None:
+        """Point the address at `server` and break all connections."""
+        self.primary = server
+        self.address.redirect(server.postgres.port)
+        self.address.cut()
+        connections.close_all()
+
+    def _clone(self, source: str, *options: str) -> Server:
+        server = self._add_server()
+        run_program("pg_basebackup", "-d", source, "-D", server.data, "--checkpoint=fast", "--no-sync", *options)
+        server.start()
+        return server
+
+    def _add_server(self) -> Server:
+        server = Server(self._admin_url)
+        self._cleanup.callback(server.directory.remove)
+        return server
+
+
+@contextmanager
+def use_cluster(stack: Stack) -> Iterator[Cluster]:
+    """Copy the test database's cluster, and connect this process and its children to the copy within the block."""
+    with ExitStack() as cleanup, pytest.MonkeyPatch.context() as patch:
+        cluster = Cluster(stack, cleanup)
+        connections.close_all()
+        cleanup.callback(connections.close_all)
+        for connection in connections.all():
+            patch.setitem(connection.settings_dict, "PORT", cluster.address.port)
+        for name in [name for name in os.environ if name.endswith("DATABASE_URL")]:
+            patch.setenv(name, behind(cluster.address, os.environ[name]))
+        yield cluster

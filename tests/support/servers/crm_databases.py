@@ -1,0 +1,95 @@
+"""Real PostgreSQL and MariaDB servers with TLS, which stand in for a company's CRM database."""
+
+import getpass
+import os
+import secrets
+import subprocess
+import tempfile
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass
+from pathlib import Path
+
+import psycopg
+import pymysql
+
+from config.dev.directory import StackDirectory
+from config.dev.postgres import Postgres, get_server_account
+from tests.support.sftp.servers import require_program, skip
+
+
+@dataclass(frozen=True)
+class CrmDatabase:
+    """A server with the database `crm`. Its user `crm` may write, so that tests can show that a sync does not."""
+
+    engine: str
+    port: int
+    password: str
+    certificate: str
+    execute: Callable[[str], object]
+
+
+@contextmanager
+def run_postgresql() -> Iterator[CrmDatabase]:
+    """Run the system's PostgreSQL. The embedded server is built without TLS."""
+    initdb = next(Path("/usr/lib/postgresql").glob("*/bin/initdb"), None) or skip("PostgreSQL is not installed")
+    with _make_directory() as (directory, certificate, key):
+        if account := get_server_account(directory.path / "postgres"):
+            for path in (certificate, key):
+                os.chown(path, account["user"], account["group"])
+        options = ["fsync=off", "ssl=on", f"ssl_cert_file={certificate}", f"ssl_key_file={key}"]
+        server = Postgres(directory, initdb.parent, options)
+        server.start()
+        password = directory.get_password("crm")
+        with psycopg.connect(server.url(), autocommit=True) as admin:
+            admin.execute(f"CREATE ROLE crm LOGIN PASSWORD '{password}'")
+            admin.execute("CREATE DATABASE crm OWNER crm")
+        with psycopg.connect(server.url("crm", "crm"), autocommit=True) as connection:
+            yield CrmDatabase("postgresql", server.port, password, certificate.read_text(), connection.execute)
+
+
+@contextmanager
+def run_mariadb() -> Iterator[CrmDatabase]:
+    """Run MariaDB."""
+    server, installer = require_program("mariadbd"), require_program("mariadb-install-db")
+    with _make_directory() as (directory, certificate, key):
+        password, setup = secrets.token_hex(16), directory.path / "setup.sql"
+        setup.write_text(
+            "CREATE DATABASE crm CHARACTER SET utf8mb4;\n"
+            f"GRANT ALL ON crm.* TO crm@'127.0.0.1' IDENTIFIED BY '{password}';\n"
+        )
+        common = [
+            "--no-defaults",
+            f"--datadir={directory.path}/data",
+            "--innodb-log-file-size=8M",
+            "--skip-name-resolve",
+        ]
+        directory.processes.run("install", [installer, *common, "--skip-test-db", "--force"])
+        options = [
+            *common,
+            f"--user={getpass.getuser()}",
+            "--bind-address=127.0.0.1",
+            f"--socket={directory.path}/socket",
+            f"--init-file={setup}",
+            f"--ssl-cert={certificate}",
+            f"--ssl-key={key}",
+        ]
+        port = directory.start_server("mariadb", lambda port: [server, *options, f"--port={port}"], "ready for conn")
+        with pymysql.connect(
+            host="127.0.0.1", port=port, user="crm", password=password, database="crm", autocommit=True
+        ) as connection:
+            yield CrmDatabase("mysql", port, password, certificate.read_text(), connection.cursor().execute)
+
+
+@contextmanager
+def _make_directory() -> Iterator[tuple[StackDirectory, Path, Path]]:
+    """Yield a directory for a server, with a certificate for 127.0.0.1 and its key."""
+    directory = StackDirectory(Path(tempfile.mkdtemp(prefix="contact-exports-crm-")))
+    try:
+        directory.path.chmod(0o711)
+        certificate, key = directory.path / "certificate.pem", directory.path / "key.pem"
+        command = "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=crm -addext subjectAltName=IP:127.0.0.1"
+        subprocess.run([*command.split(), "-keyout", key, "-out", certificate], check=True, capture_output=True)
+        yield directory, certificate, key
+    finally:
+        directory.remove()

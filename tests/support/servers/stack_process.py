@@ -1,0 +1,123 @@
+"""Runs the embedded servers in a process of their own, for tests to signal and kill.
+
+`python -m tests.support.servers.stack_process DIR` starts the three servers without roles and tables, which would take
+seconds.
+"""
+
+import contextlib
+import json
+import os
+import shutil
+import signal
+import subprocess
+import sys
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import psutil
+
+from config.dev.postgres import can_run
+from config.dev.processes import PROJECT, DevstackError, StopAsked, handle_stop_signals
+from config.dev.stack import Stack
+
+SERVERS = ("-m", "tests.support.servers.stack_process")
+READY_SECONDS = 180  # a start takes seconds; the machine may be very busy
+STOP_SECONDS = 60
+
+
+class ServedCommand:
+    """`python …` with nothing in its environment, as a person starts it, and its output so far."""
+
+    def __init__(self, *command: str | Path, account: dict[str, Any] | None = None, project: Path = PROJECT) -> None:
+        python = [*_get_capabilities(account), sys.executable]
+        environment = {"PATH": os.defpath, "PYTHONDONTWRITEBYTECODE": "1", "PYTHONUNBUFFERED": "1"}
+        self.process = subprocess.Popen(
+            [*python, *command],
+            cwd=project,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            env=environment,
+        )
+        self.output = ""
+
+    def read_until(self, line: str) -> None:
+        """Wait until it prints this line."""
+        assert self.process.stdout is not None
+        for printed in self.process.stdout:
+            self.output += printed.decode()
+            if printed.decode().strip() == line:
+                return
+        raise AssertionError(f"it ended with {self.process.wait()} and printed:\n{self.output}")
+
+    def stop(self, number: signal.Signals = signal.SIGTERM) -> int:
+        """Send a signal; return the exit code."""
+        self.process.send_signal(number)
+        return self.wait()
+
+    def wait(self) -> int:
+        """Wait for its end; return the exit code."""
+        rest, _ = self.process.communicate(timeout=READY_SECONDS)
+        self.output += rest.decode()
+        return self.process.returncode
+
+
+@contextlib.contextmanager
+def serving(directory: Path, account: dict[str, Any] | None = None) -> Iterator[ServedCommand]:
+    """Run the servers of a directory until the block ends."""
+    run = ServedCommand(*SERVERS, directory, account=account)
+    try:
+        run.read_until("ready")
+        yield run
+    finally:
+        if run.process.poll() is None:
+            run.stop()
+
+
+def find_processes(directory: Path) -> list[psutil.Process]:
+    """Return all processes that were started with a path in this directory or run in it."""
+    places = [str(directory), str((directory / "postgres").resolve())]
+    found = []
+    for process in psutil.process_iter(["cmdline", "cwd"]):
+        words = [*(process.info["cmdline"] or []), process.info["cwd"] or ""]
+        if any(place in word for place in places for word in words) and process.pid != os.getpid():
+            found.append(process)
+    return found
+
+
+def get_database_url(directory: Path) -> str:
+    """Return the superuser's login at the servers of a directory."""
+    kept = json.loads((directory / "passwords-and-ports.json").read_text())
+    return f"postgresql://postgres:{kept['postgres']}@127.0.0.1:{kept['postgres port']}/postgres"
+
+
+def _get_capabilities(account: dict[str, Any] | None) -> list[str]:
+    """Return the command that runs another one as `account`.
+
+    Root's Python may be below a closed directory. The other account may then read everything, and nothing more.
+    """
+    if account is None:
+        return []
+    command = [shutil.which("setpriv") or "", f"--reuid={account['user']}", f"--regid={account['group']}"]
+    command.append("--clear-groups")
+    if not can_run([sys.executable, "-c", ""], account):
+        command += ["--inh-caps=+dac_read_search", "--ambient-caps=+dac_read_search"]
+    return command
+
+
+def main() -> None:
+    """Start the servers, print `ready` and serve until a signal."""
+    handle_stop_signals()
+    try:
+        with Stack(Path(sys.argv[1])) as stack:
+            stack.partner.add_account("partner")
+            print("ready", flush=True)  # noqa: T201 - the test reads it
+            stack.serve()
+    except StopAsked:
+        return
+    except (DevstackError, OSError) as error:
+        sys.exit(str(error))
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,179 @@
+"""An SFTP server of our own that breaks the connection at random, before or after doing what it was asked."""
+
+import asyncio
+import os
+import threading
+from collections import Counter
+from collections.abc import Callable, Coroutine, Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass, field
+from pathlib import Path
+from random import Random
+from typing import Any
+
+import asyncssh
+
+from exports.credentials import Secret
+from tests.support.sftp.partner import TestPartner
+from tests.support.sftp.servers import make_contract, make_key, public_line
+
+PASSWORD = "correct horse"
+_TAKEN_EVERY_SECONDS = 0.002
+
+
+@dataclass
+class Behaviour:
+    """How the server behaves, and what it has seen. `before` runs in front of each request, by its name."""
+
+    chance: float = 0.0
+    random: Random = field(default_factory=lambda: Random(1))  # noqa: S311 - tests repeat themselves
+    published: Counter[str] = field(default_factory=Counter)
+    requests: list[str] = field(default_factory=list)
+    breaks: int = 0
+    opened: list[Any] = field(default_factory=list)
+    before: Callable[[str, "Files"], Coroutine[Any, Any, None]] | None = None
+    after: Callable[[str, "Files"], Coroutine[Any, Any, None]] | None = None
+
+
+class Login(asyncssh.SSHServer):
+    """Lets any user in who knows the password."""
+
+    def begin_auth(self, username: str) -> bool:
+        del username
+        return True
+
+    def password_auth_supported(self) -> bool:
+        return True
+
+    def validate_password(self, username: str, password: str) -> bool:
+        del username
+        return password == PASSWORD
+
+
+class Files(asyncssh.SFTPServer):
+    """The library's server over a folder, with faults."""
+
+    def __init__(self, chan: Any, root: Path, behaviour: Behaviour) -> None:
+        super().__init__(chan, chroot=os.fsencode(root))
+        self.behaviour = behaviour
+
+    async def _do(self, name: str, act: Callable[[], Any]) -> Any:
+        behaviour = self.behaviour
+        behaviour.requests.append(name)
+        if behaviour.before:
+            await behaviour.before(name, self)
+        breaks = behaviour.random.random() < behaviour.chance
+        if breaks and behaviour.random.random() < 1 / 2:
+            await self.drop()
+        done = act()
+        result = await done if asyncio.iscoroutine(done) else done
+        if behaviour.after:
+            await behaviour.after(name, self)
+        if breaks:
+            await self.drop()
+        return result
+
+    async def drop(self) -> None:
+        """Break the connection off. Nothing comes after it."""
+        self.behaviour.breaks += 1
+        self.connection.abort()
+        raise asyncssh.SFTPConnectionLost("broken off by the test")
+
+    def _publish(self, new: bytes, act: Callable[[], Any]) -> None:
+        act()
+        self.behaviour.published[os.fsdecode(new).rpartition("/")[2]] += 1
+
+    async def open(self, path: bytes, pflags: int, attrs: Any) -> Any:
+        def act() -> Any:
+            opened = asyncssh.SFTPServer.open(self, path, pflags, attrs)
+            self.behaviour.opened.append(opened)
+            return opened
+
+        return await self._do("open", act)
+
+    async def close(self, file_obj: Any) -> Any:
+        return await self._do("close", lambda: asyncssh.SFTPServer.close(self, file_obj))
+
+    async def write(self, file_obj: Any, offset: int, data: bytes) -> Any:
+        return await self._do("write", lambda: asyncssh.SFTPServer.write(self, file_obj, offset, data))
+
+    async def lstat(self, path: bytes) -> Any:
+        return await self._do("lstat", lambda: asyncssh.SFTPServer.lstat(self, path))
+
+    async def fsync(self, file_obj: Any) -> Any:
+        return await self._do("fsync", lambda: asyncssh.SFTPServer.fsync(self, file_obj))
+
+    async def remove(self, path: bytes) -> Any:
+        return await self._do("remove", lambda: asyncssh.SFTPServer.remove(self, path))
+
+    async def rename(self, oldpath: bytes, newpath: bytes) -> Any:
+        act = lambda: asyncssh.SFTPServer.rename(self, oldpath, newpath)  # noqa: E731 - one expression
+        return await self._do("rename", lambda: self._publish(newpath, act))
+
+    async def posix_rename(self, oldpath: bytes, newpath: bytes) -> Any:
+        act = lambda: asyncssh.SFTPServer.posix_rename(self, oldpath, newpath)  # noqa: E731 - the same
+        return await self._do("posix_rename", lambda: self._publish(newpath, act))
+
+
+@contextmanager
+def run_asyncssh(login: type[asyncssh.SSHServer] = Login, **options: Any) -> Iterator[int]:
+    """Run the library's server on a thread of its own until the block ends; yields its port."""
+    loop = asyncio.new_event_loop()
+    thread = threading.Thread(target=loop.run_forever, daemon=True)
+    thread.start()
+
+    async def listen() -> Any:
+        return await asyncssh.create_server(login, "127.0.0.1", 0, **options)
+
+    server = asyncio.run_coroutine_threadsafe(listen(), loop).result(30)
+    try:
+        yield server.get_port()
+    finally:
+        asyncio.run_coroutine_threadsafe(_stop(server), loop).result(30)
+        loop.call_soon_threadsafe(loop.stop)
+        thread.join(10)
+        loop.close()
+
+
+@contextmanager
+def run_breaking_server(root: Path, behaviour: Behaviour) -> Iterator[TestPartner]:
+    """Run the server over a folder until the block ends."""
+    root.mkdir(parents=True, exist_ok=True)
+    key = make_key()
+    files: dict[str, Any] = {"sftp_factory": lambda chan: Files(chan, root, behaviour), "sftp_version": 3}
+    with run_asyncssh(server_host_keys=[key], **files) as port:
+        contract = make_contract(port, "anybody", public_line(key), Path("/"))
+        yield TestPartner("breaking", root, contract, Secret(password=PASSWORD))
+    for each in behaviour.opened:
+        each.close()  # those that a broken connection left open
+
+
+async def _stop(server: Any) -> None:
+    server.close()
+    tasks = asyncio.all_tasks() - {asyncio.current_task()}
+    for task in tasks:
+        task.cancel()
+    await asyncio.gather(*tasks, return_exceptions=True)
+
+
+@contextmanager
+def take_files_at_once(root: Path) -> Iterator[Counter[str]]:
+    """Take away every finished file within milliseconds, as some partners do; yields how often each was taken."""
+    taken: Counter[str] = Counter()
+    is_over = threading.Event()
+
+    def take() -> None:
+        is_last = False
+        while not is_last:
+            is_last = is_over.wait(_TAKEN_EVERY_SECONDS)  # what came before the end is taken too
+            for path in root.glob("contacts-*"):
+                path.unlink()
+                taken[path.name] += 1
+
+    thread = threading.Thread(target=take, daemon=True)
+    thread.start()
+    try:
+        yield taken
+    finally:
+        is_over.set()
+        thread.join()
