@@ -1,4 +1,4 @@
-"""Real servers for the demo and the tests: PostgreSQL, a broker and a partner's SFTP server.
+"""Embedded PostgreSQL, broker and SFTP servers for `make run`, the demo and the tests.
 
-All they have is in one directory. They listen on loopback, on free ports and with passwords of their own.
+A stack keeps all of its state in one directory. Its servers listen on free loopback ports and use generated passwords.
 """

@@ -1,4 +1,4 @@
-"""The directory of a stack: locked by one run at a time, with its passwords, ports and processes."""
+"""The directory that stores a stack's data, passwords, ports and process records."""
 
 import contextlib
 import fcntl
@@ -17,21 +17,21 @@ from config.dev.processes import DevstackError, Processes, wait_until, write_pri
 
 LOOPBACK = "127.0.0.1"
 STANDARD_PORTS = frozenset({22, 2022, 2222, 5432, 5433, 5671, 5672, 6379, 6380, 8000, 8080, 8443})
-"""Ports that people expect other servers on."""
+"""Well-known ports, which are left free for other servers."""
 
 CONSOLE_PORTS = range(8000, 8100)
 SETTINGS_FILE = "settings.env"
 """Exists only in the directory of `make run`, whose data must never be deleted or mixed with sample data."""
 
-_KEPT = "passwords-and-ports.json"
-_START_SECONDS = 120  # each starts within a second; PostgreSQL may have to replay its log after a crash
-_STARTS = 3
+_STATE_FILE = "passwords-and-ports.json"
+_START_SECONDS = 120  # PostgreSQL may have to replay its WAL after a crash.
+_MAX_START_ATTEMPTS = 3
 
 
 def is_listening(port: int) -> bool:
-    """Return whether a server accepts connections on this port of loopback."""
+    """Return whether a server accepts connections on a loopback port."""
     with socket.socket() as client:
-        client.settimeout(1)  # loopback answers or refuses at once
+        client.settimeout(1)
         return client.connect_ex((LOOPBACK, port)) == 0
 
 
@@ -51,7 +51,7 @@ def is_ready(host: str, port: int) -> bool:
 
 
 def find_free_port() -> int:
-    """Return a port that nobody uses now and that is not a standard one."""
+    """Return an unused port that is not in `STANDARD_PORTS`."""
     while True:
         with socket.create_server((LOOPBACK, 0)) as server:
             port: int = server.getsockname()[1]
@@ -60,7 +60,7 @@ def find_free_port() -> int:
 
 
 def listen_on_free_port(ports: Iterable[int]) -> socket.socket:
-    """Return a listening socket on the first free port, for a server to inherit: nobody else can take it."""
+    """Return a listening socket on the first free port. Passing the socket to a server avoids a race for the port."""
     for port in ports:
         with contextlib.suppress(OSError):
             if not is_listening(port):  # some systems let two servers listen on one port
@@ -69,15 +69,19 @@ def listen_on_free_port(ports: Iterable[int]) -> socket.socket:
 
 
 class StackDirectory:
-    """A locked directory in which nothing runs yet. Raises DevstackError if another run holds it."""
+    """An exclusively locked stack directory. Opening it stops any processes left by an earlier run.
+
+    Raises:
+        DevstackError: Another process holds the lock.
+    """
 
     def __init__(self, path: Path) -> None:
         self.path = path.resolve()
-        # Others may pass through, because root's PostgreSQL runs as `nobody`; all files and folders in it are closed.
+        # Other users may traverse the directory, because PostgreSQL runs as `nobody` when root starts it.
         self.path.mkdir(mode=0o711, parents=True, exist_ok=True)
         self._lock = (self.path / "lock").open("w")
         try:
-            # The kernel ends the lock with this process, however that ends.
+            # The kernel releases the lock even if this process is killed.
             fcntl.flock(self._lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
             self._lock.close()
@@ -86,33 +90,42 @@ class StackDirectory:
         self.env_file.unlink(missing_ok=True)
         self.processes = Processes(self.path)
         self.processes.stop_all()
-        self._kept_file = self.path / _KEPT
-        self._kept: dict[str, Any] = json.loads(self._kept_file.read_text()) if self._kept_file.exists() else {}
+        self._state_file = self.path / _STATE_FILE
+        self._state: dict[str, Any] = json.loads(self._state_file.read_text()) if self._state_file.exists() else {}
 
     @property
     def env_file(self) -> Path:
-        """The file that tells processes how to reach the servers; a new start deletes it until they can be reached."""
+        """The file with the servers' connection settings. Each start deletes it until the servers are ready."""
         return self.path / "env"
 
     def get_password(self, name: str, make: Callable[[], str] = secrets.token_hex) -> str:
-        """Return the secret of this name, made at the first call and kept with the directory."""
-        if name not in self._kept:
-            self._keep(name, make())
-        return str(self._kept[name])
+        """Return a named secret, generating and storing it on first use."""
+        if name not in self._state:
+            self._save(name, make())
+        return str(self._state[name])
 
     def start_server(
         self, name: str, command: Callable[[int], Sequence[str | Path]], ready: str, **options: Any
     ) -> int:
-        """Start a server on the port it had last time or on a free one; return the port when its output says `ready`.
+        """Start a server, preferably on its previous port, and return the port.
 
-        Tries again on another port: somebody may have taken it in between, and after a crash of PostgreSQL its sessions
-        need a moment to end.
+        A failed start is retried on another port. Another program may have taken the port, and after a crash
+        PostgreSQL cannot start until its old sessions have exited.
+
+        Args:
+            name: The name of the process and of its log file.
+            command: Returns the command line for a given port.
+            ready: Text that the server prints once it accepts connections.
+            **options: Passed to `Processes.start()`.
+
+        Raises:
+            DevstackError: Every attempt failed.
         """
-        port = self._kept.get(f"{name} port")
-        for _ in range(_STARTS):
+        port = self._state.get(f"{name} port")
+        for _ in range(_MAX_START_ATTEMPTS):
             if port is None or is_listening(port):
                 port = find_free_port()
-                self._keep(f"{name} port", port)
+                self._save(f"{name} port", port)
             process = self.processes.start(name, command(port), **options)
             wait_until(lambda: ready in process.read_output() or not process.is_running(), _START_SECONDS)  # noqa: B023 - called at once
             if process.is_running() and ready in process.read_output():
@@ -123,7 +136,7 @@ class StackDirectory:
         raise DevstackError(f"{name} did not start: {process.read_last_lines()}")
 
     def close(self) -> None:
-        """Stop every process and let others use the directory."""
+        """Stop every process and release the lock."""
         self.processes.stop_all()
         self._lock.close()
 
@@ -133,20 +146,20 @@ class StackDirectory:
         database = self.path / "postgres"
         if database.is_symlink():
             shutil.rmtree(database.resolve(), ignore_errors=True)
-        shutil.rmtree(self.path, ignore_errors=True)  # somebody may just be starting anew in it
+        shutil.rmtree(self.path, ignore_errors=True)  # Another run may be starting in the same directory.
         self._lock.close()
 
-    def _keep(self, name: str, value: str | int) -> None:
-        self._kept[name] = value
-        write_private(self._kept_file, json.dumps(self._kept, indent=1))
+    def _save(self, name: str, value: str | int) -> None:
+        self._state[name] = value
+        write_private(self._state_file, json.dumps(self._state, indent=1))
 
 
 def main() -> None:
-    """Delete a directory for `make clean`, but none that is not a stack's."""
+    """Delete a stack directory for `make clean`. Real installations and unrelated directories are rejected."""
     path = Path(sys.argv[1])
     if (path / SETTINGS_FILE).exists():
         sys.exit(f"{path} holds a real installation; nothing was deleted.")
-    if not (path / _KEPT).exists():
+    if not (path / _STATE_FILE).exists():
         sys.exit(f"{path} is not the directory of a devstack; nothing was deleted.")
     StackDirectory(path).remove()
 

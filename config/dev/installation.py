@@ -36,13 +36,13 @@ MASTER_SECRET={secret}
 
 
 def run_installation(path: Path, report: Report) -> NoReturn:
-    """Create or upgrade the installation in `path`, and serve until a signal raises StopAsked."""
+    """Create or upgrade the installation in `path`, and serve until a signal raises ShutdownRequestedError."""
     is_new = not (path / SETTINGS_FILE).exists()
     if is_new and (path / "postgres").exists():
         raise DevstackError(f"{path} has a database but no {SETTINGS_FILE}. Restore it, or choose another RUN_DIR.")
     with closing(StackDirectory(path)) as directory:
         _load_settings(directory)
-        _, limits = read_environment()
+        _, export_settings = read_environment()
         host, port = _choose_address()
         load_defaults({"WEB_BIND": f"{host}:{port}", "PUBLIC_URL": f"http://localhost:{port}"})
         _start_servers(directory, report)
@@ -64,9 +64,9 @@ def run_installation(path: Path, report: Report) -> NoReturn:
             report(f"\n{setup_output}Serving until Ctrl-C.")
             while True:
                 wait_until(lambda: False, POLL_SECONDS)
-                processes.refuse_ended()
+                processes.raise_if_exited()
         finally:
-            processes.stop(["serve"], limits.drain_seconds + EXIT_SECONDS)
+            processes.stop(["serve"], export_settings.drain_seconds + EXIT_SECONDS)
 
 
 def _load_settings(directory: StackDirectory) -> None:

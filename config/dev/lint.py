@@ -1,7 +1,4 @@
-"""`python -m config.dev.lint`: every static check, with settings that lead to no server.
-
-All of them run even if one fails; the output of those that fail is shown.
-"""
+"""Runs all static checks for `make lint`, and prints the output of those that fail. No server is needed."""
 
 import os
 import subprocess
@@ -24,13 +21,13 @@ CHECKS = (
 
 def run_check(check: tuple[str, ...]) -> bool:
     """Run one check and print its result; return whether it passed."""
-    began = time.monotonic()
+    started_at = time.monotonic()
     environment = os.environ | make_environment("config.settings.base", ALLOWED_HOSTS="exports.example")
     done = subprocess.run(
         [sys.executable, *check], cwd=PROJECT, env=environment, capture_output=True, text=True, check=False
     )
     result = "ok" if done.returncode == 0 else f"FAILED\n{done.stdout}{done.stderr}"
-    print(f"{' '.join(check[1:])}: {result} ({time.monotonic() - began:.1f} s)", flush=True)  # noqa: T201 - its output
+    print(f"{' '.join(check[1:])}: {result} ({time.monotonic() - started_at:.1f} s)", flush=True)  # noqa: T201 - its output
     return done.returncode == 0
 
 

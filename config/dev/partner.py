@@ -1,4 +1,4 @@
-"""A partner to deliver to: an SFTP server with a lasting host key and accounts that can be added while it runs."""
+"""The embedded SFTP server, which acts as a partner. Accounts can be added while it runs."""
 
 import json
 import sys
@@ -13,7 +13,7 @@ from config.dev.processes import write_private
 
 @dataclass(frozen=True)
 class PartnerAccount:
-    """What one needs to deliver to this partner."""
+    """The address and credentials of an account on the embedded SFTP server."""
 
     host: str
     port: int
@@ -22,22 +22,22 @@ class PartnerAccount:
     password: str = field(repr=False)
     private_key: str = field(repr=False)
     directory: Path
-    """Where delivered files appear on this machine; the account sees it as `/`."""
+    """The local directory that is the account's SFTP root."""
 
 
 class PartnerServer:
-    """One SFTP server; each account has the directory DIR/partner/NAME."""
+    """An SFTP server with a persistent host key. Each account is confined to DIR/partner/NAME."""
 
     def __init__(self, directory: StackDirectory) -> None:
         self._directory = directory
         self._server_files = directory.path / "partner-server"
         self._accounts = self._server_files / "accounts.json"
         self.journal = self._server_files / "journal.jsonl"
-        """What was done to which file name; see partner_server."""
+        """A JSON Lines log of file operations, written by `partner_server`."""
         self.port = 0
 
     def start(self) -> None:
-        """Start it."""
+        """Start the server and wait until it accepts connections."""
         for path in (self._server_files, self._directory.path / "partner"):
             path.mkdir(mode=0o700, exist_ok=True)
         self._get_key("host_key")
@@ -47,7 +47,7 @@ class PartnerServer:
         self.port = self._directory.start_server("partner", lambda port: (*command, str(port)), ready="listening")
 
     def add_account(self, name: str, stat_delay_seconds: float = 0) -> PartnerAccount:
-        """Return the account `name` (letters, digits, hyphens), made if missing; it works at once.
+        """Return the account `name` (letters, digits and hyphens), creating it if necessary.
 
         `stat_delay_seconds` delays the check for an export's file, so that a user has time to stop the export.
         """
@@ -56,13 +56,14 @@ class PartnerServer:
         accounts = json.loads(self._accounts.read_text())
         accounts[name] = {
             "password": password,
-            "public_key": _get_public(key),
+            "public_key": _format_public_key(key),
             "stat_delay_seconds": stat_delay_seconds,
         }
         write_private(self._accounts, json.dumps(accounts, indent=1))
         files = self._directory.path / "partner" / name
         files.mkdir(mode=0o700, exist_ok=True)
-        host_key, private_key = _get_public(self._get_key("host_key")), key.export_private_key().decode()
+        host_key = _format_public_key(self._get_key("host_key"))
+        private_key = key.export_private_key().decode()
         return PartnerAccount(LOOPBACK, self.port, host_key, name, password, private_key, files)
 
     def _get_key(self, name: str) -> asyncssh.SSHKey:
@@ -72,6 +73,6 @@ class PartnerServer:
         return asyncssh.import_private_key(file.read_text())
 
 
-def _get_public(key: asyncssh.SSHKey) -> str:
-    """Return a public key as known_hosts has it: kind and base64."""
+def _format_public_key(key: asyncssh.SSHKey) -> str:
+    """Return the public key in known_hosts format: the key type and the base64 data."""
     return " ".join(key.export_public_key().decode().split()[:2])

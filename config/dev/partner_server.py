@@ -1,7 +1,7 @@
-"""The partner's process: `python -m config.dev.partner_server DIR PORT`.
+"""The embedded SFTP server's process: `python -m config.dev.partner_server DIR PORT`.
 
-It offers SFTP version 3 as real partners do, no shell and no forwarding, and notes what is done to which file name: the
-tests prove with this journal that no final name is written twice or seen half-written.
+The server offers only SFTP version 3 and journals every file operation. Tests use the journal to prove that no final
+name is written twice or exposed while incomplete.
 """
 
 import asyncio
@@ -23,46 +23,50 @@ from config.dev.directory import LOOPBACK
 
 
 @unique
-class Did(StrEnum):
-    """What was done to a name."""
+class FileOperation(StrEnum):
+    """An operation that creates, changes or removes a file."""
 
     CREATED = "created"
     OPENED = "opened"
-    """For writing, without asking that it be new."""
+    """Opened for writing without the exclusive flag."""
     LINKED = "linked"
     RENAMED = "renamed"
     REPLACED = "replaced"
-    """By posix-rename, the request that may overwrite."""
+    """Renamed with posix-rename, which may overwrite the target."""
     REMOVED = "removed"
 
 
 @dataclass(frozen=True)
 class Event:
-    """One thing done: `stood` if the name was taken, `half_written` if the file was still open for writing."""
+    """A journal entry.
 
-    did: Did
+    `existed` means that the path was already in use, and `half_written` that the file was still open for writing.
+    """
+
+    operation: FileOperation
     path: str
-    stood: bool = False
+    existed: bool = False
     half_written: bool = False
 
 
-class JournaledFiles(asyncssh.SFTPServer):
-    """One connection's view of a directory; each successful request that concerns a name is noted."""
+class JournalingSFTPServer(asyncssh.SFTPServer):
+    """An SFTP session that is confined to one directory and records each successful file operation."""
 
     _open_for_writing: Counter[str] = Counter()
 
-    def __init__(self, chan: Any, root: os.PathLike[str], note: Callable[[Event], None]) -> None:
+    def __init__(self, chan: Any, root: os.PathLike[str], record: Callable[[Event], None]) -> None:
         super().__init__(chan, chroot=os.fsencode(root))
-        self._note = note
+        self._record = record
         self._written: dict[object, str] = {}
 
     def open(self, path: bytes, pflags: int, attrs: Any) -> Any:
         """Open a file."""
-        opened, name = super().open(path, pflags, attrs), self._map(path)
+        opened = super().open(path, pflags, attrs)
+        name = self._map(path)
         if pflags & asyncssh.FXF_WRITE:
             self._written[opened] = name
             self._open_for_writing[name] += 1
-            self._note(Event(Did.CREATED if pflags & asyncssh.FXF_EXCL else Did.OPENED, name))
+            self._record(Event(FileOperation.CREATED if pflags & asyncssh.FXF_EXCL else FileOperation.OPENED, name))
         return opened
 
     def close(self, file_obj: object) -> Any:
@@ -78,39 +82,44 @@ class JournaledFiles(asyncssh.SFTPServer):
         super().exit()
 
     def link(self, oldpath: bytes, newpath: bytes) -> Any:
-        """Give a file a second name."""
-        return self._name(Did.LINKED, oldpath, newpath, super().link)
+        """Create a hard link."""
+        return self._apply_and_record(FileOperation.LINKED, oldpath, newpath, super().link)
 
     def rename(self, oldpath: bytes, newpath: bytes) -> Any:
         """Rename a file."""
-        return self._name(Did.RENAMED, oldpath, newpath, super().rename)
+        return self._apply_and_record(FileOperation.RENAMED, oldpath, newpath, super().rename)
 
     def posix_rename(self, oldpath: bytes, newpath: bytes) -> Any:
-        """Rename a file and replace another one."""
-        return self._name(Did.REPLACED, oldpath, newpath, super().posix_rename)
+        """Rename a file, replacing the target if it exists."""
+        return self._apply_and_record(FileOperation.REPLACED, oldpath, newpath, super().posix_rename)
 
     def remove(self, path: bytes) -> Any:
         """Remove a file."""
-        done = super().remove(path)
-        self._note(Event(Did.REMOVED, self._map(path)))
-        return done
+        result = super().remove(path)
+        self._record(Event(FileOperation.REMOVED, self._map(path)))
+        return result
 
-    def _name(self, did: Did, old: bytes, new: bytes, act: Callable[[bytes, bytes], Any]) -> Any:
-        source, target = self._map(old), self._map(new)
-        event = Event(did, target, os.path.lexists(target), self._open_for_writing[source] > 0)
-        done = act(old, new)
-        self._note(event)
-        return done
+    def _apply_and_record(
+        self, operation: FileOperation, old: bytes, new: bytes, apply: Callable[[bytes, bytes], Any]
+    ) -> Any:
+        source = self._map(old)
+        target = self._map(new)
+        event = Event(operation, target, os.path.lexists(target), self._open_for_writing[source] > 0)
+        result = apply(old, new)
+        self._record(event)
+        return result
 
     def _map(self, path: bytes) -> str:
         return os.fsdecode(self.map_path(path))
 
 
-class _SlowFiles(JournaledFiles):
-    """Responds slowly when asked about an export's file that does not exist yet."""
+class _SlowSFTPServer(JournalingSFTPServer):
+    """An SFTP session that delays `lstat` of export files that do not exist yet."""
 
-    def __init__(self, chan: Any, root: os.PathLike[str], note: Callable[[Event], None], delay_seconds: float) -> None:
-        super().__init__(chan, root, note)
+    def __init__(
+        self, chan: Any, root: os.PathLike[str], record: Callable[[Event], None], delay_seconds: float
+    ) -> None:
+        super().__init__(chan, root, record)
         self._delay_seconds = delay_seconds
 
     async def lstat(self, path: bytes) -> Any:
@@ -120,8 +129,8 @@ class _SlowFiles(JournaledFiles):
         return super().lstat(path)
 
 
-class _Login(asyncssh.SSHServer):
-    """Lets in the accounts of a file by password or key; read at each sign-in, so that new ones need no restart."""
+class _AuthenticatingServer(asyncssh.SSHServer):
+    """Authenticates by password or key. The accounts file is read each time, so new accounts need no restart."""
 
     def __init__(self, accounts: Path) -> None:
         self._accounts = accounts
@@ -147,32 +156,34 @@ class _Login(asyncssh.SSHServer):
 
 async def serve(directory: Path, port: int) -> None:
     """Serve the accounts of a stack's directory until SIGTERM or SIGINT."""
-    ended = asyncio.Event()
+    stop_requested = asyncio.Event()
     for number in (signal.SIGTERM, signal.SIGINT):
-        asyncio.get_running_loop().add_signal_handler(number, ended.set)
+        asyncio.get_running_loop().add_signal_handler(number, stop_requested.set)
     files = directory / "partner-server"
     with (files / "journal.jsonl").open("a", buffering=1, encoding="utf-8") as journal:
 
-        def note(event: Event) -> None:
+        def record(event: Event) -> None:
             print(json.dumps(asdict(event)), file=journal)
 
-        def view(channel: Any) -> JournaledFiles:
+        def create_sftp_server(channel: Any) -> JournalingSFTPServer:
             username = channel.get_extra_info("username")
             root = directory / "partner" / username
             delay = json.loads((files / "accounts.json").read_text())[username].get("stat_delay_seconds")
-            return _SlowFiles(channel, root, note, delay) if delay else JournaledFiles(channel, root, note)
+            return (
+                _SlowSFTPServer(channel, root, record, delay) if delay else JournalingSFTPServer(channel, root, record)
+            )
 
         async with await asyncssh.create_server(
-            lambda: _Login(files / "accounts.json"),
+            lambda: _AuthenticatingServer(files / "accounts.json"),
             LOOPBACK,
             port,
             server_host_keys=[str(files / "host_key")],
-            sftp_factory=view,
+            sftp_factory=create_sftp_server,
             sftp_version=3,
             allow_scp=False,
         ):
-            print("listening", flush=True)  # noqa: T201 - its parent waits for this word
-            await ended.wait()
+            print("listening", flush=True)  # noqa: T201 - the parent process waits for this line
+            await stop_requested.wait()
 
 
 if __name__ == "__main__":

@@ -1,6 +1,6 @@
-"""Starts processes that are surely stopped: each is recorded in a directory before its first instruction.
+"""Starts and stops child processes.
 
-If the program that started them is killed, its next run finds them there and ends them.
+Each process is recorded on disk before it runs. If the parent is killed, the next run stops the orphaned processes.
 """
 
 import contextlib
@@ -19,80 +19,84 @@ import psutil
 
 PROJECT = Path(__file__).resolve().parents[2]
 SERVERS = frozenset({"postgres", "broker", "partner"})
-"""These are stopped last, because the other processes use them."""
+"""The processes that are stopped last, because all others depend on them."""
 
-_LOOK_EVERY_SECONDS = 0.02
-_GRACE_SECONDS = 20  # a worker ends its exports first, PostgreSQL writes its data out
-_KILLED_SECONDS = 10  # SIGKILL takes effect at once, except during a slow write to disk
-_COMMAND_SECONDS = 300  # the longest, `migrate`, takes seconds on an idle machine
+_POLL_SECONDS = 0.02
+_GRACE_SECONDS = 20  # Allows a worker to drain and PostgreSQL to checkpoint.
+_KILL_TIMEOUT_SECONDS = 10  # SIGKILL takes effect at once, except during a slow write to disk
+_COMMAND_SECONDS = 300
 _LINES_SHOWN = 8
 
-# Runs a command once a line arrives on its input. If we die before we have recorded the process, the input ends and so
-# does the process, without having run anything.
+# Delays the command until a line arrives on stdin. If the parent dies before recording the process, stdin closes and
+# the command never runs.
 _GATE = ("/bin/sh", "-c", 'read -r line && exec "$@" </dev/null', "sh")
 
 
 class DevstackError(Exception):
-    """The servers cannot run; the message says why and what to do."""
+    """The embedded servers cannot run. The message gives the reason and the remedy."""
 
 
-class StopAsked(Exception):  # noqa: N818 - a request, not an error
-    """SIGINT, SIGTERM or SIGHUP asked for the end."""
+class ShutdownRequestedError(Exception):
+    """The process received SIGINT, SIGTERM or SIGHUP."""
 
 
 _stop_requested = threading.Event()
 
 
 def handle_stop_signals() -> None:
-    """Make the next `wait_until` raise Interrupted after a signal, so that it never interrupts half-done work."""
+    """Defer stop signals to the next `wait_until()` call, so that they never interrupt an operation midway."""
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, lambda *_: _stop_requested.set())
 
 
 def wait_until(condition: Callable[[], bool], seconds: float) -> bool:
-    """Return whether `condition` came true within `seconds`; raise Interrupted if a signal asked for the end."""
+    """Poll `condition` and return whether it became true within `seconds`.
+
+    Raises:
+        ShutdownRequestedError: A stop signal was received.
+    """
     deadline = time.monotonic() + seconds
     while not condition():
         if _stop_requested.is_set():
-            raise StopAsked
+            raise ShutdownRequestedError
         if time.monotonic() > deadline:
             return False
-        time.sleep(_LOOK_EVERY_SECONDS)
+        time.sleep(_POLL_SECONDS)
     return True
 
 
 def write_private(file: Path, text: str) -> None:
-    """Replace `file` as a whole, readable by this account alone."""
-    draft = file.with_name(f".{file.name}.new")
-    draft.unlink(missing_ok=True)
-    with os.fdopen(os.open(draft, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "w", encoding="utf-8") as stream:
+    """Atomically write a file that only the current user can read."""
+    temporary = file.with_name(f".{file.name}.new")
+    temporary.unlink(missing_ok=True)
+    with os.fdopen(os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "w", encoding="utf-8") as stream:
         stream.write(text)
-    draft.replace(file)
+    temporary.replace(file)
 
 
 @dataclass(frozen=True)
 class Process:
-    """A process of this run, and the file with its output."""
+    """A child process and its log file."""
 
     popen: subprocess.Popen[bytes]
     log: Path
 
     def is_running(self) -> bool:
-        """Return whether it has not ended yet."""
+        """Return whether the process is still running."""
         return self.popen.poll() is None
 
     def read_output(self) -> str:
-        """Return what it has written so far."""
+        """Return the process's output so far."""
         return self.log.read_text(errors="replace")
 
     def read_last_lines(self) -> str:
-        """Return the end of its output and where to find the rest, for an error message."""
+        """Return the log's path and last lines, for use in an error message."""
         return "\n".join([f"(from {self.log})", *self.read_output().splitlines()[-_LINES_SHOWN:]])
 
 
 @dataclass
 class Processes:
-    """The processes of one directory, to be used by whoever holds the lock on it."""
+    """The processes of a stack directory. The caller must hold the directory's lock."""
 
     directory: Path
     _started: dict[str, Process] = field(default_factory=dict)
@@ -105,7 +109,7 @@ class Processes:
         stop_signal: signal.Signals = signal.SIGTERM,
         **options: Any,
     ) -> Process:
-        """Start a command in a session of its own, with nothing but `environment`; `options` are Popen's."""
+        """Start a command in a new session, without inheriting environment variables. `options` are passed to Popen."""
         log = self.directory / "logs" / f"{name}.log"
         log.parent.mkdir(mode=0o700, exist_ok=True)
         if log.exists():
@@ -129,7 +133,7 @@ class Processes:
         return self._started[name]
 
     def run(self, name: str, command: Sequence[str | Path], **options: Any) -> str:
-        """Run a command to its end and return its output; raise DevstackError if it fails."""
+        """Run a command and return its output. Raise DevstackError if it fails."""
         process = self.start(name, command, **options)
         wait_until(lambda: not process.is_running(), _COMMAND_SECONDS)
         self.stop([name])
@@ -138,36 +142,36 @@ class Processes:
         return process.read_output()
 
     def stop(self, names: Iterable[str], grace_seconds: float | None = None) -> None:
-        """End these processes together, with all that they started: ask, wait, kill."""
+        """Send each named process its stop signal, then kill its process group after the grace period."""
         names = list(names)
         running = {name: found for name in names if (found := self._find(name))}
         for pid, stop_signal in running.values():
             _send(os.kill, pid, stop_signal)
-        self._wait_for_end(running, grace_seconds or _GRACE_SECONDS)
+        self._wait_for_exit(running, grace_seconds or _GRACE_SECONDS)
         for pid, _ in running.values():
             _send(os.killpg, pid, signal.SIGKILL)
-        self._wait_for_end(running, _KILLED_SECONDS)
+        self._wait_for_exit(running, _KILL_TIMEOUT_SECONDS)
         for name in names:
             if process := self._started.pop(name, None):
                 process.popen.wait()
             self._get_record(name).unlink(missing_ok=True)
 
     def stop_all(self) -> None:
-        """End everything that is recorded, by this run or one that was killed; the servers last."""
+        """Stop all recorded processes, including orphans of an earlier run. Servers are stopped last."""
         names = {record.stem for record in self.directory.glob("processes/*.json")} | set(self._started)
         self.stop(names - SERVERS)
         self.stop(names & SERVERS)
 
-    def refuse_ended(self) -> None:
-        """Raise DevstackError if a process has ended that nobody stopped."""
+    def raise_if_exited(self) -> None:
+        """Raise DevstackError if a process has exited unexpectedly."""
         for name, process in self._started.items():
             if not process.is_running():
-                raise DevstackError(f"{name} ended by itself: {process.read_last_lines()}")
+                raise DevstackError(f"{name} exited unexpectedly: {process.read_last_lines()}")
 
     def _find(self, name: str) -> tuple[int, signal.Signals] | None:
-        """Return pid and stop signal of a recorded process that still runs.
+        """Return the PID and stop signal of a recorded process, or None if it has exited.
 
-        The number may meanwhile be that of another process, which started at another time.
+        The start time is compared to detect a reused PID.
         """
         with contextlib.suppress(FileNotFoundError, psutil.NoSuchProcess):
             record = json.loads(self._get_record(name).read_text())
@@ -176,18 +180,18 @@ class Processes:
                 return record["pid"], signal.Signals(record["signal"])
         return None
 
-    def _wait_for_end(self, names: Iterable[str], seconds: float) -> None:
-        """Wait, whatever signals arrive: a second Ctrl-C must not leave processes behind."""
+    def _wait_for_exit(self, names: Iterable[str], seconds: float) -> None:
+        """Wait for processes to exit. Signals are ignored, so that a second Ctrl-C leaves no orphans."""
         deadline = time.monotonic() + seconds
         while time.monotonic() < deadline and any(self._find(name) for name in names):
-            time.sleep(_LOOK_EVERY_SECONDS)
+            time.sleep(_POLL_SECONDS)
 
     def _get_record(self, name: str) -> Path:
         return self.directory / "processes" / f"{name}.json"
 
 
 def _get_start_time(process: psutil.Process) -> float:
-    """Return when a process started. On Linux in seconds since boot, because psutil's time moves with the clock."""
+    """Return a process's start time in seconds. On Linux it is relative to boot, and unaffected by clock changes."""
     since = psutil.boot_time() if psutil.LINUX else 0.0
     return round(float(process.create_time() - since), 2)
 

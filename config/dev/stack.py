@@ -1,4 +1,4 @@
-"""The three servers of a directory together, the environment that leads to them, and `manage.py devstack`."""
+"""Runs the three embedded servers together, and builds the environment variables that connect to them."""
 
 import secrets
 import sys
@@ -16,14 +16,14 @@ from config.env import URL_VARIABLE
 from config.local_installation import format_env_file
 from exports.credentials import new_key
 
-_DRAIN_SECONDS = "10"  # exports take a second or two here, so ending a worker need not take minutes
-_LOOK_EVERY_SECONDS = 0.2  # how soon a dead server is noticed
+_DRAIN_SECONDS = "10"  # Sample exports take only a second or two.
+_POLL_SECONDS = 0.2
 
 
 class Stack:
-    """PostgreSQL, the broker and the partner in a directory; a context manager that starts and stops them.
+    """A context manager that runs PostgreSQL, the broker and an SFTP server in one directory.
 
-    `programs` and `postgres_options` are those of Postgres; `report` gets a line about each step.
+    `programs` and `postgres_options` are passed to `Postgres`. `report` is called with progress messages.
     """
 
     def __init__(
@@ -44,7 +44,7 @@ class Stack:
         self.report = report
 
     def start(self) -> None:
-        """Start all three; if one fails, none is left running."""
+        """Start the servers. If any of them fails, all are stopped."""
         try:
             self.report("starting PostgreSQL, a broker and a partner's SFTP server")
             self.postgres.start()
@@ -55,7 +55,7 @@ class Stack:
             raise
 
     def stop(self) -> None:
-        """Stop every process of the directory and let others use it."""
+        """Stop every process and release the directory's lock."""
         self.directory.close()
 
     def remove(self) -> None:
@@ -72,7 +72,7 @@ class Stack:
         self.stop()
 
     def get_environment(self, settings: str = "config.settings.local") -> dict[str, str]:
-        """Return all that a process needs to use the servers; the folder for files being built is made if missing."""
+        """Return the environment variables for using these servers, and create the spool directory."""
         spool = self.directory.path / "spool"
         spool.mkdir(mode=0o700, exist_ok=True)
         get_password = self.directory.get_password
@@ -86,17 +86,17 @@ class Stack:
         )
 
     def manage(self, environment: Mapping[str, str], *command: str) -> str:
-        """Run a manage.py command with nothing but `environment`; return its output."""
+        """Run a manage.py command in the given environment and return its output."""
         return self.processes.run(command[0], [sys.executable, "manage.py", *command], environment=environment)
 
     def provision(self, environment: Mapping[str, str]) -> None:
-        """Make the roles, the tables, and the grants on them; harmless when all exist."""
+        """Create any missing roles, tables and grants."""
         self.report("creating roles and tables")
         self.manage(environment, "provision_roles")
         self.manage(environment, "migrate", "--no-input")
 
     def prepare(self) -> dict[str, str]:
-        """Provision the database and write DIR/env; return what is in it."""
+        """Provision the database, write the environment variables to DIR/env and return them."""
         environment = self.get_environment() | {"EXPORT_DRAIN_SECONDS": _DRAIN_SECONDS}
         account = self.partner.add_account("partner")
         for name in ("host", "port", "host_key", "username", "password", "directory"):
@@ -106,10 +106,10 @@ class Stack:
         return environment
 
     def serve(self) -> NoReturn:
-        """Wait until a signal raises Interrupted; raise DevstackError if a process ends by itself."""
+        """Block until a stop signal raises ShutdownRequestedError, or a process exit raises DevstackError."""
         while True:
-            wait_until(lambda: False, _LOOK_EVERY_SECONDS)
-            self.processes.refuse_ended()
+            wait_until(lambda: False, _POLL_SECONDS)
+            self.processes.raise_if_exited()
 
 
 def make_environment(
@@ -117,7 +117,7 @@ def make_environment(
     get_url: Callable[[str], str] = lambda role: f"postgresql://{role}@127.0.0.1:1/nowhere",
     **values: str,
 ) -> dict[str, str]:
-    """Return every variable that a process needs. By itself it leads to no server, for commands that need none."""
+    """Return all required environment variables. The defaults are placeholders for commands that use no server."""
     return {
         **{variable: get_url(f"exports_{role}") for role, variable in URL_VARIABLE.items()},
         "ADMIN_DATABASE_URL": get_url(ADMIN),

@@ -17,7 +17,7 @@ import pytest
 import urllib3
 
 from config.dev.directory import find_free_port, is_ready
-from config.dev.postgres import FAST_AND_LOSSY
+from config.dev.postgres import NON_DURABLE_OPTIONS
 from config.dev.stack import Stack
 from config.env import URL_VARIABLE, Environment
 from config.processes import PROCESSES
@@ -67,7 +67,7 @@ def find_in_memory(process: psutil.Process, values: dict[str, str]) -> set[str]:
 def servers() -> Iterator[Stack]:
     """Run a server that accepts `admin` and the application's roles only over TLS, and only in one database."""
     programs = sorted(Path("/usr/lib/postgresql").glob("*/bin/postgres")) or skip("PostgreSQL with TLS is missing")
-    stack = Stack(Path(tempfile.mkdtemp()), programs=programs[-1].parent, postgres_options=FAST_AND_LOSSY)
+    stack = Stack(Path(tempfile.mkdtemp()), programs=programs[-1].parent, postgres_options=NON_DURABLE_OPTIONS)
     try:
         stack.start()
         data = stack.directory.path / "postgres/data"

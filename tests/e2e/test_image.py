@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from config.dev.directory import find_free_port, is_ready
-from config.dev.postgres import FAST_AND_LOSSY
+from config.dev.postgres import NON_DURABLE_OPTIONS
 from config.dev.processes import PROJECT
 from config.dev.stack import Stack
 from tests.support.installation import deliver_export, run_service, seed_partner, wait_for
@@ -32,7 +32,7 @@ def test_image_sets_up_database_and_delivers_export(tmp_path: Path, request: pyt
     engine = find_engine()
     build = [engine, "build", "--network=host", "--file=deploy/Dockerfile", f"--tag={IMAGE}", "."]
     subprocess.run(build, cwd=PROJECT, check=True, timeout=1800)
-    servers = Stack(tmp_path / "servers", postgres_options=FAST_AND_LOSSY)
+    servers = Stack(tmp_path / "servers", postgres_options=NON_DURABLE_OPTIONS)
     request.addfinalizer(servers.remove)
     servers.start()
     port = find_free_port()

@@ -10,7 +10,7 @@ from pathlib import Path
 from playwright.sync_api import Browser, Page
 
 from config.dev.directory import StackDirectory
-from tests.support.servers.stack_process import ServedCommand
+from tests.support.servers.stack_process import RunningCommand
 
 
 @dataclass(frozen=True)
@@ -34,7 +34,7 @@ class Demo:
 def running_demo() -> Iterator[Demo]:
     """Start the demo, wait for its sample exports, and remove it afterwards."""
     directory = Path(tempfile.mkdtemp(prefix="contact-exports-demo-"))
-    command = ServedCommand("manage.py", "demo", directory)
+    command = RunningCommand("manage.py", "demo", directory)
     try:
         command.read_until("Serving until Ctrl-C.")
         (url,) = set(re.findall(r"^Console +(\S+)", command.output, flags=re.MULTILINE))

@@ -1,1 +1,1 @@
-"""The demo: every process of a deployment on this machine, made-up data, and exports that show what happens."""
+"""The demo: a complete local deployment with fictitious data and sample exports."""

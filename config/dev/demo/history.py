@@ -1,4 +1,4 @@
-"""Gives the demo a past: real exports, with real files at the partner, whose timestamps are then moved back."""
+"""Creates the demo's history by delivering real exports and then backdating their timestamps."""
 
 from collections.abc import Callable, Sequence
 from pathlib import Path

@@ -1,4 +1,4 @@
-"""A mail server and a receiver of webhooks that keep what they get, for the demo and the tests."""
+"""An SMTP server and a webhook receiver that store incoming messages, for the demo and the tests."""
 
 import threading
 from email import message_from_bytes
@@ -14,7 +14,7 @@ from config.dev.directory import LOOPBACK
 
 
 class _Server:
-    """Serves in a thread as long as the context lasts."""
+    """A mixin that runs a socket server in a thread for the duration of a `with` block."""
 
     daemon_threads = True
 
@@ -28,7 +28,7 @@ class _Server:
 
 
 class MailServer(_Server, ThreadingTCPServer):
-    """Accepts every mail, whoever it is for."""
+    """An SMTP server that accepts all messages and stores them in `mails`."""
 
     def __init__(self, handler: type[StreamRequestHandler] | None = None) -> None:
         super().__init__((LOOPBACK, 0), handler or _MailHandler)
@@ -38,7 +38,7 @@ class MailServer(_Server, ThreadingTCPServer):
 
 class _MailHandler(StreamRequestHandler):
     def handle(self) -> None:
-        """Speak as much SMTP as a client needs."""
+        """Implement the minimal subset of SMTP that a client needs."""
         self.wfile.write(b"220 ready\r\n")
         while line := self.rfile.readline():
             match line[:4].upper():
@@ -57,7 +57,7 @@ class _MailHandler(StreamRequestHandler):
 
 
 class WebhookReceiver(_Server, ThreadingHTTPServer):
-    """Accepts what is signed with its secret, as a client system should."""
+    """An HTTP server that verifies webhook signatures and stores the payloads in `events`."""
 
     def __init__(self, handler: type[BaseHTTPRequestHandler] | None = None) -> None:
         super().__init__((LOOPBACK, 0), handler or _WebhookHandler)
@@ -68,7 +68,7 @@ class WebhookReceiver(_Server, ThreadingHTTPServer):
 
 class _WebhookHandler(BaseHTTPRequestHandler):
     def do_POST(self) -> None:
-        """Keep an event whose signature is right."""
+        """Store the event if its signature is valid."""
         receiver = cast("WebhookReceiver", self.server)
         body = self.rfile.read(int(self.headers["Content-Length"]))
         try:
@@ -80,4 +80,4 @@ class _WebhookHandler(BaseHTTPRequestHandler):
         self.end_headers()
 
     def log_message(self, *_: object) -> None:
-        """Say nothing: the demo prints what came."""
+        """Suppress the access log."""

@@ -1,4 +1,4 @@
-"""`manage.py demo`: servers, made-up data, every process of a deployment, and exports with a table of what happened."""
+"""`manage.py demo`: starts a local deployment, runs sample exports and prints their results."""
 
 import contextlib
 import hashlib
@@ -31,12 +31,12 @@ from config.dev.demo.partners import (
 )
 from config.dev.demo.receivers import MailServer, WebhookReceiver
 from config.dev.directory import CONSOLE_PORTS, LOOPBACK, is_ready, listen_on_free_port
-from config.dev.processes import DevstackError, StopAsked, wait_until, write_private
+from config.dev.processes import DevstackError, ShutdownRequestedError, wait_until, write_private
 from config.dev.stack import Stack
 from config.processes import PROCESSES, build_environment
 
 TENANTS = {"nordwind": "Nordwind", "sonnenhof": "Sonnenhof"}
-PEOPLE = {
+USERS = {
     "vera": "Export viewers",
     "omar": "Export operators",
     "ruth": "Export replacement approvers",
@@ -46,29 +46,29 @@ PEOPLE = {
     "anna": "Export administrators",
     "root": None,
 }
-"""Each person's group; `root` is a superuser."""
+"""Each user's group. `root` is a superuser."""
 
 HISTORY_PARTNERS = {MAILING_HOUSE: "nordwind", CATALOGUE: "nordwind", NEWSLETTER: "sonnenhof"}
 """The partners that have received a daily export for some weeks, and their tenants."""
 
 PGP_KEY = Path(__file__).with_name("adline-key.asc")
-"""The ad platform's own key pair. Nobody else uses it."""
+"""The fictitious ad platform's PGP key pair."""
 
-_ENDED = frozenset({"Canceled", "Rejected", "Stopped", "Failed", "Completed", "OutcomeUnknown"})
-_SENT = frozenset({"Completed", "OutcomeUnknown"})
-_EXPORT_SECONDS = 60  # the first export of a process takes two or three
+_FINAL_STATUSES = frozenset({"Canceled", "Rejected", "Stopped", "Failed", "Completed", "OutcomeUnknown"})
+_SENT_STATUSES = frozenset({"Completed", "OutcomeUnknown"})
+_EXPORT_SECONDS = 60
 _CONSOLE_SECONDS = 60
 _REQUEST_SECONDS = 30
-_NOTIFICATION_SECONDS = 30  # they are sent within a second or two
-_LOOK_EVERY_SECONDS = 0.2
+_NOTIFICATION_SECONDS = 30
+_POLL_SECONDS = 0.2
 
-# The demo talks to its own server; a proxy of the user's environment would not reach it.
+# Ignore the user's proxy settings, because a proxy cannot reach the demo on loopback.
 _opener = request.build_opener(request.ProxyHandler({}))
 
 
 @dataclass(frozen=True)
 class Sample:
-    """An export that is made to reach `status`. If it was sent it leaves its file at the partner, otherwise nothing."""
+    """A sample export and the status that it is expected to reach."""
 
     title: str
     tenant: str
@@ -78,10 +78,10 @@ class Sample:
 
 
 SAMPLES = (
-    Sample("contacts to a mailing house, signed in by password", "nordwind", MAILING_HOUSE, "Completed"),
-    Sample("another tenant: what changed, encrypted, signed in by key", "sonnenhof", AD_PLATFORM, "Completed"),
+    Sample("contacts to a mailing house, password authentication", "nordwind", MAILING_HOUSE, "Completed"),
+    Sample("another tenant: encrypted delta, key authentication", "sonnenhof", AD_PLATFORM, "Completed"),
     Sample("started by a schedule, every day at this time", "nordwind", MAILING_HOUSE, "Completed", is_scheduled=True),
-    Sample("to a partner whose destination is disabled", "nordwind", FORMER_PARTNER, "Rejected"),
+    Sample("to a disabled partner", "nordwind", FORMER_PARTNER, "Rejected"),
     Sample("cancelled while it waits for a contract", "sonnenhof", NEW_PARTNER, "Canceled"),
     Sample("waits until a second person approves the contract", "sonnenhof", NEW_PARTNER, "Queued"),
     Sample("with a column that the contacts do not have", "sonnenhof", WRONG_COLUMNS, "Failed"),
@@ -90,7 +90,10 @@ SAMPLES = (
 
 
 def run_demo(directory: Path, report: Callable[[str], None], *, once: bool) -> bool:
-    """Show everything in `directory`, then serve until a signal unless `once`; return whether all went as intended."""
+    """Run the demo in `directory`, and return whether every sample export had its expected result.
+
+    Unless `once` is true, keep serving until a stop signal arrives.
+    """
     with Stack(directory, report=report) as stack, MailServer() as mail_server, WebhookReceiver() as receiver:
         environment = stack.prepare() | {"MAIL_URL": mail_server.url}
         plan = make_plan(stack) | {"subscriptions": [{"tenant": "nordwind", "to": to} for to in ("omar", receiver.url)]}
@@ -106,37 +109,37 @@ def run_demo(directory: Path, report: Callable[[str], None], *, once: bool) -> b
             return str(call_api(address, seeded["tokens"][f"crm-{HISTORY_PARTNERS[partner]}"], "", body)["id"])
 
         results = [run_sample(stack, sample, address, seeded) for sample in SAMPLES]
-        report("\n" + format_table(("export of", "status", "at the partner", "seconds", ""), *results))
-        are_told = wait_for_notifications(mail_server, receiver, report)
+        report("\n" + format_table(("export", "status", "at the partner", "seconds", ""), *results))
+        notifications_arrived = wait_for_notifications(mail_server, receiver, report)
         if not once:
             report("\nadding three weeks of history")
             add_history(environment["MIGRATION_DATABASE_URL"], list(HISTORY_PARTNERS), create_export)
-        report(f"\nAudit of the promises over this database: {stack.manage(environment, 'audit_exports').strip()}")
+        report(f"\nInvariant audit: {stack.manage(environment, 'audit_exports').strip()}")
         if not once:
             report(f"\nSign in at {address}/admin/ as root, and start with “Try it”.\nServing until Ctrl-C.")
-            with contextlib.suppress(StopAsked):
+            with contextlib.suppress(ShutdownRequestedError):
                 stack.serve()
-    return are_told and all(result[-1] == "as intended" for result in results)
+    return notifications_arrived and all(result[-1] == "as intended" for result in results)
 
 
 def wait_for_notifications(mail_server: MailServer, receiver: WebhookReceiver, report: Callable[[str], None]) -> bool:
-    """Show the mail and the webhooks about the samples of one tenant; return whether they came."""
+    """Print the emails and webhooks for the first tenant's samples, and return whether they all arrived."""
     wanted = {f"export.{sample.status}" for sample in SAMPLES if sample.tenant == "nordwind"}
 
-    def have_come() -> bool:
+    def have_arrived() -> bool:
         return bool(mail_server.mails) and wanted <= {event["type"] for event in receiver.events}
 
-    come = wait_until(have_come, _NOTIFICATION_SECONDS)
+    arrived = wait_until(have_arrived, _NOTIFICATION_SECONDS)
     report("")
     for mail in mail_server.mails:
         report(f"Mail      to {mail['To']}: {mail['Subject']}")
     for event in receiver.events:
         report(f"Webhook   {event['type']}, signature verified")
-    return come
+    return arrived
 
 
 def make_plan(stack: Stack) -> dict[str, Any]:
-    """Return what `manage.py seed_demo` sets up, with the addresses and passwords of this stack."""
+    """Return the input of `manage.py seed_demo`, using this stack's addresses and passwords."""
 
     def make_destination(tenant: str, name: str, stat_delay_seconds: float = 0, **more: Any) -> dict[str, Any]:
         account = stack.partner.add_account(name.split(maxsplit=1)[0].lower(), stat_delay_seconds)
@@ -151,13 +154,13 @@ def make_plan(stack: Stack) -> dict[str, Any]:
             "private_key": account.private_key,
             "method": "password",
             "is_enabled": True,
-            "is_agreed": True,
+            "is_approved": True,
             "columns": [],
             **more,
         }
 
     def make_password() -> str:
-        return "-".join(secrets.token_hex(3) for _ in range(4))  # can be typed
+        return "-".join(secrets.token_hex(3) for _ in range(4))  # Short enough to type.
 
     get_password = stack.directory.get_password
     return {
@@ -165,7 +168,7 @@ def make_plan(stack: Stack) -> dict[str, Any]:
         "tenants": TENANTS,
         "people": [
             {"username": name, "password": get_password(f"person {name}", make_password), "group": group}
-            for name, group in PEOPLE.items()
+            for name, group in USERS.items()
         ],
         "schedules": [sample.destination for sample in SAMPLES if sample.is_scheduled],
         "clients": [{"name": f"crm-{tenant}", "tenant": tenant} for tenant in TENANTS],
@@ -176,7 +179,7 @@ def make_plan(stack: Stack) -> dict[str, Any]:
             make_destination("nordwind", SLOW_PARTNER, stat_delay_seconds=20),
             make_destination("sonnenhof", AD_PLATFORM, method="key", contract=make_ad_platform_terms()),
             make_destination("nordwind", FORMER_PARTNER, is_enabled=False),
-            make_destination("sonnenhof", NEW_PARTNER, is_agreed=False),
+            make_destination("sonnenhof", NEW_PARTNER, is_approved=False),
             make_destination("sonnenhof", WRONG_COLUMNS, columns=[*LOYALTY_COLUMNS, MISSING_FIELD]),
             make_destination(
                 "nordwind",
@@ -194,7 +197,7 @@ def make_plan(stack: Stack) -> dict[str, Any]:
 
 
 def make_postal_terms(file_name: str, *countries: str) -> dict[str, Any]:
-    """Return the terms for mail: addresses in some countries, of contacts who have consented."""
+    """Return the terms of a postal mailing to consenting contacts in the given countries."""
     return {
         "file_name": file_name,
         "columns": [
@@ -223,7 +226,7 @@ def make_newsletter_terms() -> dict[str, Any]:
 
 
 def make_ad_platform_terms() -> dict[str, Any]:
-    """Return what an ad platform asks for: changes alone, with its own headings, in an encrypted file with a date."""
+    """Return an ad platform's terms: encrypted deltas with custom headers and dated file names."""
     return {
         "columns": [
             {"field": "external_id", "header": "ID"},
@@ -239,16 +242,17 @@ def make_ad_platform_terms() -> dict[str, Any]:
 
 
 def seed(stack: Stack, environment: Mapping[str, str], plan: Mapping[str, Any]) -> dict[str, Any]:
-    """Set up what the plan names; return the ids and tokens."""
-    stack.report("creating two tenants, their contacts, destinations and people")
-    asked, answer = stack.directory.path / "demo-plan.json", stack.directory.path / "demo-answer.json"
-    write_private(asked, json.dumps(plan, indent=1))
-    stack.manage(environment, "seed_demo", str(asked), str(answer))
-    return dict(json.loads(answer.read_text()))
+    """Create the plan's records and return their IDs and tokens."""
+    stack.report("creating two tenants, their contacts, partners and users")
+    plan_file = stack.directory.path / "demo-plan.json"
+    result_file = stack.directory.path / "demo-result.json"
+    write_private(plan_file, json.dumps(plan, indent=1))
+    stack.manage(environment, "seed_demo", str(plan_file), str(result_file))
+    return dict(json.loads(result_file.read_text()))
 
 
 def start_processes(stack: Stack, environment: Mapping[str, str]) -> str:
-    """Start the processes of a small deployment; return the console's address once it answers."""
+    """Start all application processes and return the console's URL once it is ready."""
     stack.report("starting console, workers, beat and dispatcher")
     with listen_on_free_port(CONSOLE_PORTS) as listener:
         port = listener.getsockname()[1]
@@ -266,9 +270,9 @@ def start_processes(stack: Stack, environment: Mapping[str, str]) -> str:
 
 
 def run_sample(stack: Stack, sample: Sample, address: str, seeded: Mapping[str, Any]) -> Sequence[str]:
-    """Create the export over REST, or let its schedule do it, and wait for its end; return its row of the table."""
+    """Start a sample export through the API or its schedule, wait for it, and return its row of the results table."""
     stack.report(f"running an export: {sample.title}")
-    began = time.monotonic()
+    started_at = time.monotonic()
     call = partial(call_api, address, seeded["tokens"][f"crm-{sample.tenant}"])
     if sample.is_scheduled:
         scheduled = seeded["scheduled"][sample.destination]
@@ -278,20 +282,21 @@ def run_sample(stack: Stack, sample: Sample, address: str, seeded: Mapping[str, 
         row = call("", {"destination_id": seeded["destinations"][sample.destination]})
     if sample.status == "Canceled":
         call(f"{row['id']}/cancellation-requests/", {"request_id": str(uuid.uuid4()), "reason": "wrong list"})
-    while row["status"] not in {*_ENDED, sample.status} and time.monotonic() < began + _EXPORT_SECONDS:
-        stack.processes.refuse_ended()
-        wait_until(lambda: False, _LOOK_EVERY_SECONDS)
+    while row["status"] not in {*_FINAL_STATUSES, sample.status} and time.monotonic() < started_at + _EXPORT_SECONDS:
+        stack.processes.raise_if_exited()
+        wait_until(lambda: False, _POLL_SECONDS)
         row = call(f"{row['id']}/")
     problem = find_problem(sample, row, stack.directory.path / "partner" / sample.destination.split()[0].lower())
-    left = f"{row['expected_file_bytes']:,} bytes as recorded" if row["status"] in _SENT else "nothing"
+    left = f"{row['expected_file_bytes']:,} bytes as recorded" if row["status"] in _SENT_STATUSES else "nothing"
     verdict = "NOT AS INTENDED" if problem else "as intended"
-    return sample.title, row["status"], problem or left, f"{time.monotonic() - began:.1f}", verdict
+    return sample.title, row["status"], problem or left, f"{time.monotonic() - started_at:.1f}", verdict
 
 
 def call_api(address: str, token: str, path: str, body: dict[str, str] | None = None) -> dict[str, Any]:
     """Send a GET request, or a POST request if there is a body, to a path below /api/v1/exports/."""
     headers = {"Authorization": f"Token {token}", "Content-Type": "application/json"}
-    url, data = f"{address}/api/v1/exports/{path}", json.dumps(body).encode() if body else None
+    url = f"{address}/api/v1/exports/{path}"
+    data = json.dumps(body).encode() if body else None
     try:
         with _opener.open(request.Request(url, data, headers), timeout=_REQUEST_SECONDS) as response:  # noqa: S310 - http on loopback
             return dict(json.load(response))
@@ -300,12 +305,12 @@ def call_api(address: str, token: str, path: str, body: dict[str, str] | None = 
 
 
 def find_problem(sample: Sample, row: Mapping[str, Any], directory: Path) -> str | None:
-    """Return how an export differs from what its sample is made to show, in its row or in the partner's directory."""
+    """Check a sample's status and its files at the partner. Return a description of any mismatch, or None."""
     if row["status"] != sample.status:
         return f"should be {sample.status}; {row['failure_reason'] or 'no failure recorded'}"
     names = (row["delivery_key"], row["expected_file_name"] or row["delivery_key"])
     found = [file for file in directory.iterdir() if any(name in file.name for name in names)]
-    expected = [row["expected_file_name"]] if sample.status in _SENT else []
+    expected = [row["expected_file_name"]] if sample.status in _SENT_STATUSES else []
     if [file.name for file in found] != expected:
         return f"should have left {expected or 'nothing'}, found {[file.name for file in found]}"
     if any(hashlib.sha256(file.read_bytes()).hexdigest() != row["expected_file_sha256"] for file in found):

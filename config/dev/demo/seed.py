@@ -1,6 +1,6 @@
-"""Fills a database with what a plan names: tenants, contacts, people, client systems and destinations.
+"""Creates the tenants, contacts, users, API clients and destinations listed in a plan.
 
-A second run with the same plan changes only the tokens. `manage.py seed_demo` describes the plan.
+Running the same plan again only replaces the tokens. `manage.py seed_demo --help` describes the plan's format.
 """
 
 import codecs
@@ -42,25 +42,26 @@ from exports.models.base import ClockTimestamp
 from exports.notifications.subscribe import issue_secret, subscribe
 from exports.states import TERMINAL, Approval, FieldType
 
-_BY, _REASON = "user:demo", "Set up for the demo."
-_TOKEN_LIFE = timedelta(days=1)  # each start of the demo makes new ones
+_ACTOR = "user:demo"
+_REASON = "Set up for the demo."
+_TOKEN_LIFETIME = timedelta(days=1)  # Each start of the demo issues new tokens.
 
 SAMPLE_COLUMNS = ("external_id", "email", "given_name", "family_name", "phone", "company", "country", "notes")
 """The columns of a seeded contract whose plan lists none."""
 
 
 def seed(plan: Mapping[str, Any]) -> dict[str, Any]:
-    """Create what is missing; return destinations' ids by name, new tokens by client, and ids of scheduled exports."""
+    """Create the plan's missing records, and return the result described by `manage.py seed_demo --help`."""
     with transaction.atomic():
         tenants = {
             slug: Tenant.objects.get_or_create(slug=slug, defaults={"name": name})[0]
             for slug, name in plan["tenants"].items()
         }
-        for person in plan["people"]:
-            seed_person(person, tenants.values())
+        for spec in plan["people"]:
+            seed_user(spec, tenants.values())
     for tenant in tenants.values():
         seed_contacts(tenant, plan["contacts_per_tenant"])
-    # The actions that people use to propose and confirm a contract have transactions of their own.
+    # Proposing and approving a contract manage their own transactions.
     destinations = {each["name"]: seed_destination(each, tenants[each["tenant"]]) for each in plan["destinations"]}
     tokens = {each["name"]: seed_client(each["name"], tenants[each["tenant"]]) for each in plan["clients"]}
     subscriptions = [(each["to"], tenants[each["tenant"]]) for each in plan.get("subscriptions", ())]
@@ -70,7 +71,7 @@ def seed(plan: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def seed_schedule(destination_id: str) -> str:
-    """Have an export start every day at this time, and now; return the id of that of now."""
+    """Create a daily schedule that is due now, and return the ID of its first export."""
     now = timezone.now()
     times = {"cron_line": f"{now.minute} {now.hour} * * *", "time_zone": "UTC", "next_run_at": now}
     schedule, _ = Schedule.objects.update_or_create(
@@ -95,118 +96,120 @@ def seed_contacts(tenant: Tenant, count: int) -> None:
         writer.writeheader()
         writer.writerows(chain([first], rows))
         file.seek(0)
-        result = import_file(tenant.id, file, created_by=_BY, name="crm-contacts.csv")
-    assert result.added == count, result.status  # noqa: S101 - a bug
+        result = import_file(tenant.id, file, created_by=_ACTOR, name="crm-contacts.csv")
+    assert result.added == count, result.status  # noqa: S101
 
 
-def seed_person(person: Mapping[str, Any], tenants: Iterable[Tenant]) -> None:
-    """Create a member of all tenants in a group, or a superuser if `group` is null."""
+def seed_user(spec: Mapping[str, Any], tenants: Iterable[Tenant]) -> None:
+    """Create a user in the given group and tenants, or a superuser if the group is None."""
     user, is_new = User.objects.get_or_create(
-        username=person["username"],
+        username=spec["username"],
         defaults={
             "is_staff": True,
-            "is_superuser": person["group"] is None,
-            "email": f"{person['username']}@example.org",
+            "is_superuser": spec["group"] is None,
+            "email": f"{spec['username']}@example.org",
         },
     )
     if is_new:
         # A full-strength hash takes a second or two per user. Django upgrades this one at the first sign-in.
         hasher = PBKDF2PasswordHasher()
-        user.password = hasher.encode(person["password"], hasher.salt(), iterations=20_000)
+        user.password = hasher.encode(spec["password"], hasher.salt(), iterations=20_000)
         user.save(update_fields=["password"])
-    if person["group"] is not None:
-        user.groups.add(Group.objects.get(name=person["group"]))
+    if spec["group"] is not None:
+        user.groups.add(Group.objects.get(name=spec["group"]))
     for tenant in tenants:
         Membership.objects.get_or_create(user=user, tenant=tenant)
 
 
 def seed_client(name: str, tenant: Tenant) -> str:
-    """Create a client system of one tenant; return a new token and revoke the earlier ones."""
+    """Create an API client for a tenant, revoke its earlier tokens and return a new token."""
     client, _ = Client.objects.get_or_create(name=name, defaults={"verbs": ClientVerb.values})
     client.tenants.add(tenant)
     client.tokens.all().delete()
-    token = ClientToken.issue(client, _TOKEN_LIFE, uuid4())
-    assert token is not None, "the request is new"  # noqa: S101 - a bug
+    token = ClientToken.issue(client, _TOKEN_LIFETIME, uuid4())
+    assert token is not None, "the request is new"  # noqa: S101
     return token
 
 
 def seed_subscription(to: str, tenant: Tenant) -> str | None:
-    """Tell a person by mail, or an address by webhooks, of every end of an export; return the webhooks' secret."""
-    person = User.objects.filter(username=to).first()
-    channel, url = (Channel.MAIL, "") if person else (Channel.WEBHOOK, to)
+    """Subscribe a username or webhook URL to finished exports. Return the signing secret for a webhook."""
+    user = User.objects.filter(username=to).first()
+    channel, url = (Channel.MAIL, "") if user else (Channel.WEBHOOK, to)
     subscription = Subscription.objects.filter(tenant=tenant, channel=channel).first()
     if subscription is None:
         kinds = [f"export.{status}" for status in sorted(TERMINAL)]
-        subscription = Subscription(tenant=tenant, channel=channel.value, user=person, url=url, kinds=kinds)
+        subscription = Subscription(tenant=tenant, channel=channel.value, user=user, url=url, kinds=kinds)
         subscribe(subscription)
-    # The receiver of an earlier run listened somewhere else.
+    # The receiver of an earlier run used another port.
     Subscription.objects.filter(id=subscription.id).update(url=url, due_at=ClockTimestamp())
-    return None if person else issue_secret(subscription)
+    return None if user else issue_secret(subscription)
 
 
-def seed_destination(asked: Mapping[str, Any], tenant: Tenant) -> str:
-    """Create a destination; give it a contract in force if it should have one and that has changed. Return its id."""
+def seed_destination(spec: Mapping[str, Any], tenant: Tenant) -> str:
+    """Create a destination, update its contract if the plan has changed, and return its ID."""
     destination, _ = Destination.objects.get_or_create(
-        tenant=tenant, name=asked["name"], defaults={"is_enabled": asked["is_enabled"]}
+        tenant=tenant, name=spec["name"], defaults={"is_enabled": spec["is_enabled"]}
     )
     versions = load_versions(destination)
     active = find_contract(destination.active_contract_id)
-    has_changed = active is None or active != make_contract(asked, active.credential_id)
-    if has_changed and (asked["is_agreed"] or not versions.latest_number):
-        store_contract(destination, asked, versions.latest_number)
+    has_changed = active is None or active != make_contract(spec, active.credential_id)
+    if has_changed and (spec["is_approved"] or not versions.latest_number):
+        store_contract(destination, spec, versions.latest_number)
     return str(destination.id)
 
 
-def store_contract(destination: Destination, asked: Mapping[str, Any], latest_number: int) -> None:
-    """Store the credential, propose the next version of the contract, and put it in force if it is agreed."""
-    # No worker runs yet that could test the connection. The test that a proposal requests runs with the first one.
+def store_contract(destination: Destination, spec: Mapping[str, Any], latest_number: int) -> None:
+    """Store the credential and propose a contract version. Approve the version if `is_approved` is set."""
+    # The proposal's connection test runs later, once a worker has started.
     credential = DestinationSecret.objects.create(
         destination=destination,
-        ciphertext=encrypt(_choose_secret(asked), get_settings().credential_keys),
-        created_by=_BY,
+        ciphertext=encrypt(_choose_secret(spec), get_settings().credential_keys),
+        created_by=_ACTOR,
     )
-    _propose(destination, make_contract(asked, credential.id), latest_number, approve=asked["is_agreed"])
+    _propose(destination, make_contract(spec, credential.id), latest_number, approve=spec["is_approved"])
 
 
 def change_columns(destination: Destination, columns: Sequence[str]) -> None:
-    """Put a version of the active contract with other columns in force."""
+    """Activate a new contract version with the given columns."""
     destination.refresh_from_db()
     versions = load_versions(destination)
-    assert versions.active is not None, "the contract was seeded"  # noqa: S101 - a bug
+    assert versions.active is not None, "the contract was seeded"  # noqa: S101
     contract = Contract.model_validate(versions.active.terms | {"columns": columns})
     _propose(destination, contract, versions.latest_number, approve=True)
 
 
 def _propose(destination: Destination, contract: Contract, latest_number: int, *, approve: bool) -> None:
-    version = propose_contract(destination, contract, expected_version=latest_number, reason=_REASON, proposed_by=_BY)
-    assert version is not None, "nobody else changes a demo's destinations"  # noqa: S101 - a bug
+    version = propose_contract(
+        destination, contract, expected_version=latest_number, reason=_REASON, proposed_by=_ACTOR
+    )
+    assert version is not None, "there are no concurrent changes"  # noqa: S101
     if not approve:
         return
-    answer = decide_contract(
-        version, Approval.CONFIRMED, decided_by=_BY, reason=_REASON, allow_same_person=True, allow_untested=True
+    result = decide_contract(
+        version, Approval.CONFIRMED, decided_by=_ACTOR, reason=_REASON, allow_same_person=True, allow_untested=True
     )
-    assert answer is ContractAnswer.RECORDED, answer  # noqa: S101 - the same
+    assert result is ContractAnswer.RECORDED, result  # noqa: S101
 
 
-def _choose_secret(asked: Mapping[str, Any]) -> Secret:
-    """Return what the plan's `method` signs in with: "password", "key", or both for any other."""
+def _choose_secret(spec: Mapping[str, Any]) -> Secret:
+    """Return the credential for the authentication method: "password", "key", or any other value for both."""
     return Secret(
-        password="" if asked["method"] == "key" else asked["password"],
-        private_key="" if asked["method"] == "password" else asked["private_key"],
+        password="" if spec["method"] == "key" else spec["password"],
+        private_key="" if spec["method"] == "password" else spec["private_key"],
     )
 
 
-def make_contract(asked: Mapping[str, Any], credential_id: UUID | None) -> Contract:
+def make_contract(spec: Mapping[str, Any], credential_id: UUID | None) -> Contract:
     """Return the contract of a destination in the plan."""
     terms = {
-        "host": asked["host"],
-        "port": asked["port"],
-        "user": asked["user"],
+        "host": spec["host"],
+        "port": spec["port"],
+        "user": spec["user"],
         "credential_id": credential_id,
-        "host_keys": (asked["host_key"],),
+        "host_keys": (spec["host_key"],),
         "folder": "/",
         "may_read": True,
-        "columns": asked["columns"] or SAMPLE_COLUMNS,
+        "columns": spec["columns"] or SAMPLE_COLUMNS,
         "max_running": 2,
     }
-    return Contract.model_validate(terms | asked.get("contract", {}))
+    return Contract.model_validate(terms | spec.get("contract", {}))

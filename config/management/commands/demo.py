@@ -8,7 +8,7 @@ from typing import Any
 from django.core.management.base import BaseCommand, CommandError
 
 from config.dev.demo.run import run_demo
-from config.dev.processes import DevstackError, StopAsked, handle_stop_signals
+from config.dev.processes import DevstackError, ShutdownRequestedError, handle_stop_signals
 
 
 class Command(BaseCommand):
@@ -29,7 +29,7 @@ class Command(BaseCommand):
         handle_stop_signals()
         try:
             is_as_intended = run_demo(directory, self._report, once=once)
-        except StopAsked:
+        except ShutdownRequestedError:
             sys.exit(130)  # as a shell reports a program that Ctrl-C ended
         except (DevstackError, OSError) as error:
             raise CommandError(str(error)) from error

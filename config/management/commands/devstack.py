@@ -6,7 +6,7 @@ from typing import Any
 
 from django.core.management.base import BaseCommand, CommandError
 
-from config.dev.processes import DevstackError, StopAsked, handle_stop_signals
+from config.dev.processes import DevstackError, ShutdownRequestedError, handle_stop_signals
 from config.dev.stack import Stack
 
 
@@ -28,7 +28,7 @@ class Command(BaseCommand):
                 stack.prepare()
                 self._report("ready")
                 stack.serve()
-        except StopAsked:
+        except ShutdownRequestedError:
             return
         except (DevstackError, OSError) as error:
             raise CommandError(str(error)) from error

@@ -7,7 +7,7 @@ from typing import Any
 from django.core.management.base import BaseCommand, CommandError
 
 from config.dev.installation import run_installation
-from config.dev.processes import DevstackError, StopAsked, handle_stop_signals
+from config.dev.processes import DevstackError, ShutdownRequestedError, handle_stop_signals
 
 
 class Command(BaseCommand):
@@ -25,7 +25,7 @@ class Command(BaseCommand):
         handle_stop_signals()
         try:
             run_installation(directory, self._report)
-        except StopAsked:
+        except ShutdownRequestedError:
             return
         except (DevstackError, OSError) as error:
             raise CommandError(str(error)) from error

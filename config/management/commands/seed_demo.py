@@ -16,7 +16,7 @@ class Command(BaseCommand):
 
     contacts_per_tenant: a number; tenants: {slug: name}; people: [{username, password, group}];
     clients: [{name, tenant}]; destinations: [{tenant, name, host, port, host_key, user, password, private_key,
-    method, is_enabled, is_agreed, columns}]; subscriptions, if any: [{tenant, to}], to a username or a
+    method, is_enabled, is_approved, columns}]; subscriptions, if any: [{tenant, to}], to a username or a
     webhook's address; schedules, if any: [names of destinations with a daily export, the first at once]. ANSWER gets
     destinations: {name: id}, tokens: {client: token}, secrets: {address: secret}, scheduled: {destination: export}.
     """

@@ -1,4 +1,4 @@
-"""Directories for runs of the servers, and the account that root's database server runs as."""
+"""Stack directories and system accounts for tests of the embedded servers."""
 
 import os
 import secrets
@@ -16,15 +16,15 @@ from config.dev.postgres import get_server_account
 
 @pytest.fixture
 def directory() -> Iterator[Path]:
-    """Return a directory that does not exist yet, in scope of every account, with a space in its path."""
+    """Return an unused path that contains a space and that all system accounts can access."""
     path = Path(tempfile.gettempdir()) / f"dev stack {secrets.token_hex(4)}"
     yield path
     _remove(path)
 
 
 @pytest.fixture
-def closed_directory() -> Iterator[Path]:
-    """Return a directory that does not exist yet, below one that is closed to other accounts."""
+def private_directory() -> Iterator[Path]:
+    """Return an unused path inside a directory that other system accounts cannot access."""
     parent = Path(tempfile.mkdtemp(prefix="closed "))
     yield parent / "stack"
     _remove(parent / "stack")
@@ -33,7 +33,7 @@ def closed_directory() -> Iterator[Path]:
 
 @pytest.fixture
 def nobody() -> dict[str, Any]:
-    """Return the account that root's database server runs as."""
+    """Return the Popen options for the `nobody` account. Skip the test unless it runs as root."""
     if os.geteuid() != 0 or shutil.which("setpriv") is None:
         pytest.skip("needs root and setpriv to start something as another account")
     return get_server_account(Path("/nonexistent"))

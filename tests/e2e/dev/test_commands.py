@@ -1,4 +1,4 @@
-"""`manage.py devstack` and `manage.py demo`, as a person starts them: with nothing in the environment."""
+"""Tests of `manage.py devstack` and `manage.py demo`, started with an empty environment."""
 
 import contextlib
 import hashlib
@@ -17,15 +17,15 @@ import pytest
 
 from config.dev.demo.run import SAMPLES, find_problem
 from config.dev.processes import PROJECT
-from tests.support.plugins.servers import remove_leftovers
-from tests.support.servers.stack_process import STOP_SECONDS, ServedCommand, find_processes
+from tests.support.plugins.servers import remove_abandoned_stacks
+from tests.support.servers.stack_process import STOP_SECONDS, RunningCommand, find_processes
 
 pytestmark = pytest.mark.processes
 CONTENT = b"a,b\n1,2\n"
 
 
-def test_devstack_writes_all_that_a_command_needs_and_stops_while_it_serves(directory: Path) -> None:
-    run = ServedCommand("manage.py", "devstack", directory)
+def test_devstack_writes_usable_env_file_and_stops_on_sigint(directory: Path) -> None:
+    run = RunningCommand("manage.py", "devstack", directory)
     run.read_until("ready")
     assert (directory / "env").stat().st_mode & 0o777 == 0o600
     assert (directory / "spool").stat().st_mode & 0o777 == 0o700
@@ -37,27 +37,26 @@ def test_devstack_writes_all_that_a_command_needs_and_stops_while_it_serves(dire
     assert find_processes(directory) == []
 
 
-def test_devstack_stopped_while_it_migrates_leaves_nothing(directory: Path) -> None:
-    run = ServedCommand("manage.py", "devstack", directory)
+def test_devstack_interrupted_during_migration_leaves_no_processes(directory: Path) -> None:
+    run = RunningCommand("manage.py", "devstack", directory)
     run.read_until("creating roles and tables")
     assert run.stop(signal.SIGINT) == 0, run.output
     assert not (directory / "env").exists()
     assert find_processes(directory) == []
 
 
-def test_the_demo_shows_every_outcome_and_does_so_again_after_the_documented_first_change(
-    directory: Path, tmp_path: Path
-) -> None:
+@pytest.mark.soak
+def test_demo_runs_again_after_documented_first_change(directory: Path, tmp_path: Path) -> None:
     """The second run finds port 8000 taken, the data of the first one, and code with another column."""
-    run = ServedCommand("manage.py", "demo", directory, "--once")
+    run = RunningCommand("manage.py", "demo", directory, "--once")
     assert run.wait() == 0, run.output
     assert_every_outcome(run, directory)
 
-    make_the_first_change(tmp_path)
+    apply_first_change(tmp_path)
     with contextlib.ExitStack() as listening:
-        with contextlib.suppress(OSError):  # somebody else has it already, which is the same
+        with contextlib.suppress(OSError):  # The port is already in use.
             listening.enter_context(socket.create_server(("127.0.0.1", 8000)))
-        run = ServedCommand("manage.py", "demo", directory, project=tmp_path)
+        run = RunningCommand("manage.py", "demo", directory, project=tmp_path)
         run.read_until("Serving until Ctrl-C.")
         assert run.stop(signal.SIGINT) == 0, run.output
     assert_every_outcome(run, directory)
@@ -66,13 +65,13 @@ def test_the_demo_shows_every_outcome_and_does_so_again_after_the_documented_fir
     assert sorted("birth_year" in header for header in headers) == [False, True]
 
 
-def assert_every_outcome(run: ServedCommand, directory: Path) -> None:
+def assert_every_outcome(run: RunningCommand, directory: Path) -> None:
     assert run.output.count(" as intended") == len(SAMPLES)
     assert "violations: 0" in run.output
     assert find_processes(directory) == []
 
 
-def make_the_first_change(project: Path) -> None:
+def apply_first_change(project: Path) -> None:
     """Follow docs/first-change.md in a copy of the code."""
     for name in ("config", "exports", "reconciliation", "templates"):
         shutil.copytree(PROJECT / name, project / name)
@@ -93,7 +92,7 @@ def make_the_first_change(project: Path) -> None:
         pytest.param(["contacts-k1.csv", ".contacts-k1.csv.part"], CONTENT, False, id="a part left behind"),
     ],
 )
-def test_the_demo_calls_an_export_as_intended_only_if_the_partner_has_exactly_its_file(
+def test_demo_check_requires_exactly_the_expected_file(
     tmp_path: Path, names: list[str], content: bytes, *, is_as_intended: bool
 ) -> None:
     for name in names:
@@ -110,7 +109,8 @@ def test_the_demo_calls_an_export_as_intended_only_if_the_partner_has_exactly_it
     assert find_problem(rejected, row, tmp_path), "it should have been rejected"
 
 
-def test_servers_of_a_killed_test_run_end_with_the_next_run(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+@pytest.mark.soak
+def test_next_test_run_stops_orphaned_servers(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     test = tmp_path / "test_kill.py"
     test.write_text("import os\n\ndef test_kill():\n    os.kill(os.getpid(), 9)\n")
     options = ["-c", str(PROJECT / "pyproject.toml"), "-p", "no:cacheprovider"]
@@ -119,6 +119,11 @@ def test_servers_of_a_killed_test_run_end_with_the_next_run(tmp_path: Path, monk
     subprocess.run(command, cwd=PROJECT, env=environment, stdout=subprocess.DEVNULL, check=False, timeout=180)
     assert find_processes(tmp_path)
     monkeypatch.setattr(tempfile, "tempdir", str(tmp_path))
-    remove_leftovers()
+    remove_abandoned_stacks()
     assert find_processes(tmp_path) == []
     assert list(tmp_path.glob("contact-exports-tests-*")) == []
+
+
+def test_documented_first_change_applies_to_current_code(tmp_path: Path) -> None:
+    apply_first_change(tmp_path)
+    assert "birth_year" in (tmp_path / "config/dev/demo/run.py").read_text()

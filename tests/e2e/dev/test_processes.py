@@ -1,4 +1,4 @@
-"""Processes are recorded before they run, and only those that are ours are stopped."""
+"""Processes are recorded before they run, and unrelated processes are never stopped."""
 
 import json
 import signal
@@ -23,7 +23,7 @@ def sleeper() -> Iterator[subprocess.Popen[bytes]]:
 
 
 @pytest.mark.parametrize(("seconds_later", "stopped"), [(0, True), (5, False)])
-def test_a_recorded_process_is_stopped_and_another_one_with_its_number_is_not(
+def test_stop_all_ignores_process_with_reused_pid(
     tmp_path: Path, sleeper: subprocess.Popen[bytes], seconds_later: int, *, stopped: bool
 ) -> None:
     started = processes._get_start_time(psutil.Process(sleeper.pid))
@@ -35,7 +35,7 @@ def test_a_recorded_process_is_stopped_and_another_one_with_its_number_is_not(
     assert list((tmp_path / "processes").iterdir()) == []
 
 
-def test_a_process_that_cannot_be_recorded_never_runs(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_process_does_not_run_if_recording_fails(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     def fill_disk(_file: Path, _text: str) -> None:
         raise OSError(28, "No space left on device")
 
@@ -47,7 +47,7 @@ def test_a_process_that_cannot_be_recorded_never_runs(tmp_path: Path, monkeypatc
     assert not mark.exists()
 
 
-def test_a_process_whose_starter_dies_before_recording_it_never_runs(tmp_path: Path) -> None:
+def test_process_does_not_run_if_parent_dies_before_recording(tmp_path: Path) -> None:
     mark = tmp_path / "it ran"
     gate = subprocess.Popen([*processes._GATE, "/bin/touch", mark], stdin=subprocess.PIPE)
     gate.communicate(timeout=10)
@@ -55,7 +55,7 @@ def test_a_process_whose_starter_dies_before_recording_it_never_runs(tmp_path: P
     assert not mark.exists()
 
 
-def test_processes_are_stopped_before_the_servers_they_use(tmp_path: Path) -> None:
+def test_servers_are_stopped_last(tmp_path: Path) -> None:
     code = "import signal,sys,time\nsignal.signal(15, lambda *_: sys.exit(print(time.monotonic())))\n"
     code += "print('up', flush=True)\nwhile True: signal.pause()"
     running = Processes(tmp_path)
@@ -66,6 +66,6 @@ def test_processes_are_stopped_before_the_servers_they_use(tmp_path: Path) -> No
     assert worker < broker
 
 
-def test_a_command_that_fails_is_an_error_with_its_last_words(tmp_path: Path) -> None:
+def test_failed_command_raises_error_with_its_output(tmp_path: Path) -> None:
     with pytest.raises(DevstackError, match=r"(?s)^trial failed: .*trial.log.*no such thing"):
         Processes(tmp_path).run("trial", ["/bin/sh", "-c", "echo no such thing; exit 3"])

@@ -12,7 +12,7 @@ import pytest
 from django.db import connection
 
 from config.dev.directory import StackDirectory
-from config.dev.postgres import FAST_AND_LOSSY, Postgres, find_postgres_programs
+from config.dev.postgres import NON_DURABLE_OPTIONS, Postgres, find_postgres_programs
 from config.dev.processes import PROJECT
 from config.dev.stack import make_environment
 from exports.models import ExportJob
@@ -41,7 +41,7 @@ def second(tmp_path: Path) -> Iterator[dict[str, str]]:
     """Run an empty server; yield what a process needs that is to use it."""
     directory = StackDirectory(tmp_path / "second")
     try:
-        postgres = Postgres(directory, options=FAST_AND_LOSSY)
+        postgres = Postgres(directory, options=NON_DURABLE_OPTIONS)
         postgres.start()
         yield make_environment("config.settings.local", lambda role: postgres.url(role, "exports"))
     finally:

@@ -13,7 +13,7 @@ import pytest
 from django.core.management import CommandError, call_command
 from psycopg.conninfo import make_conninfo
 
-from config.dev.postgres import FAST_AND_LOSSY
+from config.dev.postgres import NON_DURABLE_OPTIONS
 from config.dev.stack import Stack
 from exports.database import roles
 from exports.database.grant_check import apply_grants, find_differences
@@ -31,7 +31,7 @@ def server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
     stack = Stack(
         tmp_path_factory.mktemp("bare"),
         programs=Path(programs) if programs else None,
-        postgres_options=FAST_AND_LOSSY,
+        postgres_options=NON_DURABLE_OPTIONS,
     )
     try:
         stack.postgres.start()

@@ -45,8 +45,8 @@ from exports.states import BaselineChoice, Status
 from reconciliation.actions import DecisionResult
 from reconciliation.polling import visit_destination
 from reconciliation.recovery import recover
-from tests.conftest import empty_tables
 from tests.support import contracts, decisions
+from tests.support.database.cleanup import empty_tables
 from tests.support.factories import TenantFactory
 from tests.support.oracle.model import IDS, Terms, Values
 from tests.support.oracle.partner import PUBLIC_KEY

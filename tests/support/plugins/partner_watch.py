@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 import pytest
 
-from config.dev.partner_server import Did, Event
+from config.dev.partner_server import Event, FileOperation
 from tests.support.plugins.servers import STACK
 
 if TYPE_CHECKING:
@@ -25,7 +25,7 @@ SEEN: list[Event] = []
 """What was done at this process's own servers."""
 
 FINAL: Final = re.compile(r"contacts-[A-Za-z0-9-]+\.csv", re.ASCII)
-APPEARS: Final = {Did.CREATED, Did.LINKED, Did.RENAMED}
+APPEARS: Final = {FileOperation.CREATED, FileOperation.LINKED, FileOperation.RENAMED}
 
 _VIOLATIONS: Final = "names at partners"
 _FOUND = pytest.StashKey[list[str]]()
@@ -43,14 +43,14 @@ def violations(events: Iterable[Event]) -> list[str]:
 
 def _broken(events: list[Event]) -> Iterator[str]:
     """Yield what is wrong with one final name's events; a replacement says itself that it was agreed upon."""
-    if sum(event.did in APPEARS for event in events) > 1:
-        yield f"was written more than once: {', '.join(event.did for event in events)}"
+    if sum(event.operation in APPEARS for event in events) > 1:
+        yield f"was written more than once: {', '.join(event.operation for event in events)}"
     for event in events:
-        if event.did is Did.OPENED:
+        if event.operation is FileOperation.OPENED:
             yield "was opened for writing without asking that it be new"
-        if event.did is Did.REMOVED:
+        if event.operation is FileOperation.REMOVED:
             yield "was removed"
-        if event.did is Did.RENAMED and event.stood:
+        if event.operation is FileOperation.RENAMED and event.existed:
             yield "was replaced without saying so"
         if event.half_written:
             yield "was seen half-written"
@@ -61,7 +61,7 @@ def noted_in(journal: Path) -> list[Event]:
     if not journal.exists():
         return []
     lines = map(json.loads, journal.read_text(encoding="utf-8").splitlines())
-    return [Event(Did(line.pop("did")), **line) for line in lines]
+    return [Event(FileOperation(line.pop("operation")), **line) for line in lines]
 
 
 @pytest.hookimpl(tryfirst=True)

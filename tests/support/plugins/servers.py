@@ -1,10 +1,11 @@
-"""Starts the servers that the tests run against, before Django reads its settings, and stops them at the end.
+"""A pytest plugin that starts the embedded servers before Django reads its settings.
 
-Each process of a run has servers of its own, in a temporary directory, so that no test disturbs those of another.
-EXPORT_TEST_POSTGRES_BIN names the programs of another PostgreSQL than the installed one.
+Each pytest process has its own servers in a temporary directory. None are started when only tests/unit is selected.
+Set EXPORT_TEST_POSTGRES_BIN to a directory of executables to test another PostgreSQL version.
 """
 
 import contextlib
+import gc
 import os
 import secrets
 import signal
@@ -17,8 +18,8 @@ import psycopg
 import pytest
 
 from config.dev.partner import PartnerAccount
-from config.dev.postgres import FAST_AND_LOSSY
-from config.dev.processes import DevstackError
+from config.dev.postgres import NON_DURABLE_OPTIONS
+from config.dev.processes import PROJECT, DevstackError
 from config.dev.stack import Stack, make_environment
 from config.env import VARIABLES
 
@@ -29,29 +30,40 @@ _PREFIX = "contact-exports-tests-"
 
 @pytest.hookimpl(wrapper=True, tryfirst=True)
 def pytest_load_initial_conftests(early_config: pytest.Config) -> Iterator[None]:
-    """Before any conftest and before pytest-django: start the servers and set the environment."""
-    # What a developer's shell has sourced is not for the tests.
+    """Start the servers and set the environment variables before pytest-django loads the settings."""
+    gc.set_threshold(50_000, 20, 20)  # With the defaults, garbage collection takes an eighth of the run.
+    # Ignore any application settings in the developer's shell.
     for name in list(os.environ):
         if name.removesuffix("_FILE") in VARIABLES:
             del os.environ[name]
     options = early_config.known_args_namespace
     only_distributes = options.numprocesses and "PYTEST_XDIST_WORKER" not in os.environ
-    if options.help or options.version or options.collectonly or only_distributes:
+    if (
+        options.help
+        or options.version
+        or options.collectonly
+        or only_distributes
+        or _are_unit_tests(options.file_or_dir)
+    ):
         os.environ.update(make_environment(_SETTINGS))
     else:
         start_servers(early_config)
     return (yield)
 
 
+def _are_unit_tests(paths: list[str]) -> bool:
+    return bool(paths) and all(Path(path).resolve().is_relative_to(PROJECT / "tests/unit") for path in paths)
+
+
 def start_servers(config: pytest.Config) -> None:
-    """Start the servers, with the project's logins, until the end of the run."""
+    """Start the servers, create the database roles, and register their removal at the end of the run."""
     signal.signal(signal.SIGTERM, _interrupt)
-    remove_leftovers()
+    remove_abandoned_stacks()
     programs = os.environ.get("EXPORT_TEST_POSTGRES_BIN")
     stack = Stack(
         Path(tempfile.gettempdir()) / f"{_PREFIX}{secrets.token_hex(6)}",
         programs=Path(programs) if programs else None,
-        postgres_options=FAST_AND_LOSSY,
+        postgres_options=NON_DURABLE_OPTIONS,
     )
     config.add_cleanup(stack.remove)
     stack.start()
@@ -59,14 +71,14 @@ def start_servers(config: pytest.Config) -> None:
     stack.manage(environment, "provision_roles")
     with psycopg.connect(stack.postgres.url(), autocommit=True) as connection:
         connection.execute("ALTER ROLE exports_owner CREATEDB")  # for the test database
-        # Deletes what tests wrote without asking triggers and foreign keys.
+        # Lets the clean-up after each test bypass triggers and foreign keys.
         connection.execute("GRANT SET ON PARAMETER session_replication_role TO exports_owner")
     os.environ.update(environment)
     config.stash[STACK] = stack
 
 
-def remove_leftovers() -> None:
-    """End the servers of killed runs and delete their directories; a run that still goes on holds its lock."""
+def remove_abandoned_stacks() -> None:
+    """Stop and delete the stacks of killed test runs. Active runs are protected by their locks."""
     for directory in Path(tempfile.gettempdir()).glob(f"{_PREFIX}*"):
         with contextlib.suppress(DevstackError, OSError):
             if directory.stat().st_uid == os.geteuid():
@@ -74,7 +86,7 @@ def remove_leftovers() -> None:
 
 
 def _interrupt(*_: Any) -> None:
-    """End by SIGTERM as by Ctrl-C, which stops the servers."""
+    """Treat SIGTERM like Ctrl-C, so that the servers are stopped."""
     raise KeyboardInterrupt
 
 
@@ -86,7 +98,7 @@ def stack(request: pytest.FixtureRequest) -> Stack:
 
 @pytest.fixture(scope="session")
 def admin_url(stack: Stack) -> str:
-    """Return the login of PostgreSQL's superuser."""
+    """Return the connection URL of the PostgreSQL superuser."""
     return stack.postgres.url()
 
 

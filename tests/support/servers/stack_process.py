@@ -1,7 +1,6 @@
-"""Runs the embedded servers in a process of their own, for tests to signal and kill.
+"""Runs the embedded servers in a separate process that tests can signal and kill.
 
-`python -m tests.support.servers.stack_process DIR` starts the three servers without roles and tables, which would take
-seconds.
+`python -m tests.support.servers.stack_process DIR` starts the servers without creating roles or tables.
 """
 
 import contextlib
@@ -18,7 +17,7 @@ from typing import Any
 import psutil
 
 from config.dev.postgres import can_run
-from config.dev.processes import PROJECT, DevstackError, StopAsked, handle_stop_signals
+from config.dev.processes import PROJECT, DevstackError, ShutdownRequestedError, handle_stop_signals
 from config.dev.stack import Stack
 
 SERVERS = ("-m", "tests.support.servers.stack_process")
@@ -26,11 +25,11 @@ READY_SECONDS = 180  # a start takes seconds; the machine may be very busy
 STOP_SECONDS = 60
 
 
-class ServedCommand:
-    """`python …` with nothing in its environment, as a person starts it, and its output so far."""
+class RunningCommand:
+    """A Python child process with a minimal environment, and its captured output."""
 
     def __init__(self, *command: str | Path, account: dict[str, Any] | None = None, project: Path = PROJECT) -> None:
-        python = [*_get_capabilities(account), sys.executable]
+        python = [*_get_account_prefix(account), sys.executable]
         environment = {"PATH": os.defpath, "PYTHONDONTWRITEBYTECODE": "1", "PYTHONUNBUFFERED": "1"}
         self.process = subprocess.Popen(
             [*python, *command],
@@ -42,7 +41,7 @@ class ServedCommand:
         self.output = ""
 
     def read_until(self, line: str) -> None:
-        """Wait until it prints this line."""
+        """Wait until the process prints `line`."""
         assert self.process.stdout is not None
         for printed in self.process.stdout:
             self.output += printed.decode()
@@ -56,16 +55,16 @@ class ServedCommand:
         return self.wait()
 
     def wait(self) -> int:
-        """Wait for its end; return the exit code."""
+        """Wait for the process to exit and return its exit code."""
         rest, _ = self.process.communicate(timeout=READY_SECONDS)
         self.output += rest.decode()
         return self.process.returncode
 
 
 @contextlib.contextmanager
-def serving(directory: Path, account: dict[str, Any] | None = None) -> Iterator[ServedCommand]:
+def serving(directory: Path, account: dict[str, Any] | None = None) -> Iterator[RunningCommand]:
     """Run the servers of a directory until the block ends."""
-    run = ServedCommand(*SERVERS, directory, account=account)
+    run = RunningCommand(*SERVERS, directory, account=account)
     try:
         run.read_until("ready")
         yield run
@@ -86,15 +85,15 @@ def find_processes(directory: Path) -> list[psutil.Process]:
 
 
 def get_database_url(directory: Path) -> str:
-    """Return the superuser's login at the servers of a directory."""
+    """Return the superuser's connection URL for a stack directory."""
     kept = json.loads((directory / "passwords-and-ports.json").read_text())
     return f"postgresql://postgres:{kept['postgres']}@127.0.0.1:{kept['postgres port']}/postgres"
 
 
-def _get_capabilities(account: dict[str, Any] | None) -> list[str]:
-    """Return the command that runs another one as `account`.
+def _get_account_prefix(account: dict[str, Any] | None) -> list[str]:
+    """Return a command prefix that switches to `account`.
 
-    Root's Python may be below a closed directory. The other account may then read everything, and nothing more.
+    If Python is installed in a private directory, the account also gets the capability to read all files.
     """
     if account is None:
         return []
@@ -113,7 +112,7 @@ def main() -> None:
             stack.partner.add_account("partner")
             print("ready", flush=True)  # noqa: T201 - the test reads it
             stack.serve()
-    except StopAsked:
+    except ShutdownRequestedError:
         return
     except (DevstackError, OSError) as error:
         sys.exit(str(error))
