@@ -144,15 +144,15 @@ def start_periodic_work(sender: Any, **_: object) -> None:
 @signals.worker_shutting_down.connect
 def begin_drain(**_: object) -> None:
     """Stop claiming exports, and give running exports EXPORT_DRAIN_SECONDS to finish."""
-    from exports.worker.process import this_worker  # noqa: PLC0415
+    from exports.worker.process import get_worker_process  # noqa: PLC0415
 
-    this_worker().drain.begin()
+    get_worker_process().drain.begin()
 
 
 @signals.worker_shutdown.connect
 def wait_for_retries(**_: object) -> None:
     """Keep the process alive until the deliveries outside Celery's pool have recorded their outcomes."""
-    from exports.worker.process import this_worker  # noqa: PLC0415
+    from exports.worker.process import get_worker_process  # noqa: PLC0415
 
-    this_worker().drain.begin()
-    this_worker().retries.join()
+    get_worker_process().drain.begin()
+    get_worker_process().retries.join()

@@ -2,7 +2,7 @@
 
 from typing import Final
 
-LONGEST: Final = 500
+MAX_TEXT_LENGTH: Final = 500
 """Characters kept of one text; more tells an operator nothing."""
 
 _CONTROL_PICTURES: Final = 0x2400
@@ -10,7 +10,7 @@ _FIRST_PRINTABLE: Final = 0x20
 _BYTES_OF_A_CHARACTER: Final = 4  # the longest in UTF-8
 
 
-def make_printable(raw: bytes | str, longest: int = LONGEST) -> str:
+def make_printable(raw: bytes | str, longest: int = MAX_TEXT_LENGTH) -> str:
     """Return at most `longest` printable characters. Control characters could forge log lines or turn names around."""
     # Cut before decoding, so that a megabyte of garbage costs no more than a sentence.
     cut = raw[: (longest + 1) * _BYTES_OF_A_CHARACTER]

@@ -10,14 +10,14 @@ from exports.contacts import background
 from exports.notifications import feed
 from exports.queue import broker, broker_loss, holds, sweeper
 from exports.worker import spool_clean_up
-from exports.worker.process import this_worker
+from exports.worker.process import get_worker_process
 from exports.worker.runner import run_wake_up
 
 
 @shared_task(base=broker.WakeUpTask, name=broker.RUN_EXPORT)
 def run_export(job_id: str) -> None:
     """Take a wake-up for one export as far as it goes."""
-    worker = this_worker()
+    worker = get_worker_process()
     broker.acknowledge_or_redeliver(partial(run_wake_up, UUID(job_id), worker=worker), wait=worker.drain.wait_begun)
 
 

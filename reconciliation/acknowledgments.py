@@ -22,11 +22,11 @@ from exports.delivery.verdicts.evidence import (
     Found,
     Published,
     Reply,
-    Sighting,
+    StatResult,
     encode,
 )
 from exports.delivery.verdicts.facts import Case
-from exports.delivery.verdicts.proof_rules import Asker, Conclusion, judge
+from exports.delivery.verdicts.proof_rules import Conclusion, Evaluator, evaluate
 from exports.failpoints import failpoint
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.models.base import ClockTimestamp
@@ -65,7 +65,7 @@ def collect_acknowledgments(session: SftpSession, contract: Contract, jobs: list
             for file in _list_awaited(job, case):
                 by_folder[file.folder].append(AwaitedResponse(job, case, file))
     for folder, awaited in by_folder.items():
-        seen = session.look_at([each.file.name for each in awaited], folder)
+        seen = session.stat_many([each.file.name for each in awaited], folder)
         for each in awaited:
             result = seen[each.file.name]
             if result.is_file and result.found is (Found.ABSENT if each.file.disappears else Found.PRESENT):
@@ -111,7 +111,7 @@ def _was_published(case: Case, name: str) -> bool:
     return any(file.answer.reply is Reply.ACCEPTED or file.after.found is Found.PRESENT for file in files)
 
 
-def _append(session: SftpSession, awaited: AwaitedResponse, seen: Sighting, using: str) -> None:
+def _append(session: SftpSession, awaited: AwaitedResponse, seen: StatResult, using: str) -> None:
     """Append a response to the delivery's evidence, unless it concerns an earlier or later file."""
     job, case, file = awaited.job, awaited.case, awaited.file
     hashes = set() if file.disappears else _read_hashes(session, awaited, seen)
@@ -133,10 +133,10 @@ def _append(session: SftpSession, awaited: AwaitedResponse, seen: Sighting, usin
     failpoint("acknowledgment.append.after")
 
 
-def _read_hashes(session: SftpSession, awaited: AwaitedResponse, seen: Sighting) -> set[str]:
+def _read_hashes(session: SftpSession, awaited: AwaitedResponse, seen: StatResult) -> set[str]:
     """Return the SHA-256 hashes in a response. Its content is never stored, because it may be our own file, moved."""
     data, file = awaited.case.files[0], awaited.file
-    if seen.size == data.size and session.look(file.name, file.folder).sha256 == data.sha256:
+    if seen.size == data.size and session.inspect(file.name, file.folder).sha256 == data.sha256:
         return {data.sha256}
     content = session.read(file.name, file.folder, MOST_BYTES) or b""
     return {found.decode().lower() for found in _HASH.findall(content)}
@@ -151,7 +151,7 @@ def _is_stale(session: SftpSession, awaited: AwaitedResponse, hashes: set[str]) 
         return False
     if before.sha256 is None or hashes != {case.files[0].sha256}:
         return True
-    return session.look(file.name, file.folder).sha256 in (None, before.sha256)
+    return session.inspect(file.name, file.folder).sha256 in (None, before.sha256)
 
 
 def _is_for_namesake(awaited: AwaitedResponse, hashes: set[str], using: str) -> bool:
@@ -193,7 +193,7 @@ def _complete(job: Any, using: str) -> None:
     case = load_case(job, using)
     if case is None:
         return
-    verdict = judge(case, Asker.ACKNOWLEDGER)
+    verdict = evaluate(case, Evaluator.ACKNOWLEDGER)
     if verdict.conclusion is not Conclusion.COMPLETED:
         return
     names = [each.name for each in case.evidence if isinstance(each, Acknowledged) and each.accepted]

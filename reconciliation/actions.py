@@ -15,7 +15,7 @@ from django.db import IntegrityError
 from exports.conf import get_settings
 from exports.database.lost_response import write_or_reread
 from exports.delivery.verdicts.evidence import AccessRevoked, Document, PartnerStatement, encode
-from exports.delivery.verdicts.proof_rules import Asker, Conclusion, Verdict, judge
+from exports.delivery.verdicts.proof_rules import Conclusion, Evaluator, Verdict, evaluate
 from exports.failpoints import failpoint
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.queries.delivery_case import load_case
@@ -161,7 +161,7 @@ def find_export(tenant_id: UUID, job_id: UUID, using: str) -> ExportJob | None:
 def judge_for_person(job: ExportJob, using: str) -> Verdict | None:
     """Return what the evidence proves to reconciliation staff; None where it cannot be judged."""
     case = load_case(job, using)
-    return judge(case, Asker.PERSON) if case else None
+    return evaluate(case, Evaluator.USER) if case else None
 
 
 def count_evidence(job_id: UUID, attempt_id: UUID | None, using: str) -> int:

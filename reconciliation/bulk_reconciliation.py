@@ -11,7 +11,7 @@ from uuid import UUID
 
 from exports.delivery.verdicts.evidence import Document, PartnerStatement
 from exports.delivery.verdicts.facts import Case, ExpectedFile
-from exports.delivery.verdicts.proof_rules import Asker, Conclusion, judge
+from exports.delivery.verdicts.proof_rules import Conclusion, Evaluator, evaluate
 from exports.models import BulkAction, BulkActionItem, ExportJob
 from exports.queries.delivery_case import load_cases, load_evidence
 from exports.states import EventKind, FailureReason, Status
@@ -91,19 +91,19 @@ def judge_listed(case: Case, answers: set[ListedFile], statement: PartnerStateme
     if len(answers) > 1:
         return Group.UNCLEAR, "The partner's list names this file twice, with different sizes or content."
     if statement is None:
-        verdict = judge(case, Asker.PERSON)
+        verdict = evaluate(case, Evaluator.USER)
         proved = {Conclusion.COMPLETED: Group.DELIVERED, Conclusion.NOT_DELIVERED: Group.NOT_DELIVERED}
         if (group := proved.get(verdict.conclusion)) is not None:
             return group, verdict.reason
         return Group.MISSING, "The partner did not name this file."
     if difference := _find_difference(statement, case.files[0]):
         return Group.UNCLEAR, difference
-    verdict = judge(_add(case, statement), Asker.PERSON)
+    verdict = evaluate(_add(case, statement), Evaluator.USER)
     if verdict.conclusion is Conclusion.COMPLETED:
         return Group.DELIVERED, verdict.reason
     if case.namesakes:
         return Group.UNCLEAR, "Several deliveries used this name, and the partner's list does not identify this one."
-    if_ours = judge(_add(case, statement.model_copy(update={"sha256": case.files[0].sha256})), Asker.PERSON)
+    if_ours = evaluate(_add(case, statement.model_copy(update={"sha256": case.files[0].sha256})), Evaluator.USER)
     if if_ours.conclusion is Conclusion.COMPLETED:
         return Group.NAMED, "The partner has a file of this name, but did not say what is in it."
     return Group.UNCLEAR, if_ours.reason

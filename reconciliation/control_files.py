@@ -13,12 +13,12 @@ from exports.delivery.verdicts.evidence import (
     AboutToPublish,
     FileToPublish,
     Found,
-    LaterLook,
+    LaterCheck,
     PartnerStatement,
     Published,
     PublishedFile,
     Reply,
-    ServerAnswer,
+    ServerResponse,
 )
 from exports.delivery.verdicts.facts import Case
 from exports.delivery.verdicts.proof_rules import find_missing_files
@@ -27,7 +27,7 @@ from exports.delivery.verdicts.proof_rules import find_missing_files
 def are_control_files_missing(case: Case | None) -> bool:
     """Whether the partner has said that control files are missing, and nobody has looked or published since."""
     records = case.evidence if case and not case.is_fenced else ()
-    since = [each for each in records if isinstance(each, PartnerStatement | Published | LaterLook)]
+    since = [each for each in records if isinstance(each, PartnerStatement | Published | LaterCheck)]
     return bool(since) and isinstance(since[-1], PartnerStatement) and since[-1].lacks_control_files
 
 
@@ -42,19 +42,19 @@ def deliver_missing_files(
     directly = contract.publishing is Publishing.DIRECT
     for file in list_local_files(contract, case.files, io.BytesIO):
         final = file.expected.name
-        if file.expected in missing and (before := session.look(final)).found in (Found.ABSENT, Found.HIDDEN):
+        if file.expected in missing and (before := session.inspect(final)).found in (Found.ABSENT, Found.HIDDEN):
             # Numbered by the evidence, which grows with each try: no other file has this name.
             file.temporary = make_temporary_name(contract, final, attempt_id, 1_000 + len(case.evidence))
             planned = FileToPublish(temporary="" if directly else file.temporary, final=final, before=before)
             record = AboutToPublish(files=(planned,), directly=directly)
             answer = _publish(session, contract, file, partial(announce, record))
-            left = session.look(file.temporary, contract.temporary_folder)
-            yield PublishedFile(final=final, answer=answer, after=session.look(final), temporary=left)
+            left = session.inspect(file.temporary, contract.temporary_folder)
+            yield PublishedFile(final=final, answer=answer, after=session.inspect(final), temporary=left)
 
 
-def _publish(session: SftpSession, contract: Contract, file: File, announce: Callable[[], bool]) -> ServerAnswer:
+def _publish(session: SftpSession, contract: Contract, file: File, announce: Callable[[], bool]) -> ServerResponse:
     """Write a file and rename it, or write it directly, according to the contract."""
-    final, size, not_sent = file.expected.name, file.expected.size, ServerAnswer(reply=Reply.NOT_SENT)
+    final, size, not_sent = file.expected.name, file.expected.size, ServerResponse(reply=Reply.NOT_SENT)
     with file.open() as source:
         if contract.publishing is Publishing.DIRECT:
             return session.put(final, contract.folder, source, size) if announce() else not_sent

@@ -19,8 +19,8 @@ from exports.contracts.connection_report import ConnectionReport
 from exports.contracts.contract import Contract
 from exports.contracts.delivery import Publishing
 from exports.contracts.versions import find_contract, load_versions
-from exports.delivery.connection_test import LONGEST_SECONDS, run_connection_test
-from exports.delivery.connections import CouldNotConnect, Trouble, open_session
+from exports.delivery.connection_test import MAX_TEST_SECONDS, run_connection_test
+from exports.delivery.connections import ConnectError, ConnectFailure, open_session
 from exports.delivery.session import SftpSession
 from exports.delivery.temporary_files import parse_temporary_name
 from exports.delivery.verdicts.evidence import Found, Reply
@@ -98,10 +98,10 @@ def visit_destination(destination_id: UUID, using: str = "default") -> None:
         return
     try:
         session = open_session(contract, using)
-    except CouldNotConnect as error:
-        logger.info("partner_not_visited", extra={"destination_id": str(destination_id), "words": error.words})
+    except ConnectError as error:
+        logger.info("partner_not_visited", extra={"destination_id": str(destination_id), "words": str(error)})
         record_connection_error(destination_id, contract, error, using)
-        if outage and error.kind is Trouble.SIGN_IN:
+        if outage and error.kind is ConnectFailure.AUTHENTICATION:
             _prolong(outage, destination.now, using, LONGEST_PAUSE_IF_REFUSED)
         return
     try:
@@ -166,12 +166,12 @@ def _end_outage(session: SftpSession, contract: Contract, outage: Hold, using: s
 def _takes_files(session: SftpSession, contract: Contract) -> bool:
     """Whether an empty temporary file can be created and stays. With direct writing, having signed in is enough."""
     name = contract.temporary_name.replace("{name}", f"reconnect-{uuid.uuid4()}")
-    if contract.needs_visible_files and session.look_at([name])[name].found is Found.HIDDEN:
+    if contract.needs_visible_files and session.stat_many([name])[name].found is Found.HIDDEN:
         return False
     if contract.publishing is Publishing.DIRECT:
         return True
     answer = session.put(name, contract.temporary_folder, io.BytesIO(), 0)
-    seen = session.look_at([name], contract.temporary_folder)[name]
+    seen = session.stat_many([name], contract.temporary_folder)[name]
     session.remove(name, contract.temporary_folder)  # a partner that refuses this takes files all the same
     if answer.reply is not Reply.ACCEPTED:
         logger.info("partner_refuses_files", extra={"words": answer.text})
@@ -207,7 +207,7 @@ def _save_report(test: ConnectionTest, report: ConnectionReport) -> None:
 
 def end_interrupted_tests(using: str = "default") -> None:
     """Finish tests whose process has ended, so that nobody waits for them."""
-    began = ClockTimestamp() - timedelta(seconds=2 * LONGEST_SECONDS)
+    began = ClockTimestamp() - timedelta(seconds=2 * MAX_TEST_SECONDS)
     report = ConnectionReport(problem="The test was interrupted. Start it again.").model_dump(mode="json")
     lost = ConnectionTest.objects.using(using).filter(finished_at=None, started_at__lt=began)
     lost.update(report=report, finished_at=ClockTimestamp())

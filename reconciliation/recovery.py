@@ -23,9 +23,9 @@ from structlog.contextvars import bound_contextvars
 from exports import metrics
 from exports.conf import get_settings
 from exports.database.lost_response import Failure, classify_failure
-from exports.delivery.verdicts.evidence import HistoryLost, LaterLook, encode
+from exports.delivery.verdicts.evidence import HistoryLost, LaterCheck, encode
 from exports.delivery.verdicts.facts import Case
-from exports.delivery.verdicts.proof_rules import Asker, Conclusion, judge
+from exports.delivery.verdicts.proof_rules import Conclusion, Evaluator, evaluate
 from exports.failpoints import failpoint
 from exports.models import DatabaseRewind, ExportAttemptEvent, ExportJob
 from exports.models.base import ClockTimestamp
@@ -173,7 +173,7 @@ class _Run:
         if case is None:
             return self._end(job, Result.OUTCOME_UNKNOWN, "The contract of this attempt cannot be read.")
         case = self._record_lost_history(job, case)
-        verdict = judge(case, Asker.RECOVERY)
+        verdict = evaluate(case, Evaluator.RECOVERY)
         if verdict.conclusion is Conclusion.COMPLETED:
             return self._end(job, Result.COMPLETED, verdict.reason)
         if verdict.conclusion is not Conclusion.OUTCOME_UNKNOWN:
@@ -223,4 +223,4 @@ _STATUS_OF = {
 
 
 def _was_looked_at(case: Case) -> bool:
-    return any(isinstance(each, LaterLook) for each in case.evidence)
+    return any(isinstance(each, LaterCheck) for each in case.evidence)

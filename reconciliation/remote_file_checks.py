@@ -15,8 +15,8 @@ from typing import Any
 from django.db import DatabaseError, InterfaceError, connections
 
 from exports.contracts.delivery import Looking
-from exports.delivery.connections import CouldNotConnect, open_session
-from exports.delivery.verdicts.evidence import AboutToPublish, Evidence, Found, LaterLook, Published, encode
+from exports.delivery.connections import ConnectError, open_session
+from exports.delivery.verdicts.evidence import AboutToPublish, Evidence, Found, LaterCheck, Published, encode
 from exports.delivery.verdicts.facts import Case
 from exports.failpoints import failpoint
 from exports.models import ExportAttemptEvent
@@ -74,12 +74,12 @@ def _look_at_partner(jobs: list[Any], observed_by: str, using: str) -> None:
             if is_asked and (published := tuple(deliver_missing_files(session, case, job.attempt_id, announce))):
                 _append(job, Published(files=published), observed_by, using)
             failpoint("recover.look.before")
-            files = {file.name: session.look(file.name) for file in case.files}
+            files = {file.name: session.inspect(file.name) for file in case.files}
             failpoint("recover.look.after")
-            if any(seen.found is Found.NO_ANSWER for seen in files.values()):
+            if any(seen.found is Found.NO_RESPONSE for seen in files.values()):
                 return
-            _append(job, LaterLook(files=files), observed_by, using)
-    except (CouldNotConnect, DatabaseError, InterfaceError) as error:
+            _append(job, LaterCheck(files=files), observed_by, using)
+    except (ConnectError, DatabaseError, InterfaceError) as error:
         facts = {"destination_id": str(jobs[0].destination_id), "error": type(error).__name__, "words": str(error)}
         logger.warning("partner_not_looked_at", extra=facts)
     except Exception:

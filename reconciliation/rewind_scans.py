@@ -14,7 +14,7 @@ from exports.contracts.contract import Contract
 from exports.contracts.delivery import Looking
 from exports.contracts.name_patterns import is_unique, list_parts, parse_name
 from exports.contracts.versions import find_contract
-from exports.delivery.connections import CouldNotConnect, open_session
+from exports.delivery.connections import ConnectError, open_session
 from exports.delivery.verdicts.evidence import Found
 from exports.models import ExportJob, RewindScan
 from exports.models.base import ClockTimestamp
@@ -62,13 +62,13 @@ def _search(scan: RewindScan, using: str) -> tuple[set[str], str]:
         return set(), "The contract does not allow listing files."
     try:
         session = open_session(contract, using)
-    except CouldNotConnect as error:
+    except ConnectError as error:
         return set(), str(error)
     with closing(session):
         session.set_deadline(SCAN_SECONDS)
         listing = session.list_names()
         # Some servers hide their folder's content, but still respond to a stat of a known name.
-        results = session.look_at(_predict_names(scan, contract, using)) | (listing or {})
+        results = session.stat_many(_predict_names(scan, contract, using)) | (listing or {})
     present = [name for name, result in results.items() if result.found is Found.PRESENT and result.is_file]
     return _filter_unrecorded(
         present, scan, contract, using

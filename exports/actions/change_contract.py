@@ -19,7 +19,7 @@ from exports.states import Approval, BaselineChoice, HoldCause
 
 
 def store_credential(destination: Destination, secret: Secret, created_by: str) -> DestinationSecret:
-    """Encrypt and store a credential for a future version. Raise CredentialUnusable for an unusable private key."""
+    """Encrypt and store a credential for a future version. Raise InvalidCredentialError for an unusable private key."""
     return DestinationSecret.objects.create(
         destination=destination,
         ciphertext=encrypt(secret, get_settings().credential_keys),

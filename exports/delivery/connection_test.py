@@ -13,11 +13,11 @@ from collections.abc import Callable
 from exports.contracts.connection_report import ConnectionReport, Findings, Step, StepName
 from exports.contracts.contract import Contract
 from exports.contracts.delivery import Looking, Publishing
-from exports.delivery.connections import CouldNotConnect
+from exports.delivery.connections import ConnectError
 from exports.delivery.session import OpenFile, SftpSession
-from exports.delivery.verdicts.evidence import Found, Reply, ServerAnswer
+from exports.delivery.verdicts.evidence import Found, Reply, ServerResponse
 
-LONGEST_SECONDS = 60.0
+MAX_TEST_SECONDS = 60.0
 """A test that takes longer is broken off; a near server needs less than three seconds."""
 LONGEST_ANSWER_SECONDS = 20
 """A person watches: nobody waits a contract's full time for one answer."""
@@ -46,11 +46,11 @@ def run_connection_test(
     test = _Test(tried, save)
     try:
         session = open_session(tried)
-    except CouldNotConnect as error:
-        test.add_step(StepName.CONNECT, error.words, passed=False)
-        return test.finish(problem=error.words, offered_host_key=error.offered_key)
+    except ConnectError as error:
+        test.add_step(StepName.CONNECT, str(error), passed=False)
+        return test.finish(problem=str(error), offered_host_key=error.offered_key)
     try:
-        session.set_deadline(LONGEST_SECONDS)
+        session.set_deadline(MAX_TEST_SECONDS)
         test.run(session)
     except _Ended as ended:
         return test.finish(problem=str(ended))
@@ -117,13 +117,13 @@ class _Test:
     def _write(self, session: SftpSession, name: str, content: bytes) -> None:
         """Create, write and close a file; without one nothing can be learned."""
         file = session.create_unused(name, self._temporary_folder)
-        answer = file if isinstance(file, ServerAnswer) else self._fill(session, file, content)
+        answer = file if isinstance(file, ServerResponse) else self._fill(session, file, content)
         if answer.reply is not Reply.ACCEPTED:
             words = f"No file could be written in {self._temporary_folder}: {_describe(answer)}"
             self.add_step(StepName.WRITE, words, passed=False)
             raise _Ended(f"{words} Check the folder and our rights in it with the partner.")
 
-    def _fill(self, session: SftpSession, file: OpenFile, content: bytes) -> ServerAnswer:
+    def _fill(self, session: SftpSession, file: OpenFile, content: bytes) -> ServerResponse:
         self._written.append((file.name, self._temporary_folder))
         return session.write(file, io.BytesIO(content), len(content))()
 
@@ -157,7 +157,7 @@ class _Test:
             time.sleep(0.5)
 
     def _read(self, session: SftpSession, content: bytes) -> None:
-        seen = session.look(self._first, self._temporary_folder)
+        seen = session.inspect(self._first, self._temporary_folder)
         _check_connection(session)
         self.findings["may_read"] = seen.sha256 is not None
         if seen.sha256 is None:
@@ -182,7 +182,7 @@ class _Test:
             self.findings["taken_at_once"] = True
             self.add_step(StepName.RENAME, "The file was renamed, and somebody took it away at once.")
             return False
-        if session.look_at([self._first], self._temporary_folder)[self._first].found is Found.PRESENT:
+        if session.stat_many([self._first], self._temporary_folder)[self._first].found is Found.PRESENT:
             return self._suggest_direct("The server answers that it renamed the file, but the old name is still there.")
         self.add_step(StepName.RENAME, "The file was renamed.")
         return True
@@ -224,8 +224,8 @@ def _check_connection(session: SftpSession) -> None:
         raise _Ended("The connection broke during the test. Try again, and ask the partner if it happens again.")
 
 
-def _describe(answer: ServerAnswer) -> str:
+def _describe(answer: ServerResponse) -> str:
     """Return the server's words as a sentence."""
-    if answer.reply is Reply.NO_ANSWER:
+    if answer.reply is Reply.NO_RESPONSE:
         return "the server did not answer."
     return f"the server answered “{answer.text or f'status {answer.code}'}”."

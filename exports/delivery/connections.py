@@ -30,9 +30,9 @@ from exports.errors import ExportError
 from exports.models import DestinationSecret
 from exports.network import AddressError, OutboundConnection, resolve
 from exports.printable import make_printable
-from exports.sftp.authentication import SignInRefused, sign_in
+from exports.sftp.authentication import AuthenticationError, sign_in
 from exports.sftp.channel import Lost, Wire
-from exports.sftp.keys import CredentialUnusable
+from exports.sftp.keys import InvalidCredentialError
 from exports.stop_signal import StopSignal
 
 CIPHERS: Final = (
@@ -54,25 +54,25 @@ _SHA_1_ONLY: Final = frozenset({"ssh-rsa", "ssh-dss"})
 _KEEPALIVE_SECONDS: Final = 20  # keeps address translations open; it detects nothing by itself
 
 
-class Trouble(StrEnum):
+class ConnectFailure(StrEnum):
     """Why no session could be opened, by what has to be looked at. Nothing was sent in any of these cases."""
 
     ADDRESS = "address"
-    NO_ANSWER = "no_answer"
+    NO_RESPONSE = "no_answer"
     ALGORITHMS = "algorithms"
     HOST_KEY = "host_key"
-    SIGN_IN = "sign_in"
+    AUTHENTICATION = "sign_in"
     CREDENTIAL = "credential"
     SFTP = "sftp"
 
 
-class CouldNotConnect(ExportError):  # noqa: N818 - reads as what happened
+class ConnectError(ExportError):
     """No session could be opened; `words` are a sentence for an operator: what was seen and what to do.
 
     `offered_key` is the public key line of a host key that the contract does not name. Nobody has vouched for it.
     """
 
-    def __init__(self, kind: Trouble, words: str, offered_key: str = "") -> None:
+    def __init__(self, kind: ConnectFailure, words: str, offered_key: str = "") -> None:
         self.kind: Final = kind
         self.words: Final = words
         self.offered_key: Final = offered_key
@@ -80,17 +80,17 @@ class CouldNotConnect(ExportError):  # noqa: N818 - reads as what happened
 
 
 def open_session(contract: Contract, using: str = "default", stop: StopSignal | None = None) -> SftpSession:
-    """Open a session with the stored credential; raises CouldNotConnect and nothing else."""
+    """Open a session with the stored credential; raises ConnectError and nothing else."""
     try:
         with metrics.phase_seconds.labels("connect").time():
             return connect(contract, _read_secret(contract, using), stop)
-    except CouldNotConnect as error:
+    except ConnectError as error:
         metrics.sftp_errors.labels("connect", error.kind).inc()
         raise
 
 
 def connect(contract: Contract, secret: Secret, stop: StopSignal | None = None) -> SftpSession:
-    """Connect, check the server's key, sign in and open SFTP; raises CouldNotConnect and nothing else.
+    """Connect, check the server's key, sign in and open SFTP; raises ConnectError and nothing else.
 
     All of it takes at most `timeout_seconds`, and ends at once when `stop` is set. The session then has the
     contract's deadline, until somebody sets another.
@@ -104,7 +104,7 @@ def connect(contract: Contract, secret: Secret, stop: StopSignal | None = None) 
 
 
 def fetch_host_key(host: str, port: int, timeout_seconds: float = 15.0) -> str:
-    """Return the public key line with which a server proves itself; CouldNotConnect without one.
+    """Return the public key line with which a server proves itself; ConnectError without one.
 
     Somebody has to compare its fingerprint with what the partner says before it may be trusted.
     """
@@ -141,7 +141,7 @@ def _check_host_key(contract: Contract, proven: paramiko.PKey) -> None:
             f"The host key of {contract.host} has changed to {proven.get_name()} {fingerprint(blob)}. "
             "Ask the partner to confirm this fingerprint."
         )
-        raise CouldNotConnect(Trouble.HOST_KEY, words, f"{proven.get_name()} {proven.get_base64()}")
+        raise ConnectError(ConnectFailure.HOST_KEY, words, f"{proven.get_name()} {proven.get_base64()}")
 
 
 def _read_secret(contract: Contract, using: str) -> Secret:
@@ -149,13 +149,13 @@ def _read_secret(contract: Contract, using: str) -> Secret:
     try:
         row = retry_read(stored.first, give_up_at=time.monotonic() + contract.timeout_seconds, using=using)
     except (DatabaseError, InterfaceError) as error:
-        raise CouldNotConnect(Trouble.CREDENTIAL, "Our database does not give out the stored password.") from error
+        raise ConnectError(ConnectFailure.CREDENTIAL, "Our database does not give out the stored password.") from error
     if row is None:
-        raise CouldNotConnect(Trouble.CREDENTIAL, "No password or key is stored for this destination.")
+        raise ConnectError(ConnectFailure.CREDENTIAL, "No password or key is stored for this destination.")
     try:
         return decrypt(bytes(row.ciphertext), get_settings().credential_keys)
     except SecretError as error:
-        raise CouldNotConnect(Trouble.CREDENTIAL, str(error)) from error
+        raise ConnectError(ConnectFailure.CREDENTIAL, str(error)) from error
 
 
 class _Opening:
@@ -174,7 +174,7 @@ class _Opening:
         self._connection.abort()
 
     def run(self, open_it: Callable[[], T]) -> T:
-        """Call `open_it` within the timeout, and convert every failure to CouldNotConnect."""
+        """Call `open_it` within the timeout, and convert every failure to ConnectError."""
         try:
             with self._connection:
                 return open_it()
@@ -209,38 +209,38 @@ class _Opening:
             connecting.setsockopt(socket.IPPROTO_TCP, option, int(self._timeout_seconds * 1000))
         return connecting
 
-    def _explain(self, error: Exception) -> CouldNotConnect:
+    def _explain(self, error: Exception) -> ConnectError:
         """Return what an operator should read about this error."""
-        if isinstance(error, CouldNotConnect):
+        if isinstance(error, ConnectError):
             return error
         if isinstance(error, IncompatiblePeer):
             return self._explain_algorithms(str(error))
         server, detail = f"{self._host}, port {self._port},", make_printable(str(error) or type(error).__name__)
-        kind = Trouble.NO_ANSWER
+        kind = ConnectFailure.NO_RESPONSE
         match error:
             case AddressError():
-                kind, words = Trouble.ADDRESS, detail
-            case CredentialUnusable():
-                kind, words = Trouble.CREDENTIAL, detail
-            case SignInRefused():
-                kind, words = Trouble.SIGN_IN, f"Signing in at {self._host} failed: {detail}."
+                kind, words = ConnectFailure.ADDRESS, detail
+            case InvalidCredentialError():
+                kind, words = ConnectFailure.CREDENTIAL, detail
+            case AuthenticationError():
+                kind, words = ConnectFailure.AUTHENTICATION, f"Signing in at {self._host} failed: {detail}."
             case ConnectionRefusedError():
                 words = f"Nothing answers at {server} or a firewall refuses us. Check both, or ask the partner."
             case _ if self._connection.is_aborted or isinstance(error, TimeoutError):
                 words = f"{server} did not answer within {self._timeout_seconds:g} seconds."
             case Lost() | paramiko.ChannelException():
-                kind = Trouble.SFTP
+                kind = ConnectFailure.SFTP
                 words = f"{self._host} let us in but opened no SFTP session ({detail}). Ask the partner to allow SFTP."
             case EOFError() | ConnectionError() | paramiko.SSHException():
                 words = f"{server} ended the connection ({detail}). It may allow only a few connections at a time."
             case _:
                 words = f"{server} cannot be reached ({detail})."
-        return CouldNotConnect(kind, words)
+        return ConnectError(kind, words)
 
-    def _explain_algorithms(self, detail: str) -> CouldNotConnect:
+    def _explain_algorithms(self, detail: str) -> ConnectError:
         if not self.transport.server_algorithms:
-            return CouldNotConnect(
-                Trouble.ALGORITHMS, f"{self._host} does not support SSH 2 ({make_printable(detail)})."
+            return ConnectError(
+                ConnectFailure.ALGORITHMS, f"{self._host} does not support SSH 2 ({make_printable(detail)})."
             )
         options = self.transport.get_security_options()
         for option, label in (("kex", "key exchange"), ("ciphers", "cipher"), ("digests", "MAC")):
@@ -251,19 +251,19 @@ class _Opening:
                     f"There is no common {label} algorithm. {self._host} offers {make_printable(', '.join(offered))}. "
                     f"Ask the partner to enable one of {', '.join(supported)}."
                 )
-                return CouldNotConnect(Trouble.ALGORITHMS, words)
+                return ConnectError(ConnectFailure.ALGORITHMS, words)
         offered = self.transport.server_algorithms["key_types"]
         if _SHA_1_ONLY.issuperset(offered):
             words = (
                 f"{self._host} proves itself only with SHA-1 (ssh-rsa), which is no longer safe. "
                 "The partner has to allow rsa-sha2-256 or add an Ed25519 host key."
             )
-            return CouldNotConnect(Trouble.ALGORITHMS, words)
+            return ConnectError(ConnectFailure.ALGORITHMS, words)
         words = (
             f"{self._host} no longer offers a host key of an agreed type, only {make_printable(', '.join(offered))}. "
             "Ask the partner for its new key."
         )
-        return CouldNotConnect(Trouble.HOST_KEY, words)
+        return ConnectError(ConnectFailure.HOST_KEY, words)
 
 
 _kept: Final[defaultdict[UUID, list[SftpSession]]] = defaultdict(list)
@@ -280,7 +280,7 @@ class Partner:
     using: str = "default"
 
     def open(self, stop: StopSignal | None = None) -> SftpSession:
-        """Return a session that an export before has left, or a new one; raises CouldNotConnect.
+        """Return a session that an export before has left, or a new one; raises ConnectError.
 
         A server may have ended the former without a sign: be ready to open another.
         """

@@ -7,9 +7,9 @@ from contextlib import contextmanager, suppress
 from typing import Final, Protocol, TypeVar
 
 from exports.contracts.contract import Contract
-from exports.delivery.connections import CouldNotConnect, Partner
+from exports.delivery.connections import ConnectError, Partner
 from exports.delivery.session import SftpSession
-from exports.delivery.verdicts.evidence import AboutToPublish, Evidence, Interrupted, WhyNotPublished
+from exports.delivery.verdicts.evidence import AboutToPublish, Evidence, Interrupted, NotPublishedReason
 from exports.errors import BuildStopped
 from exports.failpoints import failpoint
 from exports.states import HoldCause
@@ -17,17 +17,17 @@ from exports.stop_signal import StopSignal
 
 PAUSES: Final = (0.0, 1.0, 2.0, 5.0, 10.0, 20.0, 30.0)
 """Seconds before each further try; the last pause repeats."""
-UNCONNECTED_SECONDS: Final = 600.0
+MAX_DISCONNECTED_SECONDS: Final = 600.0
 """A partner that cannot be reached for this long does not keep the worker."""
 GRACE_SECONDS: Final = 60.0
 """For a last look after the deadline. Nothing is published then: the database refuses to record it."""
-LEAVING_SECONDS: Final = 5.0
+SHUTDOWN_SECONDS: Final = 5.0
 """For ending what was begun, once the process has to go. What stops a process waits longer than this."""
 
 T = TypeVar("T")
 
 
-class Setback(Exception):  # noqa: N818 - says what happened
+class RetryableError(Exception):
     """A step did not succeed and can be tried again. `is_refusal`: the server refuses what every export needs."""
 
     def __init__(self, step: str, text: str, *, is_refusal: bool = False) -> None:
@@ -37,10 +37,10 @@ class Setback(Exception):  # noqa: N818 - says what happened
         super().__init__(f"{step}: {text}")
 
 
-class DeliveryEnded(Exception):  # noqa: N818 - says what happened
+class DeliveryAbortedError(Exception):
     """The delivery cannot go on."""
 
-    def __init__(self, why: WhyNotPublished, text: str = "") -> None:
+    def __init__(self, why: NotPublishedReason, text: str = "") -> None:
         self.why: Final = why
         self.text: Final = text
         super().__init__(f"{why}: {text}")
@@ -87,11 +87,11 @@ class DeliveryConnection:
         return self._session
 
     def open(self, stop: StopSignal) -> SftpSession:
-        """Open the first connection, before cutoff 2; raises CouldNotConnect, or BuildStopped when `stop` is set."""
+        """Open the first connection, before cutoff 2; raises ConnectError, or BuildStopped when `stop` is set."""
         failpoint("connect.before")
         try:
             self._session = self._partner.open(stop)
-        except CouldNotConnect:
+        except ConnectError:
             if stop.is_set:
                 raise BuildStopped from None
             raise
@@ -105,22 +105,22 @@ class DeliveryConnection:
         self.session.set_deadline(self._ends_at - self._connected_at)
 
     def repeat(self, step: Callable[[SftpSession], T]) -> T:
-        """Retry a step until it succeeds, reconnecting if necessary. Raises DeliveryEnded at the deadline."""
+        """Retry a step until it succeeds, reconnecting if necessary. Raises DeliveryAbortedError at the deadline."""
         while True:
             try:
                 return step(self.connect())
-            except Setback as setback:
+            except RetryableError as setback:
                 self.record(setback)
                 self.back_off(setback)
 
-    def record(self, setback: Setback) -> None:
+    def record(self, setback: RetryableError) -> None:
         """Record a failed step as evidence. If the server refused it, hold the partner's other exports."""
         self._records.append(Interrupted(step=setback.step, text=setback.text))
         if setback.is_refusal:
             self._hold(HoldCause.REFUSED, setback.text)
 
-    def back_off(self, setback: Setback) -> None:
-        """Pause before a retry, longer each time. Raises DeliveryEnded at the deadline or on shutdown."""
+    def back_off(self, setback: RetryableError) -> None:
+        """Pause before a retry, longer each time. Raises DeliveryAbortedError at the deadline or on shutdown."""
         pause = PAUSES[min(self._setbacks, len(PAUSES) - 1)]
         self._setbacks += 1
         self.wait(pause, setback.text)
@@ -128,9 +128,9 @@ class DeliveryConnection:
     def wait(self, seconds: float, text: str) -> None:
         """Pause; raises Ended when the delivery's time is over or the process has to go."""
         if self._leaving.wait(max(0.0, min(seconds, self._ends_at - time.monotonic()))):
-            raise DeliveryEnded(WhyNotPublished.SHUTDOWN, text)
+            raise DeliveryAbortedError(NotPublishedReason.SHUTDOWN, text)
         if time.monotonic() >= self._ends_at:
-            raise DeliveryEnded(WhyNotPublished.DEADLINE, text)
+            raise DeliveryAbortedError(NotPublishedReason.DEADLINE, text)
 
     @contextmanager
     def publishing(self) -> Iterator[None]:
@@ -145,7 +145,7 @@ class DeliveryConnection:
         """Ask for an early end, because the process has to go. Any thread may call this."""
         self._leaving.set()
         if not self._is_publishing:
-            self.session.set_deadline(LEAVING_SECONDS)
+            self.session.set_deadline(SHUTDOWN_SECONDS)
 
     def end_hold(self) -> None:
         """Let other exports go on, if this delivery made them wait."""
@@ -155,10 +155,10 @@ class DeliveryConnection:
     def close(self, clean_up: Callable[[SftpSession], None], *, is_needed: bool) -> None:
         """Let `clean_up` use the connection, or a new one where it is needed; keep it for the next export."""
         if is_needed and self._ends_at and self.session.is_broken and not self._leaving.is_set():
-            with suppress(CouldNotConnect):
+            with suppress(ConnectError):
                 self._session = self._partner.open()
         if self._session is not None:
-            seconds = LEAVING_SECONDS if self._leaving.is_set() else self._contract.timeout_seconds
+            seconds = SHUTDOWN_SECONDS if self._leaving.is_set() else self._contract.timeout_seconds
             self._session.set_deadline(seconds)
             clean_up(self._session)
             self._partner.keep(self._session)
@@ -171,11 +171,11 @@ class DeliveryConnection:
         self.session.close()
         try:
             self._session = self._partner.open()
-        except CouldNotConnect as error:
-            if time.monotonic() - self._connected_at >= UNCONNECTED_SECONDS:
-                raise DeliveryEnded(WhyNotPublished.NO_CONNECTION, error.words) from None
-            self._hold(HoldCause.UNREACHABLE, error.words)
-            raise Setback("connect", error.words) from None
+        except ConnectError as error:
+            if time.monotonic() - self._connected_at >= MAX_DISCONNECTED_SECONDS:
+                raise DeliveryAbortedError(NotPublishedReason.NO_CONNECTION, str(error)) from None
+            self._hold(HoldCause.UNREACHABLE, str(error))
+            raise RetryableError("connect", str(error)) from None
         self._session.set_deadline(self._ends_at - time.monotonic())
         return self._session
 

@@ -18,7 +18,7 @@ import paramiko
 from exports.contracts.checks import fingerprint
 from exports.contracts.contract import Contract
 from exports.contracts.delivery import Looking
-from exports.delivery.verdicts.evidence import Found, Reply, ServerAnswer, Sighting
+from exports.delivery.verdicts.evidence import Found, Reply, ServerResponse, StatResult
 from exports.periodic import PeriodicThread
 from exports.printable import make_printable
 from exports.sftp.channel import Lost, SftpStatus, Wire
@@ -35,8 +35,8 @@ from exports.sftp.upload import Progress, begin_write
 
 DEADLINE_SECONDS: Final = 0.2
 """How late a connection may be broken."""
-_NOT_ALLOWED: Final = Sighting(found=Found.HIDDEN, text="the contract allows no look at files")
-_ACCEPTED: Final = ServerAnswer(reply=Reply.ACCEPTED)
+_NOT_ALLOWED: Final = StatResult(found=Found.HIDDEN, text="the contract allows no look at files")
+_ACCEPTED: Final = ServerResponse(reply=Reply.ACCEPTED)
 
 
 @dataclass(frozen=True)
@@ -74,17 +74,17 @@ class SftpSession:
         """Whether the server offers a rename that is one step and replaces what stands under the new name."""
         return POSIX_RENAME in self._wire.extensions
 
-    def look(self, name: str, folder: str = "") -> Sighting:
+    def inspect(self, name: str, folder: str = "") -> StatResult:
         """Look at one name; with the content's hash where the contract lets us read."""
-        return self.identify(name, self.look_at([name], folder)[name], folder)
+        return self.identify(name, self.stat_many([name], folder)[name], folder)
 
-    def stat(self, name: str, folder: str = "") -> Sighting:
+    def stat(self, name: str, folder: str = "") -> StatResult:
         """Send a stat request for one name, whichever check method the contract specifies."""
         return self._begin_look(self._path(name, folder))()
 
     def identify(
-        self, name: str, seen: Sighting, folder: str = "", opened: Callable[[], bytes] | None = None
-    ) -> Sighting:
+        self, name: str, seen: StatResult, folder: str = "", opened: Callable[[], bytes] | None = None
+    ) -> StatResult:
         """Add the content's hash to what was just seen under a name, where the contract lets us read.
 
         `opened` is what `open_early` returned for it, if it did.
@@ -105,39 +105,39 @@ class SftpSession:
             with suppress(SftpStatus, Lost):
                 self._requests.begin_close(wait())
 
-    def look_at(self, names: Sequence[str], folder: str = "") -> dict[str, Sighting]:
+    def stat_many(self, names: Sequence[str], folder: str = "") -> dict[str, StatResult]:
         """Look at several names in one round trip, without their content.
 
         A name is absent only where its folder is there: a missing folder says nothing about a name in it.
         """
         match self._contract.looking:
             case Looking.STAT:
-                return self.begin_look_at(names, folder)()
+                return self.begin_stat_many(names, folder)()
             case Looking.LIST:
                 listed = self._list(folder)
-                if isinstance(listed, Sighting):
+                if isinstance(listed, StatResult):
                     return self._probe_hidden(dict.fromkeys(names, listed), folder)
-                return {name: listed.get(name, Sighting(found=Found.ABSENT)) for name in names}
+                return {name: listed.get(name, StatResult(found=Found.ABSENT)) for name in names}
             case Looking.NOT_ALLOWED:
                 return self._probe_hidden(dict.fromkeys(names, _NOT_ALLOWED), folder)
 
-    def begin_look_at(self, names: Sequence[str], folder: str = "") -> Callable[[], dict[str, Sighting]]:
+    def begin_stat_many(self, names: Sequence[str], folder: str = "") -> Callable[[], dict[str, StatResult]]:
         """Begin to look at several names, after all that was asked before; return how to wait for what is seen."""
         if self._contract.looking is not Looking.STAT:
-            return lambda: self.look_at(names, folder)
+            return lambda: self.stat_many(names, folder)
         self._wire.settle()
         waits = {name: self._begin_look(self._path(name, folder)) for name in names}
 
-        def collect() -> dict[str, Sighting]:
+        def collect() -> dict[str, StatResult]:
             seen = {name: wait() for name, wait in waits.items()}
             return self._check_folder(self._probe_hidden(seen, folder), folder)
 
         return collect
 
-    def list_names(self, folder: str = "") -> dict[str, Sighting] | None:
+    def list_names(self, folder: str = "") -> dict[str, StatResult] | None:
         """List a folder, whatever `looking` says; None where that tells nothing. Only ASCII names are listed."""
         listed = self._list(folder)
-        return None if isinstance(listed, Sighting) else listed
+        return None if isinstance(listed, StatResult) else listed
 
     def read(self, name: str, folder: str, most_bytes: int) -> bytes | None:
         """Read a small file; None where we may not, it cannot be read, or it has more than `most_bytes`."""
@@ -147,25 +147,25 @@ class SftpSession:
             return self._requests.download(self._path(name, folder), most_bytes)
         return None
 
-    def create(self, name: str, folder: str = "", *, replace: bool = False) -> OpenFile | ServerAnswer:
+    def create(self, name: str, folder: str = "", *, replace: bool = False) -> OpenFile | ServerResponse:
         """Create an empty file and keep it open; refused when the name is taken, unless `replace`."""
         created = self._begin_create(name, folder, OPEN_WRITE_REPLACE if replace else OPEN_WRITE_NEW)()
         if replace or isinstance(created, OpenFile) or created.reply is not Reply.REFUSED:
             return created
         # The server may require TRUNC, which is harmless only if the name is free.
-        is_free = self.look_at([name], folder)[name].found is Found.ABSENT
+        is_free = self.stat_many([name], folder)[name].found is Found.ABSENT
         return self.create_unused(name, folder) if is_free else created
 
-    def create_unused(self, name: str, folder: str) -> OpenFile | ServerAnswer:
+    def create_unused(self, name: str, folder: str) -> OpenFile | ServerResponse:
         """Create an empty file under a name that no other file has, such as a temporary name, and keep it open."""
         return self._begin_create(name, folder, OPEN_WRITE_UNUSED)()
 
-    def look_and_create(
+    def stat_and_create(
         self, finals: Sequence[str], temporary: str
-    ) -> tuple[dict[str, Sighting], OpenFile | ServerAnswer]:
+    ) -> tuple[dict[str, StatResult], OpenFile | ServerResponse]:
         """Look at final names and create an empty temporary file, in one round trip where we may ask for names."""
         if self._contract.looking is not Looking.STAT:
-            return self.look_at(finals), self.create_unused(temporary, self._contract.temporary_folder)
+            return self.stat_many(finals), self.create_unused(temporary, self._contract.temporary_folder)
         waits = {name: self._begin_look(self._path(name, "")) for name in finals}
         created = self._begin_create(temporary, self._contract.temporary_folder, OPEN_WRITE_UNUSED)
         seen, file = {name: wait() for name, wait in waits.items()}, created()
@@ -175,7 +175,7 @@ class SftpSession:
 
     def write(
         self, file: OpenFile, source: BinaryIO, size: int, progress: Progress = lambda _: None
-    ) -> Callable[[], ServerAnswer]:
+    ) -> Callable[[], ServerResponse]:
         """Write all `size` bytes of `source`, onto the disk where the server offers that, and close the file.
 
         Returns how to wait for the answer: the first refusal, if there is one. Raises OSError when `source` cannot be
@@ -186,7 +186,7 @@ class SftpSession:
             steps.append(self._requests.begin_fsync(file.handle))
         steps.append(self._requests.begin_close(file.handle))  # some servers say only here that they refuse the file
 
-        def wait() -> ServerAnswer:
+        def wait() -> ServerResponse:
             answers = [_ask(step) for step in steps]
             return next((each for each in answers if each.reply is not Reply.ACCEPTED), _ACCEPTED)
 
@@ -196,23 +196,23 @@ class SftpSession:
         """Close a file that is not written, or not to its end."""
         _ask(self._requests.begin_close(file.handle))
 
-    def put(self, name: str, folder: str, source: BinaryIO, size: int, *, replace: bool = False) -> ServerAnswer:
+    def put(self, name: str, folder: str, source: BinaryIO, size: int, *, replace: bool = False) -> ServerResponse:
         """Create, write and close a small file; return the first refusal, if there is one."""
         file = self.create(name, folder, replace=replace)
-        return file if isinstance(file, ServerAnswer) else self.write(file, source, size)()
+        return file if isinstance(file, ServerResponse) else self.write(file, source, size)()
 
-    def rename(self, temporary: str, final: str, *, replace: bool) -> ServerAnswer:
+    def rename(self, temporary: str, final: str, *, replace: bool) -> ServerResponse:
         """Give a temporary file its final name. `replace` uses the form that replaces a file, where there is one."""
         return self.begin_rename(temporary, final, replace=replace)()
 
-    def begin_rename(self, temporary: str, final: str, *, replace: bool) -> Callable[[], ServerAnswer]:
+    def begin_rename(self, temporary: str, final: str, *, replace: bool) -> Callable[[], ServerResponse]:
         """Begin to rename; return how to wait for the answer."""
         old, new = self._path(temporary, self._contract.temporary_folder), self._path(final, "")
         rename = self._requests.begin_posix_rename if replace and self.has_posix_rename else self._requests.begin_rename
         wait = rename(old, new)
         return lambda: _ask(wait)
 
-    def remove(self, name: str, folder: str = "") -> ServerAnswer:
+    def remove(self, name: str, folder: str = "") -> ServerResponse:
         """Remove one of our own files; one that is gone already counts as accepted."""
         answer = _ask(lambda: self._requests.remove(self._path(name, folder)))
         return _ACCEPTED if answer.code == NO_SUCH_FILE else answer
@@ -243,37 +243,37 @@ class SftpSession:
         where = folder or self._contract.folder
         return name if where == "." else f"{where.rstrip('/')}/{name}"
 
-    def _begin_look(self, path: str) -> Callable[[], Sighting]:
+    def _begin_look(self, path: str) -> Callable[[], StatResult]:
         wait = self._requests.begin_lstat(path)
         return lambda: _look(wait)
 
-    def _begin_create(self, name: str, folder: str, flags: int) -> Callable[[], OpenFile | ServerAnswer]:
+    def _begin_create(self, name: str, folder: str, flags: int) -> Callable[[], OpenFile | ServerResponse]:
         wait = self._requests.begin_create(self._path(name, folder), flags)
 
-        def create() -> OpenFile | ServerAnswer:
+        def create() -> OpenFile | ServerResponse:
             handles: list[bytes] = []
             answer = _ask(lambda: handles.append(wait()))
             return OpenFile(name, handles[0]) if handles else answer
 
         return create
 
-    def _probe_hidden(self, seen: dict[str, Sighting], folder: str) -> dict[str, Sighting]:
+    def _probe_hidden(self, seen: dict[str, StatResult], folder: str) -> dict[str, StatResult]:
         """Open hidden names to find out whether they exist, if the contract allows reading."""
         if not self._contract.may_read:
             return seen
         hidden = [name for name, result in seen.items() if result.found is Found.HIDDEN]
         return seen | {name: self._probe(self._path(name, folder)) for name in hidden}
 
-    def _probe(self, path: str) -> Sighting:
+    def _probe(self, path: str) -> StatResult:
         try:
             self._requests.begin_close(self._requests.begin_open(path)())
         except SftpStatus as status:
-            return Sighting(found=Found.ABSENT if status.code == NO_SUCH_FILE else Found.HIDDEN, text=status.text)
+            return StatResult(found=Found.ABSENT if status.code == NO_SUCH_FILE else Found.HIDDEN, text=status.text)
         except Lost as lost:
-            return Sighting(found=Found.NO_ANSWER, text=lost.text)
-        return Sighting(found=Found.PRESENT)
+            return StatResult(found=Found.NO_RESPONSE, text=lost.text)
+        return StatResult(found=Found.PRESENT)
 
-    def _check_folder(self, seen: dict[str, Sighting], folder: str) -> dict[str, Sighting]:
+    def _check_folder(self, seen: dict[str, StatResult], folder: str) -> dict[str, StatResult]:
         """Take back every absence when the folder itself is gone, as where a disk is not mounted."""
         found = {each.found for each in seen.values()}
         if Found.ABSENT not in found or Found.PRESENT in found:
@@ -281,23 +281,23 @@ class SftpSession:
         where = folder or self._contract.folder
         if self._begin_look(where)().found in (Found.PRESENT, Found.HIDDEN):
             return seen
-        missing = Sighting(found=Found.NO_ANSWER, text=f"the folder {where} is not there")
+        missing = StatResult(found=Found.NO_RESPONSE, text=f"the folder {where} is not there")
         return {name: missing if each.found is Found.ABSENT else each for name, each in seen.items()}
 
-    def _list(self, folder: str) -> dict[str, Sighting] | Sighting:
+    def _list(self, folder: str) -> dict[str, StatResult] | StatResult:
         """Return a folder's files by name, or why it shows none."""
         try:
             found = self._requests.list_names(folder or self._contract.folder)
         except SftpStatus as status:
             hidden = status.code == PERMISSION_DENIED
-            return Sighting(found=Found.HIDDEN if hidden else Found.NO_ANSWER, text=status.text)
+            return StatResult(found=Found.HIDDEN if hidden else Found.NO_RESPONSE, text=status.text)
         except Lost as lost:
-            return Sighting(found=Found.NO_ANSWER, text=lost.text)
+            return StatResult(found=Found.NO_RESPONSE, text=lost.text)
         if found is None:
-            return Sighting(found=Found.NO_ANSWER, text="the folder holds too many files to be listed")
+            return StatResult(found=Found.NO_RESPONSE, text="the folder holds too many files to be listed")
         return {name.decode(): _describe(each) for name, each in found.items() if name.isascii()}
 
-    def _read_content(self, path: str, seen: Sighting, opened: Callable[[], bytes] | None) -> Sighting:
+    def _read_content(self, path: str, seen: StatResult, opened: Callable[[], bytes] | None) -> StatResult:
         """Add the content's hash to what was seen; a file that can be read is there, also where names are hidden."""
         try:
             digest = self._ask_hash(path)
@@ -305,10 +305,10 @@ class SftpSession:
                 digest = self._requests.download_sha256(opened or self._requests.begin_open(path), seen.size)
         except SftpStatus as status:
             is_absent = seen.found is Found.HIDDEN and status.code == NO_SUCH_FILE
-            return Sighting(found=Found.ABSENT) if is_absent else seen
+            return StatResult(found=Found.ABSENT) if is_absent else seen
         except Lost:
             return seen
-        return Sighting(found=Found.PRESENT, size=seen.size, sha256=digest)
+        return StatResult(found=Found.PRESENT, size=seen.size, sha256=digest)
 
     def _ask_hash(self, path: str) -> str | None:
         """Ask the server for a hash; None where it tells none, which is then remembered."""
@@ -344,25 +344,25 @@ def break_off(transport: paramiko.Transport) -> None:
     transport.sock.close()
 
 
-def _ask(ask: Callable[[], object]) -> ServerAnswer:
+def _ask(ask: Callable[[], object]) -> ServerResponse:
     try:
         ask()
     except SftpStatus as status:
-        return ServerAnswer(reply=Reply.REFUSED, code=status.code, text=status.text)
+        return ServerResponse(reply=Reply.REFUSED, code=status.code, text=status.text)
     except Lost as lost:
-        return ServerAnswer(reply=Reply.NO_ANSWER, text=lost.text)
+        return ServerResponse(reply=Reply.NO_RESPONSE, text=lost.text)
     return _ACCEPTED
 
 
-def _look(ask: Callable[[], Attributes]) -> Sighting:
+def _look(ask: Callable[[], Attributes]) -> StatResult:
     try:
         return _describe(ask())
     except SftpStatus as status:
-        found = {NO_SUCH_FILE: Found.ABSENT, PERMISSION_DENIED: Found.HIDDEN}.get(status.code, Found.NO_ANSWER)
-        return Sighting(found=found, text="" if found is Found.ABSENT else status.text)
+        found = {NO_SUCH_FILE: Found.ABSENT, PERMISSION_DENIED: Found.HIDDEN}.get(status.code, Found.NO_RESPONSE)
+        return StatResult(found=found, text="" if found is Found.ABSENT else status.text)
     except Lost as lost:
-        return Sighting(found=Found.NO_ANSWER, text=lost.text)
+        return StatResult(found=Found.NO_RESPONSE, text=lost.text)
 
 
-def _describe(attributes: Attributes) -> Sighting:
-    return Sighting(found=Found.PRESENT, size=attributes.size, is_file=attributes.regular is not False)
+def _describe(attributes: Attributes) -> StatResult:
+    return StatResult(found=Found.PRESENT, size=attributes.size, is_file=attributes.regular is not False)

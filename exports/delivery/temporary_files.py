@@ -16,10 +16,10 @@ from typing import BinaryIO, Final
 from uuid import UUID
 
 from exports.contracts.contract import Contract
-from exports.delivery.delivery_connection import Setback
+from exports.delivery.delivery_connection import RetryableError
 from exports.delivery.session import OpenFile, SftpSession
 from exports.delivery.verdicts.control_files import write_control_file
-from exports.delivery.verdicts.evidence import Found, Reply, ServerAnswer, Sighting
+from exports.delivery.verdicts.evidence import Found, Reply, ServerResponse, StatResult
 from exports.delivery.verdicts.facts import ExpectedFile
 from exports.failpoints import failpoint
 from exports.sftp.upload import Progress
@@ -30,7 +30,7 @@ LATE_SECONDS: Final = 5.0
 LOOK_AGAIN_SECONDS: Final = 0.5
 
 
-class TakenWhenClosed(Exception):  # noqa: N818 - says what happened
+class CollectedOnCloseError(Exception):
     """The partner takes every file as soon as it is closed, whatever its name."""
 
 
@@ -77,17 +77,17 @@ class TemporaryFiles:
 
     def create_first(
         self, session: SftpSession, files: Sequence[File]
-    ) -> tuple[dict[str, Sighting], ServerAnswer | None]:
+    ) -> tuple[dict[str, StatResult], ServerResponse | None]:
         """Create the first file, still empty; return what stands under all final names, and the refusal if any."""
         file = files[0]
         file.temporary = self._take_name(file)
-        seen, created = session.look_and_create([each.expected.name for each in files], file.temporary)
-        if isinstance(created, ServerAnswer):
+        seen, created = session.stat_and_create([each.expected.name for each in files], file.temporary)
+        if isinstance(created, ServerResponse):
             return seen, created
         self._empty = (session, created)
         return seen, None
 
-    def complete(self, session: SftpSession, files: Sequence[File], progress: Progress) -> dict[str, Sighting]:
+    def complete(self, session: SftpSession, files: Sequence[File], progress: Progress) -> dict[str, StatResult]:
         """Write and check what is still missing of these files; return what stands under their final names."""
         opened: dict[str, Callable[[], bytes]] = {}
         try:
@@ -99,7 +99,7 @@ class TemporaryFiles:
             session.close_unread(opened.values())
         finals = [file.expected.name for file in files]
         if session.is_broken:
-            raise Setback("look", seen[finals[-1]].text)
+            raise RetryableError("look", seen[finals[-1]].text)
         return {name: seen[name] for name in finals}
 
     def _write_and_look(
@@ -108,7 +108,7 @@ class TemporaryFiles:
         files: Sequence[File],
         progress: Progress,
         opened: dict[str, Callable[[], bytes]],
-    ) -> dict[str, Sighting]:
+    ) -> dict[str, StatResult]:
         """Write what is missing and look at all names, in one round trip if the server does one thing after the other.
 
         Adds to `opened` what is open for reading by then.
@@ -119,17 +119,17 @@ class TemporaryFiles:
                     writing.callback(self._begin_write(session, file, progress))
             temporaries, finals = [file.temporary for file in files], [file.expected.name for file in files]
             if self._folder:
-                looks = [session.begin_look_at(temporaries, self._folder), session.begin_look_at(finals)]
+                looks = [session.begin_stat_many(temporaries, self._folder), session.begin_stat_many(finals)]
             else:
-                looks = [session.begin_look_at([*temporaries, *finals])]
+                looks = [session.begin_stat_many([*temporaries, *finals])]
             unchecked = [file.temporary for file in files if not file.is_checked]
             opened |= session.open_early(unchecked, self._folder)
         return {name: each for look in looks for name, each in look().items()}
 
-    def look(self, session: SftpSession, files: Sequence[File]) -> dict[str, Sighting]:
+    def look(self, session: SftpSession, files: Sequence[File]) -> dict[str, StatResult]:
         """Look at the temporary names of these files; of those that were written directly there are none."""
         names = [file.temporary for file in files if file.temporary]
-        return session.look_at(names, self._folder) if names else {}
+        return session.stat_many(names, self._folder) if names else {}
 
     def forget(self, file: File) -> None:
         """Remember that a file was renamed: nothing is left to remove."""
@@ -184,25 +184,25 @@ class TemporaryFiles:
 
     def _create(self, session: SftpSession, name: str) -> OpenFile:
         created = session.create_unused(name, self._folder)
-        if isinstance(created, ServerAnswer):
+        if isinstance(created, ServerResponse):
             raise explain_refusal("create", "The server refuses new files", created)
         return created
 
-    def _check(self, session: SftpSession, file: File, seen: Sighting, opened: Callable[[], bytes] | None) -> None:
-        """Compare a file with what was sent; raises Setback when it has to be sent again."""
+    def _check(self, session: SftpSession, file: File, seen: StatResult, opened: Callable[[], bytes] | None) -> None:
+        """Compare a file with what was sent; raises RetryableError when it has to be sent again."""
         if seen.found is Found.ABSENT:
             seen, opened = self._look_for_missing(session, file), None
         seen = session.identify(file.temporary, seen, self._folder, opened)
         if session.is_broken:
-            raise Setback("check", seen.text or "the connection broke")
+            raise RetryableError("check", seen.text or "the connection broke")
         expected = file.expected
         if seen.size not in (None, expected.size) or seen.sha256 not in (None, expected.sha256):
             file.is_written = False
             text = f"The server has stored {seen.size} bytes instead of {expected.size}, or other content."
-            raise Setback("check", text, is_refusal=True)
+            raise RetryableError("check", text, is_refusal=True)
         file.is_checked = True
 
-    def _look_for_missing(self, session: SftpSession, file: File) -> Sighting:
+    def _look_for_missing(self, session: SftpSession, file: File) -> StatResult:
         """Find out why a file is gone right after it was closed: shown late, refused for want of space, or taken.
 
         A file of one byte tells. Where it stays, the other was too long.
@@ -214,32 +214,32 @@ class TemporaryFiles:
         probe = self._take_name(file)
         _require_written(session.write(self._create(session, probe), io.BytesIO(b"1"), 1)())
         if self._look_until_found(session, probe).found is Found.ABSENT:
-            raise TakenWhenClosed
+            raise CollectedOnCloseError
         text = "The server accepted the file and then deleted it. Our space there may be used up."
-        raise Setback("check", text, is_refusal=True)
+        raise RetryableError("check", text, is_refusal=True)
 
-    def _look_until_found(self, session: SftpSession, name: str) -> Sighting:
+    def _look_until_found(self, session: SftpSession, name: str) -> StatResult:
         give_up_at = time.monotonic() + LATE_SECONDS
         while True:
-            seen = session.look_at([name], self._folder)[name]
+            seen = session.stat_many([name], self._folder)[name]
             if session.is_broken:
-                raise Setback("check", seen.text)
+                raise RetryableError("check", seen.text)
             if seen.found is not Found.ABSENT or time.monotonic() >= give_up_at:
                 return seen
             time.sleep(LOOK_AGAIN_SECONDS)
 
 
-def _require_written(answer: ServerAnswer) -> None:
+def _require_written(answer: ServerResponse) -> None:
     failpoint("delivery.after_close")
     if answer.reply is not Reply.ACCEPTED:
         raise explain_refusal("write", "The server does not take the file; its disk may be full", answer)
 
 
-def explain_refusal(step: str, words: str, answer: ServerAnswer) -> Setback:
+def explain_refusal(step: str, words: str, answer: ServerResponse) -> RetryableError:
     """Return what to raise for a request that was refused or got no answer."""
-    if answer.reply is Reply.NO_ANSWER:
-        return Setback(step, answer.text)
-    return Setback(step, f"{words} (“{answer.text or answer.code}”).", is_refusal=True)
+    if answer.reply is Reply.NO_RESPONSE:
+        return RetryableError(step, answer.text)
+    return RetryableError(step, f"{words} (“{answer.text or answer.code}”).", is_refusal=True)
 
 
 def make_temporary_name(contract: Contract, final_name: str, attempt_id: UUID, number: int) -> str:

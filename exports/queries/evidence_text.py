@@ -43,7 +43,7 @@ def describe_evidence(record: seen.Evidence) -> str:  # noqa: C901, PLR0912 - on
             return _("The database went back in time during this delivery. Later records may have been lost.")
         case seen.Interrupted(text=text):
             return _("The delivery was interrupted and tried again{}.").format(_quote(text))
-        case seen.LaterLook(files=looks):
+        case seen.LaterCheck(files=looks):
             found = ", ".join(f"{name}: {_describe_sighting(sighting)}" for name, sighting in looks.items())
             return _("Checked the server. {}.").format(found)
         case seen.Fenced():
@@ -71,14 +71,14 @@ def _describe_published(file: seen.PublishedFile) -> str:
     answers = {
         seen.Reply.ACCEPTED: _("the partner's server accepted it"),
         seen.Reply.REFUSED: _("the partner's server refused it"),
-        seen.Reply.NO_ANSWER: _("the partner's server did not respond"),
+        seen.Reply.NO_RESPONSE: _("the partner's server did not respond"),
         seen.Reply.NOT_SENT: _("it was not sent"),
     }
     answer = f"{answers[file.answer.reply]}{_quote(file.answer.text)}"
     return _("Publishing {}: {}. Found afterwards: {}.").format(file.final, answer, _describe_sighting(file.after))
 
 
-def _describe_sighting(sighting: seen.Sighting) -> str:
+def _describe_sighting(sighting: seen.StatResult) -> str:
     match sighting.found:
         case seen.Found.ABSENT:
             return _("no file")
@@ -87,7 +87,7 @@ def _describe_sighting(sighting: seen.Sighting) -> str:
             return what if sighting.size is None else f"{what}, {filesizeformat(sighting.size)}"
         case seen.Found.HIDDEN:
             return _("the server does not allow the check")
-        case seen.Found.NO_ANSWER:
+        case seen.Found.NO_RESPONSE:
             return _("no response")
 
 
@@ -159,7 +159,7 @@ def _find_cause(history: History) -> str:
         match record:
             case seen.NotPublished(text=text) | seen.Interrupted(text=text) if text:
                 return f"{text.rstrip('.')}."
-            case seen.Published(files=(data, *_others)) if data.answer.reply is seen.Reply.NO_ANSWER:
+            case seen.Published(files=(data, *_others)) if data.answer.reply is seen.Reply.NO_RESPONSE:
                 return _("The partner's server did not respond when the file was published{}.").format(
                     _quote(data.answer.text)
                 )
@@ -210,7 +210,7 @@ def judge_evidence(record: seen.Evidence, expected: ExpectedFile | None) -> Side
             if data.answer.reply is seen.Reply.ACCEPTED:
                 return Side.FOR
             return Side.AGAINST if data.answer.reply is seen.Reply.REFUSED else _judge_sighting(data.after, expected)
-        case seen.LaterLook(files=looks) if expected is not None and expected.name in looks:
+        case seen.LaterCheck(files=looks) if expected is not None and expected.name in looks:
             return _judge_sighting(looks[expected.name], expected)
         case (
             seen.Acknowledged(binding=seen.Binding.ATTEMPT, accepted=arrived) | seen.PartnerStatement(received=arrived)
@@ -222,7 +222,7 @@ def judge_evidence(record: seen.Evidence, expected: ExpectedFile | None) -> Side
             return Side.OPEN
 
 
-def _judge_sighting(sighting: seen.Sighting, expected: ExpectedFile | None) -> Side:
+def _judge_sighting(sighting: seen.StatResult, expected: ExpectedFile | None) -> Side:
     if sighting.found is seen.Found.ABSENT:
         return Side.AGAINST
     if sighting.found is not seen.Found.PRESENT or (sighting.size, sighting.sha256) == (None, None):
@@ -240,5 +240,5 @@ def contradicts(job: ExportJob, event: ExportAttemptEvent, record: seen.Evidence
     if event.attempt_id != job.attempt_id:
         return side is Side.FOR
     if job.status == Status.COMPLETED:
-        return side is Side.AGAINST and not isinstance(record, seen.LaterLook)
+        return side is Side.AGAINST and not isinstance(record, seen.LaterCheck)
     return side is Side.FOR and job.status == Status.FAILED

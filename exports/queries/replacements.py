@@ -8,7 +8,7 @@ from django.db.models import Q
 
 from exports.delivery.verdicts.evidence import Unreadable
 from exports.delivery.verdicts.facts import Case
-from exports.delivery.verdicts.proof_rules import Asker, Conclusion, judge
+from exports.delivery.verdicts.proof_rules import Conclusion, Evaluator, evaluate
 from exports.models import ExportJob
 from exports.queries.delivery_case import load_cases
 from exports.queries.exports import any_of
@@ -33,4 +33,4 @@ def _proves_unsent(case: Case | None) -> bool:
     # Evidence that retention has blanked would otherwise look like an attempt that never published.
     if case is None or any(isinstance(record, Unreadable) for record in case.evidence):
         return False
-    return judge(case, Asker.ATTEMPT).conclusion in _UNSENT
+    return evaluate(case, Evaluator.ATTEMPT).conclusion in _UNSENT

@@ -19,7 +19,7 @@ from exports import metrics, sql
 from exports.conf import get_settings
 from exports.contracts.contract import Contract
 from exports.contracts.versions import find_contract
-from exports.delivery.connections import CouldNotConnect, Trouble
+from exports.delivery.connections import ConnectError, ConnectFailure
 from exports.failpoints import failpoint
 from exports.files.safety import Finding
 from exports.models import Destination, ExportJob, Hold
@@ -71,7 +71,7 @@ def record_connection_error(destination_id: UUID, contract: Contract, error: Exc
     holds = Hold.objects.using(using).filter(destination_id=destination_id, cause=HoldCause.UNREACHABLE, ended_at=None)
     holds.update(
         reason=contract.add_contact(str(error)),
-        has_new_host_key=isinstance(error, CouldNotConnect) and error.kind is Trouble.HOST_KEY,
+        has_new_host_key=isinstance(error, ConnectError) and error.kind is ConnectFailure.HOST_KEY,
     )
 
 

@@ -12,20 +12,20 @@ from exports.compat.ssh_transport import Transport
 from exports.credentials import Secret
 from exports.errors import ExportError
 from exports.printable import make_printable
-from exports.sftp.keys import CredentialUnusable, load_private_key
+from exports.sftp.keys import InvalidCredentialError, load_private_key
 
 Step = Callable[[], Sequence[str]]
 """Tries one method; returns the methods the server wants besides, none when it is satisfied."""
 
 
-class SignInRefused(ExportError):  # noqa: N818 - says what happened
+class AuthenticationError(ExportError):
     """The server did not let us in with anything that is stored."""
 
 
 def sign_in(transport: Transport, user: str, secret: Secret) -> None:
     """Sign in, in the order in which the server wants the methods.
 
-    Raises CredentialUnusable or SignInRefused. Timeouts and lost connections pass through.
+    Raises InvalidCredentialError or AuthenticationError. Timeouts and lost connections pass through.
     """
     steps = dict(_list_steps(transport, user, secret))
     refused: list[str] = []
@@ -49,7 +49,7 @@ def sign_in(transport: Transport, user: str, secret: Secret) -> None:
             break
         else:
             break
-    raise SignInRefused(_explain_refusal(user, refused, wanted))
+    raise AuthenticationError(_explain_refusal(user, refused, wanted))
 
 
 def _explain_refusal(user: str, refused: Sequence[str], wanted: Sequence[str]) -> str:
@@ -60,7 +60,7 @@ def _explain_refusal(user: str, refused: Sequence[str], wanted: Sequence[str]) -
 
 def _list_steps(transport: Transport, user: str, secret: Secret) -> Iterator[tuple[str, Step]]:
     if not (secret.private_key or secret.password):
-        raise CredentialUnusable("The stored credential holds neither a password nor a key.")
+        raise InvalidCredentialError("The stored credential holds neither a password nor a key.")
     if secret.private_key:
         key = load_private_key(secret)
         yield ("certificate" if secret.certificate else "key"), lambda: transport.auth_publickey(user, key)

@@ -25,7 +25,7 @@ _KEY_CLASSES: Final = (
 """Each key type with its paramiko class and a format that this class reads reliably."""
 
 
-class CredentialUnusable(ExportError):  # noqa: N818 - says what is the matter
+class InvalidCredentialError(ExportError):
     """A credential cannot be used. The message is shown to users and contains no part of the credential."""
 
 
@@ -45,40 +45,40 @@ def generate_private_key(key_type: KeyType) -> str:
 
 
 def get_public_key(secret: Secret) -> str:
-    """Return the public key of a credential as a line for authorized_keys, or raise CredentialUnusable."""
+    """Return the public key of a credential as a line for authorized_keys, or raise InvalidCredentialError."""
     key = load_private_key(secret)
     return f"{key.get_name()} {key.get_base64()}"
 
 
 def load_private_key(secret: Secret) -> paramiko.PKey:
-    """Load an OpenSSH or PEM private key and its optional certificate, or raise CredentialUnusable."""
+    """Load an OpenSSH or PEM private key and its optional certificate, or raise InvalidCredentialError."""
     parsed = _parse_key(secret.private_key.strip(), secret.passphrase)
     for key_class, paramiko_class, key_format in _KEY_CLASSES:
         if isinstance(parsed, key_class):
             text = parsed.private_bytes(Encoding.PEM, key_format, NoEncryption()).decode()
             return _attach_certificate(paramiko_class.from_private_key(io.StringIO(text)), secret.certificate)
-    raise CredentialUnusable("This key type is not supported. Use an Ed25519, RSA or ECDSA key.")
+    raise InvalidCredentialError("This key type is not supported. Use an Ed25519, RSA or ECDSA key.")
 
 
 def _parse_key(text: str, passphrase: str) -> object:
     if text.startswith("PuTTY-User-Key-File"):
-        raise CredentialUnusable(
+        raise InvalidCredentialError(
             "This is a PuTTY key. Convert it with “puttygen key.ppk -O private-openssh -o key” "
             "(in PuTTYgen: Conversions, Export OpenSSH key) and paste the result."
         )
     if text.startswith("-----BEGIN PGP"):
-        raise CredentialUnusable("This is a PGP key. Paste an SSH private key.")
+        raise InvalidCredentialError("This is a PGP key. Paste an SSH private key.")
     if _PUBLIC_KEY.match(text):
-        raise CredentialUnusable("This is a public key. Paste the private key, usually the file without .pub.")
+        raise InvalidCredentialError("This is a public key. Paste the private key, usually the file without .pub.")
     for load in (serialization.load_ssh_private_key, serialization.load_pem_private_key):
         try:
             return load(text.encode(), passphrase.encode() or None)
         except TypeError:
             problem = "has no passphrase. Leave the passphrase empty" if passphrase else "needs its passphrase"
-            raise CredentialUnusable(f"The private key {problem}.") from None
+            raise InvalidCredentialError(f"The private key {problem}.") from None
         except (ValueError, UnsupportedAlgorithm):
             continue
-    raise CredentialUnusable("The private key is unreadable, or its passphrase is wrong.")
+    raise InvalidCredentialError("The private key is unreadable, or its passphrase is wrong.")
 
 
 def _attach_certificate(key: paramiko.PKey, certificate: str) -> paramiko.PKey:
@@ -86,5 +86,5 @@ def _attach_certificate(key: paramiko.PKey, certificate: str) -> paramiko.PKey:
         try:
             key.load_certificate(certificate)
         except (ValueError, paramiko.SSHException):
-            raise CredentialUnusable("The certificate does not belong to the private key.") from None
+            raise InvalidCredentialError("The certificate does not belong to the private key.") from None
     return key

@@ -18,7 +18,7 @@ Progress = Callable[[int], None]
 WRITE_BYTES: Final = 32_256
 """What every server takes in one write, and what fits one SSH packet with any handle."""
 
-LONGEST_WRITE_BYTES: Final = 260_000
+MAX_WRITE_BYTES: Final = 260_000
 """The longest write to a server that says it takes it: eight SSH packets, almost as long as OpenSSH takes."""
 
 WORTH_ASKING_BYTES: Final = 1024 * 1024
@@ -41,7 +41,7 @@ def begin_write(wire: Wire, handle: bytes, source: BinaryIO, size: int, progress
     source cannot be read or has another size: that is our own disk, not the partner.
     """
     stated = Requests(wire).longest_write() if size >= WORTH_ASKING_BYTES else None
-    length = WRITE_BYTES if stated is None else min(stated, LONGEST_WRITE_BYTES)
+    length = WRITE_BYTES if stated is None else min(stated, MAX_WRITE_BYTES)
     window = _Window(wire, handle, min(MOST_UNANSWERED, UNANSWERED_BYTES // (length + AROUND_A_WRITE_BYTES)), progress)
     with suppress(SftpStatus, Lost):  # waiting raises it again
         while block := source.read(length):

@@ -21,7 +21,7 @@ from exports.states import HoldCause
 from exports.stop_signal import StopSignal, StopWhy
 from exports.worker.lease_renewer import HeldLease
 from exports.worker.process import WorkerProcess
-from exports.worker.progress import Tally
+from exports.worker.progress import ProgressTracker
 from exports.worker.writes import AttemptWrites
 
 logger = logging.getLogger(__name__)
@@ -51,7 +51,7 @@ class Attempt:
         self.writes = writes
         self.worker = worker
         self.stop = StopSignal()
-        self.tally = Tally()
+        self.progress_tracker = ProgressTracker()
 
     @cached_property
     def file_time(self) -> datetime:
@@ -73,8 +73,8 @@ class Attempt:
         job_id, attempt_id, worker = self.job.id, self.writes.attempt_id, self.worker
         self.lease = worker.renewer.hold(job_id, attempt_id, partial(self.stop.set, StopWhy.LEASE_LOST), claimed_at)
         self.writes.before_last_write = self.lease.expect_end
-        worker.watcher.watch(job_id, attempt_id, partial(self.stop.set, StopWhy.STOP_REQUESTED), self.tally)
-        forget_drain = worker.drain.at_the_bound(partial(self.stop.set, StopWhy.DRAINING))
+        worker.watcher.watch(job_id, attempt_id, partial(self.stop.set, StopWhy.STOP_REQUESTED), self.progress_tracker)
+        forget_drain = worker.drain.on_drain_timeout(partial(self.stop.set, StopWhy.DRAINING))
         try:
             yield
         finally:

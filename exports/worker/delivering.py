@@ -40,9 +40,9 @@ def run_attempt(attempt: Attempt, claimed_at: float) -> None:
         cleanup.callback(prepared.delivery.close)
         cleanup.callback(prepared.file.delete)
         cleanup.callback(attempt.lease.finish)
-        cleanup.callback(attempt.worker.drain.at_the_bound(prepared.delivery.leave))
+        cleanup.callback(attempt.worker.drain.on_drain_timeout(prepared.delivery.leave))
         cleanup.enter_context(metrics.phase_seconds.labels("deliver").time())
-        attempt.tally.begin(Phase.UPLOADING, prepared.file.bytes)
+        attempt.progress_tracker.begin(Phase.UPLOADING, prepared.file.bytes)
         verdict = prepared.delivery.advance()
         if verdict is None:
             attempt.worker.retries.run(partial(_retry, attempt, prepared, cleanup.pop_all()))

@@ -14,7 +14,7 @@ from typing import Final
 from uuid import UUID
 
 from exports.contracts.contract import Contract
-from exports.delivery.connections import CouldNotConnect, open_session
+from exports.delivery.connections import ConnectError, open_session
 from exports.delivery.publishing import EarlierFile
 from exports.delivery.verdicts.evidence import AboutToPublish, Fenced, Reply, encode
 from exports.models import ExportAttemptEvent, ExportJob
@@ -127,5 +127,5 @@ def _remove_with_old_account(attempt: Attempt, contract: Contract, name: str) ->
         with closing(open_session(contract, attempt.worker.using, attempt.stop)) as session:
             session.set_deadline(contract.timeout_seconds)
             return session.remove(name, contract.temporary_folder).reply is Reply.ACCEPTED
-    except CouldNotConnect:
+    except ConnectError:
         return False

@@ -36,17 +36,17 @@ ON_DEMAND_TRIES = 4
 """How often renewal on demand tries; with its pauses about two seconds, so that cutoff 2 is not kept waiting."""
 
 
-class Why(StrEnum):
+class RenewalFailure(StrEnum):
     """Why a renewal did not succeed, as it is counted and logged."""
 
-    NO_ANSWER = "no_answer"
+    NO_RESPONSE = "no_answer"
     ON_DEMAND = "on_demand"
     """It got no answer either, and cutoff 2 waited for it."""
     LOST = "lost"
     """A takeover had ended the attempt, which still ran."""
 
 
-for _why in Why:
+for _why in RenewalFailure:
     metrics.renewals_failed.labels(_why)  # from zero: no rate sees the first of a series that begins higher
 
 
@@ -96,8 +96,10 @@ class HeldLease:
             try:
                 return self.renew(using) is Written.APPLIED
             except (DatabaseError, InterfaceError) as error:
-                metrics.renewals_failed.labels(Why.ON_DEMAND).inc()
-                logger.warning("renewal_failed", extra=self.ids | {"why": Why.ON_DEMAND, "error": type(error).__name__})
+                metrics.renewals_failed.labels(RenewalFailure.ON_DEMAND).inc()
+                logger.warning(
+                    "renewal_failed", extra=self.ids | {"why": RenewalFailure.ON_DEMAND, "error": type(error).__name__}
+                )
                 connections[using].close()
                 time.sleep(0.1 * 2**turn)
         return False
@@ -114,7 +116,7 @@ class HeldLease:
 
     def _report_lost(self) -> None:
         if not self._end_expected:
-            metrics.renewals_failed.labels(Why.LOST).inc()
+            metrics.renewals_failed.labels(RenewalFailure.LOST).inc()
             logger.warning("lease_lost", extra=self.ids)
             self._lost()
 
@@ -171,8 +173,10 @@ class LeaseRenewer:
             if lease.renew(self._using) is Written.REFUSED:
                 lease.finish()
         except Exception as error:  # noqa: BLE001 - the one thread that keeps every lease must outlive anything
-            metrics.renewals_failed.labels(Why.NO_ANSWER).inc()
-            logger.warning("renewal_failed", extra=lease.ids | {"why": Why.NO_ANSWER, "error": type(error).__name__})
+            metrics.renewals_failed.labels(RenewalFailure.NO_RESPONSE).inc()
+            logger.warning(
+                "renewal_failed", extra=lease.ids | {"why": RenewalFailure.NO_RESPONSE, "error": type(error).__name__}
+            )
             lease.due_at = time.monotonic() + get_settings().renew_seconds / RETRY_PART
             self._drop_broken()
 

@@ -10,8 +10,8 @@ from functools import partial
 from typing import assert_never
 
 from exports import metrics
-from exports.delivery.connections import CouldNotConnect, Partner
-from exports.delivery.publishing import PartnerDelivery, PartnerRefuses
+from exports.delivery.connections import ConnectError, Partner
+from exports.delivery.publishing import PartnerDelivery, PartnerRefusedError
 from exports.delivery.reused_names import stat_final_names
 from exports.delivery.verdicts.evidence import Found
 from exports.delivery.verdicts.facts import ExpectedFile
@@ -29,7 +29,7 @@ from exports.worker.fencing import begin_fencing
 from exports.worker.file_checks import find_unreleased
 from exports.worker.progress import Phase
 from exports.worker.recipients import record_recipients, split
-from exports.worker.writes import Terminal
+from exports.worker.writes import FinalWrite
 
 logger = logging.getLogger(__name__)
 
@@ -62,7 +62,7 @@ def prepare(attempt: Attempt) -> Prepared | None:
         _give_back(attempt)
     except ExportBuildException as error:
         attempt.writes.finish_failed(FailureReason.BUILD_FAILED, str(error))
-    except (CouldNotConnect, PartnerRefuses) as error:
+    except (ConnectError, PartnerRefusedError) as error:
         attempt.hold_unreachable(error)
         _give_back(attempt)
     finally:
@@ -82,7 +82,7 @@ def _hold_if_name_taken(attempt: Attempt) -> bool:
     name, partner = attempt.final_name, Partner(attempt.contract_id, attempt.contract, attempt.worker.using)
     try:
         session = partner.open(attempt.stop)
-    except CouldNotConnect:
+    except ConnectError:
         if attempt.stop.is_set:
             raise BuildStopped from None
         raise
@@ -101,7 +101,7 @@ def _wait_for_collection(attempt: Attempt) -> None:
 
 def _build(attempt: Attempt) -> ExportFile:
     failpoint("build.before")
-    attempt.tally.begin(Phase.BUILDING)
+    attempt.progress_tracker.begin(Phase.BUILDING)
     with metrics.phase_seconds.labels("build").time():
         file = build(
             attempt.job.id,
@@ -113,10 +113,10 @@ def _build(attempt: Attempt) -> ExportFile:
             day=attempt.file_time.date(),
             conditions=get_conditions(attempt.selection) if attempt.selection else (),
             numbers=attempt.selection.numbers if attempt.selection else None,
-            progress=attempt.tally.built,
+            progress=attempt.progress_tracker.built,
             using=attempt.worker.using,
         )
-    attempt.tally.built(file.rows, file.bytes)
+    attempt.progress_tracker.built(file.rows, file.bytes)
     metrics.built_rows.inc(file.rows)
     metrics.built_bytes.inc(file.bytes)
     return file
@@ -144,7 +144,7 @@ def _plan_delivery(attempt: Attempt, file: ExportFile) -> PartnerDelivery:
         file.open,
         partner=partner,
         records=attempt,
-        progress=attempt.tally.uploaded,
+        progress=attempt.progress_tracker.uploaded,
     )
 
 
@@ -212,5 +212,5 @@ def _end_stopped(attempt: Attempt) -> None:
 def _give_back(attempt: Attempt) -> None:
     """Give the attempt back, so that recovery requeues it without counting it; with a stop request it is stopped."""
     attempt.lease.finish()
-    if attempt.writes.finish_stopped("before delivery") is not Terminal.APPLIED:
+    if attempt.writes.finish_stopped("before delivery") is not FinalWrite.APPLIED:
         attempt.writes.return_lease()

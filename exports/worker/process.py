@@ -62,7 +62,7 @@ class Drain:
         """Wait up to so many seconds for the shutdown to begin; whether it has."""
         return self._begun.wait(seconds)
 
-    def at_the_bound(self, action: Callable[[], None]) -> Callable[[], None]:
+    def on_drain_timeout(self, action: Callable[[], None]) -> Callable[[], None]:
         """Register what an attempt does when the bound is reached; return how to take it back."""
         key = id(action)
         with self._lock:
@@ -89,6 +89,6 @@ class WorkerProcess:
 
 
 @cache
-def this_worker() -> WorkerProcess:
+def get_worker_process() -> WorkerProcess:
     """Return the one worker that this process is."""
     return WorkerProcess(max_retry_threads=MAX_RETRY_THREADS)

@@ -37,7 +37,7 @@ class Phase(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Count:
+class ProgressSnapshot:
     """So far: contacts and bytes, of how many bytes where that is known, after how long by the worker's clock."""
 
     phase: Phase
@@ -47,11 +47,11 @@ class Count:
     seconds: float
 
 
-class Tally:
+class ProgressTracker:
     """One attempt's counters: kept by the thread that works, read by the watcher's."""
 
     def __init__(self) -> None:
-        self.latest: Count | None = None
+        self.latest: ProgressSnapshot | None = None
         self._phase = Phase.BUILDING
         self._total: int | None = None
         self._began = time.monotonic()
@@ -71,10 +71,10 @@ class Tally:
 
     def _note(self, rows: int | None, size: int) -> None:
         # One assignment: whoever reads meanwhile sees the last count or this one, never half of each.
-        self.latest = Count(self._phase, rows, size, self._total, time.monotonic() - self._began)
+        self.latest = ProgressSnapshot(self._phase, rows, size, self._total, time.monotonic() - self._began)
 
 
-def note(counts: Mapping[tuple[UUID, UUID], Count], using: str) -> None:
+def note(counts: Mapping[tuple[UUID, UUID], ProgressSnapshot], using: str) -> None:
     """Write down the counts, by job and attempt, of attempts that still own their jobs. Database errors pass through.
 
     One statement outside of any transaction: it holds nothing that the attempt's own writes could wait for.

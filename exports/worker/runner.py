@@ -22,7 +22,7 @@ from exports.states import Claim, Status
 from exports.worker.attempt import Attempt
 from exports.worker.delivering import run_attempt
 from exports.worker.process import WorkerProcess
-from exports.worker.writes import CLAIM_TRY_SECONDS, AttemptWrites
+from exports.worker.writes import CLAIM_RETRY_SECONDS, AttemptWrites
 
 logger = logging.getLogger(__name__)
 
@@ -38,7 +38,7 @@ def run_wake_up(job_id: UUID, acknowledge: Callable[[], None], worker: WorkerPro
     # Whether the session still answers shows at this read, which is tried again.
     connections[worker.using].health_check_done = True  # type: ignore[attr-defined] # the types lack it
     find = partial(ExportJob.objects.db_manager(worker.using).woken, job_id)
-    job = retry_read(find, give_up_at=time.monotonic() + CLAIM_TRY_SECONDS, using=worker.using)
+    job = retry_read(find, give_up_at=time.monotonic() + CLAIM_RETRY_SECONDS, using=worker.using)
     if job is None or job.status != Status.QUEUED:
         _acknowledge(acknowledge)
         return

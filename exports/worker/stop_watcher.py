@@ -32,8 +32,8 @@ TELL_SECONDS: Final = 1.0
 class _Watched:
     job_id: UUID
     stop: Callable[[], None]
-    tally: progress.Tally
-    reported: progress.Count | None = None
+    progress_tracker: progress.ProgressTracker
+    reported: progress.ProgressSnapshot | None = None
 
 
 _Attempts = dict[Any, _Watched]
@@ -55,11 +55,15 @@ class StopWatcher:
         self._thread: threading.Thread | None = None
 
     def watch(
-        self, job_id: UUID, attempt_id: UUID, stop: Callable[[], None], tally: progress.Tally | None = None
+        self,
+        job_id: UUID,
+        attempt_id: UUID,
+        stop: Callable[[], None],
+        progress_tracker: progress.ProgressTracker | None = None,
     ) -> None:
-        """Call `stop` once when a stop request for this attempt's job is seen; tell what `tally` counts."""
+        """Call `stop` once when a stop request for this attempt's job is seen; tell what `progress_tracker` counts."""
         with self._changed:
-            self._watched[attempt_id] = _Watched(job_id, stop, tally or progress.Tally())
+            self._watched[attempt_id] = _Watched(job_id, stop, progress_tracker or progress.ProgressTracker())
             self._ensure_thread()
             self._changed.notify()
 
@@ -121,13 +125,16 @@ class StopWatcher:
         if time.monotonic() < self._tell_at:
             return
         self._tell_at = time.monotonic() + TELL_SECONDS
-        latest = ((each.job_id, attempt_id, each.reported, each.tally.latest) for attempt_id, each in watched.items())
+        latest = (
+            (each.job_id, attempt_id, each.reported, each.progress_tracker.latest)
+            for attempt_id, each in watched.items()
+        )
         counts = {(job_id, attempt_id): now for job_id, attempt_id, reported, now in latest if now and now != reported}
         if counts:
             progress.note(counts, self._using)
             self._remember(watched, counts)
 
-    def _remember(self, watched: _Attempts, counts: Mapping[tuple[UUID, UUID], progress.Count]) -> None:
+    def _remember(self, watched: _Attempts, counts: Mapping[tuple[UUID, UUID], progress.ProgressSnapshot]) -> None:
         """Remember what was written; of an attempt that was forgotten meanwhile it has to go again."""
         with self._changed:
             for (_, attempt_id), count in counts.items():

@@ -23,11 +23,11 @@ logger = logging.getLogger(__name__)
 
 Answer = TypeVar("Answer")
 
-CLAIM_TRY_SECONDS = 10.0
+CLAIM_RETRY_SECONDS = 10.0
 """How long a claim is tried again after a definite refusal; the message stays unacknowledged and comes back."""
 
 
-class Terminal(StrEnum):
+class FinalWrite(StrEnum):
     """What an attempt's last write came to; NOT_YET: not applied, and the attempt still owns the row."""
 
     APPLIED = "Applied"
@@ -36,7 +36,7 @@ class Terminal(StrEnum):
     UNKNOWN = "Unknown"
 
 
-metrics.terminal_writes.labels(Status.FAILED, FailureReason.BUILD_FAILED, Terminal.APPLIED)  # a rate needs its zero
+metrics.terminal_writes.labels(Status.FAILED, FailureReason.BUILD_FAILED, FinalWrite.APPLIED)  # a rate needs its zero
 
 
 class AttemptWrites:
@@ -83,7 +83,7 @@ class AttemptWrites:
             own = row is not None and (row["status"], row["attempt_id"]) == (Status.RUNNING, self.attempt_id)
             return Claim.CLAIMED if own else Claim.LOST
 
-        give_up_at = time.monotonic() + CLAIM_TRY_SECONDS
+        give_up_at = time.monotonic() + CLAIM_RETRY_SECONDS
         answer = write_or_reread(write, reread, unknown=Claim.UNKNOWN, give_up_at=give_up_at, using=self._using)
         metrics.claims.labels(answer).inc()
         return answer
@@ -139,7 +139,7 @@ class AttemptWrites:
             return Authorization.ORIGINAL_COMPLETED
         return Authorization.LEASE_LAPSED
 
-    def finish_stopped(self, stop_point: str) -> Terminal:
+    def finish_stopped(self, stop_point: str) -> FinalWrite:
         """Move Running → Stopped, where a stop request is recorded."""
         return self._terminal(
             "stopped",
@@ -150,7 +150,7 @@ class AttemptWrites:
             ),
         )
 
-    def finish_failed(self, reason: FailureReason, detail: str | None) -> Terminal:
+    def finish_failed(self, reason: FailureReason, detail: str | None) -> FinalWrite:
         """Move Running → Failed with its code; nothing has left the process."""
         return self._terminal(
             "failed",
@@ -164,7 +164,7 @@ class AttemptWrites:
 
     def finish_delivery(
         self, outcome: Status, reason: FailureReason | None, detail: str, evidence: str | None = None
-    ) -> Terminal:
+    ) -> FinalWrite:
         """Move Delivering → Completed, Failed with its code, or OutcomeUnknown; the evidence is recorded either way."""
         answers: list[Written] = []
 
@@ -187,7 +187,7 @@ class AttemptWrites:
             if evidence is not None and Written.APPLIED not in answers:
                 self.append(evidence, may_be_there=True)
 
-    def return_lease(self) -> Terminal:
+    def return_lease(self) -> FinalWrite:
         """Give a Running attempt back to recovery, unburnt."""
         return self._terminal(
             "returned",
@@ -250,23 +250,23 @@ class AttemptWrites:
         after: Status,
         statement: Callable[[], Written],
         reason: FailureReason | None = None,
-    ) -> Terminal:
+    ) -> FinalWrite:
         """Write the attempt's last word; while it is certainly not applied and still ours, try again."""
 
-        def write() -> Terminal:
+        def write() -> FinalWrite:
             failpoint(f"{point}.before")
             written = statement()
             failpoint(f"{point}.after")
-            return Terminal.APPLIED if written is Written.APPLIED else Terminal.REFUSED
+            return FinalWrite.APPLIED if written is Written.APPLIED else FinalWrite.REFUSED
 
-        def reread() -> Terminal:
+        def reread() -> FinalWrite:
             if before != after and self._stands(after):
-                return Terminal.APPLIED
-            return Terminal.NOT_YET if self._stands(before) else Terminal.REFUSED
+                return FinalWrite.APPLIED
+            return FinalWrite.NOT_YET if self._stands(before) else FinalWrite.REFUSED
 
         self.before_last_write()
-        open_ends = {Terminal.NOT_YET, Terminal.UNKNOWN}
-        end = self._persist(write, reread, unknown=Terminal.UNKNOWN, open_ends=open_ends)
+        open_ends = {FinalWrite.NOT_YET, FinalWrite.UNKNOWN}
+        end = self._persist(write, reread, unknown=FinalWrite.UNKNOWN, open_ends=open_ends)
         metrics.terminal_writes.labels(after, reason or "", end).inc()
         if before is Status.RUNNING and after is not before:  # the end of a delivery has a line that says more
             logger.info("attempt_ended", extra={"status": after, "reason": reason, "answer": end})

@@ -17,7 +17,7 @@ from exports.admin.formats import time_tag
 from exports.admin.forms import LOST, ActForm, hidden_uuid
 from exports.delivery.verdicts.evidence import PartnerStatement, decode
 from exports.delivery.verdicts.facts import Case
-from exports.delivery.verdicts.proof_rules import Asker, Conclusion, Verdict, judge
+from exports.delivery.verdicts.proof_rules import Conclusion, Evaluator, Verdict, evaluate
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.queries import delivery_case
 from exports.queries.delivery_case import read_expected_file
@@ -86,7 +86,9 @@ def _would_prove(case: Case, *, size: int | None = None, sha256: str | None = No
     statement = PartnerStatement(
         received=True, size=size, sha256=sha256, reference="", observed_by="", observed_at=timezone.now()
     )
-    return judge(replace(case, evidence=(*case.evidence, statement)), Asker.PERSON).conclusion is Conclusion.COMPLETED
+    return (
+        evaluate(replace(case, evidence=(*case.evidence, statement)), Evaluator.USER).conclusion is Conclusion.COMPLETED
+    )
 
 
 def load_case(shown: ExportJob) -> AttemptCase:

@@ -14,7 +14,7 @@ from exports.delivery.connections import Partner
 from exports.delivery.publishing import PartnerDelivery
 from exports.delivery.session import OpenFile, SftpSession
 from exports.delivery.verdicts.control_files import list_files
-from exports.delivery.verdicts.evidence import Found, Reply, ServerAnswer, Sighting, encode
+from exports.delivery.verdicts.evidence import Found, Reply, ServerResponse, StatResult, encode
 from exports.delivery.verdicts.facts import Case, ExpectedFile
 from exports.files.spool import ExportFile
 from exports.models import ExportJob
@@ -23,12 +23,12 @@ from exports.stop_signal import StopSignal
 from exports.worker.attempt import Attempt
 from exports.worker.delivering import get_status
 from exports.worker.recipients import Recipients
-from exports.worker.writes import AttemptWrites, Terminal
+from exports.worker.writes import AttemptWrites, FinalWrite
 from tests.bench.places import BenchDestination
 
 WORKER = "bench:1:abcdef"
 FILE = ExportFile(Path("nowhere"), 100, 6_400, hashlib.sha256(b"nothing").digest())
-ACCEPTED = ServerAnswer(reply=Reply.ACCEPTED)
+ACCEPTED = ServerResponse(reply=Reply.ACCEPTED)
 
 
 class Nowhere:
@@ -40,21 +40,21 @@ class Nowhere:
     def __init__(self) -> None:
         self._sizes: dict[str, int] = {}
 
-    def look_at(self, names: Sequence[str], _folder: str = "") -> dict[str, Sighting]:
+    def stat_many(self, names: Sequence[str], _folder: str = "") -> dict[str, StatResult]:
         """Show what was written."""
         sizes = {name: self._sizes.get(name) for name in names}
         return {
-            name: Sighting(found=Found.ABSENT) if size is None else Sighting(found=Found.PRESENT, size=size)
+            name: StatResult(found=Found.ABSENT) if size is None else StatResult(found=Found.PRESENT, size=size)
             for name, size in sizes.items()
         }
 
-    def look_and_create(self, finals: Sequence[str], temporary: str) -> tuple[dict[str, Sighting], OpenFile]:
+    def stat_and_create(self, finals: Sequence[str], temporary: str) -> tuple[dict[str, StatResult], OpenFile]:
         """Show the final names and create the file."""
-        return self.look_at(finals), OpenFile(temporary, b"")
+        return self.stat_many(finals), OpenFile(temporary, b"")
 
-    def begin_look_at(self, names: Sequence[str]) -> Callable[[], dict[str, Sighting]]:
+    def begin_stat_many(self, names: Sequence[str]) -> Callable[[], dict[str, StatResult]]:
         """Look later."""
-        return lambda: self.look_at(names)
+        return lambda: self.stat_many(names)
 
     def open_early(self, _names: Sequence[str], _folder: str) -> dict[str, Any]:
         """Let nothing be read."""
@@ -63,16 +63,16 @@ class Nowhere:
     def close_unread(self, _opened: Any) -> None:
         """Have nothing to close."""
 
-    def identify(self, _name: str, seen: Sighting, _folder: str, _opened: None) -> Sighting:
+    def identify(self, _name: str, seen: StatResult, _folder: str, _opened: None) -> StatResult:
         """Tell no more of a file than its size."""
         return seen
 
-    def write(self, file: OpenFile, _source: Any, size: int, _progress: Any) -> Callable[[], ServerAnswer]:
+    def write(self, file: OpenFile, _source: Any, size: int, _progress: Any) -> Callable[[], ServerResponse]:
         """Say that all of it has arrived."""
         self._sizes[file.name] = size
         return lambda: ACCEPTED
 
-    def begin_rename(self, temporary: str, final: str, **_: bool) -> Callable[[], ServerAnswer]:
+    def begin_rename(self, temporary: str, final: str, **_: bool) -> Callable[[], ServerResponse]:
         """Rename."""
         self._sizes[final] = self._sizes.pop(temporary)
         return lambda: ACCEPTED
@@ -121,7 +121,7 @@ def live(place: BenchDestination) -> AttemptWrites:
     status, reason = get_status(verdict.conclusion)
     assert delivery.last_evidence is not None
     detail, evidence = f"{status}: {verdict.reason}", encode(delivery.last_evidence)
-    assert writes.finish_delivery(status, reason, detail, evidence) is Terminal.APPLIED
+    assert writes.finish_delivery(status, reason, detail, evidence) is FinalWrite.APPLIED
     return writes
 
 

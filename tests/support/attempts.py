@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 
 from exports.actions.request_cancellation import Click, Recorded, request_cancellation
 from exports.contracts.contract import Contract
-from exports.delivery.verdicts.evidence import Evidence, Found, Reply, Sighting, encode
+from exports.delivery.verdicts.evidence import Evidence, Found, Reply, StatResult, encode
 from exports.models import DestinationContract, ExportAttemptEvent, ExportJob
 from exports.states import Authorization, Claim, FailureReason, Status, Written
 from tests.support.people import an_export
@@ -122,7 +122,7 @@ def delivered(destination: Destination) -> Attempted:
 def unknown(destination: Destination) -> Attempted:
     attempted = delivering(destination)
     attempted.show(about_to_publish(attempted.job))
-    attempted.show(published(attempted.job, Reply.NO_ANSWER, Sighting(found=Found.NO_ANSWER)))
+    attempted.show(published(attempted.job, Reply.NO_RESPONSE, StatResult(found=Found.NO_RESPONSE)))
     return attempted.finish(Status.OUTCOME_UNKNOWN)
 
 

@@ -7,8 +7,8 @@ from unittest.mock import patch
 from django.db import connection
 
 from exports import failpoints
-from exports.delivery.delivery_connection import DeliveryEnded
-from exports.delivery.verdicts.evidence import WhyNotPublished
+from exports.delivery.delivery_connection import DeliveryAbortedError
+from exports.delivery.verdicts.evidence import NotPublishedReason
 from exports.management.commands.remove_expired import remove_expired
 from exports.models import ExportJob, PrivacyRequest, RequestKind, Tenant
 from exports.models.base import ClockTimestamp
@@ -69,7 +69,7 @@ def deliver_unknown(world: World, waking: Waking) -> ExportJob:
 
     def interrupt() -> None:
         failpoints.disarm()
-        raise DeliveryEnded(WhyNotPublished.NO_CONNECTION)
+        raise DeliveryAbortedError(NotPublishedReason.NO_CONNECTION)
 
     job = world.queued()
     failpoints.arm("delivery.after_publish", interrupt)

@@ -22,8 +22,8 @@ from exports.delivery.verdicts.evidence import (
     Published,
     PublishedFile,
     Reply,
-    ServerAnswer,
-    Sighting,
+    ServerResponse,
+    StatResult,
     encode,
 )
 from exports.models import (
@@ -201,14 +201,14 @@ def append(job: ExportJob, *records: Evidence, attempt_id: UUID | None = None) -
 def about_to_publish(job: ExportJob, before: Found = Found.ABSENT) -> AboutToPublish:
     """Return what an attempt records right before it renames its file."""
     name = str(job.expected_file_name)
-    file = FileToPublish(temporary=f".{name}.part", final=name, before=Sighting(found=before))
+    file = FileToPublish(temporary=f".{name}.part", final=name, before=StatResult(found=before))
     return AboutToPublish(files=(file,))
 
 
-def published(job: ExportJob, reply: Reply = Reply.ACCEPTED, after: Sighting | None = None) -> Published:
+def published(job: ExportJob, reply: Reply = Reply.ACCEPTED, after: StatResult | None = None) -> Published:
     """Return what an attempt records afterwards; by default that its file is there with the right content."""
-    seen = after or Sighting(found=Found.PRESENT, size=job.expected_file_bytes, sha256=hash_of(job))
-    file = PublishedFile(final=str(job.expected_file_name), answer=ServerAnswer(reply=reply), after=seen)
+    seen = after or StatResult(found=Found.PRESENT, size=job.expected_file_bytes, sha256=hash_of(job))
+    file = PublishedFile(final=str(job.expected_file_name), answer=ServerResponse(reply=reply), after=seen)
     return Published(files=(file,))
 
 

@@ -30,7 +30,7 @@ from exports.contracts.contract import Contract, list_problems
 from exports.contracts.drafts import Draft, find_problems, make_preview_contract
 from exports.contracts.presets import load_presets
 from exports.contracts.versions import find_contract
-from exports.delivery.connections import CouldNotConnect, fetch_host_key
+from exports.delivery.connections import ConnectError, fetch_host_key
 from exports.errors import SelectionError
 from exports.files.preview import preview_file
 from exports.files.source import ContactQuery
@@ -59,9 +59,9 @@ def offer_host_key(request: HttpRequest, draft: Draft) -> None:
         return
     try:
         key = fetch_host_key(draft.terms["host"], draft.terms["port"], FETCH_SECONDS)
-    except CouldNotConnect as error:
+    except ConnectError as error:
         key = ""
-        messages.warning(request, f"The host key could not be fetched. {error.words}")
+        messages.warning(request, f"The host key could not be fetched. {error}")
     draft.record.offered_host_key = key
     draft.record.save()
 

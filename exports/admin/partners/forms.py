@@ -21,7 +21,7 @@ from exports.contracts.presets import load_presets
 from exports.contracts.selection import SelectionTerms
 from exports.credentials import Secret
 from exports.files.conditions import Fields
-from exports.sftp.keys import CredentialUnusable, KeyType, generate_private_key, load_private_key
+from exports.sftp.keys import InvalidCredentialError, KeyType, generate_private_key, load_private_key
 
 SECRET_INPUTS: Final = ("password", "private_key", "passphrase", "certificate")
 MAX_PASTED_LENGTH: Final = 20_000
@@ -174,7 +174,7 @@ class ConnectionForm(StepForm):
             self.add_error("host_keys", "Select the server's host key, or paste it.")
         try:
             self.secret = self._read_secret()
-        except CredentialUnusable as error:
+        except InvalidCredentialError as error:
             self.add_error("private_key", str(error))
         else:
             if not (self.secret or self.terms.get("credential_id")):
@@ -185,7 +185,7 @@ class ConnectionForm(StepForm):
         parts = {name: self.cleaned_data.get(name, "").replace("\r\n", "\n") for name in SECRET_INPUTS}
         if key_type := self.cleaned_data.get("generate_key"):
             if parts["private_key"]:
-                raise CredentialUnusable("Either paste a private key or generate a key pair.")
+                raise InvalidCredentialError("Either paste a private key or generate a key pair.")
             parts["private_key"] = generate_private_key(KeyType(key_type))
         secret = Secret(**parts)
         if secret.private_key or secret.passphrase or secret.certificate:

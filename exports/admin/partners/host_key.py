@@ -13,7 +13,7 @@ from exports.admin.partners.describe import describe_host_key
 from exports.admin.views import ConsoleFormView
 from exports.contracts.contract import Contract
 from exports.contracts.versions import find_contract
-from exports.delivery.connections import CouldNotConnect, fetch_host_key
+from exports.delivery.connections import ConnectError, fetch_host_key
 
 
 class HostKeyForm(forms.Form):
@@ -50,7 +50,7 @@ class HostKeyView(PartnerMixin, ConsoleFormView):
             return ""
         try:
             return fetch_host_key(self.contract.host, self.contract.port)
-        except CouldNotConnect as error:
+        except ConnectError as error:
             self.connection_error = str(error)
             return ""
 

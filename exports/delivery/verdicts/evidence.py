@@ -13,7 +13,7 @@ from pydantic import BaseModel, BeforeValidator, ConfigDict, Field, TypeAdapter,
 
 from exports.printable import make_printable
 
-LONGEST_DETAIL: Final = 65_536
+MAX_DETAIL_LENGTH: Final = 65_536
 """Characters of a stored detail that are parsed; every record of ours stays far below."""
 
 Text = Annotated[str, BeforeValidator(make_printable)]
@@ -26,7 +26,7 @@ class Found(StrEnum):
     ABSENT = "absent"
     PRESENT = "present"
     HIDDEN = "hidden"
-    NO_ANSWER = "no_answer"
+    NO_RESPONSE = "no_answer"
 
 
 class Reply(StrEnum):
@@ -34,11 +34,11 @@ class Reply(StrEnum):
 
     ACCEPTED = "accepted"
     REFUSED = "refused"
-    NO_ANSWER = "no_answer"
+    NO_RESPONSE = "no_answer"
     NOT_SENT = "not_sent"
 
 
-class WhyNotPublished(StrEnum):
+class NotPublishedReason(StrEnum):
     """Why an attempt ended without publishing."""
 
     NAME_TAKEN = "name_taken"
@@ -65,7 +65,7 @@ class EvidenceRecord(BaseModel):
     model_config = ConfigDict(frozen=True, extra="forbid")
 
 
-class Sighting(EvidenceRecord):
+class StatResult(EvidenceRecord):
     """What one look at one name showed. Size (bytes) and hash (hex) are None where the server does not tell."""
 
     found: Found
@@ -75,7 +75,7 @@ class Sighting(EvidenceRecord):
     text: Text = ""
 
 
-class ServerAnswer(EvidenceRecord):
+class ServerResponse(EvidenceRecord):
     """What the server answered to a request, with its status code and words."""
 
     reply: Reply
@@ -88,16 +88,16 @@ class FileToPublish(EvidenceRecord):
 
     temporary: Text
     final: Text
-    before: Sighting
+    before: StatResult
 
 
 class PublishedFile(EvidenceRecord):
     """What the server answered for one file, and what both its names showed afterwards."""
 
     final: Text
-    answer: ServerAnswer
-    after: Sighting
-    temporary: Sighting = Sighting(found=Found.NO_ANSWER)
+    answer: ServerResponse
+    after: StatResult
+    temporary: StatResult = StatResult(found=Found.NO_RESPONSE)
 
 
 class AboutToPublish(EvidenceRecord):
@@ -106,7 +106,7 @@ class AboutToPublish(EvidenceRecord):
     kind: Literal["about_to_publish"] = "about_to_publish"
     files: tuple[FileToPublish, ...]
     directly: bool = False
-    existing_responses: dict[str, Sighting] = Field(default_factory=dict)
+    existing_responses: dict[str, StatResult] = Field(default_factory=dict)
     """Acknowledgment and rejection files that were already present, by path. They concern another delivery."""
 
 
@@ -124,7 +124,7 @@ class NotPublished(EvidenceRecord):
     """The attempt ended before it published anything."""
 
     kind: Literal["not_published"] = "not_published"
-    why: WhyNotPublished
+    why: NotPublishedReason
     text: Text = ""
 
 
@@ -142,11 +142,11 @@ class HistoryLost(EvidenceRecord):
     kind: Literal["history_lost"] = "history_lost"
 
 
-class LaterLook(EvidenceRecord):
+class LaterCheck(EvidenceRecord):
     """What recovery or a person saw under the final names later, in the contract's order."""
 
-    kind: Literal["later_look"] = "later_look"
-    files: dict[str, Sighting]
+    kind: Literal["later_check"] = "later_check"
+    files: dict[str, StatResult]
     observed_by: Text = ""
 
 
@@ -167,7 +167,7 @@ class Acknowledged(EvidenceRecord):
     text: Text = ""
 
 
-class PersonsRecord(EvidenceRecord):
+class ManualRecord(EvidenceRecord):
     """What a person has learned, with where it is written down."""
 
     reference: Text
@@ -176,7 +176,7 @@ class PersonsRecord(EvidenceRecord):
     note: Text = ""
 
 
-class PartnerStatement(PersonsRecord):
+class PartnerStatement(ManualRecord):
     """What a person at the partner told a person here. `lacks_control_files`: only the data file is there."""
 
     kind: Literal["partner_statement"] = "partner_statement"
@@ -186,13 +186,13 @@ class PartnerStatement(PersonsRecord):
     sha256: str | None = None
 
 
-class AccessRevoked(PersonsRecord):
+class AccessRevoked(ManualRecord):
     """The attempt's credential can publish no more, so a paused worker cannot either."""
 
     kind: Literal["access_revoked"] = "access_revoked"
 
 
-class Document(PersonsRecord):
+class Document(ManualRecord):
     """A ticket or document about this attempt. It proves nothing by itself."""
 
     kind: Literal["document"] = "document"
@@ -211,7 +211,7 @@ Evidence = (
     | NotPublished
     | Interrupted
     | HistoryLost
-    | LaterLook
+    | LaterCheck
     | Fenced
     | Acknowledged
     | PartnerStatement
@@ -233,6 +233,6 @@ def decode(detail: str | None) -> Evidence:
     """Return the stored record. Reading never fails: anything else becomes `Unreadable`."""
     text = detail or ""
     try:
-        return _READER.validate_json(text if len(text) <= LONGEST_DETAIL else "")
+        return _READER.validate_json(text if len(text) <= MAX_DETAIL_LENGTH else "")
     except ValidationError:
         return Unreadable(text=text)

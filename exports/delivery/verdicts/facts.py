@@ -15,11 +15,11 @@ from exports.delivery.verdicts.evidence import (
     FileToPublish,
     Found,
     HistoryLost,
-    LaterLook,
+    LaterCheck,
     Published,
     PublishedFile,
     Reply,
-    Sighting,
+    StatResult,
 )
 
 LOOKS_COUNT_FOR_SECONDS: Final = 3_600.0
@@ -103,7 +103,7 @@ class Facts:
     taken_at_once: bool
 
 
-def identify(seen: Sighting, expected: ExpectedFile, *, size_identifies: bool) -> bool:
+def identify(seen: StatResult, expected: ExpectedFile, *, size_identifies: bool) -> bool:
     """Whether a file is `expected` and no other: by content, or by size where the partner agreed to that."""
     if seen.found is not Found.PRESENT or not seen.is_file:
         return False
@@ -148,7 +148,7 @@ def _discount_after_fence(case: Case) -> Iterator[Evidence]:
 
     That export removes this attempt's temporary files, and publishes its own file under a reusable name.
     """
-    unknown, is_reusable = Sighting(found=Found.NO_ANSWER), case.contract.has_reusable_name
+    unknown, is_reusable = StatResult(found=Found.NO_RESPONSE), case.contract.has_reusable_name
     discounted = {"temporary": unknown, "after": unknown} if is_reusable else {"temporary": unknown}
     is_fenced = False
     for record in case.evidence:
@@ -156,7 +156,7 @@ def _discount_after_fence(case: Case) -> Iterator[Evidence]:
         if is_fenced and isinstance(record, Published):
             files = tuple(file.model_copy(update=discounted) for file in record.files)
             yield record.model_copy(update={"files": files})
-        elif not (is_fenced and is_reusable and isinstance(record, LaterLook)):
+        elif not (is_fenced and is_reusable and isinstance(record, LaterCheck)):
             yield record
 
 
@@ -165,22 +165,22 @@ def _read_reply(results: list[PublishedFile], *, requests: int) -> Reply:
     replies = [each.answer.reply for each in results]
     if Reply.ACCEPTED in replies:
         return Reply.ACCEPTED
-    if len(replies) < requests or Reply.NO_ANSWER in replies:
-        return Reply.NO_ANSWER
+    if len(replies) < requests or Reply.NO_RESPONSE in replies:
+        return Reply.NO_RESPONSE
     return replies[0] if replies else Reply.NOT_SENT
 
 
 def _read_before(planned: list[FileToPublish]) -> Before:
-    found = planned[0].before.found if planned else Found.NO_ANSWER
+    found = planned[0].before.found if planned else Found.NO_RESPONSE
     return {Found.ABSENT: Before.FREE, Found.PRESENT: Before.ANOTHERS}.get(found, Before.UNKNOWN)
 
 
-def _find_later_looks(evidence: Sequence[Evidence], name: str) -> list[Sighting]:
-    return [each.files[name] for each in evidence if isinstance(each, LaterLook) and name in each.files]
+def _find_later_looks(evidence: Sequence[Evidence], name: str) -> list[StatResult]:
+    return [each.files[name] for each in evidence if isinstance(each, LaterCheck) and name in each.files]
 
 
 def _read_after(
-    seen: list[Sighting], planned: list[FileToPublish], expected: ExpectedFile, *, may_be_partial: bool
+    seen: list[StatResult], planned: list[FileToPublish], expected: ExpectedFile, *, may_be_partial: bool
 ) -> After:
     """Return the strongest finding: our file seen once stays proof when the partner has taken it since."""
     before = planned[0].before if planned else None
@@ -192,7 +192,7 @@ def _read_after(
     return answered[-1] if answered else After.UNKNOWN
 
 
-def _compare(seen: Sighting, before: Sighting | None, expected: ExpectedFile, *, may_be_partial: bool) -> After:
+def _compare(seen: StatResult, before: StatResult | None, expected: ExpectedFile, *, may_be_partial: bool) -> After:
     if seen.found is not Found.PRESENT:
         return {Found.ABSENT: After.GONE, Found.HIDDEN: After.HIDDEN}.get(seen.found, After.UNKNOWN)
     matches = seen.is_file and seen.sha256 is not None and seen.sha256.lower() == expected.sha256.lower()
@@ -207,7 +207,7 @@ def _compare(seen: Sighting, before: Sighting | None, expected: ExpectedFile, *,
     return After.OURS_BY_SIZE
 
 
-def _is_unchanged(seen: Sighting, before: Sighting) -> bool:
+def _is_unchanged(seen: StatResult, before: StatResult) -> bool:
     """Whether nothing that is known distinguishes the file from the one that was there before."""
     return seen.size == before.size and (None in (seen.sha256, before.sha256) or seen.sha256 == before.sha256)
 
@@ -216,7 +216,7 @@ def _read_temporary(results: list[PublishedFile], *, was_kept: bool) -> Temporar
     """Return whether the file was still ours alone; written directly it is so while not a byte was sent."""
     if was_kept:
         return Temporary.THERE
-    found = results[-1].temporary.found if results else Found.NO_ANSWER
+    found = results[-1].temporary.found if results else Found.NO_RESPONSE
     return {Found.PRESENT: Temporary.THERE, Found.ABSENT: Temporary.GONE}.get(found, Temporary.UNKNOWN)
 
 

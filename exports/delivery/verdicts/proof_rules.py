@@ -15,10 +15,10 @@ from exports.delivery.verdicts.evidence import (
     Found,
     Interrupted,
     NotPublished,
+    NotPublishedReason,
     PartnerStatement,
     Reply,
-    Sighting,
-    WhyNotPublished,
+    StatResult,
 )
 from exports.delivery.verdicts.facts import (
     After,
@@ -48,7 +48,7 @@ class Proof(StrEnum):
 
     CONTENT = "content"
     SIZE = "size"
-    ANSWER = "answer"
+    RESPONSE = "answer"
     TAKEN = "taken"
     NOT_PUBLISHED = "not_published"
     REFUSED = "refused"
@@ -57,13 +57,13 @@ class Proof(StrEnum):
     NONE = "none"
 
 
-class Asker(StrEnum):
+class Evaluator(StrEnum):
     """Who wants a verdict; each may conclude only what its place in the system allows."""
 
     ATTEMPT = "attempt"
     RECOVERY = "recovery"
     ACKNOWLEDGER = "acknowledger"
-    PERSON = "person"
+    USER = "person"
 
 
 @dataclass(frozen=True)
@@ -111,7 +111,7 @@ def _as_before(facts: Facts) -> bool:
     return free or facts.after is After.AS_BEFORE
 
 
-ROWS: Final = (
+RULES: Final = (
     _not_delivered(
         "never published",
         Proof.NOT_PUBLISHED,
@@ -120,7 +120,7 @@ ROWS: Final = (
     ),
     _completed(
         "accepted unseen",
-        Proof.ANSWER,
+        Proof.RESPONSE,
         gettext_noop("The server accepted the file, which the contract takes as proof."),
         lambda facts: facts.reply is Reply.ACCEPTED and _shows_nothing(facts) and facts.accepted_is_delivered,
     ),
@@ -147,14 +147,14 @@ ROWS: Final = (
         Proof.TAKEN,
         gettext_noop("The file was renamed and is gone: this partner takes files at once."),
         lambda facts: (
-            _both_gone(facts) and facts.taken_at_once and facts.looked_in_time and facts.reply is Reply.NO_ANSWER
+            _both_gone(facts) and facts.taken_at_once and facts.looked_in_time and facts.reply is Reply.NO_RESPONSE
         ),
     ),
     _not_delivered(
         "refused",
         Proof.REFUSED,
         gettext_noop("The server refused to publish the file, and nothing has changed in the partner's folder."),
-        lambda facts: facts.reply is not Reply.NO_ANSWER and is_unpublished(facts),
+        lambda facts: facts.reply is not Reply.NO_RESPONSE and is_unpublished(facts),
     ),
 )
 """The first row that applies decides; without one the outcome is unknown. A test walks every combination of facts."""
@@ -172,22 +172,22 @@ UNPROVEN: Final = Verdict(
 )
 
 
-def find_row(facts: Facts) -> Verdict:
+def apply_rules(facts: Facts) -> Verdict:
     """Return what the table says about one file."""
-    return next((row.verdict for row in ROWS if row.applies(facts)), UNPROVEN)
+    return next((row.verdict for row in RULES if row.applies(facts)), UNPROVEN)
 
 
-def judge(case: Case, asker: Asker) -> Verdict:
+def evaluate(case: Case, asker: Evaluator) -> Verdict:
     """Return what the evidence proves to whoever asks. Any evidence has a verdict, at worst OutcomeUnknown (I6)."""
-    verdict = _judge_partners_word(case, judge_files(case))
+    verdict = _judge_partners_word(case, evaluate_files(case))
     if _may_conclude(asker, verdict, case):
         return verdict
     return replace(verdict, conclusion=Conclusion.OUTCOME_UNKNOWN, proof=Proof.NONE)
 
 
-def judge_files(case: Case) -> Verdict:
+def evaluate_files(case: Case) -> Verdict:
     """Return what the table says about all files together: Completed needs each of them."""
-    verdict = find_row(read_facts(case, case.files[0]))
+    verdict = apply_rules(read_facts(case, case.files[0]))
     if verdict.conclusion is Conclusion.NOT_DELIVERED:
         return _explain_not_delivered(case, verdict)
     if not (missing := find_missing_files(case)):
@@ -199,32 +199,32 @@ def judge_files(case: Case) -> Verdict:
 
 def find_missing_files(case: Case) -> list[ExpectedFile]:
     """Return the control files that are not known to have arrived, though the data file has; else none."""
-    arrived = [find_row(read_facts(case, file)).conclusion is Conclusion.COMPLETED for file in case.files]
+    arrived = [apply_rules(read_facts(case, file)).conclusion is Conclusion.COMPLETED for file in case.files]
     return [file for file, has_arrived in zip(case.files, arrived, strict=True) if arrived[0] and not has_arrived]
 
 
 def _explain_not_delivered(case: Case, verdict: Verdict) -> Verdict:
     """Return the failure that names what was found before anything was sent, or what came in the way."""
     why = {each.why for each in case.evidence if isinstance(each, NotPublished)}
-    if WhyNotPublished.ORIGINAL_DELIVERED in why:
+    if NotPublishedReason.ORIGINAL_DELIVERED in why:
         reason = gettext_noop("The original export had already delivered this file. Nothing was sent.")
         return Verdict(Conclusion.ORIGINAL_DELIVERED, verdict.proof, reason)
-    if WhyNotPublished.NAME_TAKEN in why:
+    if NotPublishedReason.NAME_TAKEN in why:
         reason = gettext_noop("The partner's folder already has a file of this name. Nothing was sent.")
         return Verdict(Conclusion.FINAL_NAME_OCCUPIED, verdict.proof, reason)
     causes = [each.text for each in case.evidence if isinstance(each, NotPublished | Interrupted) and each.text]
     return replace(verdict, reason=f"{verdict.reason} {causes[-1]}") if causes else verdict
 
 
-def find_obstacle(case: Case, found: Mapping[str, Sighting]) -> WhyNotPublished | None:
+def find_obstacle(case: Case, found: Mapping[str, StatResult]) -> NotPublishedReason | None:
     """Return why nothing may be published, given what stands under the final names now; None to go on (I8)."""
     if case.original_acknowledged or any(each.accepted for each in find_acknowledgments(case, Binding.ORIGINAL)):
-        return WhyNotPublished.ORIGINAL_DELIVERED
+        return NotPublishedReason.ORIGINAL_DELIVERED
     data, original = found.get(case.files[0].name), case.original
     if data and original and identify(data, original, size_identifies=case.contract.size_identifies):
-        return WhyNotPublished.ORIGINAL_DELIVERED
+        return NotPublishedReason.ORIGINAL_DELIVERED
     is_taken = any(each.found is Found.PRESENT for each in found.values())
-    return WhyNotPublished.NAME_TAKEN if is_taken and not case.may_overwrite else None
+    return NotPublishedReason.NAME_TAKEN if is_taken and not case.may_overwrite else None
 
 
 def _judge_partners_word(case: Case, seen: Verdict) -> Verdict:
@@ -268,28 +268,28 @@ def _judge_denial(case: Case, seen: Verdict) -> Verdict:
 
 def _identifies(case: Case, statement: PartnerStatement) -> bool:
     """Whether a statement describes our file, and no other that was sent under the same name."""
-    described = Sighting(found=Found.PRESENT, size=statement.size, sha256=statement.sha256)
+    described = StatResult(found=Found.PRESENT, size=statement.size, sha256=statement.sha256)
     agreed = case.contract.size_identifies
     others = filter(None, (case.original, *case.namesakes))
     same = any(identify(described, other, size_identifies=agreed) for other in others)
     return identify(described, case.files[0], size_identifies=agreed) and not same
 
 
-def _may_conclude(asker: Asker, verdict: Verdict, case: Case) -> bool:
+def _may_conclude(asker: Evaluator, verdict: Verdict, case: Case) -> bool:
     """Whether this asker may conclude this (DESIGN: the states).
 
     Recovery leaves refusals and statements to others; acknowledgments complete only where the contract says so.
     """
     completed = verdict.conclusion is Conclusion.COMPLETED
     match asker:
-        case Asker.ATTEMPT:
+        case Evaluator.ATTEMPT:
             return True
-        case Asker.RECOVERY:
+        case Evaluator.RECOVERY:
             return verdict.proof is Proof.NOT_PUBLISHED or (completed and verdict.proof is not Proof.STATEMENT)
-        case Asker.ACKNOWLEDGER:
+        case Evaluator.ACKNOWLEDGER:
             # Both proofs are of a completed delivery only.
             return case.contract.acknowledgment_completes and verdict.proof in {Proof.ACKNOWLEDGMENT, Proof.CONTENT}
-        case Asker.PERSON:
+        case Evaluator.USER:
             return completed or verdict.conclusion is Conclusion.NOT_DELIVERED
         case _:
             assert_never(asker)

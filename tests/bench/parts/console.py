@@ -140,10 +140,10 @@ def _compare(opened: list[tuple[str, Opened]]) -> Iterator[Figure]:
 
 def fill(owner: psycopg.Connection, jobs: int) -> None:
     """Fill an empty, migrated database with exports and their events, on a session without triggers."""
-    there = seen.Sighting(found=seen.Found.PRESENT, size=100_000, sha256="ab" * 32)
-    absent = seen.Sighting(found=seen.Found.ABSENT)
+    there = seen.StatResult(found=seen.Found.PRESENT, size=100_000, sha256="ab" * 32)
+    absent = seen.StatResult(found=seen.Found.ABSENT)
     before = seen.FileToPublish(temporary=".temporary", final="contacts.csv", before=absent)
-    after = seen.PublishedFile(final="contacts.csv", answer=seen.ServerAnswer(reply=seen.Reply.ACCEPTED), after=there)
+    after = seen.PublishedFile(final="contacts.csv", answer=seen.ServerResponse(reply=seen.Reply.ACCEPTED), after=there)
     statement = seen.PartnerStatement(
         received=True,
         reference="ticket 7",
@@ -158,7 +158,7 @@ def fill(owner: psycopg.Connection, jobs: int) -> None:
         "terms": make_contract(credential_id=uuid.UUID(int=0)).model_dump_json(),
         "sent": seen.encode(seen.AboutToPublish(files=(before,))),
         "answered": seen.encode(seen.Published(files=(after,))),
-        "looked": seen.encode(seen.LaterLook(files={"contacts.csv": there}, observed_by="recovery")),
+        "looked": seen.encode(seen.LaterCheck(files={"contacts.csv": there}, observed_by="recovery")),
         "late": seen.encode(statement),
     }
     for text in re.split(r";\n", body_of(HISTORY.read_text(encoding="utf-8"))):

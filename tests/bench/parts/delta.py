@@ -11,7 +11,7 @@ from exports.models import ExportJob
 from exports.states import Authorization, Status
 from exports.stop_signal import StopSignal
 from exports.worker.recipients import Recipients
-from exports.worker.writes import Terminal
+from exports.worker.writes import FinalWrite
 from tests.bench.bench import Bench
 from tests.bench.datasets import CONTACTS
 from tests.bench.deliveries import claim
@@ -76,5 +76,5 @@ def _time_delta(place: BenchDestination, expected_rows: int) -> float:
     name = place.contract.final_name(job.delivery_key)
     result = writes.authorize(file, name, Recipients([], b""), lease_until=time.monotonic() + 60)
     assert result is Authorization.AUTHORIZED
-    assert writes.finish_delivery(Status.COMPLETED, None, "Completed: benchmark") is Terminal.APPLIED
+    assert writes.finish_delivery(Status.COMPLETED, None, "Completed: benchmark") is FinalWrite.APPLIED
     return seconds

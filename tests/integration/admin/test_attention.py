@@ -156,17 +156,17 @@ CONTENT, OTHERS = "a" * 64, "b" * 64
 OURS = ExpectedFile("contacts-x.csv", 25, CONTENT)
 
 
-def sighting(found: seen.Found = seen.Found.PRESENT, **values: Any) -> seen.Sighting:
-    return seen.Sighting(found=found, **values)
+def sighting(found: seen.Found = seen.Found.PRESENT, **values: Any) -> seen.StatResult:
+    return seen.StatResult(found=found, **values)
 
 
-def looked(found: seen.Sighting) -> seen.LaterLook:
-    return seen.LaterLook(files={OURS.name: found})
+def looked(found: seen.StatResult) -> seen.LaterCheck:
+    return seen.LaterCheck(files={OURS.name: found})
 
 
-def answered(reply: seen.Reply, after: seen.Sighting | None = None) -> seen.Published:
+def answered(reply: seen.Reply, after: seen.StatResult | None = None) -> seen.Published:
     file = seen.PublishedFile(
-        final=OURS.name, answer=seen.ServerAnswer(reply=reply), after=after or sighting(seen.Found.NO_ANSWER)
+        final=OURS.name, answer=seen.ServerResponse(reply=reply), after=after or sighting(seen.Found.NO_RESPONSE)
     )
     return seen.Published(files=(file,))
 
@@ -176,8 +176,8 @@ def answered(reply: seen.Reply, after: seen.Sighting | None = None) -> seen.Publ
     [
         (answered(seen.Reply.ACCEPTED), Side.FOR),
         (answered(seen.Reply.REFUSED), Side.AGAINST),
-        (answered(seen.Reply.NO_ANSWER), Side.OPEN),
-        (answered(seen.Reply.NO_ANSWER, sighting(size=25, sha256=CONTENT)), Side.FOR),
+        (answered(seen.Reply.NO_RESPONSE), Side.OPEN),
+        (answered(seen.Reply.NO_RESPONSE, sighting(size=25, sha256=CONTENT)), Side.FOR),
         (looked(sighting(size=25)), Side.FOR),
         (looked(sighting(size=25, sha256=OTHERS)), Side.AGAINST),
         (looked(sighting(size=25, is_file=False)), Side.AGAINST),
@@ -187,7 +187,7 @@ def answered(reply: seen.Reply, after: seen.Sighting | None = None) -> seen.Publ
         (seen.Acknowledged(binding=seen.Binding.ATTEMPT), Side.FOR),
         (seen.Acknowledged(binding=seen.Binding.ATTEMPT, accepted=False), Side.AGAINST),
         (seen.Acknowledged(binding=seen.Binding.KEY), Side.OPEN),
-        (seen.NotPublished(why=seen.WhyNotPublished.SHUTDOWN), Side.AGAINST),
+        (seen.NotPublished(why=seen.NotPublishedReason.SHUTDOWN), Side.AGAINST),
         (seen.Unreadable(), Side.OPEN),
     ],
 )

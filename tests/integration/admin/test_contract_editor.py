@@ -9,7 +9,7 @@ from exports.actions.change_contract import store_credential
 from exports.conf import get_settings
 from exports.contracts.contract import Contract
 from exports.credentials import Secret, decrypt
-from exports.delivery.connections import CouldNotConnect, Trouble
+from exports.delivery.connections import ConnectError, ConnectFailure
 from exports.models import ConnectionTest, ContractDraft, Destination, DestinationContract, DestinationSecret, Tenant
 from exports.sftp.keys import get_public_key
 from tests.support.console.pages import fields_of, fill, one_of, signed_in, text_of
@@ -31,7 +31,7 @@ GERMAN = [{"field": "country", "values": ["DE"]}]
 def _host_keys(monkeypatch: pytest.MonkeyPatch) -> None:
     def fetch(host: str, _port: int, _seconds: float) -> str:
         if host == "away.example":
-            raise CouldNotConnect(Trouble.NO_ANSWER, "away.example did not respond.")
+            raise ConnectError(ConnectFailure.NO_RESPONSE, "away.example did not respond.")
         return NOBODYS_KEY
 
     monkeypatch.setattr("exports.admin.partners.editor.fetch_host_key", fetch)

@@ -75,7 +75,7 @@ def _canceled(there: Destination) -> ExportJob:
 def _refused(there: Destination) -> ExportJob:
     attempted = delivering(there)
     text = "The server does not let us write to /in: Permission denied. Ask the partner to allow it."
-    attempted.show(seen.NotPublished(why=seen.WhyNotPublished.SERVER_REFUSED, text=text))
+    attempted.show(seen.NotPublished(why=seen.NotPublishedReason.SERVER_REFUSED, text=text))
     return attempted.finish(Status.FAILED, FailureReason.NOT_DELIVERED).job
 
 

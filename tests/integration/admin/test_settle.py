@@ -11,7 +11,7 @@ import pytest
 from config.dev.processes import PROJECT
 from exports.actions.create_export import Created
 from exports.delivery.verdicts import evidence as seen
-from exports.delivery.verdicts.evidence import Found, LaterLook, Reply, Sighting
+from exports.delivery.verdicts.evidence import Found, LaterCheck, Reply, StatResult
 from exports.models import Destination, ExportAttemptEvent, ExportJob, Tenant
 from exports.states import EventKind, FailureReason, Status
 from reconciliation.actions import DecisionResult
@@ -38,7 +38,7 @@ def page_of(job: ExportJob, verb: str = "reconcile") -> str:
 def proved(place: Place) -> ExportJob:
     """Return an export whose attempt got no answer, and then saw its file there."""
     job = decisions.unknown(place)
-    stages.append(job, stages.published(job, Reply.NO_ANSWER))
+    stages.append(job, stages.published(job, Reply.NO_RESPONSE))
     return job
 
 
@@ -68,7 +68,7 @@ def test_the_case_stands_side_by_side_with_what_it_proves_and_where_each_decisio
     staff: RoleClient, place: Place
 ) -> None:
     job = proved(place)
-    stages.append(job, LaterLook(files={str(job.expected_file_name): Sighting(found=Found.ABSENT)}))
+    stages.append(job, LaterCheck(files={str(job.expected_file_name): StatResult(found=Found.ABSENT)}))
     waiting = replacement_of(job)
 
     page = staff.get(page_of(job))

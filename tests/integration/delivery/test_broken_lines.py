@@ -10,7 +10,7 @@ import pytest
 from exports.delivery import delivery_connection, publishing
 from exports.delivery.verdicts.proof_rules import Conclusion
 from exports.errors import ExportError
-from tests.support.sftp.flaky_server import Behaviour, run_breaking_server, take_files_at_once
+from tests.support.sftp.flaky_server import Behaviour, collect_files_immediately, run_flaky_server
 from tests.support.sftp.partner import Export, TestPartner
 
 
@@ -19,7 +19,7 @@ def _hurry(monkeypatch: pytest.MonkeyPatch) -> None:
     """Pause a hundredth of the time: the server here is never still at a rename when it breaks the line."""
     monkeypatch.setattr(delivery_connection, "PAUSES", tuple(each / 100 for each in delivery_connection.PAUSES))
     monkeypatch.setattr(publishing, "PAUSES", delivery_connection.PAUSES)
-    monkeypatch.setattr(publishing, "SHORTEST_WAIT_SECONDS", 0.02)
+    monkeypatch.setattr(publishing, "MIN_RENAME_WAIT_SECONDS", 0.02)
 
 
 def deliver_many(partner: TestPartner, count: int) -> dict[str, Conclusion]:
@@ -53,7 +53,7 @@ many = pytest.mark.parametrize(
 @many
 def test_files_arrive_once_over_a_line_that_breaks(tmp_path: Path, count: int, chance: float) -> None:
     behaviour = Behaviour(chance=chance)
-    with run_breaking_server(tmp_path, behaviour) as partner:
+    with run_flaky_server(tmp_path, behaviour) as partner:
         outcomes = deliver_many(partner, count)
     assert behaviour.breaks
     assert_told_rightly(outcomes, behaviour.published)
@@ -62,6 +62,6 @@ def test_files_arrive_once_over_a_line_that_breaks(tmp_path: Path, count: int, c
 @many
 def test_files_that_are_taken_at_once_arrive_once(tmp_path: Path, count: int, chance: float) -> None:
     behaviour = Behaviour(chance=chance)
-    with run_breaking_server(tmp_path, behaviour) as partner, take_files_at_once(tmp_path) as taken:
+    with run_flaky_server(tmp_path, behaviour) as partner, collect_files_immediately(tmp_path) as taken:
         outcomes = deliver_many(partner.agree(taken_at_once=True), count)
     assert_told_rightly(outcomes, taken)

@@ -18,9 +18,9 @@ from paramiko.common import AUTH_SUCCESSFUL, OPEN_SUCCEEDED
 from exports.conf import get_settings
 from exports.credentials import Secret
 from exports.delivery import connections
-from exports.delivery.connections import CouldNotConnect, Trouble, fetch_host_key
+from exports.delivery.connections import ConnectError, ConnectFailure, fetch_host_key
 from exports.stop_signal import StopSignal, StopWhy
-from tests.support.sftp.flaky_server import PASSWORD, Behaviour, Login, run_asyncssh, run_breaking_server
+from tests.support.sftp.flaky_server import PASSWORD, Behaviour, Login, run_asyncssh, run_flaky_server
 from tests.support.sftp.partner import TestPartner
 from tests.support.sftp.servers import make_contract, make_key, private_text, public_line, run_openssh, write_private
 
@@ -29,13 +29,13 @@ KEY = make_key()
 
 @pytest.fixture
 def partner(tmp_path: Path) -> Iterator[TestPartner]:
-    with run_breaking_server(tmp_path, Behaviour()) as running:
+    with run_flaky_server(tmp_path, Behaviour()) as running:
         yield running
 
 
-def refuse(partner: TestPartner, secret: Secret | None = None, **changes: Any) -> CouldNotConnect:
+def refuse(partner: TestPartner, secret: Secret | None = None, **changes: Any) -> ConnectError:
     """Return why no session could be opened."""
-    with pytest.raises(CouldNotConnect) as caught:
+    with pytest.raises(ConnectError) as caught:
         connections.connect(partner.agree(**changes).contract, secret or partner.secret)
     return caught.value
 
@@ -43,15 +43,19 @@ def refuse(partner: TestPartner, secret: Secret | None = None, **changes: Any) -
 @pytest.mark.parametrize(
     ("secret", "kind", "words"),
     [
-        (Secret(password="wrong"), Trouble.SIGN_IN, "refused the user name anybody or the password"),
-        (Secret(private_key=private_text(KEY)), Trouble.SIGN_IN, "which the stored credential does not hold"),
-        (Secret(), Trouble.CREDENTIAL, "neither a password nor a key"),
-        (Secret(private_key="no key"), Trouble.CREDENTIAL, "unreadable"),
-        (Secret(private_key=private_text(KEY), passphrase="x"), Trouble.CREDENTIAL, "passphrase"),
+        (Secret(password="wrong"), ConnectFailure.AUTHENTICATION, "refused the user name anybody or the password"),
+        (
+            Secret(private_key=private_text(KEY)),
+            ConnectFailure.AUTHENTICATION,
+            "which the stored credential does not hold",
+        ),
+        (Secret(), ConnectFailure.CREDENTIAL, "neither a password nor a key"),
+        (Secret(private_key="no key"), ConnectFailure.CREDENTIAL, "unreadable"),
+        (Secret(private_key=private_text(KEY), passphrase="x"), ConnectFailure.CREDENTIAL, "passphrase"),
     ],
 )
 def test_a_refused_credential_says_what_is_wrong_and_nothing_of_itself(
-    partner: TestPartner, secret: Secret, kind: Trouble, words: str
+    partner: TestPartner, secret: Secret, kind: ConnectFailure, words: str
 ) -> None:
     error = refuse(partner, secret)
     assert error.kind is kind
@@ -62,7 +66,7 @@ def test_a_refused_credential_says_what_is_wrong_and_nothing_of_itself(
 @pytest.mark.parametrize("algorithm", ["ssh-ed25519", "ecdsa-sha2-nistp256"])
 def test_another_host_key_is_refused_and_offered_for_comparison(partner: TestPartner, algorithm: str) -> None:
     error = refuse(partner, host_keys=[public_line(make_key(algorithm))])
-    assert error.kind is Trouble.HOST_KEY
+    assert error.kind is ConnectFailure.HOST_KEY
     assert "Ask the partner" in error.words
 
 
@@ -78,11 +82,11 @@ def test_a_servers_key_can_be_fetched_for_comparison(partner: TestPartner) -> No
 def test_private_addresses_are_refused_unless_a_setting_allows_them(partner: TestPartner, settings: Any) -> None:
     settings.EXPORTS = replace(get_settings(), allowed_networks=())
     for host in ("127.0.0.1", "localhost"):
-        assert refuse(partner, host=host).kind is Trouble.ADDRESS
+        assert refuse(partner, host=host).kind is ConnectFailure.ADDRESS
 
 
 def test_a_name_that_leads_nowhere_and_a_closed_port_are_named(partner: TestPartner) -> None:
-    assert refuse(partner, host="no-such-partner.invalid").kind is Trouble.ADDRESS
+    assert refuse(partner, host="no-such-partner.invalid").kind is ConnectFailure.ADDRESS
     with socket.socket() as sock:
         sock.bind(("127.0.0.1", 0))
         assert "Nothing answers" in refuse(partner, port=sock.getsockname()[1]).words
@@ -184,13 +188,13 @@ def run_stuck_server(at: str) -> Iterator[dict[str, Any]]:
 @pytest.mark.parametrize("at", ["sign-in", "channel", "subsystem"])
 def test_a_server_that_stops_answering_is_given_up_in_time(partner: TestPartner, at: str) -> None:
     with run_stuck_server(at) as server:
-        assert refuse(partner, timeout_seconds=2, **server).kind is Trouble.NO_ANSWER
+        assert refuse(partner, timeout_seconds=2, **server).kind is ConnectFailure.NO_RESPONSE
 
 
 def test_a_stop_ends_connecting_at_once(partner: TestPartner) -> None:
     stop, began = StopSignal(), time.monotonic()
     threading.Timer(0.2, stop.set, (StopWhy.STOP_REQUESTED,)).start()
-    with run_stuck_server("sign-in") as server, pytest.raises(CouldNotConnect):
+    with run_stuck_server("sign-in") as server, pytest.raises(ConnectError):
         connections.connect(partner.agree(timeout_seconds=60, **server).contract, partner.secret, stop)
     assert time.monotonic() - began < 5
 

@@ -12,7 +12,7 @@ from exports.contracts.connection_report import ConnectionReport, StepName
 from exports.contracts.delivery import Looking, Publishing
 from exports.delivery import connection_test, connections
 from exports.delivery.connection_test import run_connection_test
-from tests.support.sftp.flaky_server import Behaviour, Files, run_breaking_server
+from tests.support.sftp.flaky_server import Behaviour, Files, run_flaky_server
 from tests.support.sftp.partner import TestPartner
 from tests.support.sftp.servers import free_port, make_key, public_line, run_openssh, run_proftpd
 
@@ -94,7 +94,7 @@ def test_files_that_are_taken_at_once_are_noticed(
             path.unlink()
 
     takes = partial(_change, after=taken_after, change=take)
-    with run_breaking_server(tmp_path / "root", Behaviour(after=takes)) as partner:
+    with run_flaky_server(tmp_path / "root", Behaviour(after=takes)) as partner:
         report, found = examine(partner, may_read=True)
     assert (report.problem, found) == ("", changes)
 
@@ -105,7 +105,7 @@ def test_a_server_that_damages_files_is_found_out(tmp_path: Path) -> None:
             path.write_bytes(bytes(path.stat().st_size))
 
     damages = partial(_change, after="close", change=damage)
-    with run_breaking_server(tmp_path / "root", Behaviour(after=damages)) as partner:
+    with run_flaky_server(tmp_path / "root", Behaviour(after=damages)) as partner:
         report, changes = examine(partner)
         assert list(partner.root.iterdir()) == []
     assert "damaged" in report.problem
@@ -118,7 +118,7 @@ def test_a_connection_that_breaks_ends_the_test_with_what_was_found_until_then(t
             await files.drop()
 
     reports: list[ConnectionReport] = []
-    with run_breaking_server(tmp_path / "root", Behaviour(before=drop)) as partner:
+    with run_flaky_server(tmp_path / "root", Behaviour(before=drop)) as partner:
         report = run_connection_test(
             partner.contract, partial(connections.connect, secret=partner.secret), reports.append
         )

@@ -7,9 +7,9 @@ from pathlib import Path
 import pytest
 
 from exports.contracts.delivery import Looking
-from exports.delivery.connections import CouldNotConnect, Trouble
-from exports.delivery.verdicts.evidence import Found, Reply, ServerAnswer
-from exports.sftp.upload import LONGEST_WRITE_BYTES, WRITE_BYTES
+from exports.delivery.connections import ConnectError, ConnectFailure
+from exports.delivery.verdicts.evidence import Found, Reply, ServerResponse
+from exports.sftp.upload import MAX_WRITE_BYTES, WRITE_BYTES
 from tests.support.sftp.hostile_server import LONGEST_WRITE, Trick, run_hostile_server
 from tests.support.sftp.partner import Export, TestPartner
 
@@ -43,7 +43,7 @@ def test_the_right_content_arrives(play: Play, trick: Trick) -> None:
         (Trick.REFUSES_ITS_LIMITS, WRITE_BYTES),
         (Trick.STATES_A_SHORT_WRITE, 10_000),
         (Trick.STATES_A_SHORT_PACKET, 34_000 - 1_024),
-        (Trick.STATES_AN_ENDLESS_WRITE, LONGEST_WRITE_BYTES),
+        (Trick.STATES_AN_ENDLESS_WRITE, MAX_WRITE_BYTES),
     ],
 )
 def test_a_write_is_as_long_as_the_server_says_and_never_longer_than_any_takes(
@@ -54,7 +54,7 @@ def test_a_write_is_as_long_as_the_server_says_and_never_longer_than_any_takes(
     assert int((export.partner.root / LONGEST_WRITE).read_text()) == longest
 
 
-def refuse(partner: TestPartner) -> ServerAnswer:
+def refuse(partner: TestPartner) -> ServerResponse:
     """Let a rename be refused because the name is taken."""
     for name in ("t", NAME):
         (partner.root / name).write_bytes(b"1")
@@ -73,7 +73,7 @@ def refuse(partner: TestPartner) -> ServerAnswer:
     ],
 )
 def test_a_servers_words_are_cut_and_made_printable(play: Play, trick: Trick, text: str) -> None:
-    assert refuse(play(trick)) == ServerAnswer(reply=Reply.REFUSED, code=4, text=text)
+    assert refuse(play(trick)) == ServerResponse(reply=Reply.REFUSED, code=4, text=text)
 
 
 @pytest.mark.parametrize(
@@ -84,29 +84,29 @@ def test_an_answer_that_makes_no_sense_ends_the_session_and_proves_nothing(play:
     partner = play(trick)
     (partner.root / NAME).write_bytes(b"there")
     with partner.session() as session:
-        seen = session.look(NAME)
-        assert seen.found is Found.NO_ANSWER
+        seen = session.inspect(NAME)
+        assert seen.found is Found.NO_RESPONSE
         assert session.is_broken
-        assert session.look(NAME).found is Found.NO_ANSWER
+        assert session.inspect(NAME).found is Found.NO_RESPONSE
 
 
 def test_a_handle_longer_than_the_protocol_allows_is_no_file(play: Play) -> None:
     with play(Trick.ENDLESS_HANDLE).session() as session:
         created = session.create("t")
-    assert isinstance(created, ServerAnswer)
-    assert created.reply is Reply.NO_ANSWER
+    assert isinstance(created, ServerResponse)
+    assert created.reply is Reply.NO_RESPONSE
 
 
 def test_a_listing_without_end_is_cut_and_says_nothing(play: Play) -> None:
     with play(Trick.ENDLESS_NAMES).agree(looking=Looking.LIST).session() as session:
-        assert session.look(NAME).found is Found.NO_ANSWER
+        assert session.inspect(NAME).found is Found.NO_RESPONSE
 
 
 def test_names_that_are_not_utf8_do_not_hide_the_others(play: Play) -> None:
     partner = play(Trick.LATIN1_NAMES).agree(looking=Looking.LIST)
     (partner.root / NAME).write_bytes(b"1234567")
     with partner.session() as session:
-        assert [session.look(name).found for name in (NAME, "contacts-y.csv")] == [Found.PRESENT, Found.ABSENT]
+        assert [session.inspect(name).found for name in (NAME, "contacts-y.csv")] == [Found.PRESENT, Found.ABSENT]
 
 
 def test_an_answer_in_drops_is_ended_by_the_deadline(play: Play) -> None:
@@ -115,14 +115,16 @@ def test_an_answer_in_drops_is_ended_by_the_deadline(play: Play) -> None:
     with partner.session() as session:
         began = time.monotonic()
         session.set_deadline(2)
-        assert session.look(NAME).found is Found.NO_ANSWER
+        assert session.inspect(NAME).found is Found.NO_RESPONSE
     assert time.monotonic() - began < 5
 
 
 @pytest.mark.parametrize(
-    ("trick", "kind"), [(Trick.NEVER_GREETS, Trouble.NO_ANSWER), (Trick.OLD_VERSION, Trouble.SFTP)]
+    ("trick", "kind"), [(Trick.NEVER_GREETS, ConnectFailure.NO_RESPONSE), (Trick.OLD_VERSION, ConnectFailure.SFTP)]
 )
-def test_a_server_that_does_not_greet_as_agreed_gives_no_session(play: Play, trick: Trick, kind: Trouble) -> None:
-    with pytest.raises(CouldNotConnect) as caught, play(trick).session():
+def test_a_server_that_does_not_greet_as_agreed_gives_no_session(
+    play: Play, trick: Trick, kind: ConnectFailure
+) -> None:
+    with pytest.raises(ConnectError) as caught, play(trick).session():
         pass
     assert caught.value.kind is kind

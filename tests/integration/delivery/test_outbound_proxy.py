@@ -13,7 +13,7 @@ from typing import Any, cast
 import pytest
 
 from config.dev.demo.receivers import WebhookReceiver
-from exports.delivery.connections import CouldNotConnect
+from exports.delivery.connections import ConnectError
 from exports.notifications.connections import NotAccepted, post
 from exports.proxy import parse_proxy
 from tests.support.sftp.partner import Export, TestPartner
@@ -78,7 +78,7 @@ def test_proxy_failure_never_falls_back_to_a_direct_connection(
 ) -> None:
     for url in (proxy_url.replace("s3cret", "wrong"), f"http://127.0.0.1:{free_port()}"):
         settings.EXPORTS = replace(settings.EXPORTS, outbound_proxy=url)
-        with pytest.raises(CouldNotConnect, match="outbound proxy"):
+        with pytest.raises(ConnectError, match="outbound proxy"):
             Export(openssh).deliver()
 
 

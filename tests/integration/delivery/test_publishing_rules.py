@@ -16,14 +16,14 @@ from exports.delivery.verdicts.evidence import AboutToPublish, Published, Reply
 from exports.delivery.verdicts.proof_rules import Conclusion, Proof
 from exports.states import HoldCause
 from exports.stop_signal import StopSignal
-from tests.support.sftp.flaky_server import Behaviour, Files, run_breaking_server, take_files_at_once
+from tests.support.sftp.flaky_server import Behaviour, Files, collect_files_immediately, run_flaky_server
 from tests.support.sftp.partner import Export, Records, TestPartner
 
 
 @pytest.fixture(autouse=True)
 def _hurry(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(delivery_connection, "PAUSES", (0.0, 0.05))
-    monkeypatch.setattr(publishing, "SHORTEST_WAIT_SECONDS", 0.3)
+    monkeypatch.setattr(publishing, "MIN_RENAME_WAIT_SECONDS", 0.3)
     monkeypatch.setattr(publishing, "LATE_SECONDS", 0.5)
     monkeypatch.setattr(temporary_files, "LATE_SECONDS", 0.5)
     monkeypatch.setattr(temporary_files, "LOOK_AGAIN_SECONDS", 0.05)
@@ -36,7 +36,7 @@ def behaviour() -> Behaviour:
 
 @pytest.fixture
 def partner(tmp_path: Path, behaviour: Behaviour) -> Iterator[TestPartner]:
-    with run_breaking_server(tmp_path, behaviour) as running:
+    with run_flaky_server(tmp_path, behaviour) as running:
         yield running
 
 
@@ -141,7 +141,7 @@ def test_a_rename_that_the_server_does_late_is_waited_for_and_not_repeated(
     partner: TestPartner, behaviour: Behaviour, monkeypatch: pytest.MonkeyPatch, shortest: float, upload: float
 ) -> None:
     """For as long as the upload took: a server that renames by copying needs about that."""
-    monkeypatch.setattr(publishing, "SHORTEST_WAIT_SECONDS", shortest)
+    monkeypatch.setattr(publishing, "MIN_RENAME_WAIT_SECONDS", shortest)
 
     async def be_late(request: str, files: Files) -> None:
         if request == "write":
@@ -236,7 +236,7 @@ def test_a_rename_is_repeated_at_a_partner_that_takes_files_only_if_it_is_one_st
 
     behaviour.before = drop_first
     export = Export(partner.agree(taken_at_once=True))
-    with take_files_at_once(partner.root) as taken:
+    with collect_files_immediately(partner.root) as taken:
         verdict = export.deliver()
     assert verdict.conclusion is (Conclusion.COMPLETED if offered else Conclusion.OUTCOME_UNKNOWN)
     assert taken.total() == offered

@@ -13,12 +13,12 @@ from exports.contracts.connection_report import ConnectionReport, StepName
 from exports.credentials import Secret
 from exports.delivery import connections
 from exports.delivery.connection_test import run_connection_test
-from exports.delivery.publishing import PartnerRefuses
-from exports.delivery.verdicts.evidence import ServerAnswer
+from exports.delivery.publishing import PartnerRefusedError
+from exports.delivery.verdicts.evidence import ServerResponse
 from exports.delivery.verdicts.proof_rules import Conclusion, Proof
-from exports.sftp.keys import CredentialUnusable, KeyType, generate_private_key, get_public_key
+from exports.sftp.keys import InvalidCredentialError, KeyType, generate_private_key, get_public_key
 from exports.states import HoldCause
-from tests.support.sftp.flaky_server import Behaviour, Files, run_breaking_server
+from tests.support.sftp.flaky_server import Behaviour, Files, run_flaky_server
 from tests.support.sftp.partner import Export, TestPartner
 from tests.support.sftp.servers import make_key, require_program, run_erlang, run_openssh
 
@@ -53,11 +53,11 @@ def test_server_that_requires_trunc_receives_a_file_that_is_never_truncated(
         return await original_open(self, path, flags & ~asyncssh.FXF_EXCL, attributes)
 
     monkeypatch.setattr(Files, "open", require_trunc)
-    with run_breaking_server(tmp_path, Behaviour()) as partner:
+    with run_flaky_server(tmp_path, Behaviour()) as partner:
         export = Export(partner.agree(publishing=publishing))
         export.deliver_completely()
         with partner.session() as session:
-            assert isinstance(session.create(export.file.name), ServerAnswer)
+            assert isinstance(session.create(export.file.name), ServerResponse)
     assert read_folder(partner) == {export.file.name: export.content}
 
 
@@ -72,7 +72,7 @@ def test_hidden_file_is_proved_by_read_back_and_not_sent_twice(tmp_path: Path, l
 
 def test_unprovable_delivery_is_refused_before_sending(tmp_path: Path) -> None:
     with run_openssh(tmp_path, HIDES_FILES) as partner:
-        with pytest.raises(PartnerRefuses, match="could not be proved"):
+        with pytest.raises(PartnerRefusedError, match="could not be proved"):
             Export(partner).deliver()
         assert read_folder(partner) == {}
         assert run_test(partner).suggest_changes(partner.contract) == {"looking": "not_allowed", "may_read": True}
@@ -90,7 +90,7 @@ def test_refused_posix_rename_falls_back_to_one_plain_rename(
             await files.drop()
 
     behaviour = Behaviour(before=refuse)
-    with run_breaking_server(tmp_path, behaviour) as partner:
+    with run_flaky_server(tmp_path, behaviour) as partner:
         verdict = Export(partner.agree(taken_at_once=True)).deliver()
     assert verdict.conclusion is (Conclusion.OUTCOME_UNKNOWN if loses_response else Conclusion.COMPLETED)
     assert behaviour.requests.count("rename") == 1
@@ -101,7 +101,7 @@ def test_unsupported_rename_holds_the_partner(tmp_path: Path) -> None:
         if "rename" in request:
             raise asyncssh.SFTPOpUnsupported("Not here")
 
-    with run_breaking_server(tmp_path, Behaviour(before=refuse)) as partner:
+    with run_flaky_server(tmp_path, Behaviour(before=refuse)) as partner:
         export = Export(partner.agree(taken_at_once=True))
         assert export.deliver().conclusion is Conclusion.NOT_DELIVERED
     assert [cause for cause, _ in export.records.holds] == [HoldCause.PAUSED]
@@ -111,7 +111,7 @@ def test_connection_test_can_avoid_the_delivery_folder(tmp_path: Path) -> None:
     (tmp_path / "live").mkdir()
     (tmp_path / "test").mkdir()
     behaviour = Behaviour()
-    with run_breaking_server(tmp_path, behaviour) as partner:
+    with run_flaky_server(tmp_path, behaviour) as partner:
         report = run_test(partner.agree(folder="/live", test_writes_files=False))
         assert [(step.name, step.passed) for step in report.steps] == [(StepName.CONNECT, True)]
         assert behaviour.requests == []
@@ -138,14 +138,14 @@ def test_generated_key_authenticates(tmp_path: Path, key_type: KeyType) -> None:
 
 @pytest.mark.parametrize("key_format", ["openssh", "rfc4716", "pkcs8-pem"])
 def test_public_key_pasted_as_credential_is_identified(key_format: str) -> None:
-    with pytest.raises(CredentialUnusable, match="This is a public key"):
+    with pytest.raises(InvalidCredentialError, match="This is a public key"):
         get_public_key(Secret(private_key=make_key().export_public_key(key_format).decode()))
 
 
 def test_putty_key_error_gives_a_working_conversion_command(tmp_path: Path) -> None:
     generate = [require_program("puttygen"), "-t", "ed25519", "-o", "key.ppk", "--new-passphrase", "/dev/null"]
     subprocess.run(generate, cwd=tmp_path, check=True, timeout=30)
-    with pytest.raises(CredentialUnusable, match="PuTTY") as raised:
+    with pytest.raises(InvalidCredentialError, match="PuTTY") as raised:
         get_public_key(Secret(private_key=(tmp_path / "key.ppk").read_text()))
 
     convert = str(raised.value).partition("“")[2].partition("”")[0]

@@ -15,7 +15,7 @@ import pytest
 from exports.actions.request_cancellation import Click, request_cancellation
 from exports.models import ExportJob
 from exports.states import Authorization, Claim, Status
-from exports.worker.writes import Terminal
+from exports.worker.writes import FinalWrite
 from tests.support.faults.attempt_writes import ATTEMPT_WRITES, FILE, Situation, claim
 from tests.support.faults.replacements import a_replacement, complete_original_of
 from tests.support.faults.wire_proxy import Fault
@@ -114,9 +114,9 @@ CASES = (
         a_running_replacement,
         still_owned=True,
     ),
-    Overtaken("failed", is_taken_over, Terminal.REFUSED, Status.QUEUED),
-    Overtaken("failed", is_built_by_another, Terminal.REFUSED, Status.RUNNING),
-    Overtaken("returned", is_built_by_another, Terminal.REFUSED, Status.RUNNING),
+    Overtaken("failed", is_taken_over, FinalWrite.REFUSED, Status.QUEUED),
+    Overtaken("failed", is_built_by_another, FinalWrite.REFUSED, Status.RUNNING),
+    Overtaken("returned", is_built_by_another, FinalWrite.REFUSED, Status.RUNNING),
 )
 
 

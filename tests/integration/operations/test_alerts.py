@@ -19,8 +19,8 @@ from exports.models import ExportJob, Hold, OutboxMessage
 from exports.models.base import ClockTimestamp
 from exports.queue.holds import hold_destination
 from exports.states import FailureReason, HoldCause, Status
-from exports.worker.lease_renewer import Why
-from exports.worker.writes import Terminal
+from exports.worker.lease_renewer import RenewalFailure
+from exports.worker.writes import FinalWrite
 from reconciliation.recovery import Result
 from reconciliation.tasks import visit_due_destinations
 from tests.integration.operations.test_health import database_away
@@ -152,12 +152,12 @@ COUNTED: dict[str, Callable[[], None]] = {
     "ExportsSweptOften": metrics.swept_often.inc,
     "ExportsSpoolRefused": metrics.spool_refused.inc,
     "ExportsBuildsFail": metrics.terminal_writes.labels(
-        Status.FAILED, FailureReason.BUILD_FAILED, Terminal.APPLIED
+        Status.FAILED, FailureReason.BUILD_FAILED, FinalWrite.APPLIED
     ).inc,
     "ExportsTakeovers": lambda: metrics.takeovers.labels(Result.REQUEUED).inc(20),
     "ExportsTakeovers of which one is refused": metrics.takeovers.labels(Result.FAILED).inc,
-    "ExportsRenewalsFail": lambda: metrics.renewals_failed.labels(Why.NO_ANSWER).inc(10),
-    "ExportsRenewalsFail for one lost lease": metrics.renewals_failed.labels(Why.LOST).inc,
+    "ExportsRenewalsFail": lambda: metrics.renewals_failed.labels(RenewalFailure.NO_RESPONSE).inc(10),
+    "ExportsRenewalsFail for one lost lease": metrics.renewals_failed.labels(RenewalFailure.LOST).inc,
     " when a deploy gives many attempts back": lambda: metrics.takeovers.labels(Result.RETURNED).inc(100),
 }
 

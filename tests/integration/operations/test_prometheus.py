@@ -18,7 +18,7 @@ from config.dev.stack import Stack
 from exports.models import Hold
 from exports.operations.prometheus import GAUGES
 from exports.states import Status
-from exports.worker.lease_renewer import Why
+from exports.worker.lease_renewer import RenewalFailure
 from reconciliation.recovery import Result
 from tests.integration.operations.test_health import database_away
 from tests.support.factories import ExportFactory
@@ -105,7 +105,7 @@ def test_workers_and_dispatchers_show_what_they_counted_and_work_when_their_port
     ):
         blocked.wait_for("metrics_not_served")
         # No rate sees the first of a series that begins above zero.
-        first = [f'renewals_failed_total{{why="{why}"}}' for why in Why]
+        first = [f'renewals_failed_total{{why="{why}"}}' for why in RenewalFailure]
         first += [f'takeovers_total{{case="{result}"}}' for result in Result]
         until(lambda: scrape(port) != "", 40)
         assert [each for each in first if f"exports_{each} 0.0" not in scrape(port)] == []

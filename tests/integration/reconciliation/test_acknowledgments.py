@@ -9,7 +9,7 @@ from django.db import connections
 from config.dev.partner import PartnerAccount
 from exports import failpoints
 from exports.contracts.delivery import AcknowledgedBy, ControlFile, Looking
-from exports.delivery.verdicts.evidence import Acknowledged, Binding, Found, Reply, Sighting
+from exports.delivery.verdicts.evidence import Acknowledged, Binding, Found, Reply, StatResult
 from exports.models import Destination, ExportAttemptEvent, ExportJob
 from exports.queries.delivery_case import load_evidence
 from exports.states import Authorization, EventKind, Status
@@ -65,7 +65,7 @@ def unknown(place: Place, **file: Any) -> ExportJob:
 
 
 def without_answer(job: ExportJob) -> ExportJob:
-    append(job, about_to_publish(job), published(job, Reply.NO_ANSWER, Sighting(found=Found.NO_ANSWER)))
+    append(job, about_to_publish(job), published(job, Reply.NO_RESPONSE, StatResult(found=Found.NO_RESPONSE)))
     return finish(job, Status.OUTCOME_UNKNOWN)
 
 
@@ -116,7 +116,7 @@ def test_a_control_file_that_disappears_is_an_acknowledgment_only_where_it_was_p
     place = there.place(acknowledgment_name="{name}.ready", **TAKEN)
     job = delivering(place)
     ready = published(job).files[0].model_copy(update={"final": f"{job.expected_file_name}.ready"})
-    append(job, about_to_publish(job), published(job, Reply.NO_ANSWER).model_copy(update={"files": (ready,)}))
+    append(job, about_to_publish(job), published(job, Reply.NO_RESPONSE).model_copy(update={"files": (ready,)}))
     placed, never_placed = finish(job, Status.OUTCOME_UNKNOWN), unknown(place)
     there.write(f"{placed.expected_file_name}.ready")
     assert visit(placed, never_placed) == [Status.OUTCOME_UNKNOWN] * 2
@@ -127,7 +127,7 @@ def test_a_control_file_that_disappears_is_an_acknowledgment_only_where_it_was_p
 
 def test_a_file_that_is_gone_after_the_agreed_time_acknowledges_nothing(there: Partner) -> None:
     job = delivering(there.place(acknowledgment_name="{name}", acknowledged_by=AcknowledgedBy.DISAPPEARS))
-    append(job, about_to_publish(job), published(job, Reply.NO_ANSWER))
+    append(job, about_to_publish(job), published(job, Reply.NO_RESPONSE))
     job = finish(job, Status.OUTCOME_UNKNOWN)
     authorize_earlier(job, hours=25)
 
@@ -146,7 +146,7 @@ def authorize_earlier(job: ExportJob, hours: int) -> None:
 
 def test_a_missing_folder_makes_no_file_disappear(there: Partner) -> None:
     job = delivering(there.place(acknowledgment_name="{name}", acknowledged_by=AcknowledgedBy.DISAPPEARS))
-    append(job, about_to_publish(job), published(job, Reply.NO_ANSWER))
+    append(job, about_to_publish(job), published(job, Reply.NO_RESPONSE))
     job = finish(job, Status.OUTCOME_UNKNOWN)
     there.folder.rename(there.folder.with_suffix(".elsewhere"))
 

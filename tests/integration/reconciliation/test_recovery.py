@@ -17,7 +17,7 @@ from config.dev.partner import PartnerAccount
 from exports import failpoints
 from exports.contracts.delivery import Looking
 from exports.delivery.connections import open_session
-from exports.delivery.verdicts.evidence import Found, LaterLook, Reply, Sighting
+from exports.delivery.verdicts.evidence import Found, LaterCheck, Reply, StatResult
 from exports.models import DestinationContract, ExportAttemptEvent, ExportJob
 from exports.queries.delivery_case import load_evidence
 from exports.states import Authorization, EventKind, Status
@@ -61,7 +61,7 @@ def arrives(account: PartnerAccount, job: ExportJob, content: bytes = CONTENT) -
 
 
 def looks_at(job: ExportJob) -> list[Found]:
-    records = [each for each in load_evidence(job) if isinstance(each, LaterLook)]
+    records = [each for each in load_evidence(job) if isinstance(each, LaterCheck)]
     return [seen.found for record in records for seen in record.files.values()]
 
 
@@ -106,7 +106,7 @@ def test_a_free_name_and_another_file_leave_the_outcome_unknown(
 
 def test_a_refused_rename_is_left_to_people(place: Place) -> None:
     job = announced(place)
-    append(job, published(job, Reply.REFUSED, Sighting(found=Found.ABSENT)))
+    append(job, published(job, Reply.REFUSED, StatResult(found=Found.ABSENT)))
     expire(job, seconds=10_000)
 
     assert recover().outcome_unknown == 1

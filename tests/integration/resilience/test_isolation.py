@@ -22,7 +22,7 @@ from tests.support.factories import ExportFactory
 from tests.support.people import a_caller
 from tests.support.routing import role
 from tests.support.services import Services
-from tests.support.sftp.flaky_server import PASSWORD, Behaviour, Files, run_breaking_server
+from tests.support.sftp.flaky_server import PASSWORD, Behaviour, Files, run_flaky_server
 from tests.support.waiting import until
 from tests.support.world import World, a_world, now
 
@@ -61,7 +61,7 @@ def full_disk(tmp_path: Path, partner: PartnerAccount) -> Iterator[FullDisk]:
 
     all_started = asyncio.Event()
     behaviour = Behaviour(before=refuse_writes)
-    with run_breaking_server(tmp_path / "full", behaviour) as server:
+    with run_flaky_server(tmp_path / "full", behaviour) as server:
         account = replace(partner, password=PASSWORD, directory=server.root)
         yield FullDisk(a_world(account, port=server.contract.port, host_keys=server.contract.host_keys), behaviour)
 

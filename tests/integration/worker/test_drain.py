@@ -139,7 +139,7 @@ def test_an_attempt_at_the_bound_that_has_built_its_file_does_not_cross_cutoff_2
     with standing_at(point) as stand:
         running = waking.start(job)
         stand.wait()
-        waking.drain.at_the_bound(lambda: calls.append(None))  # after the attempt's own: they are run in turn
+        waking.drain.on_drain_timeout(lambda: calls.append(None))  # after the attempt's own: they are run in turn
         waking.drain.begin()
         until(lambda: bool(calls))
         stand.let_go()
@@ -155,7 +155,7 @@ def test_an_upload_that_goes_on_long_after_the_bound_ends_without_publishing(
     brief: Path, world: World, waking: Waking, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     del brief
-    monkeypatch.setattr(delivery_connection, "LEAVING_SECONDS", 0.1)
+    monkeypatch.setattr(delivery_connection, "SHUTDOWN_SECONDS", 0.1)
     job = world.queued()
     with standing_at("delivery.before_write") as uploading:
         running = waking.start(job)
@@ -222,11 +222,11 @@ def test_what_is_registered_after_the_bound_runs_at_once_and_what_was_taken_back
     settings.EXPORTS = replace(settings.EXPORTS, drain_seconds=0.05)
     drain = Drain()
     taken_back, kept, late = threading.Event(), threading.Event(), threading.Event()
-    drain.at_the_bound(taken_back.set)()
-    drain.at_the_bound(kept.set)
+    drain.on_drain_timeout(taken_back.set)()
+    drain.on_drain_timeout(kept.set)
     drain.begin()
     assert kept.wait(5)
-    drain.at_the_bound(late.set)
+    drain.on_drain_timeout(late.set)
 
     assert late.is_set()
     assert not taken_back.is_set()

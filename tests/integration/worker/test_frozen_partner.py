@@ -35,8 +35,8 @@ WITHIN_SECONDS = 20
 def relay(partner: PartnerAccount, settings: Any, monkeypatch: pytest.MonkeyPatch) -> Iterator[Relay]:
     """Stand before the partner; the drain bound is reached at once, and a partner is left at once."""
     settings.EXPORTS = replace(settings.EXPORTS, drain_seconds=0.2, stop_poll_seconds=0.1)
-    monkeypatch.setattr(publishing, "LEAVING_SECONDS", 0.2)
-    monkeypatch.setattr(delivery_connection, "LEAVING_SECONDS", 0.2)
+    monkeypatch.setattr(publishing, "SHUTDOWN_SECONDS", 0.2)
+    monkeypatch.setattr(delivery_connection, "SHUTDOWN_SECONDS", 0.2)
     with Relay(partner.host, partner.port) as between:
         yield between
 

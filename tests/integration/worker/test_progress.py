@@ -15,7 +15,7 @@ from exports.contacts.store import save_contacts
 from exports.models import AttemptProgress
 from exports.states import Status
 from exports.worker import spool_clean_up
-from exports.worker.progress import Count, Phase, Tally, forget_old, note
+from exports.worker.progress import Phase, ProgressSnapshot, ProgressTracker, forget_old, note
 from exports.worker.stop_watcher import StopWatcher
 from tests.support.builds import build_file
 from tests.support.faults.attempt_writes import running
@@ -59,14 +59,14 @@ def more_contacts(world: World, count: int) -> None:
 def test_what_is_counted_while_building_is_what_stands_in_the_file(world: World, spool: Path) -> None:
     spool.mkdir(exist_ok=True, mode=0o700)
     more_contacts(world, 2_000)
-    tally = Tally()
-    tally.begin(Phase.BUILDING)
+    progress_tracker = ProgressTracker()
+    progress_tracker.begin(Phase.BUILDING)
     counted = []
 
     def count(rows: int, written: int) -> None:
-        tally.built(rows, written)
-        assert tally.latest is not None
-        counted.append((tally.latest.rows, tally.latest.size))
+        progress_tracker.built(rows, written)
+        assert progress_tracker.latest is not None
+        counted.append((progress_tracker.latest.rows, progress_tracker.latest.size))
 
     file = build_file(world.tenant, progress=count)
 
@@ -121,8 +121,8 @@ def test_a_short_attempt_writes_no_progress(world: World, waking: Waking, settin
     assert not AttemptProgress.objects.exists()
 
 
-def a_count(done: int) -> Count:
-    return Count(Phase.BUILDING, done, done * 10, None, 1.5)
+def a_count(done: int) -> ProgressSnapshot:
+    return ProgressSnapshot(Phase.BUILDING, done, done * 10, None, 1.5)
 
 
 def test_only_the_attempt_that_owns_its_export_is_told_of(world: World) -> None:
@@ -149,12 +149,12 @@ def test_only_the_attempt_that_owns_its_export_is_told_of(world: World) -> None:
 def test_nothing_is_told_again_that_has_not_moved_and_little_however_often_it_is_looked(world: World) -> None:
     job = running(world)
     assert job.attempt_id is not None
-    watcher, tally = StopWatcher("worker"), Tally()
-    tally.built(1, 10)
-    watcher.watch(job.id, job.attempt_id, lambda: None, tally)
+    watcher, progress_tracker = StopWatcher("worker"), ProgressTracker()
+    progress_tracker.built(1, 10)
+    watcher.watch(job.id, job.attempt_id, lambda: None, progress_tracker)
     until(lambda: has_told(job, rows_done=1))
     first = read_progress(job)
-    tally.built(2, 20)
+    progress_tracker.built(2, 20)
     began = time.monotonic()
     until(lambda: has_told(job, rows_done=2))
 

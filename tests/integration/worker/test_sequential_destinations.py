@@ -9,7 +9,7 @@ from django.db.models import F
 from config.dev.partner import PartnerAccount
 from exports import failpoints
 from exports.actions.create_replacement import ReplacementRefused
-from exports.delivery.verdicts.proof_rules import Asker, Conclusion, judge
+from exports.delivery.verdicts.proof_rules import Conclusion, Evaluator, evaluate
 from exports.models import ExportJob, FeedEvent, Hold
 from exports.queries.delivery_case import load_case
 from exports.queue.holds import run_once
@@ -41,7 +41,7 @@ def series(partner: PartnerAccount, waking: Waking) -> Series:
 def conclude(job: ExportJob) -> Conclusion:
     case = load_case(now(job))
     assert case is not None
-    return judge(case, Asker.PERSON).conclusion
+    return evaluate(case, Evaluator.USER).conclusion
 
 
 def list_waiting() -> list[Any]:

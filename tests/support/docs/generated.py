@@ -14,7 +14,7 @@ from config.env import VARIABLES, Environment
 from config.processes import PROCESSES
 from exports.conf import ExportSettings
 from exports.database.roles import DEFAULTS
-from exports.delivery.verdicts.proof_rules import ROWS, UNPROVEN
+from exports.delivery.verdicts.proof_rules import RULES, UNPROVEN
 from exports.states import TRANSITIONS
 
 DOCS = PROJECT / "docs"
@@ -28,7 +28,7 @@ def _table(head: Iterable[str], rows: Iterable[Iterable[str]]) -> str:
 
 def verdicts() -> str:
     """Return the table of verdicts."""
-    rows = [(row.name, row.verdict) for row in ROWS] + [("anything else", UNPROVEN)]
+    rows = [(row.name, row.verdict) for row in RULES] + [("anything else", UNPROVEN)]
     return _table(("evidence", "outcome", "because"), ((name, each.conclusion, each.reason) for name, each in rows))
 
 

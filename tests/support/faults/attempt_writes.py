@@ -12,7 +12,7 @@ from exports.files.spool import ExportFile
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.states import Authorization, Claim, FailureReason, Status
 from exports.worker.recipients import Recipients
-from exports.worker.writes import AttemptWrites, Terminal
+from exports.worker.writes import AttemptWrites, FinalWrite
 from tests.support.world import now
 
 if TYPE_CHECKING:
@@ -159,9 +159,9 @@ ATTEMPT_WRITES = (
         "finish_stopped",
         stop_requested,
         lambda at: at.writes.finish_stopped("while building"),
-        Terminal.APPLIED,
-        Terminal.APPLIED,
-        Terminal.UNKNOWN,
+        FinalWrite.APPLIED,
+        FinalWrite.APPLIED,
+        FinalWrite.UNKNOWN,
         Status.RUNNING,
         Status.STOPPED,
         "Stopped",
@@ -171,9 +171,9 @@ ATTEMPT_WRITES = (
         "finish_failed",
         running,
         lambda at: at.writes.finish_failed(FailureReason.BUILD_FAILED, "no disk"),
-        Terminal.APPLIED,
-        Terminal.APPLIED,
-        Terminal.UNKNOWN,
+        FinalWrite.APPLIED,
+        FinalWrite.APPLIED,
+        FinalWrite.UNKNOWN,
         Status.RUNNING,
         Status.FAILED,
         "Failed",
@@ -183,9 +183,9 @@ ATTEMPT_WRITES = (
         "finish_delivery",
         delivering,
         lambda at: at.writes.finish_delivery(Status.COMPLETED, None, "Completed: seen"),
-        Terminal.APPLIED,
-        Terminal.APPLIED,
-        Terminal.UNKNOWN,
+        FinalWrite.APPLIED,
+        FinalWrite.APPLIED,
+        FinalWrite.UNKNOWN,
         Status.DELIVERING,
         Status.COMPLETED,
         "Finished",
@@ -195,9 +195,9 @@ ATTEMPT_WRITES = (
         "return_lease",
         running,
         lambda at: at.writes.return_lease(),
-        Terminal.APPLIED,
-        Terminal.APPLIED,
-        Terminal.UNKNOWN,
+        FinalWrite.APPLIED,
+        FinalWrite.APPLIED,
+        FinalWrite.UNKNOWN,
         Status.RUNNING,
         Status.RUNNING,
         None,

@@ -21,7 +21,7 @@ from exports.actions.change_terms import TermsEdit, change_terms
 from exports.actions.create_export import create_export
 from exports.actions.request_cancellation import Click, request_cancellation
 from exports.conf import ExportSettings, get_settings
-from exports.delivery.verdicts.evidence import AboutToPublish, FileToPublish, Found, Sighting, encode
+from exports.delivery.verdicts.evidence import AboutToPublish, FileToPublish, Found, StatResult, encode
 from exports.models import Destination, ExportAttemptEvent, ExportJob, Hold
 from exports.models.base import ClockTimestamp
 from exports.queue import dispatcher, holds, sweeper
@@ -205,7 +205,7 @@ def _visit(job_id: uuid.UUID, using: str) -> None:
 
 def _announce(name: str) -> str:
     """Return the record that a file was about to be published."""
-    file = FileToPublish(temporary=f".{name}.part", final=name, before=Sighting(found=Found.ABSENT))
+    file = FileToPublish(temporary=f".{name}.part", final=name, before=StatResult(found=Found.ABSENT))
     return encode(AboutToPublish(files=(file,)))
 
 

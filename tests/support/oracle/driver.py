@@ -22,8 +22,8 @@ from exports.contacts.imports import import_file
 from exports.contacts.store import delete_contacts
 from exports.contracts.contract import Contract
 from exports.credentials import Secret, encrypt
-from exports.delivery.delivery_connection import DeliveryEnded
-from exports.delivery.verdicts.evidence import WhyNotPublished
+from exports.delivery.delivery_connection import DeliveryAbortedError
+from exports.delivery.verdicts.evidence import NotPublishedReason
 from exports.files.baseline import list_choices
 from exports.files.selections import build_selection
 from exports.models import (
@@ -246,7 +246,7 @@ class Product:
             if outcome is Outcome.UNKNOWN_LOST:
                 (temporary,) = inbox.iterdir()
                 result.content = temporary.read_bytes()
-            raise DeliveryEnded(WhyNotPublished.NO_CONNECTION)
+            raise DeliveryAbortedError(NotPublishedReason.NO_CONNECTION)
 
         if outcome in INTERRUPTED_AT:
             failpoints.arm(INTERRUPTED_AT[outcome], interrupt)

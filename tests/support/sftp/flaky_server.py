@@ -136,7 +136,7 @@ def run_asyncssh(login: type[asyncssh.SSHServer] = Login, **options: Any) -> Ite
 
 
 @contextmanager
-def run_breaking_server(root: Path, behaviour: Behaviour) -> Iterator[TestPartner]:
+def run_flaky_server(root: Path, behaviour: Behaviour) -> Iterator[TestPartner]:
     """Run the server over a folder until the block ends."""
     root.mkdir(parents=True, exist_ok=True)
     key = make_key()
@@ -157,7 +157,7 @@ async def _stop(server: Any) -> None:
 
 
 @contextmanager
-def take_files_at_once(root: Path) -> Iterator[Counter[str]]:
+def collect_files_immediately(root: Path) -> Iterator[Counter[str]]:
     """Take away every finished file within milliseconds, as some partners do; yields how often each was taken."""
     taken: Counter[str] = Counter()
     is_over = threading.Event()

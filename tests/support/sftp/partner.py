@@ -160,7 +160,7 @@ class Export:
         )
 
     def deliver(self, earlier: tuple[EarlierFile, ...] = ()) -> Verdict:
-        """Prepare, and deliver where nothing stands in the way; CouldNotConnect and PartnerRefuses pass through."""
+        """Prepare, and deliver where nothing stands in the way; ConnectError and PartnerRefusedError pass through."""
         delivery = self.plan()
         try:
             return delivery.prepare(StopSignal(), earlier) or delivery.run()

@@ -9,7 +9,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from exports.delivery.verdicts.evidence import (
-    LONGEST_DETAIL,
+    MAX_DETAIL_LENGTH,
     AboutToPublish,
     AccessRevoked,
     Acknowledged,
@@ -21,31 +21,32 @@ from exports.delivery.verdicts.evidence import (
     Found,
     HistoryLost,
     Interrupted,
-    LaterLook,
+    LaterCheck,
     NotPublished,
+    NotPublishedReason,
     PartnerStatement,
     Published,
     PublishedFile,
     Reply,
-    ServerAnswer,
-    Sighting,
+    ServerResponse,
+    StatResult,
     Unreadable,
-    WhyNotPublished,
     decode,
     encode,
 )
-from exports.printable import LONGEST, make_printable
+from exports.printable import MAX_TEXT_LENGTH, make_printable
 
-SIGHTING = Sighting(found=Found.PRESENT, size=3, sha256="aa" * 32)
+SIGHTING = StatResult(found=Found.PRESENT, size=3, sha256="aa" * 32)
 PERSON = {"reference": "T-1", "observed_by": "user:ann", "observed_at": datetime(2026, 1, 1, tzinfo=UTC)}
 RECORDS = [
     AboutToPublish(files=(FileToPublish(temporary=".a.part", final="a", before=SIGHTING),)),
     Published(
-        files=(PublishedFile(final="a", answer=ServerAnswer(reply=Reply.REFUSED, code=4), after=SIGHTING),), seconds=0.5
+        files=(PublishedFile(final="a", answer=ServerResponse(reply=Reply.REFUSED, code=4), after=SIGHTING),),
+        seconds=0.5,
     ),
-    NotPublished(why=WhyNotPublished.DEADLINE, text="“slow”"),
+    NotPublished(why=NotPublishedReason.DEADLINE, text="“slow”"),
     Interrupted(step="write", text="Größe"),
-    LaterLook(files={"a": SIGHTING}),
+    LaterCheck(files={"a": SIGHTING}),
     HistoryLost(),
     Fenced(by_job_id=UUID(int=1)),
     Acknowledged(binding=Binding.KEY, accepted=False),
@@ -65,16 +66,16 @@ def test_every_kind_of_record_is_tried() -> None:
     assert {type(each) for each in RECORDS} == set(get_args(Evidence))
 
 
-@given(st.text() | st.sampled_from(["{}", "[]", '{"kind": "published"}', "9" * (LONGEST_DETAIL + 1)]))
+@given(st.text() | st.sampled_from(["{}", "[]", '{"kind": "published"}', "9" * (MAX_DETAIL_LENGTH + 1)]))
 def test_anything_else_is_unreadable(text: str) -> None:
     assert isinstance(decode(text), Unreadable)
 
 
-@given(st.binary(max_size=3 * LONGEST) | st.text(max_size=2 * LONGEST))
+@given(st.binary(max_size=3 * MAX_TEXT_LENGTH) | st.text(max_size=2 * MAX_TEXT_LENGTH))
 def test_a_strangers_text_is_bounded_and_printable(raw: bytes | str) -> None:
     shown = make_printable(raw)
 
-    assert len(shown) <= LONGEST
+    assert len(shown) <= MAX_TEXT_LENGTH
     assert shown.isprintable()
     assert make_printable(shown) == shown
 

@@ -20,18 +20,18 @@ from exports.delivery.verdicts.evidence import (
     FileToPublish,
     Found,
     Interrupted,
-    LaterLook,
+    LaterCheck,
     NotPublished,
+    NotPublishedReason,
     PartnerStatement,
     Published,
     PublishedFile,
     Reply,
-    ServerAnswer,
-    Sighting,
-    WhyNotPublished,
+    ServerResponse,
+    StatResult,
 )
 from exports.delivery.verdicts.facts import After, Before, Case, ExpectedFile, Facts, Temporary, read_facts
-from exports.delivery.verdicts.proof_rules import Asker, Conclusion, find_obstacle, find_row, judge
+from exports.delivery.verdicts.proof_rules import Conclusion, Evaluator, apply_rules, evaluate, find_obstacle
 
 HOST_KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAABAgMEBQYHCAkKCwwNDg8QERITFBUWFxgZGhscHR4f"
 CONTRACT = Contract(host="partner.example", user="acme", columns=("email",), host_keys=(HOST_KEY,), folder="/in")
@@ -39,10 +39,10 @@ FILE = ExpectedFile("contacts-k1.csv", 10, "aa" * 32)
 MARKER = ExpectedFile("contacts-k1.csv.ready", 0, "bb" * 32)
 NOW = datetime(2026, 1, 1, tzinfo=UTC)
 
-ABSENT, HIDDEN, SILENT = (Sighting(found=each) for each in (Found.ABSENT, Found.HIDDEN, Found.NO_ANSWER))
-OURS = Sighting(found=Found.PRESENT, size=FILE.size)
-OURS_BY_CONTENT = Sighting(found=Found.PRESENT, size=FILE.size, sha256=FILE.sha256)
-ANOTHERS = Sighting(found=Found.PRESENT, size=99, sha256="cc" * 32)
+ABSENT, HIDDEN, SILENT = (StatResult(found=each) for each in (Found.ABSENT, Found.HIDDEN, Found.NO_RESPONSE))
+OURS = StatResult(found=Found.PRESENT, size=FILE.size)
+OURS_BY_CONTENT = StatResult(found=Found.PRESENT, size=FILE.size, sha256=FILE.sha256)
+ANOTHERS = StatResult(found=Found.PRESENT, size=99, sha256="cc" * 32)
 
 BOOLS = (False, True)
 EVERY_COMBINATION = [
@@ -60,7 +60,7 @@ def expect(facts: Facts) -> Conclusion:
         facts.after is After.OURS_BY_CONTENT and facts.before is not Before.UNKNOWN,
         facts.after is After.OURS_BY_SIZE and free,
         taken and accepted,
-        taken and facts.reply is Reply.NO_ANSWER and facts.taken_at_once and facts.looked_in_time,
+        taken and facts.reply is Reply.NO_RESPONSE and facts.taken_at_once and facts.looked_in_time,
     )
     untouched = facts.temporary is Temporary.THERE and (facts.after is After.AS_BEFORE or (free and gone))
     if not facts.announced or (facts.reply in (Reply.REFUSED, Reply.NOT_SENT) and untouched and not any(proofs)):
@@ -69,58 +69,63 @@ def expect(facts: Facts) -> Conclusion:
 
 
 def test_every_combination_of_facts_has_the_outcome_that_its_facts_prove() -> None:
-    assert [each for each in EVERY_COMBINATION if find_row(each).conclusion is not expect(each)] == []
+    assert [each for each in EVERY_COMBINATION if apply_rules(each).conclusion is not expect(each)] == []
 
 
-@pytest.mark.parametrize("row", proof_rules.ROWS, ids=lambda row: row.name)
+@pytest.mark.parametrize("row", proof_rules.RULES, ids=lambda row: row.name)
 def test_no_row_can_be_left_out(row: proof_rules.Row, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(proof_rules, "ROWS", tuple(each for each in proof_rules.ROWS if each is not row))
+    monkeypatch.setattr(proof_rules, "ROWS", tuple(each for each in proof_rules.RULES if each is not row))
 
-    assert any(find_row(each).conclusion is not expect(each) for each in EVERY_COMBINATION)
+    assert any(apply_rules(each).conclusion is not expect(each) for each in EVERY_COMBINATION)
 
 
-def plan(before: Sighting = ABSENT, *, directly: bool = False) -> AboutToPublish:
+def plan(before: StatResult = ABSENT, *, directly: bool = False) -> AboutToPublish:
     return AboutToPublish(files=(FileToPublish(temporary=".t", final=FILE.name, before=before),), directly=directly)
 
 
 def result(
-    reply: Reply, after: Sighting = ABSENT, temporary: Sighting = SILENT, *, name: str = FILE.name, seconds: float = 0
+    reply: Reply,
+    after: StatResult = ABSENT,
+    temporary: StatResult = SILENT,
+    *,
+    name: str = FILE.name,
+    seconds: float = 0,
 ) -> Published:
-    file = PublishedFile(final=name, answer=ServerAnswer(reply=reply), after=after, temporary=temporary)
+    file = PublishedFile(final=name, answer=ServerResponse(reply=reply), after=after, temporary=temporary)
     return Published(files=(file,), seconds=seconds)
 
 
-def conclude(*evidence: Evidence, asker: Asker = Asker.ATTEMPT, **changes: object) -> Conclusion:
+def conclude(*evidence: Evidence, asker: Evaluator = Evaluator.ATTEMPT, **changes: object) -> Conclusion:
     contract = CONTRACT.model_copy(update=changes)
-    return judge(Case(contract, (FILE,), evidence), asker).conclusion
+    return evaluate(Case(contract, (FILE,), evidence), asker).conclusion
 
 
 COMPLETED, UNKNOWN, NOT_DELIVERED = Conclusion.COMPLETED, Conclusion.OUTCOME_UNKNOWN, Conclusion.NOT_DELIVERED
-THERE = Sighting(found=Found.PRESENT)
+THERE = StatResult(found=Found.PRESENT)
 
 
 @pytest.mark.parametrize(
     ("evidence", "outcome"),
     [
         ([plan(), result(Reply.ACCEPTED, OURS)], COMPLETED),
-        ([plan(), result(Reply.NO_ANSWER, OURS)], COMPLETED),
-        ([plan(), result(Reply.ACCEPTED, Sighting(found=Found.PRESENT))], COMPLETED),  # the server tells no sizes
+        ([plan(), result(Reply.NO_RESPONSE, OURS)], COMPLETED),
+        ([plan(), result(Reply.ACCEPTED, StatResult(found=Found.PRESENT))], COMPLETED),  # the server tells no sizes
         ([plan(), result(Reply.ACCEPTED, ANOTHERS)], UNKNOWN),
         ([plan(), result(Reply.ACCEPTED, ABSENT, ABSENT)], COMPLETED),
-        ([plan(), result(Reply.NO_ANSWER, ABSENT, ABSENT)], UNKNOWN),
+        ([plan(), result(Reply.NO_RESPONSE, ABSENT, ABSENT)], UNKNOWN),
         ([plan(), result(Reply.REFUSED, ABSENT, THERE)], NOT_DELIVERED),
-        ([plan(), result(Reply.NO_ANSWER), plan(), result(Reply.REFUSED, ABSENT, THERE)], UNKNOWN),
+        ([plan(), result(Reply.NO_RESPONSE), plan(), result(Reply.REFUSED, ABSENT, THERE)], UNKNOWN),
         ([plan(), plan(), result(Reply.REFUSED, ABSENT, THERE)], UNKNOWN),  # one answer was never recorded
-        ([plan(), result(Reply.ACCEPTED, OURS), LaterLook(files={FILE.name: ABSENT})], COMPLETED),
+        ([plan(), result(Reply.ACCEPTED, OURS), LaterCheck(files={FILE.name: ABSENT})], COMPLETED),
         ([plan(ANOTHERS), result(Reply.ACCEPTED, OURS)], UNKNOWN),  # a size cannot show that a file was replaced
         ([plan(ANOTHERS), result(Reply.ACCEPTED, OURS_BY_CONTENT)], COMPLETED),
         ([plan(OURS_BY_CONTENT), result(Reply.ACCEPTED, OURS_BY_CONTENT)], UNKNOWN),
-        ([plan(directly=True), result(Reply.NO_ANSWER, OURS)], UNKNOWN),  # it may be incomplete
+        ([plan(directly=True), result(Reply.NO_RESPONSE, OURS)], UNKNOWN),  # it may be incomplete
         ([plan(directly=True), result(Reply.ACCEPTED, OURS)], COMPLETED),
         ([plan()], UNKNOWN),
         ([], NOT_DELIVERED),
-        ([NotPublished(why=WhyNotPublished.NAME_TAKEN)], Conclusion.FINAL_NAME_OCCUPIED),
-        ([NotPublished(why=WhyNotPublished.ORIGINAL_DELIVERED)], Conclusion.ORIGINAL_DELIVERED),
+        ([NotPublished(why=NotPublishedReason.NAME_TAKEN)], Conclusion.FINAL_NAME_OCCUPIED),
+        ([NotPublished(why=NotPublishedReason.ORIGINAL_DELIVERED)], Conclusion.ORIGINAL_DELIVERED),
     ],
 )
 def test_recorded_evidence_proves(evidence: list[Evidence], outcome: Conclusion) -> None:
@@ -130,11 +135,11 @@ def test_recorded_evidence_proves(evidence: list[Evidence], outcome: Conclusion)
 @pytest.mark.parametrize(
     ("proof", "pattern", "after_fence"),
     [
-        (result(Reply.NO_ANSWER, ABSENT, ABSENT), "{key}.csv", UNKNOWN),
-        (result(Reply.NO_ANSWER, OURS), "{key}.csv", COMPLETED),
-        (result(Reply.NO_ANSWER, OURS), "people.csv", UNKNOWN),
-        (LaterLook(files={FILE.name: OURS_BY_CONTENT}), "{key}.csv", COMPLETED),
-        (LaterLook(files={FILE.name: OURS_BY_CONTENT}), "people.csv", UNKNOWN),
+        (result(Reply.NO_RESPONSE, ABSENT, ABSENT), "{key}.csv", UNKNOWN),
+        (result(Reply.NO_RESPONSE, OURS), "{key}.csv", COMPLETED),
+        (result(Reply.NO_RESPONSE, OURS), "people.csv", UNKNOWN),
+        (LaterCheck(files={FILE.name: OURS_BY_CONTENT}), "{key}.csv", COMPLETED),
+        (LaterCheck(files={FILE.name: OURS_BY_CONTENT}), "people.csv", UNKNOWN),
     ],
 )
 def test_fence_discounts_only_later_ambiguous_evidence(proof: Evidence, pattern: str, after_fence: Conclusion) -> None:
@@ -147,17 +152,17 @@ def test_fence_discounts_only_later_ambiguous_evidence(proof: Evidence, pattern:
     ("reply", "after", "outcome"),
     [
         (Reply.ACCEPTED, OURS_BY_CONTENT, COMPLETED),
-        (Reply.NO_ANSWER, OURS_BY_CONTENT, UNKNOWN),
+        (Reply.NO_RESPONSE, OURS_BY_CONTENT, UNKNOWN),
         (Reply.ACCEPTED, OURS, UNKNOWN),
     ],
 )
-def test_identical_overwrite_needs_response_and_read_back(reply: Reply, after: Sighting, outcome: Conclusion) -> None:
+def test_identical_overwrite_needs_response_and_read_back(reply: Reply, after: StatResult, outcome: Conclusion) -> None:
     assert conclude(plan(OURS_BY_CONTENT), result(reply, after), if_name_taken=IfNameTaken.OVERWRITE) is outcome
 
 
 def test_a_file_that_is_gone_without_an_answer_was_taken_only_where_files_are_taken_at_once_and_soon() -> None:
-    gone: list[Evidence] = [plan(), result(Reply.NO_ANSWER, ABSENT, ABSENT, seconds=3_600)]
-    late: list[Evidence] = [plan(), result(Reply.NO_ANSWER, ABSENT, ABSENT, seconds=3_601)]
+    gone: list[Evidence] = [plan(), result(Reply.NO_RESPONSE, ABSENT, ABSENT, seconds=3_600)]
+    late: list[Evidence] = [plan(), result(Reply.NO_RESPONSE, ABSENT, ABSENT, seconds=3_601)]
 
     assert conclude(*gone, taken_at_once=True) is COMPLETED
     assert conclude(*late, taken_at_once=True) is UNKNOWN
@@ -172,17 +177,17 @@ def test_where_nothing_may_be_looked_at_the_answer_counts_only_if_agreed() -> No
 
 def test_a_data_file_without_its_marker_is_not_a_complete_delivery() -> None:
     files = tuple(FileToPublish(temporary=".t", final=each.name, before=ABSENT) for each in (FILE, MARKER))
-    data = PublishedFile(final=FILE.name, answer=ServerAnswer(reply=Reply.ACCEPTED), after=OURS)
-    marker = PublishedFile(final=MARKER.name, answer=ServerAnswer(reply=Reply.NO_ANSWER), after=SILENT)
+    data = PublishedFile(final=FILE.name, answer=ServerResponse(reply=Reply.ACCEPTED), after=OURS)
+    marker = PublishedFile(final=MARKER.name, answer=ServerResponse(reply=Reply.NO_RESPONSE), after=SILENT)
     evidence: list[Evidence] = [AboutToPublish(files=files), Published(files=(data, marker))]
     case = Case(CONTRACT, (FILE, MARKER), evidence)
 
-    assert judge(case, Asker.ATTEMPT).conclusion is UNKNOWN
-    found = LaterLook(files={MARKER.name: Sighting(found=Found.PRESENT, size=0)})
-    assert judge(replace(case, evidence=[*evidence, found]), Asker.RECOVERY).conclusion is COMPLETED
+    assert evaluate(case, Evaluator.ATTEMPT).conclusion is UNKNOWN
+    found = LaterCheck(files={MARKER.name: StatResult(found=Found.PRESENT, size=0)})
+    assert evaluate(replace(case, evidence=[*evidence, found]), Evaluator.RECOVERY).conclusion is COMPLETED
 
 
-UNSURE: list[Evidence] = [plan(), result(Reply.NO_ANSWER, ABSENT, ABSENT)]
+UNSURE: list[Evidence] = [plan(), result(Reply.NO_RESPONSE, ABSENT, ABSENT)]
 RECEIVED = PartnerStatement(received=True, sha256=FILE.sha256, reference="T-1", observed_by="user:ann", observed_at=NOW)
 VAGUE = RECEIVED.model_copy(update={"sha256": None, "size": FILE.size})
 DENIED = RECEIVED.model_copy(update={"received": False, "sha256": None})
@@ -214,34 +219,34 @@ NO = Acknowledged(binding=Binding.ATTEMPT, accepted=False)
 def test_the_partners_word_counts_more_and_a_contradiction_is_left_to_a_person(
     evidence: list[Evidence], outcome: Conclusion
 ) -> None:
-    assert conclude(*evidence, asker=Asker.PERSON, acknowledgment_name="{name}.ok") is outcome
+    assert conclude(*evidence, asker=Evaluator.USER, acknowledgment_name="{name}.ok") is outcome
 
 
 @pytest.mark.parametrize(
     ("asker", "evidence", "changes", "outcome"),
     [
-        (Asker.RECOVERY, [plan(), result(Reply.REFUSED, ABSENT, THERE)], {}, UNKNOWN),
-        (Asker.RECOVERY, [], {}, NOT_DELIVERED),
-        (Asker.RECOVERY, [*UNSURE, RECEIVED], {}, UNKNOWN),
-        (Asker.RECOVERY, [plan(), LaterLook(files={FILE.name: OURS})], {}, COMPLETED),
-        (Asker.ACKNOWLEDGER, [*UNSURE, YES], {"acknowledgment_name": "{name}.ok"}, UNKNOWN),
+        (Evaluator.RECOVERY, [plan(), result(Reply.REFUSED, ABSENT, THERE)], {}, UNKNOWN),
+        (Evaluator.RECOVERY, [], {}, NOT_DELIVERED),
+        (Evaluator.RECOVERY, [*UNSURE, RECEIVED], {}, UNKNOWN),
+        (Evaluator.RECOVERY, [plan(), LaterCheck(files={FILE.name: OURS})], {}, COMPLETED),
+        (Evaluator.ACKNOWLEDGER, [*UNSURE, YES], {"acknowledgment_name": "{name}.ok"}, UNKNOWN),
         (
-            Asker.ACKNOWLEDGER,
+            Evaluator.ACKNOWLEDGER,
             [*UNSURE, YES],
             {"acknowledgment_name": "{name}.ok", "acknowledgment_completes": True},
             COMPLETED,
         ),
         (
-            Asker.ACKNOWLEDGER,
+            Evaluator.ACKNOWLEDGER,
             [plan(), result(Reply.ACCEPTED, OURS)],
             {"acknowledgment_name": "{name}.ok", "acknowledgment_completes": True},
             UNKNOWN,
         ),
-        (Asker.PERSON, [NotPublished(why=WhyNotPublished.NAME_TAKEN)], {}, UNKNOWN),
+        (Evaluator.USER, [NotPublished(why=NotPublishedReason.NAME_TAKEN)], {}, UNKNOWN),
     ],
 )
 def test_nobody_concludes_more_than_their_place_allows(
-    asker: Asker, evidence: list[Evidence], changes: dict[str, object], outcome: Conclusion
+    asker: Evaluator, evidence: list[Evidence], changes: dict[str, object], outcome: Conclusion
 ) -> None:
     assert conclude(*evidence, asker=asker, **changes) is outcome
 
@@ -251,16 +256,16 @@ def test_nobody_concludes_more_than_their_place_allows(
     [
         (ABSENT, {}, None),
         (HIDDEN, {}, None),
-        (ANOTHERS, {}, WhyNotPublished.NAME_TAKEN),
+        (ANOTHERS, {}, NotPublishedReason.NAME_TAKEN),
         (ANOTHERS, {"may_overwrite": True}, None),
-        (OURS_BY_CONTENT, {"original": FILE}, WhyNotPublished.ORIGINAL_DELIVERED),
-        (OURS_BY_CONTENT, {"original": FILE, "may_overwrite": True}, WhyNotPublished.ORIGINAL_DELIVERED),
-        (OURS, {"original": FILE}, WhyNotPublished.NAME_TAKEN),  # its size alone identifies no file
-        (ABSENT, {"original_acknowledged": True}, WhyNotPublished.ORIGINAL_DELIVERED),
+        (OURS_BY_CONTENT, {"original": FILE}, NotPublishedReason.ORIGINAL_DELIVERED),
+        (OURS_BY_CONTENT, {"original": FILE, "may_overwrite": True}, NotPublishedReason.ORIGINAL_DELIVERED),
+        (OURS, {"original": FILE}, NotPublishedReason.NAME_TAKEN),  # its size alone identifies no file
+        (ABSENT, {"original_acknowledged": True}, NotPublishedReason.ORIGINAL_DELIVERED),
     ],
 )
 def test_what_stands_under_the_final_name_decides_whether_to_publish(
-    found: Sighting, changes: dict[str, object], why: WhyNotPublished | None
+    found: StatResult, changes: dict[str, object], why: NotPublishedReason | None
 ) -> None:
     case = replace(Case(CONTRACT, (FILE,)), **changes)  # type: ignore[arg-type]
 
@@ -271,23 +276,23 @@ def test_an_acknowledgment_of_the_original_keeps_its_replacement_from_being_publ
     contract = CONTRACT.model_copy(update={"acknowledgment_name": "{name}.ok"})
     case = Case(contract, (FILE,), [Acknowledged(binding=Binding.ORIGINAL)], original=FILE)
 
-    assert find_obstacle(case, {FILE.name: ABSENT}) is WhyNotPublished.ORIGINAL_DELIVERED
+    assert find_obstacle(case, {FILE.name: ABSENT}) is NotPublishedReason.ORIGINAL_DELIVERED
     assert find_obstacle(replace(case, evidence=[]), {}) is None
 
 
 def test_a_statement_proves_a_replacement_only_where_it_cannot_mean_the_original() -> None:
     case = Case(CONTRACT, (FILE,), [*UNSURE, RECEIVED])
 
-    assert judge(replace(case, original=FILE), Asker.PERSON).conclusion is UNKNOWN
-    assert judge(replace(case, original=replace(FILE, sha256="dd" * 32)), Asker.PERSON).conclusion is COMPLETED
+    assert evaluate(replace(case, original=FILE), Evaluator.USER).conclusion is UNKNOWN
+    assert evaluate(replace(case, original=replace(FILE, sha256="dd" * 32)), Evaluator.USER).conclusion is COMPLETED
 
 
 def test_the_reason_names_what_is_missing_only_of_a_file_that_arrived_and_a_cause_only_where_there_is_one() -> None:
     both = Case(CONTRACT, (FILE, MARKER), [plan()])
     interrupted = Case(CONTRACT, (FILE,), [Interrupted(step="writing")])
 
-    assert judge(both, Asker.ATTEMPT).reason == proof_rules.UNPROVEN.reason
-    assert judge(interrupted, Asker.ATTEMPT).reason == proof_rules.ROWS[0].verdict.reason
+    assert evaluate(both, Evaluator.ATTEMPT).reason == proof_rules.UNPROVEN.reason
+    assert evaluate(interrupted, Evaluator.ATTEMPT).reason == proof_rules.RULES[0].verdict.reason
 
 
 def test_a_file_written_directly_and_gone_counts_like_one_nobody_may_look_at() -> None:
@@ -295,4 +300,4 @@ def test_a_file_written_directly_and_gone_counts_like_one_nobody_may_look_at() -
     case = Case(contract, (FILE,), [plan(directly=True), result(Reply.ACCEPTED, ABSENT)])
 
     assert read_facts(case, FILE).directly
-    assert judge(case, Asker.ATTEMPT).conclusion is UNKNOWN
+    assert evaluate(case, Evaluator.ATTEMPT).conclusion is UNKNOWN
