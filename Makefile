@@ -1,29 +1,35 @@
-# Everything runs from a clean clone with Python 3.11 to 3.14 and a package index that pip knows.
-# Recipes end in `exec`, so that a signal to make's child is a signal to Python itself.
+# Every target works in a fresh clone with Python 3.11 to 3.14 and access to a package index.
+# Recipes use `exec` so that Python receives signals directly.
 
-.PHONY: help install run demo test test-image mutants soak bench pictures lint lock clean
+.PHONY: help install run demo test test-unit test-image coverage mutants soak bench docs pictures lint lock clean
 .DEFAULT_GOAL := help
 
 PYTHON := .venv/bin/python
+# Each pytest process starts its own servers. Many tests wait for I/O, so four processes suit even two cores.
+PARALLEL := -n 4 --dist loadfile --no-loadscope-reorder
 export RUN_DIR ?= run-data
 export DEMO_DIR ?= demo-data
+# Without cached bytecode, every child process would compile its imports again.
+unexport PYTHONDONTWRITEBYTECODE
 
 help:
-	@echo "make run           run a real installation, with its data in run-data, until Ctrl-C"
-	@echo "make demo          start everything, run sample exports, serve the console until Ctrl-C"
-	@echo "make demo ONCE=1   the same, but end after the table of what happened"
-	@echo "make test          the test suite, against servers it starts itself (ARGS=… for pytest)"
-	@echo "make test-image    build the container image with Docker or Podman, and deliver one export with it"
-	@echo "make mutants       takes each guard of the database and of the verdicts away, and names those nobody misses"
-	@echo "make soak          the long products of faults, servers and failpoints"
-	@echo "make bench         speed, each figure beside its target (PART=… for some parts, ARGS=… for more)"
-	@echo "make pictures      regenerate the screenshots in the README (needs Chromium)"
-	@echo "make lint          formatter, linter, types, import contracts, migrations, deployment checks"
-	@echo "make install       create or refresh .venv for all of these"
-	@echo "make lock          pin requirements/*.in with hashes (ARGS=--upgrade to update)"
-	@echo "make clean         delete .venv, caches and the demo's data, but never run-data"
+	@echo "make run           Run a persistent installation, with its data in run-data"
+	@echo "make demo          Run the demo with sample data (ONCE=1 exits after the sample exports)"
+	@echo "make test          Run the test suite against real servers (ARGS=... is passed to pytest)"
+	@echo "make test-unit     Run the tests that need no servers"
+	@echo "make test-image    Build the image with Docker or Podman, and deliver one export with it"
+	@echo "make coverage      Run the test suite and report branch coverage"
+	@echo "make mutants       Remove each safety guard in turn, and check that a test fails"
+	@echo "make soak          Run the long fault-injection tests and drills (several hours)"
+	@echo "make bench         Run the benchmarks (PART=... selects parts, ARGS=--help lists options)"
+	@echo "make docs          Build the documentation in site/"
+	@echo "make pictures      Regenerate the README's screenshots (needs Chromium)"
+	@echo "make lint          Check formatting, style, types, imports, migrations and deployment settings"
+	@echo "make install       Create or update .venv (BASE_PYTHON=... selects the interpreter)"
+	@echo "make lock          Pin requirements/*.in with hashes (ARGS=--upgrade updates the pins)"
+	@echo "make clean         Delete .venv, caches and demo data, but never run-data"
 
-# The sets of packages, each remembered by a file in .venv that is as new as its installation.
+# Stamp files record when each set of requirements was installed.
 .venv/.has-demo: requirements/base.txt requirements/demo.txt requirements/install.sh
 	@sh requirements/install.sh base demo
 	@touch $@
@@ -32,7 +38,7 @@ help:
 	@sh requirements/install.sh test
 	@touch $@
 
-# A .venv whose Python is gone (another machine, a removed version) is made again.
+# Recreate the virtual environment if its interpreter no longer runs.
 ifneq ($(shell $(PYTHON) -c "print(1)" 2>/dev/null),1)
 .PHONY: broken
 .venv/.has-demo: broken
@@ -46,25 +52,32 @@ run: .venv/.has-demo
 demo: .venv/.has-demo
 	@exec $(PYTHON) manage.py demo "$$DEMO_DIR" $(if $(filter-out 0,$(ONCE)),--once)
 
-# Four processes, each with servers of its own, since most tests wait more than they work.
 test: .venv/.has-test
-	@exec $(PYTHON) -m pytest $(or $(ARGS),-n 4 --dist loadfile --no-loadscope-reorder)
+	@exec $(PYTHON) -m pytest $(or $(ARGS),$(PARALLEL))
+
+test-unit: .venv/.has-test
+	@exec $(PYTHON) -m pytest tests/unit $(ARGS)
 
 test-image: .venv/.has-test
-	@exec $(PYTHON) -m pytest -m image tests/e2e/test_image.py $(ARGS)
+	@exec $(PYTHON) -m pytest -m image --timeout=3600 tests/e2e/test_image.py $(ARGS)
 
-# Ten minutes: every guard is taken away in turn, and a test has to fail for it.
+coverage: .venv/.has-test
+	@exec $(PYTHON) -m pytest -p pytest_cov.plugin --cov --cov-report=term --cov-report=html $(or $(ARGS),$(PARALLEL))
+
 mutants: .venv/.has-test
-	@exec $(PYTHON) -m pytest -m mutants tests/integration/mutants tests/integration/oracle $(or $(ARGS),-n 2)
+	@exec $(PYTHON) -m pytest -m mutants --timeout=1800 tests/integration/mutants tests/integration/oracle $(or $(ARGS),-n 2)
 
-# The full product of faults, servers and failpoints: hours. EXPORT_TEST_EXPORTS=5000 shortens the longest part,
-# in which clients ask for 100,000 exports; EXPORT_TEST_SEED repeats one that failed.
+# The longest test creates 100,000 exports; set EXPORT_TEST_EXPORTS to shorten it.
+# Set EXPORT_TEST_SEED to reproduce the failure of a randomized test.
 soak: .venv/.has-test
-	@exec $(PYTHON) -m pytest -m soak $(ARGS)
+	@exec $(PYTHON) -m pytest -m soak --timeout=43200 $(ARGS)
 
-# Servers and data sets stay in bench-data; results go to bench-results.
+# Data sets are cached in bench-data, and results are written to bench-results.
 bench: .venv/.has-test
 	@exec $(PYTHON) -m tests.bench $(PART) $(ARGS)
+
+docs: .venv/.has-test
+	@exec $(PYTHON) -m mkdocs build --strict
 
 pictures: .venv/.has-test
 	@exec $(PYTHON) -m tests.support.browser.pictures
@@ -78,5 +91,5 @@ lock: .venv/.has-test
 clean:
 	@if [ -d "$$DEMO_DIR" ]; then exec $(PYTHON) -m config.dev.directory "$$DEMO_DIR"; fi
 	@if [ -d bench-data ]; then exec $(PYTHON) -m config.dev.directory bench-data; fi
-	@rm -rf .venv .mypy_cache .ruff_cache .pytest_cache .import_linter_cache .hypothesis test-artifacts bench-results
+	@rm -rf .venv .mypy_cache .ruff_cache .pytest_cache .import_linter_cache .hypothesis test-artifacts bench-results site
 	@find config exports reconciliation tests -name __pycache__ -prune -exec rm -rf {} +

@@ -1,44 +1,45 @@
 #!/bin/sh
-# Make .venv and install the named sets of pinned packages into it: install.sh base demo …
-# Wheels only, every one checked against its hash; where they come from is pip's own configuration.
+# Usage: install.sh base demo ...
+# Creates .venv and installs the named sets of requirements, as wheels with verified hashes.
+# BASE_PYTHON selects the interpreter for a new .venv. The default is the newest supported version on PATH.
 set -eu
 cd "$(dirname "$0")/.."
 
-fits() {
+is_supported() {
     "$1" -c 'import sys, venv, ensurepip; sys.exit(not (3, 11) <= sys.version_info < (3, 15))' 2>/dev/null
 }
 
 find_python() {
-    for name in python3.14 python3.13 python3.12 python3.11 python3; do
-        if fits "$name"; then
+    for name in ${BASE_PYTHON:-python3.14 python3.13 python3.12 python3.11 python3}; do
+        if is_supported "$name"; then
             command -v "$name"
             return
         fi
     done
-    echo "No Python 3.11 to 3.14 with its venv module was found on PATH; install one and run make again." >&2
+    echo "Python 3.11 to 3.14 with the venv module is required. Install it, or set BASE_PYTHON to its path." >&2
     return 1
 }
 
 if ! .venv/bin/python -m pip --version >/dev/null 2>&1; then
     python=$(find_python)
-    echo "making .venv with $("$python" --version) ($python)"
+    echo "creating .venv with $("$python" --version) ($python)"
     rm -rf .venv
     "$python" -m venv .venv
 fi
 
 run_pip() {
     .venv/bin/python -m pip install --disable-pip-version-check --no-input --progress-bar off \
-        --only-binary :all: --require-hashes "$@" 2>&1
-    echo "pip ended with $?"
+        --no-compile --only-binary :all: --require-hashes "$@" 2>&1
+    echo "pip exited with $?"
 }
 
-# A dot for each package; pip's complaints only if it failed.
+# Print a dot for each package, and pip's errors if it fails.
 show_progress() {
     awk '
-        /^pip ended with / { code = $4; next }
+        /^pip exited with / { code = $4; next }
         /^Collecting / { printf "."; fflush() }
-        /^ERROR|^WARNING|rror: / { said = said substr($0, 1, 500) "\n" }
-        END { print ""; if (code != 0) { printf "%s", said; exit 1 } }
+        /^ERROR|^WARNING|rror: / { errors = errors substr($0, 1, 500) "\n" }
+        END { print ""; if (code != 0) { printf "%s", errors; exit 1 } }
     '
 }
 
@@ -48,6 +49,6 @@ for name in "$@"; do
     shift
 done
 run_pip "$@" | show_progress || {
-    echo "The packages could not be installed; pip says why above." >&2
+    echo "The packages could not be installed. See pip's errors above." >&2
     exit 1
 }
