@@ -7,7 +7,6 @@ effect as once.
 
 import logging
 import time
-import uuid
 from collections.abc import Callable, Sequence
 from datetime import timedelta
 from typing import Any
@@ -23,6 +22,7 @@ from exports.actions.create_replacement import Answers, ReplacementExists, Repla
 from exports.actions.dismiss_export import set_aside
 from exports.actions.request_cancellation import Click, Recorded, request_cancellation
 from exports.failpoints import failpoint
+from exports.ids import derive_id
 from exports.models import BulkAction, BulkActionItem
 from exports.models.base import ClockTimestamp
 
@@ -97,7 +97,7 @@ VERBS: dict[str, Callable[[BulkActionItem, str], str]] = {
 
 def request_id_of(action: BulkAction, job_id: UUID) -> UUID:
     """Return the id of the request about one export: the same however often it is sent."""
-    return uuid.uuid5(action.id, str(job_id))
+    return derive_id(action.id, str(job_id))
 
 
 def plan(

@@ -1,7 +1,6 @@
 """Records the decisions of a rewind review, and ends the freeze. The caller checks the user's permission."""
 
 from collections.abc import Iterable, Iterator
-from uuid import uuid5
 
 from django.db import transaction
 from django.utils.translation import gettext as _
@@ -11,6 +10,7 @@ from exports.actions.run_schedules import record_run
 from exports.errors import ExportError
 from exports.files.baseline import reset_baseline
 from exports.files.names import advance_sequence
+from exports.ids import derive_id
 from exports.models import BulkAction, DatabaseRewind, ExportJob, Hold, RewindRelease, RunOutcome, Schedule
 from exports.models.base import ClockTimestamp
 from exports.queries.rewind_review import NumberSequence, Review, ReviewItem
@@ -42,7 +42,7 @@ def drop_item(rewind: DatabaseRewind, item: ReviewItem, actor: str) -> None:
     request = Click(
         tenant_id=item.partner.destination.tenant_id,
         job_id=item.export_id,
-        request_id=uuid5(rewind.pk, f"{item.export_id} {actor}"),
+        request_id=derive_id(rewind.pk, f"{item.export_id} {actor}"),
         requested_by=actor,
         reason=f"Not sent again after a database rewind. {evidence}",
     )

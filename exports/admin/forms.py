@@ -12,6 +12,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
+from exports.ids import validate_request_id
 from exports.models import Destination
 
 LONGEST_REASON = 2_000
@@ -125,7 +126,9 @@ def _check_past(at: Any) -> None:
 
 def hidden_uuid() -> forms.UUIDField:
     """Return the field that carries the id of a request from the page to the act."""
-    return forms.UUIDField(widget=forms.HiddenInput(), error_messages={"required": LOST, "invalid": LOST})
+    return forms.UUIDField(
+        widget=forms.HiddenInput(), validators=[validate_request_id], error_messages={"required": LOST, "invalid": LOST}
+    )
 
 
 def _read(field: BoundField, value: Any) -> str:

@@ -4,7 +4,7 @@ from typing import Any
 
 from rest_framework import serializers
 
-from exports.api.strict import StrictSerializer
+from exports.api.strict import RequestIdField, StrictSerializer
 from exports.models import RequestKind
 from exports.privacy.suppressions import MAX_MATCHES
 
@@ -19,7 +19,7 @@ class SubjectBody(StrictSerializer):
 class PrivacyRequestBody(SubjectBody):
     """A person's objection or erasure. Pass the contact ID, the email address or both."""
 
-    id = serializers.UUIDField(required=False, help_text="The idempotency key, which becomes the request's ID.")
+    id = RequestIdField(required=False, help_text="The idempotency key, which becomes the request's ID.")
     kind = serializers.ChoiceField(RequestKind.values)
     reference = serializers.CharField(required=False, max_length=200, help_text="Kept permanently; no personal data.")
     contacts = serializers.ListField(

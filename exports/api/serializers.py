@@ -5,7 +5,6 @@ from collections.abc import Iterable
 from datetime import datetime
 from enum import StrEnum
 from typing import Any, ClassVar
-from uuid import UUID
 
 from drf_spectacular.utils import OpenApiExample, extend_schema_field, extend_schema_serializer
 from rest_framework import serializers
@@ -13,7 +12,7 @@ from rest_framework import serializers
 from exports.actions.create_export import validate_start_time
 from exports.actions.request_cancellation import decide
 from exports.api.selections import SelectionBody
-from exports.api.strict import PageQuery, StrictSerializer
+from exports.api.strict import IdField, PageQuery, RequestIdField, StrictSerializer
 from exports.contracts.versions import find_contract
 from exports.models import CancellationRequest, Destination, ExportAttemptEvent, ExportJob
 from exports.queries.evidence_text import failure_detail
@@ -38,16 +37,6 @@ def _example(name: str, **value: Any) -> Any:
     return extend_schema_serializer(examples=[OpenApiExample(name, value=value, request_only=True)])
 
 
-class IdField(serializers.UUIDField):
-    """A UUID as a string. The framework would also accept an integer."""
-
-    def to_internal_value(self, data: object) -> UUID:
-        """Return the UUID, or fail validation."""
-        if not isinstance(data, str):
-            self.fail("invalid", value=data)
-        return super().to_internal_value(data)
-
-
 class AwareDateTimeField(serializers.DateTimeField):
     """A time with a UTC offset. The framework would silently read a local time as UTC."""
 
@@ -70,7 +59,7 @@ class ReasonField(serializers.CharField):
 class CreationBody(StrictSerializer):
     """A request for a new export."""
 
-    id = IdField(required=False, help_text="An idempotency key, which becomes the export's ID.")
+    id = RequestIdField(required=False, help_text="An idempotency key, which becomes the export's ID.")
     destination_id = IdField()
     selection = SelectionBody(required=False)
     not_before = AwareDateTimeField(
@@ -84,7 +73,7 @@ class CreationBody(StrictSerializer):
 class CancellationBody(StrictSerializer):
     """A cancellation request. A retry uses the same `request_id`; the first reason is kept."""
 
-    request_id = serializers.UUIDField()
+    request_id = RequestIdField()
     reason = ReasonField()
 
 
@@ -97,7 +86,7 @@ class CancellationBody(StrictSerializer):
 class TermsBody(StrictSerializer):
     """A new destination. The change applies only if the export still has `expected_version`."""
 
-    destination_id = serializers.UUIDField()
+    destination_id = IdField()
     expected_version = serializers.IntegerField(min_value=1, max_value=2_147_483_647)
     reason = ReasonField()
 
@@ -132,7 +121,7 @@ class AnswersBody(StrictSerializer):
 class ReplacementBody(StrictSerializer):
     """A request to replace an export."""
 
-    id = IdField(required=False, help_text="An idempotency key, which becomes the replacement's ID.")
+    id = RequestIdField(required=False, help_text="An idempotency key, which becomes the replacement's ID.")
     reason = serializers.CharField(max_length=LONGEST_REASON)
     answers = AnswersBody()
     overwrite_agreement_ref = serializers.CharField(required=False, allow_null=True, max_length=LONGEST_LINE)

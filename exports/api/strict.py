@@ -2,11 +2,14 @@
 
 from collections.abc import Mapping
 from typing import Any
+from uuid import UUID
 
 from drf_spectacular.extensions import OpenApiSerializerExtension
 from rest_framework import serializers
 from rest_framework.negotiation import DefaultContentNegotiation
 from rest_framework.request import Request
+
+from exports.ids import validate_request_id
 
 
 class StrictSerializer(serializers.Serializer[Any]):
@@ -24,6 +27,23 @@ class StrictSerializer(serializers.Serializer[Any]):
         if unknown:
             raise serializers.ValidationError(unknown)
         return values
+
+
+class IdField(serializers.UUIDField):
+    """A UUID as a string. The base class would also accept an integer."""
+
+    def to_internal_value(self, data: object) -> UUID:
+        """Return the UUID, or fail validation."""
+        if not isinstance(data, str):
+            self.fail("invalid", value=data)
+        return super().to_internal_value(data)
+
+
+class RequestIdField(IdField):
+    """An idempotency key chosen by the client. IDs that the application reserves are rejected."""
+
+    def __init__(self, **options: Any) -> None:
+        super().__init__(validators=[validate_request_id], **options)
 
 
 class PageQuery(StrictSerializer):

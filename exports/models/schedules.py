@@ -9,6 +9,7 @@ from cronsim import CronSim, CronSimError
 from django.db import models
 from django.utils.translation import gettext_lazy
 
+from exports.ids import derive_id
 from exports.models.base import ClockTimestamp, bare_reference
 from exports.models.destinations import Destination
 
@@ -58,7 +59,7 @@ class Schedule(models.Model):
 
     def export_id(self, due_at: datetime) -> uuid.UUID:
         """Return the id of the export of a run: the same whoever starts it, and how often."""
-        return uuid.uuid5(self.id, due_at.astimezone(UTC).isoformat())
+        return derive_id(self.id, due_at.astimezone(UTC).isoformat())
 
     def due_times(self, after: datetime) -> Iterator[datetime]:
         """Yield when it is due after a moment, in UTC."""

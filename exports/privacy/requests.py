@@ -1,6 +1,5 @@
 """Actions on privacy requests. The caller has checked the tenant and the permission."""
 
-import uuid
 from collections.abc import Collection
 from uuid import UUID
 
@@ -8,6 +7,7 @@ from django.db import IntegrityError, transaction
 from django.utils.translation import gettext as _
 
 from exports.errors import ExportError
+from exports.ids import derive_id
 from exports.models import AuditEntry, Contact, Destination, PrivacyRequest, RequestKind, Suppression
 from exports.models.base import ClockTimestamp
 from exports.privacy.erasure import start_erasure
@@ -69,7 +69,7 @@ def escalate_to_erasure(objection: PrivacyRequest, actor: str) -> PrivacyRequest
 
 def get_erasure_id(objection: PrivacyRequest) -> UUID:
     """Return the ID that an objection's erasure has or would have."""
-    return uuid.uuid5(objection.id, RequestKind.ERASURE)
+    return derive_id(objection.id, RequestKind.ERASURE)
 
 
 def _is_replay(request: PrivacyRequest) -> bool:

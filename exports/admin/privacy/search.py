@@ -18,6 +18,7 @@ from exports.admin.base import audit, require_permission
 from exports.admin.page import Breadcrumbs
 from exports.admin.privacy.disclosures import download_disclosures, get_disclosure_context
 from exports.admin.views import ConsoleFormView
+from exports.ids import validate_request_id
 from exports.models import PrivacyRequest, RequestKind
 from exports.privacy.requests import RequestIdReusedError, record_request
 from exports.privacy.suppressions import Subject, SubjectError, find_matches, find_requests
@@ -43,7 +44,7 @@ class ContactNumbersField(forms.TypedMultipleChoiceField):
 class ConfirmationForm(forms.Form):
     """Confirms which matches are the person. Without a kind, it requests their disclosure records."""
 
-    request_id = forms.UUIDField(widget=forms.HiddenInput, initial=uuid.uuid4)
+    request_id = forms.UUIDField(widget=forms.HiddenInput, initial=uuid.uuid4, validators=[validate_request_id])
     contacts = ContactNumbersField(coerce=int, required=False)
     kind = forms.ChoiceField(choices=RequestKind.choices, required=False)
     reference = forms.CharField(

@@ -1,0 +1,25 @@
+"""Deterministic IDs for records that the application creates, such as the export of a scheduled run.
+
+Clients choose the IDs of their own requests, and derived IDs are predictable. A client could therefore take an ID before
+the application needs it. To prevent that, derived IDs come from a reserved range that clients cannot use.
+"""
+
+from typing import Final
+from uuid import UUID, uuid5
+
+from django.core.exceptions import ValidationError
+
+# The range is part of UUID version 8, which RFC 9562 leaves to applications.
+_RESERVED_MASK: Final = UUID("00000000-0000-ffff-ffff-000000000000").int
+_RESERVED_BITS: Final = UUID("00000000-0000-8000-8000-000000000000").int
+
+
+def derive_id(namespace: UUID, name: str) -> UUID:
+    """Return an ID in the reserved range that depends only on `namespace` and `name`."""
+    return UUID(int=(uuid5(namespace, name).int & ~_RESERVED_MASK) | _RESERVED_BITS)
+
+
+def validate_request_id(value: UUID) -> None:
+    """Raise ValidationError if an ID chosen by a client is in the reserved range."""
+    if value.int & _RESERVED_MASK == _RESERVED_BITS:
+        raise ValidationError("This ID is reserved. Use a random UUID.")
