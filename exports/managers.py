@@ -102,6 +102,7 @@ class ExportJobManager(StatementManager[Any]):
         created_by: str,
         replacement_reason: str,
         overwrite_agreement_ref: str | None,
+        window_seconds: int = 0,
         web_request_id: str | None = None,
     ) -> Written:
         """Write a replacement of an original that may be replaced.
@@ -116,6 +117,7 @@ class ExportJobManager(StatementManager[Any]):
             created_by=created_by,
             replacement_reason=replacement_reason,
             overwrite_agreement_ref=overwrite_agreement_ref,
+            window_seconds=window_seconds,
             web_request_id=web_request_id,
         )
 

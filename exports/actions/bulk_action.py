@@ -75,6 +75,7 @@ def _replace(item: BulkActionItem, using: str) -> str:
         answers=_ANSWERS.validate_python(item.proposal["answers"]),
         overwrite_agreement_ref=item.proposal["agreement"],
         job_id=request_id_of(item.action, item.job_id),
+        from_console=True,
     )
     match create_replacement(wish, using=using):
         case Created() | Repeated():

@@ -17,7 +17,7 @@ from django.db import DEFAULT_DB_ALIAS, IntegrityError
 from psycopg.errors import UniqueViolation
 from structlog.contextvars import get_contextvars
 
-from exports.actions.create_export import Created, IdReused, Repeated, Unsettled
+from exports.actions.create_export import Created, IdReused, Repeated, Unsettled, get_cancellation_window
 from exports.contracts.versions import find_contract
 from exports.database.lost_response import write_or_reread
 from exports.failpoints import failpoint
@@ -74,6 +74,8 @@ class ReplacementRequest:
     """None is accepted only if the records prove that nothing was sent."""
     overwrite_agreement_ref: str | None = None
     job_id: UUID | None = None
+    from_console: bool = False
+    """Whether the partner's cancellation window for the console applies."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -225,6 +227,7 @@ class _PlannedReplacement:
                 created_by=self.wish.decided_by,
                 replacement_reason=full_reason(self.wish),
                 overwrite_agreement_ref=self.wish.overwrite_agreement_ref,
+                window_seconds=get_cancellation_window(self.original.destination, from_console=self.wish.from_console),
                 web_request_id=get_contextvars().get("request_id"),
             )
             failpoint("replace.after")

@@ -111,3 +111,8 @@ def send_now(job: ExportJob, requested_by: str) -> bool:
         return False
     delay = Hold.objects.filter(job_id=job.id, cause=HoldCause.DELAYED, ended_at=None)
     return bool(delay.update(ended_at=ClockTimestamp(), ended_by=requested_by, ended_reason="Send now."))
+
+
+def has_skipped_delay(job: ExportJob, requested_by: str) -> bool:
+    """Return whether an earlier `send_now()` by this actor ended the export's wait."""
+    return Hold.objects.filter(job_id=job.id, cause=HoldCause.DELAYED, ended_by=requested_by).exists()

@@ -19,7 +19,7 @@ from django.utils import timezone
 
 from exports.access import actor_name, find_tenant_scope
 from exports.errors import ExportError
-from exports.models import AuditEntry, Invitation, Membership, Tenant
+from exports.models import AuditEntry, Invitation, Membership, Tenant, UnconfirmedAccount
 
 SETUP_LINK_LIFETIME: Final = timedelta(days=1)
 INVITATION_LIFETIME: Final = timedelta(days=7)
@@ -29,6 +29,23 @@ _INVITATION_SALT: Final = "exports.invitation"
 
 class InvalidLinkError(ExportError):
     """This link has expired, was revoked, or has already been used."""
+
+
+class UnconfirmedAccountError(ExportError):
+    """The inviter may control this account. An owner must confirm its email address before it gets more access."""
+
+
+@dataclass(frozen=True, slots=True)
+class InvitationLink:
+    """A valid invitation link. The inviter sees only the link to copy, never the link that is emailed."""
+
+    invitation: Invitation
+    is_emailed: bool
+
+    @property
+    def confirms_address(self) -> bool:
+        """Whether the new account gets the invited address. Owners are trusted, as they can set any address."""
+        return self.is_emailed or self.invitation.invited_by.is_superuser
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,6 +65,14 @@ class Access:
     def of_invitation(cls, invitation: Invitation) -> Self:
         """Return the access that accepting an invitation grants."""
         return cls(list(invitation.roles.all()), list(invitation.tenants.all()), invitation.is_owner)
+
+    def includes(self, other: Self) -> bool:
+        """Return whether `other` adds no role, tenant or ownership to this access."""
+        return (
+            set(other.roles) <= set(self.roles)
+            and set(other.tenants) <= set(self.tenants)
+            and (self.is_owner or not other.is_owner)
+        )
 
 
 def get_grantable_roles(user: User) -> QuerySet[Group]:
@@ -137,38 +162,57 @@ def invite(inviter: User, email: str, access: Access) -> Invitation:
         return invitation
 
 
-def make_invitation_token(invitation: Invitation) -> str:
+def make_invitation_token(invitation: Invitation, *, is_emailed: bool) -> str:
     """Return the secret part of an invitation link. It is signed, so the database alone does not reveal it."""
-    return signing.Signer(salt=_INVITATION_SALT).sign(str(invitation.id))
+    return signing.Signer(salt=_INVITATION_SALT).sign_object([str(invitation.id), is_emailed])
 
 
-def get_invitation(token: str) -> Invitation:
-    """Return the invitation for a token.
+def read_invitation_token(token: str) -> InvitationLink:
+    """Validate the token of an invitation link.
 
     Raises:
         InvalidLinkError: The token is forged, expired, revoked or used; the address now has an account; or the
             inviter may no longer grant this access.
     """
     try:
-        invitation_id = signing.Signer(salt=_INVITATION_SALT).unsign(token)
+        invitation_id, is_emailed = signing.Signer(salt=_INVITATION_SALT).unsign_object(token)
         invitation = Invitation.objects.get(id=invitation_id, expires_at__gt=timezone.now())
     except (signing.BadSignature, Invitation.DoesNotExist) as error:
         raise InvalidLinkError from error
     has_account = User.objects.filter(email__iexact=invitation.email).exists()
     if has_account or not may_grant(invitation.invited_by, Access.of_invitation(invitation)):
         raise InvalidLinkError
-    return invitation
+    return InvitationLink(invitation, is_emailed)
 
 
 def accept_invitation(token: str, user: User) -> None:
-    """Save a new user with the invitation's address and access, or raise InvalidLinkError."""
+    """Save a new user with the invitation's access, or raise InvalidLinkError.
+
+    The inviter can open a copied link themselves. Such an account therefore gets no email address: it must not block
+    other invitations to that address, or be matched by single sign-on.
+    """
     with lock_team():
-        invitation = get_invitation(token)
+        link = read_invitation_token(token)
+        invitation = link.invitation
         access = Access.of_invitation(invitation)
-        user.email = invitation.email
+        user.email = invitation.email if link.confirms_address else ""
         _save_user(user, access)
-        _audit(user, "Accepted invitation", user, access, note=f"Invited by {invitation.invited_by}.")
-        Invitation.objects.filter(email__iexact=invitation.email).delete()
+        if not link.confirms_address:
+            UnconfirmedAccount.objects.create(
+                user=user, invited_email=invitation.email, invited_by=invitation.invited_by
+            )
+        note = f"Invited by {invitation.invited_by}, with {'an emailed' if link.is_emailed else 'a copied'} link."
+        _audit(user, "Accepted invitation", user, access, note=note)
+        invitation.delete()
+
+
+def set_email(owner: User, member: User, email: str) -> None:
+    """Set a member's email address, which also confirms their account. The caller checks the permission."""
+    with lock_team():
+        User.objects.filter(id=member.id).update(email=email)
+        UnconfirmedAccount.objects.filter(user=member).delete()
+        detail = f"{member.email or 'None'} → {email}"
+        AuditEntry.objects.record(actor_name(owner), "Changed email address", member, detail)
 
 
 def revoke_invitation(user: User, invitation: Invitation) -> None:
@@ -185,22 +229,34 @@ def change_access(user: User, member: User, access: Access, *, is_active: bool) 
 
     Raises:
         PermissionDenied: `user` may not make this change.
+        UnconfirmedAccountError: An unconfirmed account would gain access that its inviter may not grant.
     """
     with lock_team():
         # Reload both users: two owners may be demoting each other.
-        user, member = User.objects.get(id=user.id), User.objects.select_for_update(no_key=True).get(id=member.id)
+        user = User.objects.get(id=user.id)
+        member = User.objects.select_for_update(no_key=True).get(id=member.id)
         demotes_self = user == member and not (is_active and access.is_owner == user.is_superuser)
         if demotes_self or not (may_manage(user, member) and may_grant(user, access)):
             raise PermissionDenied
-        remove_from_tenants(user, member, set(Access.of_user(member).tenants) - set(access.tenants))
+        current = Access.of_user(member)
+        unconfirmed = UnconfirmedAccount.objects.filter(user=member).first()
+        if unconfirmed and not (current.includes(access) or may_grant(unconfirmed.invited_by, access)):
+            raise UnconfirmedAccountError
+        remove_from_tenants(user, member, set(current.tenants) - set(access.tenants))
         member.is_active = is_active
         _save_user(member, access)
         _audit(user, "Changed access", member, access, note="" if is_active else "Deactivated.")
 
 
 def remove_from_tenants(user: User, member: User, tenants: Collection[Tenant]) -> None:
-    """End a member's access to `tenants`. The caller has checked that `user` administers them."""
+    """End a member's access to `tenants`. The caller has checked that `user` administers them.
+
+    Raises:
+        PermissionDenied: The member is an owner, and `user` is not.
+    """
     with lock_team():
+        if not user.is_superuser and User.objects.filter(id=member.id, is_superuser=True).exists():
+            raise PermissionDenied
         Membership.objects.filter(user=member, tenant__in=tenants).delete()
         for tenant in tenants:
             AuditEntry.objects.record(actor_name(user), "Removed user from tenant", member, tenant_id=tenant.id)

@@ -14,6 +14,7 @@ from rest_framework.reverse import reverse
 from exports.access import actor_name, can_approve
 from exports.actions import create_export as creation
 from exports.actions import create_replacement as replacement
+from exports.actions import holds
 from exports.actions.change_terms import Changed, NoSuchExport, NotChanged, TermsBusy, TermsEdit, change_terms
 from exports.actions.request_cancellation import (
     Busy,
@@ -37,7 +38,7 @@ from exports.api.serializers import (
     represent,
     represent_in_detail,
 )
-from exports.api.strict import PageQuery
+from exports.api.strict import PageQuery, StrictSerializer
 from exports.errors import SelectionError
 from exports.files.selections import build_selection
 from exports.models import CancellationRequest, ClientVerb, Destination, ExportAttemptEvent, ExportJob
@@ -88,6 +89,7 @@ class ExportViewSet(ClientViewSet):
         "list_events": ClientVerb.VIEW,
         "list_cancellation_requests": ClientVerb.VIEW,
         "create": ClientVerb.CREATE,
+        "send_now": ClientVerb.CREATE,
         "cancel": ClientVerb.CANCEL,
         "change_terms": ClientVerb.TERMS,
         # "replace" checks its own scope, because PersonRequired takes precedence.
@@ -188,6 +190,15 @@ class ExportViewSet(ClientViewSet):
             case answer:
                 assert_never(answer)
 
+    @schema.SEND_NOW
+    def send_now(self, _request: Request, job_id: str) -> Response:
+        """End an export's wait for its start time or cancellation window. Pauses and other holds still apply."""
+        job = self.find(job_id)
+        self.read_body(StrictSerializer)
+        if holds.send_now(job, self.actor) or holds.has_skipped_delay(job, self.actor):
+            return self.respond_with(job, is_new=False)
+        return refuse(409, "NotDelayed", "The export is not waiting for its start time. Nothing was changed.")
+
     @schema.CANCEL
     def cancel(self, request: Request, job_id: str) -> Response:  # noqa: ARG002 - the framework's signature
         """Cancel a queued export or stop a running one. The response is the recorded outcome."""
@@ -257,6 +268,8 @@ class ExportViewSet(ClientViewSet):
                 return self.respond_with(made, is_new=True)
             case creation.Repeated(made):
                 return self.respond_with(made, is_new=False)
+            case replacement.SayWhy(objections) if "answers" not in body:
+                raise exceptions.ValidationError({"answers": ["This field is required.", *objections]})
             case answer:
                 return refuse_replacement(answer)
 
@@ -269,16 +282,12 @@ def respond_busy(retry_after: int = RETRY_AFTER_SECONDS, **more: str) -> Respons
 
 def build_replacement_request(job: ExportJob, decided_by: str, body: dict[str, Any]) -> replacement.ReplacementRequest:
     """Convert a validated request body to the action's input."""
-    answers: dict[str, Any] = {
-        name: replacement.Judged(**answer) if isinstance(answer, dict) else answer
-        for name, answer in body["answers"].items()
-    }
     return replacement.ReplacementRequest(
         tenant_id=job.tenant_id,
         replaced_job_id=job.id,
         decided_by=decided_by,
         reason=body["reason"],
-        answers=replacement.Answers(**answers),
+        answers=body.get("answers"),
         overwrite_agreement_ref=body.get("overwrite_agreement_ref") or None,
         job_id=body.get("id"),
     )

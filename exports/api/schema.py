@@ -110,6 +110,15 @@ CREATE = operation(
     LOCATION,
     request=CreationBody,
 )
+SEND_NOW = operation(
+    "send_now",
+    {
+        200: answer("The wait has ended, by this request or an earlier one from this client.", ExportSerializer),
+        **WRITING,
+        409: answer("`NotDelayed`: the export is not waiting for its start time."),
+    },
+    JOB_ID,
+)
 CANCEL = operation(
     "request_cancellation",
     {

@@ -10,6 +10,7 @@ from drf_spectacular.utils import OpenApiExample, extend_schema_field, extend_sc
 from rest_framework import serializers
 
 from exports.actions.create_export import validate_start_time
+from exports.actions.create_replacement import Answers, Judged
 from exports.actions.request_cancellation import decide
 from exports.api.selections import SelectionBody
 from exports.api.strict import IdField, PageQuery, RequestIdField, StrictSerializer
@@ -97,6 +98,10 @@ class JudgedBody(StrictSerializer):
     yes = serializers.BooleanField()
     source = serializers.CharField(max_length=LONGEST_LINE)  # type: ignore[assignment] # the framework takes it out
 
+    def validate(self, attrs: dict[str, Any]) -> Judged:
+        """Convert the fields to the action's input."""
+        return Judged(**attrs)
+
 
 class AnswersBody(StrictSerializer):
     """Facts that the records cannot show. If they suggest a duplicate delivery, `why_nevertheless` is required."""
@@ -105,6 +110,10 @@ class AnswersBody(StrictSerializer):
     reconciliation_was_tried = JudgedBody()
     partner_deduplicates = JudgedBody()
     why_nevertheless = serializers.CharField(required=False, allow_blank=True, max_length=LONGEST_REASON)
+
+    def validate(self, attrs: dict[str, Any]) -> Answers:
+        """Convert the fields to the action's input."""
+        return Answers(**attrs)
 
 
 @_example(
@@ -123,7 +132,7 @@ class ReplacementBody(StrictSerializer):
 
     id = RequestIdField(required=False, help_text="An idempotency key, which becomes the replacement's ID.")
     reason = serializers.CharField(max_length=LONGEST_REASON)
-    answers = AnswersBody()
+    answers = AnswersBody(required=False, help_text="Required unless the records prove that nothing was sent.")
     overwrite_agreement_ref = serializers.CharField(required=False, allow_null=True, max_length=LONGEST_LINE)
 
 

@@ -27,6 +27,7 @@ urlpatterns = [
     path("exports/<str:job_id>/events/", exports({"get": "list_events"}), name="events"),
     path("exports/<str:job_id>/cancellation-requests/", cancellation_requests, name="cancellation-requests"),
     path("exports/<str:job_id>/receipt/", exports({"get": "read_receipt"}), name="receipt"),
+    path("exports/<str:job_id>/send-now/", exports({"post": "send_now"}), name="send-now"),
     path("exports/<str:job_id>/terms/", exports({"post": "change_terms"}), name="terms"),
     path("exports/<str:job_id>/replacements/", exports({"post": "replace"}), name="replacements"),
     path("contacts/<path:external_id>/", contact, name="contact"),

@@ -103,6 +103,7 @@ GRANTS: dict[Role, dict[str, Verbs]] = {
         "tenants": insert("id slug name is_active allows_self_approval")
         | update("slug name is_active allows_self_approval"),
         "memberships": insert("user_id tenant_id") | {"DELETE": ALL},
+        "unconfirmed_accounts": insert("user_id invited_email invited_by_id") | {"DELETE": ALL},
         "invitations": insert("id email is_owner invited_by_id expires_at") | {"DELETE": ALL},
         "invitation_roles": insert("invitation_id group_id") | {"DELETE": ALL},
         "invitation_tenants": insert("invitation_id tenant_id") | {"DELETE": ALL},

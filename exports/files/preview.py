@@ -38,15 +38,16 @@ class Preview:
 
     file_name: str
     text: str
-    count: int
+    count: int | None
     is_sample: bool
     """The text shows a fictitious contact instead of real ones."""
 
 
-def preview_file(query: ContactQuery, *, show_contacts: bool) -> Preview:
+def preview_file(query: ContactQuery, *, show_contacts: bool, show_count: bool = True) -> Preview:
     """Preview a file before compression and encryption. A delta is shown as its first file.
 
-    Without `show_contacts`, or if no contact matches, the preview contains one fictitious contact.
+    Without `show_contacts`, or if no contact matches, the preview contains one fictitious contact. Without
+    `show_count`, no contacts are read, and a header or trailer shows a count of zero.
 
     Raises:
         SelectionError: The selection does not fit the tenant's fields.
@@ -54,7 +55,7 @@ def preview_file(query: ContactQuery, *, show_contacts: bool) -> Preview:
     """
     # The preview is displayed as text, so a character outside the contract's encoding must not break it.
     contract = query.contract.model_copy(update={"encoding": Encoding.UTF_8})
-    count = query.count()
+    count = query.count() if show_count else 0
     is_sample = not (show_contacts and count)
     if is_sample:
         select = sql.SQL("SELECT {} FROM ({}) contact").format(query.cells(), _compose_sample(query.fields))
@@ -66,7 +67,7 @@ def preview_file(query: ContactQuery, *, show_contacts: bool) -> Preview:
     now = datetime.now(ZoneInfo(contract.time_zone))
     name = contract.final_name(EXAMPLE_KEY, now)
     content = begin_file(contract, name, now.date(), count) + rows + end_file(contract, name, now.date(), count)
-    return Preview(name, content.decode(), count, is_sample)
+    return Preview(name, content.decode(), count if show_count else None, is_sample)
 
 
 def _compose_sample(fields: Fields) -> sql.Composed:

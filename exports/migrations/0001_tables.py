@@ -257,6 +257,24 @@ class Migration(migrations.Migration):
             options={"db_table": "invitations", "default_permissions": ()},
         ),
         migrations.CreateModel(
+            name="UnconfirmedAccount",
+            fields=[
+                (
+                    "user",
+                    models.OneToOneField(
+                        settings.AUTH_USER_MODEL,
+                        models.CASCADE,
+                        primary_key=True,
+                        related_name="unconfirmed",
+                        serialize=False,
+                    ),
+                ),
+                ("invited_email", models.EmailField(max_length=254)),
+                ("invited_by", models.ForeignKey(settings.AUTH_USER_MODEL, models.PROTECT, related_name="+")),
+            ],
+            options={"db_table": "unconfirmed_accounts", "default_permissions": ()},
+        ),
+        migrations.CreateModel(
             name="Client",
             fields=[
                 ("id", models.BigAutoField(verbose_name="ID", primary_key=True, serialize=False, auto_created=True)),

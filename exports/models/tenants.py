@@ -66,6 +66,24 @@ class Invitation(models.Model):
         return self.email
 
 
+class UnconfirmedAccount(models.Model):
+    """Marks an account that its inviter may control, because it was created from a copied invitation link.
+
+    The user has no email address until an owner confirms `invited_email`, which deletes this row.
+    """
+
+    user = models.OneToOneField(settings.AUTH_USER_MODEL, models.CASCADE, primary_key=True, related_name="unconfirmed")
+    invited_email = models.EmailField()
+    invited_by = models.ForeignKey(settings.AUTH_USER_MODEL, on_delete=models.PROTECT, related_name="+")
+
+    class Meta:
+        db_table = "unconfirmed_accounts"
+        default_permissions = ()
+
+    def __str__(self) -> str:
+        return self.invited_email
+
+
 class ClientVerb(models.TextChoices):
     """The scopes that an API client can be granted."""
 

@@ -1,4 +1,5 @@
 -- Moves: (born) → Queued as the replacement of an original, carrying its delivery key (I8) and selection (I11).
+-- A cancellation window adds a hold, whose end wakes the export again.
 -- Guard: the original is an original of this tenant, and OutcomeUnknown or Failed without having finalized.
 -- Locks: the original FOR NO KEY UPDATE: a correction of it commits first or waits, evidence of it never does;
 -- then the unique index.
@@ -17,6 +18,12 @@ request AS (
     SELECT %(job_id)s::uuid, tenant_id, %(created_by)s::text, destination_id, id, %(web_request_id)s::text,
            (SELECT c.selection_id FROM creation_requests c WHERE c.job_id = original.id)
     FROM original),
+delay AS (
+    INSERT INTO holds (id, tenant_id, job_id, cause, reason, created_by, until)
+    SELECT gen_random_uuid(), tenant_id, %(job_id)s::uuid, 'Delayed', 'Waiting for its start time.',
+           %(created_by)s::text, clock_timestamp() + make_interval(secs => %(window_seconds)s::int)
+    FROM original
+    WHERE %(window_seconds)s::int > 0),
 created AS (
     INSERT INTO export_jobs (id, tenant_id, status, version, destination_id, delivery_key, replaces_job_id,
                              created_by, replacement_reason, overwrite_agreement_ref, woken_at)

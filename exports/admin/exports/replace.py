@@ -68,6 +68,7 @@ def _replace(request: HttpRequest, job: ExportJob, form: ReplaceForm) -> HttpRes
         answers=form.get_answers(),
         overwrite_agreement_ref=form.cleaned_data["agreement"] or None,
         job_id=form.cleaned_data["request_id"],
+        from_console=True,
     )
     match action.create_replacement(replacement, using=ExportJob.objects.db):
         case Created(created) | Repeated(created):

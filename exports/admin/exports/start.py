@@ -20,12 +20,13 @@ from exports.access import actor_name
 from exports.actions import create_export as creation
 from exports.actions.create_replacement import original_of
 from exports.actions.holds import send_now
-from exports.admin.base import tenant_scope
+from exports.admin.base import current_user, tenant_scope
 from exports.admin.exports.action_page import Verb, export_url, render_busy, render_export_notice, repeat_url
 from exports.admin.exports.replace import REPLACE
 from exports.admin.exports.selections import SelectionForm, SelectionFormView, describe_selection
 from exports.admin.exports.status_text import BUSY_UNKNOWN, REUSED
 from exports.admin.forms import CONFIRMED, hidden_uuid
+from exports.admin.match_counts import authorize_count
 from exports.admin.page import Breadcrumbs, Notice, render_notice
 from exports.contracts.versions import find_contract
 from exports.errors import SelectionError
@@ -110,12 +111,15 @@ class StartExportView(SelectionFormView):
         conditions, numbers = (get_conditions(selection), selection.numbers) if selection else ([], None)
         try:
             query = ContactQuery.load(partner.tenant_id, contract, conditions, numbers)
-            preview = preview_file(query, show_contacts=self.request.user.has_perm("exports.view_contact"))
+            user = current_user(self.request)
+            withheld = authorize_count(user, query, contract)
+            preview = preview_file(query, show_contacts=user.has_perm("exports.view_contact"), show_count=not withheld)
         except SelectionError as error:
             return {"preview_error": str(error)}
         except (DatabaseError, psycopg.Error):  # the message may quote a contact
             return {"preview_error": _("There is no preview: the console cannot read the contacts.")}
-        return {"preview": preview, "contract": contract, "left_out": len(numbers) - preview.count if numbers else 0}
+        left_out = len(numbers) - preview.count if numbers and preview.count is not None else 0
+        return {"preview": preview, "contract": contract, "left_out": left_out, "withheld": withheld}
 
     def _create(self, form: StartForm, partner: Destination) -> HttpResponse:
         not_before = form.cleaned_data["not_before"]

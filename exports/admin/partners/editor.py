@@ -17,7 +17,9 @@ from pydantic import ValidationError
 
 from exports.access import actor_name
 from exports.actions.change_contract import propose_contract, store_credential
+from exports.admin.base import current_user
 from exports.admin.forms import ActForm, long_text
+from exports.admin.match_counts import authorize_count
 from exports.admin.page import reject_null_characters
 from exports.admin.partners.base import PartnerMixin, destination_url, find_public_key, version_url
 from exports.admin.partners.describe import get_label, list_changes
@@ -96,6 +98,10 @@ class EditorMixin(PartnerMixin):
         """Return the contract's selection from the tenant's contacts."""
         return ContactQuery(self.destination.tenant_id, contract, self.contact_fields)
 
+    def authorize_count(self, query: ContactQuery) -> str:
+        """Return why the user may not see the query's match count, or an empty string."""
+        return authorize_count(current_user(self.request), query, find_contract(self.destination.active_contract_id))
+
     def get_title(self) -> str:
         """Name the partner."""
         return f"Contract with {self.destination.name}"
@@ -160,7 +166,9 @@ class StepView(EditorMixin, ConsoleView):
         context: dict[str, Any] = {"total": Contact.objects.filter(tenant=self.destination.tenant).count}
         show_contacts = self.request.user.has_perm("exports.view_contact")
         try:
-            preview = preview_file(self.get_query(make_preview_contract(terms)), show_contacts=show_contacts)
+            query = self.get_query(make_preview_contract(terms))
+            context["withheld"] = self.authorize_count(query)
+            preview = preview_file(query, show_contacts=show_contacts, show_count=not context["withheld"])
         except ValidationError as error:
             path, (message, *_) = next(iter(list_problems(error).items()))
             context["problem"] = f"{get_label(path.partition('.')[0])}: {message}"
@@ -172,7 +180,9 @@ class StepView(EditorMixin, ConsoleView):
             return context | {"preview": preview, "count": preview.count}
         with suppress(ValidationError, SelectionError, OperationalError):
             conditions_only = {"filters": terms["filters"], "columns": [EXTERNAL_ID]}
-            context["count"] = self.get_query(make_preview_contract(conditions_only)).count()
+            query = self.get_query(make_preview_contract(conditions_only))
+            context["withheld"] = self.authorize_count(query)
+            context["count"] = None if context["withheld"] else query.count()
         return context
 
     def render_form(self, form: StepForm, terms: dict[str, Any], status: int = 200) -> HttpResponse:
@@ -270,8 +280,11 @@ class ReviewStep(EditorMixin, ConsoleFormView):
             }
         active = find_contract(self.destination.active_contract_id)
         contract = Contract.model_validate(self.draft.terms)
+        show_counts = not self.authorize_count(self.get_query(contract))
         return context | {
-            "effect": describe_effect(self.destination.tenant_id, active, contract, self.contact_fields),
+            "effect": describe_effect(
+                self.destination.tenant_id, active, contract, self.contact_fields, show_counts=show_counts
+            ),
             "changes": list_changes(active, dict(contract), self.contact_fields),
             "earlier": self.versions.active,
             "redirects_credential": self.versions.redirects_credential(contract.model_dump(mode="json")),

@@ -12,10 +12,12 @@ from exports.files.conditions import Fields
 from exports.files.source import ContactQuery
 
 
-def describe_effect(tenant_id: UUID, before: Contract | None, after: Contract, fields: Fields) -> str:
+def describe_effect(
+    tenant_id: UUID, before: Contract | None, after: Contract, fields: Fields, *, show_counts: bool = True
+) -> str:
     """Summarize a change against the current contacts, such as "4 → 59 contacts (55 new); adds Street, Birthday"."""
     try:
-        counts = _describe_selection(tenant_id, before, after, fields)
+        counts = _describe_selection(tenant_id, before, after, fields) if show_counts else "Counted once submitted"
     except SelectionError as error:
         counts = f"The contacts cannot be counted ({error})"
     except OperationalError:  # a statement timeout must not make approval impossible

@@ -87,6 +87,7 @@ class BaseClientView(ConsoleFormView):
         ]
 
 
+@method_decorator(reauthentication_required, name="post")
 class AddClientView(ConsoleFormView):
     """Creates a client, and continues to its first token."""
 
@@ -110,6 +111,7 @@ class AddClientView(ConsoleFormView):
         return redirect("admin:exports_client_issue", client.id)
 
 
+@method_decorator(reauthentication_required, name="post")
 class ClientView(BaseClientView):
     """Shows a client with its tokens, and edits it if the user may."""
 

@@ -6,6 +6,7 @@ from typing import Any
 
 from allauth.account.decorators import reauthentication_required
 from django.contrib import messages
+from django.contrib.auth.models import User
 from django.core.mail import send_mail
 from django.db.models import Prefetch, QuerySet
 from django.http import HttpRequest, HttpResponse
@@ -35,8 +36,9 @@ def find_invitations(scope: TenantScope) -> QuerySet[Invitation]:
     return pending.select_related("invited_by").prefetch_related("roles", tenants).order_by("email")
 
 
-def _make_link(request: HttpRequest, invitation: Invitation) -> str:
-    return public_url(request, reverse("accept_invitation", args=[team.make_invitation_token(invitation)]))
+def _make_link(request: HttpRequest, invitation: Invitation, *, is_emailed: bool = False) -> str:
+    token = team.make_invitation_token(invitation, is_emailed=is_emailed)
+    return public_url(request, reverse("accept_invitation", args=[token]))
 
 
 @method_decorator(reauthentication_required, name="post")
@@ -64,7 +66,7 @@ class InviteView(ConsoleFormView):
         return redirect("admin:team_invitation", invitation.id)
 
     def _send(self, invitation: Invitation) -> None:
-        context = {"invitation": invitation, "link": _make_link(self.request, invitation)}
+        context = {"invitation": invitation, "link": _make_link(self.request, invitation, is_emailed=True)}
         body = render_to_string("account/email/invitation.txt", context)
         try:
             send_mail(_("You are invited to Contact exports"), body, None, [invitation.email])
@@ -98,7 +100,8 @@ class InvitationView(ConsoleView):
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         """Add the invitation and its link."""
         link = _make_link(self.request, self.invitation) if self.invitation.invited_by == self.request.user else ""
-        return super().get_context_data(invitation=self.invitation, link=link, **kwargs)
+        has_account = User.objects.filter(email__iexact=self.invitation.email).exists()
+        return super().get_context_data(invitation=self.invitation, link=link, has_account=has_account, **kwargs)
 
     def post(self, request: HttpRequest, **kwargs: Any) -> HttpResponse:  # noqa: ARG002 - the framework's signature
         """Revoke the invitation."""

@@ -26,7 +26,7 @@ from exports.admin.team.forms import EmailForm, MemberForm
 from exports.admin.team.invitations import find_invitations
 from exports.admin.team.passwords import make_reset_link
 from exports.admin.views import ConsoleFormView, ConsoleView, paginate
-from exports.models import Membership
+from exports.models import Membership, UnconfirmedAccount
 from exports.queries.keyset import Keyset
 
 RECOVER_ACCOUNTS = "auth.change_user"
@@ -37,7 +37,7 @@ def find_members(scope: TenantScope) -> QuerySet[User]:
     """Return the users of the tenants in `scope`. Their prefetched memberships omit all other tenants."""
     memberships = scope.narrow(Membership.objects.select_related("tenant").order_by("tenant__name"))
     factors = Authenticator.objects.filter(user=OuterRef("id")).exclude(type=Authenticator.Type.RECOVERY_CODES)
-    users = scope.narrow(User.objects.all(), "memberships__tenant_id").distinct()
+    users = scope.narrow(User.objects.select_related("unconfirmed"), "memberships__tenant_id").distinct()
     return users.prefetch_related("groups", Prefetch("memberships", memberships)).annotate(
         has_second_factor=Exists(factors), has_sso=Exists(SocialAccount.objects.filter(user=OuterRef("id")))
     )
@@ -104,13 +104,17 @@ class MemberView(BaseMemberView):
     def form_valid(self, form: MemberForm) -> HttpResponse:
         """Save the access."""
         is_active = form.cleaned_data["is_active"]
-        team.change_access(current_user(self.request), self.member, form.access, is_active=is_active)
+        try:
+            team.change_access(current_user(self.request), self.member, form.access, is_active=is_active)
+        except team.UnconfirmedAccountError as error:
+            form.add_error(None, str(error))
+            return self.form_invalid(form)
         messages.success(self.request, _("Saved the access of {}.").format(self.member))
         return redirect("admin:team")
 
 
 class RemoveMemberView(BaseMemberView):
-    """Removes a user from the current user's tenants, whatever roles they have."""
+    """Removes a user from the current user's tenants, whatever their roles. Only an owner can remove an owner."""
 
     permission_required = "exports.delete_membership"
     title = gettext_lazy("Remove from your tenants")
@@ -137,13 +141,16 @@ class ChangeEmailView(BaseMemberView):
     permission_required = RECOVER_ACCOUNTS
     form_class = EmailForm
     title = gettext_lazy("Change email address")
+    extra_context = {"effects": [gettext_lazy("First verify that the owner of the address controls this account.")]}
+
+    def get_initial(self) -> dict[str, Any]:
+        """Suggest the invited address of an unconfirmed account."""
+        unconfirmed = UnconfirmedAccount.objects.filter(user=self.member).first()
+        return {"email": unconfirmed.invited_email} if unconfirmed else {}
 
     def form_valid(self, form: EmailForm) -> HttpResponse:
         """Save the address."""
-        email = form.cleaned_data["email"]
-        with team.lock_team():
-            User.objects.filter(id=self.member.id).update(email=email)
-            audit(self.request, "Changed email address", self.member, detail=f"{self.member.email} → {email}")
+        team.set_email(current_user(self.request), self.member, form.cleaned_data["email"])
         return redirect(self.get_cancel_url())
 
 

@@ -100,7 +100,7 @@ class AcceptInvitationView(SignupView):
 
     def get_form_kwargs(self) -> dict[str, Any]:
         """Check the link before the form is shown or validated, and suggest a username."""
-        invitation = team.get_invitation(self.kwargs["token"])
+        invitation = team.read_invitation_token(self.kwargs["token"]).invitation
         self.extra_context = {"invitation": invitation}
         return super().get_form_kwargs() | {"initial": {"username": invitation.email.partition("@")[0]}}
 

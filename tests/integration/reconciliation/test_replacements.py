@@ -122,6 +122,7 @@ def _parameters(original: ExportJob) -> dict[str, Any]:
         "created_by": decisions.RUTH,
         "replacement_reason": "x",
         "web_request_id": None,
+        "window_seconds": 0,
         "overwrite_agreement_ref": None,
     }
 

@@ -1,0 +1,81 @@
+"""Limits the match counts shown to users who lack the permission to view contacts.
+
+A count can reveal a value: "email is X and birthday is before 1980" matches either one contact or none. Hiding small
+counts would not help, because the difference between two large counts reveals the same. Counts that name a person are
+therefore withheld, and all other unapproved selections are audited and limited in number.
+"""
+
+import json
+from collections.abc import Sequence
+from datetime import timedelta
+from typing import Final
+
+from django.contrib.auth.models import User
+from django.utils import timezone
+from django.utils.crypto import salted_hmac
+from django.utils.translation import gettext as _
+
+from exports.access import actor_name
+from exports.contacts.fields import EXTERNAL_ID
+from exports.contracts.contract import Contract
+from exports.contracts.selection import Condition
+from exports.files.conditions import Fields, get_field
+from exports.files.source import ContactQuery
+from exports.models import AuditEntry
+from exports.states import FieldType
+
+MAX_SELECTIONS_PER_DAY: Final = 100
+AUDIT_ACTION: Final = "Counted contacts"
+
+_IDENTIFYING_KEYS: Final = frozenset({EXTERNAL_ID, "given_name", "family_name", "street"})
+_IDENTIFYING_TYPES: Final = frozenset({FieldType.EMAIL, FieldType.PHONE})
+
+
+def authorize_count(user: User, query: ContactQuery, approved: Contract | None) -> str:
+    """Decide whether a user may see how many contacts a query selects, and audit the count if necessary.
+
+    Args:
+        user: The user who would see the count.
+        query: The selection to count.
+        approved: The partner's active contract. Its own conditions can always be counted.
+
+    Returns:
+        A message that explains why the count is withheld, or an empty string if it may be shown.
+
+    Raises:
+        SelectionError: A condition names an unknown field.
+    """
+    conditions = [*query.contract.filters, *query.conditions]
+    unapproved = [each for each in conditions if approved is None or each not in approved.filters]
+    has_id_list = query.numbers is not None
+    if user.has_perm("exports.view_contact") or not (unapproved or has_id_list):
+        return ""
+    if any(has_id_list or _is_identifying(each, query.fields) for each in unapproved):
+        return _("Not counted: conditions on individual people need the permission to view contacts.")
+
+    detail = _describe(query, conditions)
+    since = timezone.now() - timedelta(days=1)
+    recent = AuditEntry.objects.about(user).filter(action=AUDIT_ACTION, recorded_at__gt=since)
+    if recent.filter(detail=detail).exists():
+        return ""
+    if recent.count() >= MAX_SELECTIONS_PER_DAY:
+        return _("Not counted: more than {} selections a day need the permission to view contacts.").format(
+            MAX_SELECTIONS_PER_DAY
+        )
+    AuditEntry.objects.record(actor_name(user), AUDIT_ACTION, user, detail, tenant_id=query.tenant_id)
+    return ""
+
+
+def _is_identifying(condition: Condition, fields: Fields) -> bool:
+    field = get_field(condition.field, fields)
+    return bool(condition.values) and (field.key in _IDENTIFYING_KEYS or field.type in _IDENTIFYING_TYPES)
+
+
+def _describe(query: ContactQuery, conditions: Sequence[Condition]) -> str:
+    """Return the tested fields and a keyed hash of the selection. The audit log must not contain contact values."""
+    selection = json.dumps([str(query.tenant_id), [each.model_dump(mode="json") for each in conditions], query.numbers])
+    fingerprint = salted_hmac(__name__, selection, algorithm="sha256").hexdigest()[:12]
+    criteria = [each.field for each in conditions]
+    if query.numbers is not None:
+        criteria.append(f"an ID list of length {len(query.numbers)}")
+    return f"By {', '.join(criteria)} (selection {fingerprint})."
