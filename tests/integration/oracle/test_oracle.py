@@ -1,6 +1,6 @@
 """Random histories never violate I8 or I11-I14.
 
-EXPORT_TEST_ORACLE_STEPS sets the length of the long run. EXPORT_TEST_SEED repeats a run and shrinks its failure.
+EXPORT_TEST_ORACLE_STEPS sets the length of the long run. EXPORT_TEST_SEED sets its first seed and enables shrinking.
 """
 
 import os
@@ -15,7 +15,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases="__all__")
 
 
 def test_short_run_finds_no_violation(servers: Servers) -> None:
-    counts = run_oracle(servers, steps=100, first_seed=1)
+    counts = run_oracle(servers, steps=200, first_seed=1)
     assert counts["rows"]
 
 
@@ -27,5 +27,5 @@ def test_long_run_finds_no_violation(servers: Servers) -> None:
     print(f"EXPORT_TEST_SEED={seed}")  # noqa: T201 - shown on failure
     counts = run_oracle(servers, steps=steps, first_seed=seed, shrinks=bool(given_seed))
     print(dict(counts))  # noqa: T201 - shown with -s
-    exercised = {"erasures", "notices", "removal rows", "replacements", "reconciliations", "corrections"}
+    exercised = {"erasures", "notices", "removal rows", "replacements", "reconcile", "correct"}
     assert set(+counts) >= exercised | {each.name.lower() for each in Outcome}

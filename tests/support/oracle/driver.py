@@ -24,7 +24,7 @@ from exports.contracts.contract import Contract
 from exports.credentials import Secret, encrypt
 from exports.delivery.delivery_connection import DeliveryAbortedError
 from exports.delivery.verdicts.evidence import NotPublishedReason
-from exports.files.baseline import list_choices
+from exports.files.baseline import list_choices, resend_all
 from exports.files.selections import build_selection
 from exports.models import (
     AuthorizedFile,
@@ -66,7 +66,7 @@ COLUMNS = {
 
 
 class Outcome(Enum):
-    """What happens to an export's file."""
+    """The fate of an export's file."""
 
     UNKNOWN_ARRIVED = auto()
     UNKNOWN_LOST = auto()
@@ -96,7 +96,7 @@ INTERRUPTED_AT = {
 
 @dataclass(frozen=True)
 class Servers:
-    """What all histories share: a worker, and two accounts at an SFTP server."""
+    """The worker and the two SFTP accounts that all histories share."""
 
     worker: Waking
     accounts: tuple[PartnerAccount, ...]
@@ -115,7 +115,7 @@ class Result:
 
 
 class Product:
-    """One tenant. Partners are addressed by index, and people by contact ID."""
+    """The system under test, for one tenant. Partners are addressed by index, and people by contact ID."""
 
     def __init__(self, servers: Servers) -> None:
         self.servers = servers
@@ -131,18 +131,19 @@ class Product:
         writer = csv.DictWriter(text, ("external_id", "email", "phone", "country", "notes"))
         writer.writeheader()
         writer.writerows({"external_id": person} | values for person, values in sorted(rows.items()))
-        file, mode = io.BytesIO(text.getvalue().encode()), ImportMode.FULL if is_full else ImportMode.MERGE
+        file = io.BytesIO(text.getvalue().encode())
+        mode = ImportMode.FULL if is_full else ImportMode.MERGE
         with role("api"):
             done = import_file(self.tenant.id, file, mode=mode, created_by=USER, allow_deletions=True)
-        for contact in Contact.objects.all():
-            self.numbers.setdefault(str(contact.external_id), contact.id)
+        if done.added:
+            for person, number in Contact.objects.values_list("external_id", "id"):
+                self.numbers.setdefault(str(person), number)
         return {"added": done.added, "deleted": done.deleted, "skipped": done.skipped}
 
     def delete(self, person: str) -> None:
-        """Delete a contact if it exists."""
-        if person in self.numbers:
-            with role("api"):
-                delete_contacts(self.tenant.id, [self.numbers[person]])
+        """Delete a contact."""
+        with role("api"):
+            delete_contacts(self.tenant.id, [self.numbers[person]])
 
     def search(self, text: str) -> set[str]:
         """Return the contacts that a privacy request for an ID or address would list."""
@@ -173,7 +174,7 @@ class Product:
         return contents
 
     def has_notice(self, job_id: UUID, person: str) -> bool:
-        """Whether a notice about a person covers an export, be it sent or an operator's task."""
+        """Return whether a sent or unsent notice about a person covers an export."""
         notices = PrivacyNotice.objects.filter(request__contact_ids__contains=[self.numbers[person]])
         return notices.filter(export_ids__contains=[job_id]).exists()
 
@@ -208,6 +209,11 @@ class Product:
         assert contracts.confirm(version, baseline=choice) is ContractAnswer.RECORDED
         ConnectionTest.objects.all().delete()  # the next partner poll would spend most of its time on them
 
+    def resend_all(self, index: int) -> None:
+        """Put every key of a partner's delta baseline in doubt."""
+        with role("api"):
+            resend_all(self.destinations[index].id)
+
     def _describe_connection(self, index: int) -> dict[str, Any]:
         account = self.servers.accounts[self.terms[index].account]
         ciphertext = encrypt(Secret(password=account.password), get_settings().credential_keys)
@@ -239,7 +245,8 @@ class Product:
 
     def run_export(self, index: int, job_id: UUID, outcome: Outcome) -> Result:
         """Run an export to its end, releasing any safety check, and collect the file from the partner's server."""
-        job, inbox = now_of(job_id), self._get_inbox(index)
+        job = now_of(job_id)
+        inbox = self._get_inbox(index)
         result = Result(job.delivery_key)
 
         def interrupt() -> None:
@@ -261,7 +268,8 @@ class Product:
             failpoints.disarm()
         for path in list(inbox.iterdir()):
             assert result.content is None, f"I8: one export left a second file, {path.name}"
-            result.name, result.content = path.name, path.read_bytes()
+            result.name = path.name
+            result.content = path.read_bytes()
             path.unlink()
         if outcome is Outcome.REJECTED and result.content is not None:
             self._reject(index, result.name, result.content)
@@ -271,7 +279,7 @@ class Product:
         return result
 
     def _reject(self, index: int, name: str, content: bytes) -> None:
-        """Return a file as rejected, and let the product poll for it."""
+        """Write the partner's rejection file, and run a partner poll to collect it."""
         rejection = self._get_inbox(index) / f"{name}.rejected"
         rejection.write_bytes(content)
         Destination.objects.update(visited_at=None)
@@ -287,7 +295,8 @@ class Product:
     def correct(self, job_id: UUID, *, is_delivered: bool) -> str:
         """Request a correction and return the status. The product refuses a second delivered replacement."""
         correct = decisions.correct_to_delivered if is_delivered else decisions.correct
-        result, job = correct(now_of(job_id)), now_of(job_id)
+        result = correct(now_of(job_id))
+        job = now_of(job_id)
         assert result is DecisionResult.RECORDED or job.replaces_job_id, result
         return job.status
 

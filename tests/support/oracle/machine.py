@@ -1,23 +1,20 @@
 """The oracle: applies each operation to the product and to a model, then checks I8 and I11-I14.
 
-A feature that affects what partners receive adds its operation here.
+A feature that affects what partners receive adds a method to `Oracle` and an entry to `Oracle._list_operations`.
+
+Each history draws its own subset of operations and outcomes (swarm testing), because some operations mask the faults
+of others: a resend, for example, repairs a wrong baseline.
 """
 
 from collections import Counter
+from collections.abc import Callable, Iterable
 from dataclasses import replace
-from typing import Any
+from typing import Any, TypeVar
 from uuid import UUID
 
-from hypothesis import HealthCheck, Phase, seed, settings
+from hypothesis import HealthCheck, Phase, assume, seed, settings
 from hypothesis import strategies as st
-from hypothesis.stateful import (
-    RuleBasedStateMachine,
-    initialize,
-    invariant,
-    precondition,
-    rule,
-    run_state_machine_as_test,
-)
+from hypothesis.stateful import RuleBasedStateMachine, initialize, rule, run_state_machine_as_test
 
 from tests.support.oracle.driver import Outcome, Product, Servers
 from tests.support.oracle.model import (
@@ -35,8 +32,12 @@ from tests.support.oracle.model import (
 from tests.support.oracle.partner import Export, Partner
 from tests.support.privacy import pass_retention_period, process_requests
 
-STEPS_PER_HISTORY = 40
-MAX_HISTORIES_PER_SEED = 50
+Option = TypeVar("Option")
+Operation = Callable[[], None]
+
+STEPS_PER_HISTORY = 50
+MAX_REQUESTS = 2
+"""With more privacy requests in force, most files would be empty."""
 TERMS: dict[str, tuple[Any, ...]] = {
     "is_delta": (True, True, False),
     "key": ("email", "hash", "id"),
@@ -55,18 +56,25 @@ TERMS: dict[str, tuple[Any, ...]] = {
     "quotes_all": (False, True),
     "packaging": ("none", "none", "none", "gzip", "zip", "pgp"),
 }
+"""The values of each contract term. A repeated value is drawn more often."""
+BASELINE_TERMS = ("key", "account", "folder")
+"""The terms whose changes affect a delta baseline most. Half of all changes are to one of them."""
 FIELDS = {"email": list(EMAILS), "phone": list(PHONES), "country": list(COUNTRIES), "notes": list(NOTES)}
+PARTNER_INDEXES = (0, 0, 0, 0, 1)
+"""Most faults need several operations on one partner. The second partner checks the isolation between partners."""
 
 people = st.sampled_from(IDS)
 values = st.fixed_dictionaries({key: st.sampled_from(choices) for key, choices in FIELDS.items()})
 all_terms = st.builds(Terms, **{name: st.sampled_from(choices) for name, choices in TERMS.items()})
-# Faults need several operations on one partner. The second partner shows that nothing crosses over.
-partners = st.sampled_from((0, 0, 0, 1))
-outcomes = st.sampled_from(Outcome)
 
 
 class Oracle(RuleBasedStateMachine):
-    """One tenant with two partners."""
+    """One history of a tenant with two partners.
+
+    A single rule chooses the operation, because Hypothesis cannot weight rules.
+    """
+
+    data: st.DataObject
 
     def __init__(self, servers: Servers, counts: Counter[str]) -> None:
         super().__init__()
@@ -76,21 +84,82 @@ class Oracle(RuleBasedStateMachine):
         self.partners: list[Partner] = []
         self.request_ids: dict[Request, UUID] = {}
         self.confirmed: dict[Request, set[str]] = {}
+        self.outcomes: list[Outcome] = []
+        self.disabled: list[Operation] = []
 
-    @initialize(contracts=st.tuples(all_terms, all_terms), rows=st.fixed_dictionaries(dict.fromkeys(IDS[:5], values)))
-    def start(self, contracts: tuple[Terms, Terms], rows: dict[str, Values]) -> None:
-        """Import contacts, approve two contracts and deliver a first file."""
-        self.import_contacts(rows, is_full=True)
-        for terms in contracts:
+    @initialize(data=st.data())
+    def start(self, data: st.DataObject) -> None:
+        """Choose the history's outcomes and operations, import contacts and approve two contracts."""
+        self.data = data
+        faults = [each for each in Outcome if each is not Outcome.DELIVERED and self._flip(f"allow {each.name}")]
+        assume(faults)  # This also skips the minimal example, which Hypothesis tries first with every seed.
+        self.outcomes = [Outcome.DELIVERED] * len(faults) + faults
+        optional = (self.swap_addresses, self.delete, self.lift, self.resend_all, self.run_retention)
+        self.disabled = [each for each in optional if self._flip(f"disable {each.__name__}")]
+        self._import({person: data.draw(values, person) for person in IDS[:5]}, is_full=True)
+        for _ in set(PARTNER_INDEXES):
+            terms = data.draw(all_terms, "contract")
             self.product.add_partner(terms)
             self.partners.append(Partner(terms))
-        self.deliver(0)
+
+    @rule()
+    def step(self) -> None:
+        """Apply one of the possible operations, then check the product's records."""
+        name = self._choose("operation", [each.__name__ for each in self._list_operations()])
+        getattr(self, name)()
+        self._check_records()
+        self.counts.update(["steps", name])
+
+    def _list_operations(self) -> list[Operation]:
+        """Return the operations that are enabled and possible, each repeated according to its weight."""
+        contacts = self.company.contacts
+        terms = self.partners[0].terms
+        misrecorded = self._find_exports(lambda export: export.is_misrecorded)
+        table: list[tuple[Operation, int, object]] = [
+            # operation, weight, precondition
+            (self.export, 10, True),
+            (self.change_contract, 4, True),
+            (self.import_contacts, 4, True),
+            (self.swap_addresses, 1, len(contacts) > 1),
+            (self.delete, 2, contacts),
+            (self.suppress, 2, len(self.company.requests) < MAX_REQUESTS),
+            (self.lift, 2, self.company.requests),
+            (self.resend_all, 1, terms.is_delta),
+            (self.run_retention, 2, not misrecorded),
+            (self.export_narrowed, 2, contacts and terms.has_unique_names and not terms.is_delta),
+            (self.replace_export, 3, self._find_exports(lambda export: export.is_replaceable)),
+            (self.reconcile, 3, self._find_exports(lambda export: export.is_unknown)),
+            (self.correct, 5, misrecorded),
+        ]
+        return [
+            operation
+            for operation, weight, is_possible in table
+            if is_possible and operation not in self.disabled
+            for _ in range(weight)
+        ]
+
+    def _choose(self, label: str, options: Iterable[Option]) -> Option:
+        return self.data.draw(st.sampled_from(list(options)), label)
+
+    def _flip(self, label: str) -> bool:
+        return self.data.draw(st.booleans(), label)
 
     # Contacts
 
-    @rule(rows=st.dictionaries(people, values, min_size=2), is_full=st.booleans())
-    def import_contacts(self, rows: dict[str, Values], *, is_full: bool) -> None:
+    def import_contacts(self) -> None:
         """Import a file, which may have duplicate and placeholder addresses."""
+        rows = self.data.draw(st.dictionaries(people, values, min_size=2), "rows")
+        self._import(rows, is_full=self._flip("full import"))
+
+    def swap_addresses(self) -> None:
+        """Give two contacts each other's address."""
+        contacts = self.company.contacts
+        first, second, *_ = self.data.draw(st.permutations(sorted(contacts)), "contacts")
+        pairs = (first, second), (second, first)
+        rows = {one: contacts[one] | {"email": contacts[other]["email"]} for one, other in pairs}
+        self._import(rows, is_full=False)
+
+    def _import(self, rows: dict[str, Values], *, is_full: bool) -> None:
         before = set(self.company.contacts)
         self.company.import_contacts(rows, is_full=is_full)
         after = set(self.company.contacts)
@@ -98,49 +167,39 @@ class Oracle(RuleBasedStateMachine):
         counted = self.product.import_contacts(rows, is_full=is_full)
         assert counted == expected, f"I13: the import counted {counted}, not {expected}"
 
-    @precondition(lambda self: len(self.company.contacts) > 1)
-    @rule(data=st.data())
-    def swap_addresses(self, data: st.DataObject) -> None:
-        """Give two contacts each other's address."""
-        contacts = self.company.contacts
-        first, second, *_ = data.draw(st.permutations(sorted(contacts)))
-        pairs = (first, second), (second, first)
-        rows = {one: contacts[one] | {"email": contacts[other]["email"]} for one, other in pairs}
-        self.import_contacts(rows, is_full=False)
-
-    @rule(person=people)
-    def delete(self, person: str) -> None:
+    def delete(self) -> None:
         """Delete a contact."""
+        person = self._choose("contact", sorted(self.company.contacts))
         self.company.delete([person])
         self.product.delete(person)
 
     # Privacy requests
 
-    @precondition(lambda self: len(self.company.requests) < 2)
-    @rule(text=st.sampled_from([*IDS, *list(EMAILS)[:4]]), unconfirmed=people, is_erasure=st.booleans())
-    def suppress(self, text: str, unconfirmed: str, *, is_erasure: bool) -> None:
+    def suppress(self) -> None:
         """Search for a person, and record an objection or erasure for all matches, or all but one."""
-        found, expected = self.product.search(text), self.company.search(text)
+        text = self._choose("search", [*IDS, *list(EMAILS)[:4]])
+        found = self.product.search(text)
+        expected = self.company.search(text)
         assert found == expected, f"I14: searching for {text} found {found}, not {expected}"
-        if text in IDS or EMAILS[text]:
-            confirmed = found - ({unconfirmed} - {text})
-            request = self.company.suppress(text, confirmed, is_erasure=is_erasure)
-            self.request_ids[request] = self.product.suppress(text, confirmed, is_erasure=is_erasure)
-            self.confirmed[request] = confirmed
-            for _, export in self._find_exports("only") if is_erasure else ():
-                export.only = set(export.only or ()) - confirmed
-            self.counts["erasures" if is_erasure else "objections"] += 1
+        if text not in IDS and not EMAILS[text]:
+            return
+        is_erasure = self._flip("erasure")
+        confirmed = found - ({self._choose("unconfirmed", IDS)} - {text})
+        request = self.company.suppress(text, confirmed, is_erasure=is_erasure)
+        self.request_ids[request] = self.product.suppress(text, confirmed, is_erasure=is_erasure)
+        self.confirmed[request] = confirmed
+        if is_erasure:
+            self.counts["erasures"] += 1
+            for export in self.partners[0].exports:
+                if export.only:
+                    export.only = export.only - confirmed
 
-    @precondition(lambda self: self.company.requests)
-    @rule()
     def lift(self) -> None:
         """Lift the oldest suppression."""
         self.product.lift(self.request_ids[self.company.requests.pop(0)])
 
-    @precondition(lambda self: not self._find_exports("is_misrecorded"))
-    @rule()
     def run_retention(self) -> None:
-        """Let the retention period of every export so far pass."""
+        """Age all exports past their retention period, and run the retention job."""
         pass_retention_period()
         for partner in self.partners:
             for export in partner.exports:
@@ -148,88 +207,63 @@ class Oracle(RuleBasedStateMachine):
 
     # Contracts and exports
 
-    @rule(
-        index=partners,
-        names=st.sets(st.sampled_from(list(TERMS)), min_size=1, max_size=4),
-        other=all_terms,
-        is_new_list=st.booleans(),
-    )
-    def change_contract(self, index: int, names: set[str], other: Terms, *, is_new_list: bool) -> None:
-        """Approve a contract that takes some fields from `other`."""
+    def change_contract(self) -> None:
+        """Approve a contract in which up to three terms differ."""
+        index = self._choose("partner", PARTNER_INDEXES)
         old = self.partners[index].terms
-        new = replace(old, **{name: getattr(other, name) for name in names})
-        if new != old:
-            is_new_list &= (new.account, new.folder) != (old.account, old.folder)
-            self.product.change_contract(index, new, is_new_list=is_new_list)
-            self.partners[index].change_terms(new, is_new_list=is_new_list)
-            self.counts["contract changes"] += 1
+        changes = {}
+        for _ in range(self._choose("number of changes", (1, 1, 2, 3))):
+            name = self.data.draw(st.sampled_from(BASELINE_TERMS) | st.sampled_from(list(TERMS)), "term")
+            changes[name] = self._choose(name, [each for each in TERMS[name] if each != getattr(old, name)])
+        new = replace(old, **changes)
+        is_new_list = (new.account, new.folder) != (old.account, old.folder) and self._flip("new list")
+        self.product.change_contract(index, new, is_new_list=is_new_list)
+        self.partners[index].change_terms(new, is_new_list=is_new_list)
 
-    @rule(index=partners, key=st.sampled_from(TERMS["key"]), account=st.sampled_from(TERMS["account"]))
-    def change_key_or_account(self, index: int, key: str, account: int) -> None:
-        """Make the contract changes that affect a baseline most, and deliver a file under the new contract."""
-        self.change_contract(index, {"key", "account"}, Terms(key=key, account=account), is_new_list=True)
-        self.deliver(index)
+    def resend_all(self) -> None:
+        """Request that the first partner's next delta contains all contacts."""
+        self.product.resend_all(0)
 
-    @rule(index=partners)
-    def deliver(self, index: int) -> None:
-        """Run an export that succeeds, which is when convergence can be checked."""
-        self.export(index, Outcome.DELIVERED)
+    def export(self) -> None:
+        """Run an export of the contract's whole selection."""
+        index = self._choose("partner", PARTNER_INDEXES)
+        self._run(index, self.product.create_export(index))
 
-    @rule(rows=st.dictionaries(people, values, min_size=3), tries=st.lists(outcomes, min_size=1, max_size=2))
-    def import_and_export(self, rows: dict[str, Values], tries: list[Outcome]) -> None:
-        """Send fresh changes with any outcomes, then deliver a file, which must make up for them."""
-        self.import_contacts(rows, is_full=True)
-        for outcome in (*tries, Outcome.DELIVERED):
-            self.export(0, outcome)
-
-    @rule(index=partners, outcome=outcomes)
-    def export(self, index: int, outcome: Outcome) -> None:
-        """Run an export with any outcome."""
-        self._run(index, self.product.create_export(index), outcome)
-
-    @precondition(lambda self: self.partners[0].terms.has_unique_names and not self.partners[0].terms.is_delta)
-    @rule(only=st.sets(people, min_size=1), outcome=outcomes)
-    def export_narrowed(self, only: set[str], outcome: Outcome) -> None:
+    def export_narrowed(self) -> None:
         """Run an export for a list of IDs."""
-        if known := only & self.company.contacts.keys():
-            self._run(0, self.product.create_export(0, known), outcome, known)
-            self.counts["narrowed exports"] += 1
+        only = self.data.draw(st.sets(st.sampled_from(sorted(self.company.contacts)), min_size=1), "IDs")
+        self._run(0, self.product.create_export(0, only), only)
 
-    @precondition(lambda self: self._find_exports("is_replaceable"))
-    @rule(data=st.data(), outcome=outcomes)
-    def replace_export(self, data: st.DataObject, outcome: Outcome) -> None:
+    def replace_export(self) -> None:
         """Request a replacement, and run it unless the product refuses."""
-        index, export = data.draw(st.sampled_from(self._find_exports("is_replaceable")))
+        index, export = self._choose("export", self._find_exports(lambda export: export.is_replaceable))
         if job_id := self.product.create_replacement(export.id):
-            self._run(index, job_id, outcome, export.only)
+            self._run(index, job_id, export.only)
             self.counts["replacements"] += 1
 
-    @precondition(lambda self: self._find_exports("is_unknown"))
-    @rule(data=st.data(), is_mistaken=st.booleans())
-    def reconcile(self, data: st.DataObject, *, is_mistaken: bool) -> None:
-        """Reconcile an unknown outcome, rightly or wrongly."""
-        _, export = data.draw(st.sampled_from(self._find_exports("is_unknown")))
-        export.status = self.product.reconcile(export.id, is_delivered=export.has_arrived != is_mistaken)
-        self.counts["reconciliations"] += 1
+    def reconcile(self) -> None:
+        """Reconcile an unknown outcome, correctly or incorrectly."""
+        _, export = self._choose("export", self._find_exports(lambda export: export.is_unknown))
+        export.status = self.product.reconcile(export.id, is_delivered=self._flip("delivered"))
 
-    @precondition(lambda self: self._find_exports("is_misrecorded"))
-    @rule(data=st.data())
-    def correct(self, data: st.DataObject) -> None:
-        """Correct a wrong record."""
-        _, export = data.draw(st.sampled_from(self._find_exports("is_misrecorded")))
+    def correct(self) -> None:
+        """Correct an export whose recorded status is wrong."""
+        _, export = self._choose("export", self._find_exports(lambda export: export.is_misrecorded))
         export.status = self.product.correct(export.id, is_delivered=export.has_arrived)
         export.is_corrected = True
-        self.counts["corrections"] += 1
 
-    def _find_exports(self, condition: str) -> list[tuple[int, Export]]:
+    def _find_exports(self, condition: Callable[[Export], bool]) -> list[tuple[int, Export]]:
+        """Return the unexpired exports that meet a condition, each with its partner's index."""
         return [
             (index, export)
             for index, partner in enumerate(self.partners)
             for export in reversed(partner.exports)
-            if getattr(export, condition) and not export.is_expired
+            if condition(export) and not export.is_expired
         ]
 
-    def _run(self, index: int, job_id: UUID, outcome: Outcome, only: set[str] | None = None) -> None:
+    def _run(self, index: int, job_id: UUID, only: set[str] | None = None) -> None:
+        """Run an export with a random outcome, and check its file and its status."""
+        outcome = self._choose("outcome", self.outcomes)
         partner = self.partners[index]
         if outcome is Outcome.REJECTED and not partner.terms.may_reject:
             outcome = Outcome.DELIVERED
@@ -248,22 +282,21 @@ class Oracle(RuleBasedStateMachine):
             assert result.status == outcome.status, f"I14: {outcome} was recorded as {result.status}"
             assert matching or result.was_held, "I13: an empty selection was sent without a release"
             assert result.left_out == matching - len(selection), f"I13: {result.left_out} rows counted as left out"
-            export.rows, removed = partner.check_content(result.content, selection)
+            export.rows, export.removed = partner.check_content(result.content, selection)
             export.has_arrived = outcome.arrives
             if outcome.arrives and not partner.check_name(export, result.name) and outcome is not Outcome.REJECTED:
-                partner.apply(export, removed)
+                partner.apply(export)
                 partner.check_convergence(selection)
-            self.counts.update({"rows": len(export.rows), "removal rows": len(removed)})
+            self.counts.update({"rows": len(export.rows), "removal rows": len(export.removed)})
         self.counts[outcome.name.lower()] += 1
         partner.exports.append(export)
 
     # After every step
 
-    @invariant()
-    def check_records(self) -> None:
+    def _check_records(self) -> None:
         """Process privacy requests, then compare notices and disclosure records with what was sent."""
-        self.counts["steps"] += 1
-        process_requests()
+        if self.request_ids:
+            process_requests()
         disclosures = self.product.get_disclosures()
         for index, partner in enumerate(self.partners):
             self._check_notices(index, partner)
@@ -295,20 +328,28 @@ class Oracle(RuleBasedStateMachine):
 def run_oracle(servers: Servers, *, steps: int, first_seed: int, shrinks: bool = False) -> Counter[str]:
     """Run at least `steps` steps and return how often each operation took effect.
 
+    Each history has its own seed, counting up from `first_seed`, so that a failing history can be repeated alone.
+    With several examples per seed, Hypothesis would spend most of its time on near-copies of one history.
+
     Raises:
         AssertionError: An invariant was violated. The message begins with its number; the notes list the steps.
     """
     counts: Counter[str] = Counter()
     options = settings(
-        max_examples=min(MAX_HISTORIES_PER_SEED, 2 + steps // STEPS_PER_HISTORY),
+        max_examples=1,
         stateful_step_count=STEPS_PER_HISTORY,
         phases=(Phase.generate, Phase.shrink) if shrinks else (Phase.generate,),
         database=None,
         report_multiple_bugs=False,
         suppress_health_check=list(HealthCheck),
     )
-    batch = first_seed
+    history_seed = first_seed
     while counts["steps"] < steps:
-        run_state_machine_as_test(seed(batch)(lambda: Oracle(servers, counts)), settings=options)  # type: ignore[arg-type]
-        batch += 1
+        factory: Any = seed(history_seed)(lambda: Oracle(servers, counts))
+        try:
+            run_state_machine_as_test(factory, settings=options)
+        except Exception as error:
+            error.add_note(f"Repeat this history with EXPORT_TEST_SEED={history_seed}")
+            raise
+        history_seed += 1
     return counts

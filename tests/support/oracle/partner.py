@@ -19,7 +19,7 @@ PUBLIC_KEY = str(PRIVATE_KEY.extract_certificate())
 
 @dataclass(eq=False)
 class Export:
-    """The truth about one export, beside the status that the product recorded."""
+    """The model's record of one export: its actual content and fate, and the status that the product recorded."""
 
     id: UUID
     delivery_key: str
@@ -27,11 +27,18 @@ class Export:
     status: str
     rows: dict[str, Row] = field(default_factory=dict)
     """The data rows that left the company, by person."""
+    removed: set[str] = field(default_factory=set)
+    """The keys of the removal rows."""
     only: set[str] | None = None
     """The ID list of a narrowed export."""
     has_arrived: bool = False
     is_corrected: bool = False
     is_expired: bool = False
+
+    @property
+    def keys(self) -> set[str]:
+        """The keys of all data rows and removal rows."""
+        return self.removed | {row[self.terms.key] for row in self.rows.values()}
 
     @property
     def counts_as_received(self) -> bool:
@@ -126,11 +133,11 @@ class Partner:
         assert not removed & {row[self.terms.key] for row in selection.values()}, "I12: a selected key was removed"
         return rows, removed
 
-    def apply(self, export: Export, removed: set[str]) -> None:
+    def apply(self, export: Export) -> None:
         """Replace the list with a full file, or update it with a delta or a narrowed file."""
         if not self.terms.is_delta and export.only is None:
             self.held = {}
-        self.held = {key: entry for key, entry in self.held.items() if key not in removed}
+        self.held = {key: entry for key, entry in self.held.items() if key not in export.removed}
         for person, row in export.rows.items():
             self.held[row[self.terms.key] if self.terms.is_delta else person] = person, row
 
@@ -139,13 +146,13 @@ class Partner:
         if not self.terms.is_delta:
             assert self.held.keys() >= selection.keys(), f"I12: the partner lacks some of {selection}"
             return
-        if any(each.is_misrecorded for each in self.exports):
-            return  # a delta can only be as right as the records that it builds on
+        # The keys of a file with a wrong status cannot converge until that status is corrected.
+        exempt = {key for each in self.exports if each.is_misrecorded for key in each.keys}
         rows = [row for _, row in self.held.values()]
-        missing = [row for row in selection.values() if row not in rows]
+        missing = [row for row in selection.values() if row not in rows and row[self.terms.key] not in exempt]
         assert not missing, f"I12: the partner lacks {missing} and holds {rows}"
         if self.terms.has_removals:
-            surplus = [key for key, (_, row) in self.held.items() if row not in selection.values()]
+            surplus = {key for key, (_, row) in self.held.items() if row not in selection.values()} - exempt
             stale = [key for key in surplus if not self._was_sent({self.terms.key: key}) & self.excused]
             assert not stale, f"I12: the partner still holds {stale}"
 
