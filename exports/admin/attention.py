@@ -13,17 +13,16 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext
 
 from exports.access import TenantScope
-from exports.admin.base import TENANT_FIELD, per_request, selected_scope
+from exports.admin.access import TENANT_FIELD, per_request, selected_scope
 from exports.admin.contacts.imports import list_import_problems
 from exports.admin.exports.action_page import export_url
-from exports.admin.exports.status_text import label_hold
 from exports.admin.exports.summaries import build_rows
 from exports.admin.formats import format_count
-from exports.admin.page import AttentionItem
 from exports.admin.privacy.requests import list_failed_notices
+from exports.admin.status_text import label_hold
 from exports.admin.system.health import find_outages
 from exports.admin.system.rewinds import list_open_rewind
-from exports.admin.views import ConsoleView
+from exports.admin.views import AttentionItem, ConsoleView
 from exports.contracts.pgp import find_expiry
 from exports.models import Destination, ExportJob, Hold
 from exports.queries.attention import (

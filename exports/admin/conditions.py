@@ -1,4 +1,4 @@
-"""The formset for typed conditions. Render it with admin/exports/conditions.html."""
+"""The formset for typed conditions. Render it with components/conditions.html."""
 
 import csv
 from contextlib import suppress
@@ -6,7 +6,7 @@ from typing import Any
 
 from django import forms
 
-from exports.admin.partners.describe import OPERATOR_LABELS, join_values
+from exports.admin.contract_text import OPERATOR_LABELS, join_values
 from exports.admin.rows import Row, RowForm, TypedSelect, make_formset
 from exports.contracts.selection import MAX_CONDITIONS, Condition, Operator
 from exports.files.conditions import OPERATORS, compose_condition

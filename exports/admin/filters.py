@@ -10,23 +10,23 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from exports.admin.base import tenant_scope
+from exports.admin.access import tenant_scope
 from exports.models import Tenant
 from exports.states import EventKind
 
-MOST_CHOICES = 50
+MAX_CHOICES = 50
 """Choices that a person can still read; what is beyond it is chosen from its own page."""
 
 Choices = list[tuple[str, Any]]
 
 
-def exports_of(request: HttpRequest, **chosen: object) -> list[tuple[str, str]]:
+def export_list_links(request: HttpRequest, **chosen: object) -> list[tuple[str, str]]:
     """Return the way to the exports that a filter keeps, for whoever may see exports."""
     address = f"{reverse('admin:exports_exportjob_changelist')}?{urlencode(chosen)}"
     return [(_("Its exports"), address)] if request.user.has_perm("exports.view_exportjob") else []
 
 
-class ChosenFilter(SimpleListFilter):
+class ChoiceFilter(SimpleListFilter):
     """A single-choice filter. A value in the URL that is not offered is still applied and shown as selected."""
 
     def __init__(self, request: HttpRequest, params: dict[str, list[str]], model: Any, model_admin: Any) -> None:
@@ -53,7 +53,7 @@ class ChosenFilter(SimpleListFilter):
         return rows.filter(**{str(self.parameter_name): value})
 
 
-class TenantFilter(ChosenFilter):
+class TenantFilter(ChoiceFilter):
     """By tenant; shown only to people who see more than one."""
 
     title = gettext_lazy("tenant")
@@ -61,7 +61,7 @@ class TenantFilter(ChosenFilter):
 
     def choices_for(self, request: HttpRequest) -> Choices:
         """Offer the tenants in scope."""
-        tenants = tenant_scope(request).narrow(Tenant.objects.all(), "id").order_by("slug")[:MOST_CHOICES]
+        tenants = tenant_scope(request).narrow(Tenant.objects.all(), "id").order_by("slug")[:MAX_CHOICES]
         return [(tenant.slug, tenant.name) for tenant in tenants]
 
     def has_output(self) -> bool:
@@ -74,7 +74,7 @@ class TenantFilter(ChosenFilter):
         return rows.filter(tenant_id=tenant_id) if tenant_id else rows.none()
 
 
-class KindFilter(ChosenFilter):
+class KindFilter(ChoiceFilter):
     """By what kind of event it is."""
 
     title = gettext_lazy("kind")
@@ -85,7 +85,7 @@ class KindFilter(ChosenFilter):
         return [(kind.value, kind.value) for kind in EventKind]
 
 
-class OpenHoldFilter(ChosenFilter):
+class OpenHoldFilter(ChoiceFilter):
     """By whether a hold still holds."""
 
     title = gettext_lazy("state")

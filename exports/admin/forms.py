@@ -1,10 +1,12 @@
 """The base form and field factories of console actions."""
 
+from datetime import date, datetime, time
 from enum import Enum, auto
 from typing import Any
 
 from django import forms
 from django.core.exceptions import ValidationError
+from django.db.models import Q
 from django.forms.boundfield import BoundField
 from django.forms.models import ModelChoiceIterator
 from django.http import HttpRequest, QueryDict
@@ -15,15 +17,15 @@ from django.utils.translation import gettext_lazy
 from exports.ids import validate_request_id
 from exports.models import Destination
 
-LONGEST_REASON = 2_000
+MAX_REASON_LENGTH = 2_000
 """Characters; a reason is read by people in a timeline, not a document."""
-LONGEST_LINE = 255
+MAX_LINE_LENGTH = 255
 """Characters of a reference or a source somebody types into one line."""
-MOST_CHOICES = 500
+MAX_CHOICES = 500
 """Destinations in one list to choose from."""
 CONFIRMED, CHANGE = "confirmed", "change"
 """Names of the buttons of the page on which answers are checked."""
-LOST = gettext_lazy("This page is incomplete. Load it again; nothing was done.")
+INCOMPLETE_FORM = gettext_lazy("This page is incomplete. Load it again; nothing was done.")
 
 
 class FormStep(Enum):
@@ -34,7 +36,7 @@ class FormStep(Enum):
     ACT = auto()
 
 
-class ActForm(forms.Form):
+class ActionForm(forms.Form):
     """An action's form. It is validated on the server only, so that all errors appear in one summary."""
 
     use_required_attribute = False
@@ -57,7 +59,7 @@ class _FirstChoices(ModelChoiceIterator):  # type: ignore[type-arg] # generic to
 
     def __init__(self, field: Any) -> None:
         super().__init__(field)
-        self.queryset = field.queryset[:MOST_CHOICES]
+        self.queryset = field.queryset[:MAX_CHOICES]
 
 
 class DestinationField(forms.ModelChoiceField):  # type: ignore[type-arg] # the same
@@ -76,7 +78,7 @@ def posted_data(request: HttpRequest) -> QueryDict | None:
     return request.POST if request.method == "POST" else None
 
 
-def current_step(request: HttpRequest, form: ActForm) -> FormStep:
+def current_step(request: HttpRequest, form: ActionForm) -> FormStep:
     """Tell what a request asks for: to fill the form in, to check the answers, or to act on them."""
     if request.method != "POST" or CHANGE in request.POST or not form.is_valid():
         return FormStep.FILL_IN
@@ -89,7 +91,7 @@ def long_text(
     """Return a field for a few sentences."""
     widget = forms.Textarea({"rows": rows, "cols": 60})
     return forms.CharField(
-        label=label, required=required, help_text=help_text, max_length=LONGEST_REASON, widget=widget, **named
+        label=label, required=required, help_text=help_text, max_length=MAX_REASON_LENGTH, widget=widget, **named
     )
 
 
@@ -97,7 +99,7 @@ def short_text(label: Any, *, required: bool = True, help_text: Any = "", **name
     """Return a field for one line."""
     widget = forms.TextInput({"size": 50, "autocomplete": "off"})
     return forms.CharField(
-        label=label, required=required, help_text=help_text, max_length=LONGEST_LINE, widget=widget, **named
+        label=label, required=required, help_text=help_text, max_length=MAX_LINE_LENGTH, widget=widget, **named
     )
 
 
@@ -127,7 +129,9 @@ def _check_past(at: Any) -> None:
 def hidden_uuid() -> forms.UUIDField:
     """Return the field that carries the id of a request from the page to the act."""
     return forms.UUIDField(
-        widget=forms.HiddenInput(), validators=[validate_request_id], error_messages={"required": LOST, "invalid": LOST}
+        widget=forms.HiddenInput(),
+        validators=[validate_request_id],
+        error_messages={"required": INCOMPLETE_FORM, "invalid": INCOMPLETE_FORM},
     )
 
 
@@ -137,3 +141,26 @@ def _read(field: BoundField, value: Any) -> str:
     if value in (None, ""):
         return "—"
     return f"{timezone.localtime(value):%Y-%m-%d %H:%M}" if hasattr(value, "strftime") else str(value)
+
+
+class DateRangeForm(forms.Form):
+    """An optional range of days in the user's time zone. Both ends are inclusive."""
+
+    start = forms.DateField(label=gettext_lazy("From"), required=False, widget=forms.DateInput({"type": "date"}))
+    end = forms.DateField(label=gettext_lazy("To"), required=False, widget=forms.DateInput({"type": "date"}))
+
+    def clean_end(self) -> date | None:
+        """Reject a range that ends before it starts."""
+        end: date | None = self.cleaned_data["end"]
+        if end and end < (self.cleaned_data.get("start") or end):
+            raise forms.ValidationError(_("The end date is before the start date."))
+        return end
+
+    def get_range(self, column: str) -> Q:
+        """Return the condition that a timestamp column lies within the range."""
+        condition, zone = Q(), timezone.get_current_timezone()
+        if start := self.cleaned_data["start"]:
+            condition &= Q(**{f"{column}__gte": datetime.combine(start, time.min, zone)})
+        if end := self.cleaned_data["end"]:
+            condition &= Q(**{f"{column}__lte": datetime.combine(end, time.max, zone)})
+        return condition

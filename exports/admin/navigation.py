@@ -10,7 +10,7 @@ from django.utils.http import url_has_allowed_host_and_scheme
 from django.utils.translation import gettext_lazy as _
 from django.views.decorators.http import require_POST
 
-from exports.admin.base import TENANT_FIELD, available_tenants, selected_tenant
+from exports.admin.access import TENANT_FIELD, available_tenants, selected_tenant
 
 
 @dataclass(frozen=True, slots=True)

@@ -14,8 +14,8 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from exports.access import TenantScope
+from exports.admin.access import selected_scope
 from exports.admin.attention import count_items, list_items
-from exports.admin.base import selected_scope
 from exports.admin.exports.filter_form import IN_PROGRESS
 from exports.models import AuthorizedFile, Contact, ContactStore, Destination, ExportJob, Schedule
 from exports.states import Status

@@ -19,20 +19,20 @@ from django.utils.translation import gettext, gettext_lazy
 from django.views.generic import RedirectView
 
 from exports import models
+from exports.admin.access import TenantRequiredError
 from exports.admin.attention import AttentionView, forget_item_count, format_item_count
-from exports.admin.base import ConsoleAdmin, TenantRequiredError
 from exports.admin.contacts.urls import contact_urls
-from exports.admin.exports.action_page import register_verb
+from exports.admin.exports.action_page import register_action
 from exports.admin.exports.cancel import CANCEL
 from exports.admin.exports.change_terms import TERMS
 from exports.admin.exports.changelist import ExportJobAdmin
 from exports.admin.exports.dismiss import SET_ASIDE
 from exports.admin.exports.replace import REPLACE
 from exports.admin.exports.start import RUN_AGAIN, SEND_NOW
+from exports.admin.lists import ConsoleAdmin
 from exports.admin.navigation import build_sidebar, switch_tenant
 from exports.admin.notifications.pages import SubscriptionAdmin
 from exports.admin.overview import overview_context
-from exports.admin.page import reject_null_characters, render_page
 from exports.admin.partners import pages as partners
 from exports.admin.privacy.urls import get_privacy_urls
 from exports.admin.schedules.pages import ScheduleAdmin
@@ -49,6 +49,7 @@ from exports.admin.team.authentication import has_second_factor
 from exports.admin.team.clients import ClientAdmin
 from exports.admin.team.tenants import TenantAdmin
 from exports.admin.team.urls import team_urls
+from exports.admin.views import reject_null_characters, render_page
 from exports.models import Hold
 from exports.queries.evidence_text import name_actor
 from exports.states import HoldCause
@@ -85,7 +86,7 @@ class ConsoleSite(AdminSite):
     def __init__(self, name: str = "admin") -> None:
         super().__init__(name)
         for verb in (CANCEL, TERMS, REPLACE, RUN_AGAIN, SEND_NOW, SET_ASIDE):
-            register_verb(verb)
+            register_action(verb)
         for model, page in PAGES.items():
             self.register(model, page)
 

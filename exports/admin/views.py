@@ -1,25 +1,78 @@
 """Base classes of console pages. Route them through `AdminSite.admin_view()`, which authenticates the user."""
 
+from dataclasses import dataclass
+from datetime import datetime
 from functools import cached_property
 from typing import Any
 
 from django.contrib import admin
 from django.contrib.auth.mixins import PermissionRequiredMixin
 from django.core.exceptions import BadRequest
-from django.db.models import QuerySet
-from django.http import HttpRequest, HttpResponse
+from django.http import HttpRequest, HttpResponse, QueryDict
+from django.template.response import TemplateResponse
 from django.urls import reverse
 from django.utils.functional import Promise
+from django.utils.safestring import SafeString
 from django.utils.translation import gettext_lazy
 from django.views.generic import FormView, TemplateView
 from django.views.generic.base import ContextMixin
 
-from exports.admin.base import CURSOR_VAR, current_tenant
-from exports.admin.page import Breadcrumbs
+from exports.admin.access import current_tenant
 from exports.models import Tenant
-from exports.queries.keyset import BadCursor, Keyset, Page
 
-PAGE_SIZE = 50
+REFRESH_HEADER = "X-Refresh"
+"""The header by which a page's own script asks for the page again: nobody did anything."""
+Breadcrumbs = list[tuple[str, str]]
+"""Names and addresses from the overview down to a page's parent."""
+
+
+@dataclass(frozen=True, slots=True)
+class Notice:
+    """What an act came to: its tone (a class of the style sheet), one sentence, what to know besides, and links."""
+
+    tone: str
+    sentence: str | SafeString
+    notes: tuple[str | SafeString, ...] = ()
+    links: tuple[tuple[str, str], ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class AttentionItem:
+    """One row of "Needs attention".
+
+    `tone` and `label` form the badge, `subject` names the affected partner or object, and `summary` gives the reason
+    in one line. `action` labels a button that leads to `url`, which the user must be allowed to open.
+    """
+
+    tone: str
+    label: str
+    subject: str
+    summary: str
+    since: datetime | None
+    action: str
+    url: str
+    subject_url: str = ""
+
+
+def reject_null_characters(fields: QueryDict) -> None:
+    """Raise BadRequest for a null character: no stored text has one, and the database takes none as a question."""
+    if any("\0" in value for _, values in fields.lists() for value in values):
+        raise BadRequest("a null character in an address or a filter")
+
+
+def render_page(
+    request: HttpRequest, template: str, title: str, breadcrumbs: Breadcrumbs, *, status: int = 200, **context: Any
+) -> TemplateResponse:
+    """Return a page in the console's frame."""
+    frame = {**admin.site.each_context(request), "title": title, "breadcrumbs": breadcrumbs, **context}
+    return TemplateResponse(request, template, frame, status=status)
+
+
+def render_notice(
+    request: HttpRequest, title: str, breadcrumbs: Breadcrumbs, notice: Notice, *, status: int
+) -> TemplateResponse:
+    """Return a page that only says what an act came to."""
+    return render_page(request, "admin/exports/notice.html", title, breadcrumbs, status=status, notice=notice)
 
 
 class ConsoleMixin(PermissionRequiredMixin, ContextMixin):
@@ -71,11 +124,3 @@ class ConsoleFormView(ConsoleMixin, FormView):  # type: ignore[type-arg] # gener
     def form_invalid(self, form: Any) -> HttpResponse:
         """Show the form with its errors, with status 400."""
         return self.render_to_response(self.get_context_data(form=form), status=400)
-
-
-def paginate(request: HttpRequest, rows: QuerySet[Any], keyset: Keyset, size: int = PAGE_SIZE) -> Page:
-    """Return the requested page of `rows`, for `{% pagination page %}`. An invalid cursor raises BadRequest."""
-    try:
-        return keyset.page(rows, size, request.GET.get(CURSOR_VAR))
-    except BadCursor as error:
-        raise BadRequest(str(error)) from error

@@ -17,7 +17,7 @@ from exports.api.strict import IdField, PageQuery, RequestIdField, StrictSeriali
 from exports.contracts.versions import find_contract
 from exports.models import CancellationRequest, Destination, ExportAttemptEvent, ExportJob
 from exports.queries.evidence_text import failure_detail
-from exports.queries.holds import HoldInForce, Scope, find_hold, find_holds
+from exports.queries.holds import ActiveHold, Scope, find_hold, find_holds
 from exports.queries.summaries import SelectionSerializer, attach_summaries
 from exports.states import CancellationOutcome, FeedKind, Status
 
@@ -146,7 +146,7 @@ class ListQuery(PageQuery):
     since = serializers.DateTimeField(required=False, help_text="Created at or after this time.")
 
 
-class HeldSerializer(serializers.Serializer[HoldInForce]):
+class HeldSerializer(serializers.Serializer[ActiveHold]):
     """Why a queued export waits, or the server's error while a delivery is being retried."""
 
     scope = serializers.ChoiceField(choices=[scope.value for scope in Scope])
@@ -156,7 +156,7 @@ class HeldSerializer(serializers.Serializer[HoldInForce]):
     )
     until = serializers.DateTimeField(allow_null=True)
 
-    def to_representation(self, instance: HoldInForce) -> dict[str, Any]:
+    def to_representation(self, instance: ActiveHold) -> dict[str, Any]:
         """Omit the reason of a global hold, which may mention other tenants."""
         shown = super().to_representation(instance)
         return shown | {"reason": None} if instance.scope is Scope.EVERYTHING else shown
@@ -198,7 +198,7 @@ class ExportSerializer(serializers.ModelSerializer[ExportJob]):
     @extend_schema_field(HeldSerializer(allow_null=True))
     def get_held(self, job: ExportJob) -> dict[str, Any] | None:
         """Return the export's hold, or null."""
-        held: HoldInForce | None = self.context["held"].get(job.id)
+        held: ActiveHold | None = self.context["held"].get(job.id)
         return None if held is None else HeldSerializer(held).data
 
 

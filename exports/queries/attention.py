@@ -25,7 +25,7 @@ from exports.models import (
 )
 from exports.queries.evidence_text import contradicts
 from exports.queries.exports import any_of, visible_exports
-from exports.queries.holds import HoldInForce, find_holds
+from exports.queries.holds import ActiveHold, find_holds
 from exports.states import EventKind, HoldCause, Status
 
 MOST_EXPORTS = 5_000
@@ -117,7 +117,7 @@ class Waiting:
     destination: Destination
     count: int
     since: datetime
-    held: HoldInForce | None
+    held: ActiveHold | None
 
 
 def find_waiting(scope: TenantScope) -> list[Waiting]:

@@ -103,9 +103,11 @@ def failure_detail(job: ExportJob, history: History | None = None) -> str:
     cause = _find_cause(history)
     if job.status == Status.OUTCOME_UNKNOWN:
         return f"{cause} " + _("Ask the partner whether {} arrived.").format(history.name_at_partner)
-    move = history.last_move
-    if move is not None and is_persons(move):
-        return _("{} recorded that it did not arrive: {}.").format(name_actor(move.observed_by), reference_of(move))
+    move = history.last_transition
+    if move is not None and is_user_decision(move):
+        return _("{} recorded that it did not arrive: {}.").format(
+            name_actor(move.observed_by), get_decision_reference(move)
+        )
     match FailureReason(str(job.failure_reason)):
         case FailureReason.BUILD_FAILED:
             cause_text = make_printable(move.detail or "") if move is not None and move.kind == EventKind.FAILED else ""
@@ -130,7 +132,7 @@ def failure_detail(job: ExportJob, history: History | None = None) -> str:
 
 def summarize_failure(history: History) -> str:
     """Return only the cause of a Failed or OutcomeUnknown export, for lists."""
-    job, move = history.job, history.last_move
+    job, move = history.job, history.last_transition
     if job.status == Status.OUTCOME_UNKNOWN:
         return _find_cause(history)
     if job.failure_reason == FailureReason.BUILD_FAILED and move is not None and move.detail:
@@ -141,7 +143,7 @@ def summarize_failure(history: History) -> str:
 
 def describe_contradiction(history: History) -> str:
     """Describe the first evidence that was recorded after the outcome and contradicts it, or return an empty string."""
-    move = history.last_move
+    move = history.last_transition
     for event in history.events:
         record = history.evidence.get(event.id)
         if record and move and event.id > move.id and contradicts(history.job, event, record):
@@ -151,8 +153,8 @@ def describe_contradiction(history: History) -> str:
 
 def _find_cause(history: History) -> str:
     """Return the attempt's last error, quoting the server's message if there is one."""
-    records = [history.evidence[event.id] for event in history.of_attempt if event.id in history.evidence]
-    was_recovered = any(event.kind == EventKind.RESOLVED_BY_RECOVERY for event in history.of_attempt)
+    records = [history.evidence[event.id] for event in history.attempt_events if event.id in history.evidence]
+    was_recovered = any(event.kind == EventKind.RESOLVED_BY_RECOVERY for event in history.attempt_events)
     if was_recovered and not any(isinstance(record, seen.Published | seen.NotPublished) for record in records):
         return _("Our worker was lost during the delivery.")
     for record in reversed(records):
@@ -174,23 +176,23 @@ def _find_cause(history: History) -> str:
 
 def describe_proof(history: History) -> str:
     """Return how we know that a delivered export arrived."""
-    move = history.last_move
+    move = history.last_transition
     if move is None:
         return ""
-    if is_persons(move):
-        return _("{} confirmed it: {}.").format(name_actor(move.observed_by), reference_of(move))
+    if is_user_decision(move):
+        return _("{} confirmed it: {}.").format(name_actor(move.observed_by), get_decision_reference(move))
     if move.kind == EventKind.RECONCILED:
         return _("The partner acknowledged it.")
     reason = (move.detail or "").partition(": ")[2]
     return make_printable(_(reason)) if reason else ""
 
 
-def is_persons(event: ExportAttemptEvent) -> bool:
+def is_user_decision(event: ExportAttemptEvent) -> bool:
     """Whether a person decided this, and not a worker or the acknowledgment rule."""
     return event.kind in {EventKind.RECONCILED, EventKind.CORRECTED} and (event.observed_by or "").startswith("user:")
 
 
-def reference_of(event: ExportAttemptEvent) -> str:
+def get_decision_reference(event: ExportAttemptEvent) -> str:
     """Return what a person's decision rests on: its detail reads "STATUS: REFERENCE; REASON"."""
     return make_printable((event.detail or "").partition(": ")[2].partition("; ")[0])
 
@@ -203,7 +205,7 @@ class Side(StrEnum):
     OPEN = "open"
 
 
-def judge_evidence(record: seen.Evidence, expected: ExpectedFile | None) -> Side:
+def classify_evidence(record: seen.Evidence, expected: ExpectedFile | None) -> Side:
     """Return which side a record is on; `expected` is the file that was to be delivered."""
     match record:
         case seen.Published(files=(data, *_others)):
@@ -236,7 +238,7 @@ def contradicts(job: ExportJob, event: ExportAttemptEvent, record: seen.Evidence
     Of an attempt that was superseded, whatever speaks for a delivery does. A file that is gone later contradicts no
     delivery: partners take their files away.
     """
-    side = judge_evidence(record, read_expected_file(job))
+    side = classify_evidence(record, read_expected_file(job))
     if event.attempt_id != job.attempt_id:
         return side is Side.FOR
     if job.status == Status.COMPLETED:

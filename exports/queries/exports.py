@@ -17,7 +17,7 @@ from exports.states import Status
 
 NEWEST_FIRST = Keyset(("created_at", "id"))
 """The order of every list of exports; one index by tenant and one over all carry it."""
-MOST_FOUND = 100
+MAX_MATCHES = 100
 """Exports that one pasted text may mean: a key belongs to one original a tenant and its few replacements."""
 
 access_log = logging.getLogger("exports.access")
@@ -58,7 +58,7 @@ def find_export(scope: TenantScope, job_id: UUID | None, *, actor: str) -> Expor
         bind_contextvars(job_id=str(job.id), tenant_id=str(job.tenant_id))
         return job
     why = "missing" if job is None else "foreign"
-    access_log.warning("export_out_of_reach", extra={"actor": actor, "asked_for": str(job_id), "why": why})
+    access_log.warning("export_not_accessible", extra={"actor": actor, "asked_for": str(job_id), "why": why})
     return None
 
 
@@ -121,7 +121,7 @@ def _keys_in(text: str) -> set[str]:
 
 def _find_originals(keys: set[str], scope: TenantScope) -> set[UUID]:
     rows = _with_tenant(Delivery.objects.filter(delivery_key__in=sorted(keys)), scope)
-    return set(rows.values_list("original_job_id", flat=True)[:MOST_FOUND])
+    return set(rows.values_list("original_job_id", flat=True)[:MAX_MATCHES])
 
 
 def _find_by_dated_name(name: str, scope: TenantScope) -> set[UUID]:
@@ -133,11 +133,11 @@ def _find_by_dated_name(name: str, scope: TenantScope) -> set[UUID]:
         output_field=BooleanField(),
     )
     rows = scope.narrow(ExportJob.objects.filter(has_no_key, expected_file_name=name))
-    return set(rows.values_list("id", flat=True)[:MOST_FOUND])
+    return set(rows.values_list("id", flat=True)[:MAX_MATCHES])
 
 
 def _find_replacements(ids: set[UUID]) -> set[UUID]:
-    return set(ExportJob.objects.filter(replaces_job_id__in=ids).values_list("id", flat=True)[:MOST_FOUND])
+    return set(ExportJob.objects.filter(replaces_job_id__in=ids).values_list("id", flat=True)[:MAX_MATCHES])
 
 
 def _find_by_id(pasted: UUID, scope: TenantScope) -> set[UUID]:
@@ -147,7 +147,7 @@ def _find_by_id(pasted: UUID, scope: TenantScope) -> set[UUID]:
         _with_tenant(CancellationRequest.objects.filter(id=pasted), scope),
         OutboxMessage.objects.filter(message_id=pasted),
     )
-    return {pasted, *(job_id for each in rows for job_id in each.values_list("job_id", flat=True)[:MOST_FOUND])}
+    return {pasted, *(job_id for each in rows for job_id in each.values_list("job_id", flat=True)[:MAX_MATCHES])}
 
 
 def _with_tenant(rows: QuerySet[Any], scope: TenantScope) -> QuerySet[Any]:

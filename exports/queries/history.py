@@ -28,7 +28,7 @@ from exports.models import (
 from exports.queries.exports import as_uuid
 from exports.states import EventKind, Status
 
-MOST_ROWS = 1_000
+MAX_HISTORY_ROWS = 1_000
 """Rows of each table that are read for one page; older ones are a matter for the lists under System and the API."""
 
 
@@ -50,12 +50,12 @@ class History:
         return {each.id: decode(each.detail) for each in self.events if each.kind == EventKind.DELIVERY_EVIDENCE}
 
     @property
-    def of_attempt(self) -> list[ExportAttemptEvent]:
+    def attempt_events(self) -> list[ExportAttemptEvent]:
         """The events of the current attempt."""
         return [event for event in self.events if event.attempt_id == self.job.attempt_id]
 
     @property
-    def last_move(self) -> ExportAttemptEvent | None:
+    def last_transition(self) -> ExportAttemptEvent | None:
         """The event that brought the export into its status, unless it waits, was refused or cancelled."""
         moves = [event for event in self.events if event.kind != EventKind.DELIVERY_EVIDENCE]
         return moves[-1] if moves else None
@@ -77,7 +77,7 @@ class History:
             return self.rejections[-1].recorded_at
         if self.job.status == Status.CANCELED and self.cancellation is not None:
             return self.cancellation.recorded_at
-        return self.job.created_at if self.last_move is None else self.last_move.recorded_at
+        return self.job.created_at if self.last_transition is None else self.last_transition.recorded_at
 
     @property
     def waited_until(self) -> datetime | None:
@@ -119,7 +119,7 @@ class History:
         return next((job for job in self.related if job.replaces_job_id and job.status not in unsent), None)
 
     @cached_property
-    def wake_ups(self) -> list[OutboxMessage]:
+    def outbox_messages(self) -> list[OutboxMessage]:
         """The messages that asked a worker to look at it."""
         return _newest(OutboxMessage.objects.filter(job_id=self.job.id), "created_at")
 
@@ -169,7 +169,7 @@ class History:
     @cached_property
     def contract_version(self) -> DestinationContract | None:
         """The contract version under which the current attempt was claimed."""
-        claimed = [as_uuid(event.detail or "") for event in self.of_attempt if event.kind == EventKind.CLAIMED]
+        claimed = [as_uuid(event.detail or "") for event in self.attempt_events if event.kind == EventKind.CLAIMED]
         return DestinationContract.objects.select_related("decision").filter(id__in=list(filter(None, claimed))).first()
 
 
@@ -205,5 +205,5 @@ def _by_job(rows: QuerySet[Any], *columns: str) -> dict[UUID, list[Any]]:
 
 def _newest(rows: QuerySet[Any], *columns: str) -> list[Any]:
     """Return the newest rows, oldest first."""
-    latest: list[Model] = list(rows.order_by(*(f"-{column}" for column in columns))[:MOST_ROWS])
+    latest: list[Model] = list(rows.order_by(*(f"-{column}" for column in columns))[:MAX_HISTORY_ROWS])
     return latest[::-1]

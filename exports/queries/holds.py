@@ -28,7 +28,7 @@ class Scope(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class HoldInForce:
+class ActiveHold:
     """The hold that applies to an export. A policy hold is not stored, so it has no `id`, `since` or `cause`."""
 
     id: UUID | None
@@ -55,7 +55,7 @@ _HOLDS: Final = """
     CROSS JOIN LATERAL exports_holds_on(j.id, j.version, j.destination, j.tenant) AS h"""
 
 
-def find_holds(jobs: Iterable[ExportJob]) -> dict[UUID, HoldInForce]:
+def find_holds(jobs: Iterable[ExportJob]) -> dict[UUID, ActiveHold]:
     """Return what holds each queued export that is held, in one query for all of them, read with their destinations.
 
     An export need not exist yet: a page asks beforehand whether it would wait.
@@ -85,8 +85,8 @@ def _narrowest(hold: Hold) -> tuple[int, datetime]:
     return list(Scope).index(scope_of(hold)), hold.created_at
 
 
-def _as_held(hold: Hold) -> HoldInForce:
-    return HoldInForce(
+def _as_held(hold: Hold) -> ActiveHold:
+    return ActiveHold(
         hold.id,
         scope_of(hold),
         hold.reason,
@@ -98,7 +98,7 @@ def _as_held(hold: Hold) -> HoldInForce:
     )
 
 
-def _find_missing_contracts(jobs: list[ExportJob]) -> dict[UUID, HoldInForce]:
+def _find_missing_contracts(jobs: list[ExportJob]) -> dict[UUID, ActiveHold]:
     """Return what policy answers for destinations whose contract lets nothing go: no hold is on record for that."""
     using = ExportJob.objects.db
     answered = ((job.id, policy.allow_under(job.destination.active_contract_id, using)) for job in jobs)
@@ -107,11 +107,11 @@ def _find_missing_contracts(jobs: list[ExportJob]) -> dict[UUID, HoldInForce]:
     }
 
 
-def _by_policy(scope: Scope, answer: policy.PolicyHold) -> HoldInForce:
-    return HoldInForce(None, scope, answer.reason, "policy", None, answer.until)
+def _by_policy(scope: Scope, answer: policy.PolicyHold) -> ActiveHold:
+    return ActiveHold(None, scope, answer.reason, "policy", None, answer.until)
 
 
-def find_hold(job: ExportJob) -> tuple[HoldInForce | None, tuple[str, ...]]:
+def find_hold(job: ExportJob) -> tuple[ActiveHold | None, tuple[str, ...]]:
     """Return what holds one export, and why policy will refuse it once a worker takes it."""
     if job.status != Status.QUEUED:
         return find_holds([job]).get(job.id), ()
@@ -131,7 +131,7 @@ def _ask_policy(job: ExportJob) -> policy.Decision | None:
         reasons = tuple(policy.objections(is_active=tenant.is_active, is_enabled=destination.is_enabled))
         return policy.Reject(reasons) if reasons else None
     except Exception:  # a policy of one's own may need what only workers have; the page about the export opens
-        logger.exception("policy_not_answered")
+        logger.exception("policy_evaluation_failed")
         return None
 
 

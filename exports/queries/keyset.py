@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from django.db.models import Model, QuerySet
 
 
-class BadCursor(ValueError):  # noqa: N818 - the words a client reads
+class InvalidCursorError(ValueError):
     """The cursor is not one this server handed out for this list."""
 
 
@@ -54,7 +54,7 @@ class Keyset:
         return tuple(f"-{name}" if self.descending is not backwards else name for name in self.columns)
 
     def page(self, rows: QuerySet[Any], size: int, cursor: str | None = None) -> Page:
-        """Return up to `size` rows at the cursor; raise BadCursor when it is not one of this list."""
+        """Return up to `size` rows at the cursor; raise InvalidCursorError when it is not one of this list."""
         here = _read(rows.model, self.columns, cursor) if cursor else None
         if here is None:
             found = self._fetch(rows, size + 1, backwards=False)
@@ -108,5 +108,5 @@ def _read(model: type[Model], columns: tuple[str, ...], cursor: str) -> _Positio
         backwards, *texts = signing.loads(cursor, salt=_salt(model, columns))
         values = tuple(_field(model, name).to_python(text) for name, text in zip(columns, texts, strict=True))
     except (signing.BadSignature, ValidationError, ValueError, TypeError) as error:
-        raise BadCursor("This is no cursor of this list.") from error
+        raise InvalidCursorError("This is no cursor of this list.") from error
     return _Position(bool(backwards), values)

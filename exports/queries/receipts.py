@@ -106,7 +106,7 @@ def build_receipt(history: History) -> dict[str, Any] | None:
             "kind": record.kind,
             "description": describe_evidence(record),
         }
-        for event in history.of_attempt
+        for event in history.attempt_events
         if (record := history.evidence.get(event.id))
     ]
     source = {
@@ -140,7 +140,7 @@ def _list_decisions(history: History) -> list[dict[str, Any]]:
     ]
     outcomes = [
         {"at": event.recorded_at, "by": event.observed_by, "kind": event.kind, "description": event.detail or ""}
-        for event in history.of_attempt
+        for event in history.attempt_events
         if event.kind in {EventKind.RECONCILED, EventKind.CORRECTED}
     ]
     return [*([replaced] if job.replaces_job_id else []), *releases, *outcomes]

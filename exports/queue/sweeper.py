@@ -119,5 +119,5 @@ def _is_held(job: ExportJob, using: str) -> bool:
     except (DatabaseError, InterfaceError):
         raise
     except Exception:  # a policy of one's own must not end the sweep of everybody's exports
-        logger.exception("policy_not_answered")
+        logger.exception("policy_evaluation_failed")
         return False

@@ -10,9 +10,9 @@ from django.forms.formsets import BaseFormSet
 from django.template.loader import render_to_string
 from django.utils.html import format_html
 
-from exports.admin.base import TENANT_FIELD, selected_tenant
-from exports.admin.exports.status_text import BADGES, Badge
+from exports.admin.access import TENANT_FIELD, selected_tenant
 from exports.admin.formats import clock_tag, format_utc, moment_tag, time_tag
+from exports.admin.status_text import BADGES, Badge
 from exports.queries.evidence_text import name_actor
 from exports.queries.keyset import Page
 
@@ -85,7 +85,7 @@ def stat(label: str, value: int | str | None, url: str = "") -> dict[str, Any]:
     return {"label": label, "value": number(value), "url": url}
 
 
-@register.inclusion_tag("admin/exports/field.html")
+@register.inclusion_tag("components/field.html")
 def field(bound_field: forms.BoundField, *, compact: bool = False, hides_optional: bool = False) -> dict[str, Any]:
     """Render a field with its label, errors and help. `compact` shows label and help to screen readers only."""
     return {"field": bound_field, "compact": compact, "hides_optional": hides_optional}

@@ -13,17 +13,17 @@ from django.utils.translation import gettext_lazy
 from django.views.decorators.http import require_http_methods
 
 from exports.access import actor_name
-from exports.admin.exports.action_page import Verb, export_url, render_export_notice, render_export_page
-from exports.admin.exports.status_text import NOT_FOUND
+from exports.admin.exports.action_page import ExportAction, export_url, render_export_notice, render_export_page
 from exports.admin.forms import (
-    ActForm,
+    ActionForm,
     long_text,
     past_time,
     posted_data,
     radio_choice,
     short_text,
 )
-from exports.admin.page import Notice
+from exports.admin.status_text import NOT_FOUND
+from exports.admin.views import Notice
 from exports.delivery.verdicts.evidence import AccessRevoked, Document, PartnerStatement, encode
 from exports.models import Destination, ExportAttemptEvent, ExportJob
 from exports.states import EventKind, Status
@@ -36,7 +36,7 @@ MOST_ATTEMPTS = 100
 TITLE = gettext_lazy("Add evidence")
 
 
-class EvidenceForm(ActForm):
+class EvidenceForm(ActionForm):
     """The fields that all kinds of evidence share."""
 
     title: ClassVar[Promise]
@@ -184,7 +184,7 @@ def _find_attempts(job: ExportJob) -> list[tuple[str, str]]:
     return [(str(attempt), _("Attempt {}").format(number)) for number, attempt in enumerate(ids, start=1)][::-1]
 
 
-EVIDENCE = Verb(
+EVIDENCE = ExportAction(
     name="evidence",
     label=gettext_lazy("Add evidence"),
     permission="reconcile_exportjob",

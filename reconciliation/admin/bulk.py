@@ -14,8 +14,8 @@ from django.utils.translation import gettext_lazy
 
 from exports.actions import bulk_action
 from exports.actions.bulk_action import confirm
-from exports.admin.exports.bulk import BULK_VERBS, RESULTS, BulkVerb, bulk_address, render_bulk
-from exports.admin.forms import ActForm, long_text, posted_data, radio_choice, short_text
+from exports.admin.exports.bulk import BULK_ACTION_TYPES, RESULTS, BulkActionType, bulk_url, render_bulk
+from exports.admin.forms import ActionForm, long_text, posted_data, radio_choice, short_text
 from exports.models import BulkAction
 from exports.states import Status
 from reconciliation.admin import ALIAS
@@ -35,7 +35,7 @@ GROUPS = {
 }
 
 
-class ListForm(ActForm):
+class ListForm(ActionForm):
     """What the partner says about these exports."""
 
     answer = radio_choice(
@@ -81,7 +81,7 @@ class ListForm(ActForm):
                 return read_partner_list(content, names)
 
 
-class DecideForm(ActForm):
+class DecideForm(ActionForm):
     """The decision about all of them, and whether the partner's word is enough where nothing proves it."""
 
     named = forms.BooleanField(required=False)
@@ -134,7 +134,7 @@ def _take_answer(request: HttpRequest, action: BulkAction) -> HttpResponseBase:
             form.add_error("file" if form.cleaned_data["file"] else "lines", str(error))
         else:
             sort_exports(action, listed, form.cleaned_data["reference"], ALIAS)
-            return HttpResponseRedirect(bulk_address(action.id))
+            return HttpResponseRedirect(bulk_url(action.id))
     status, button = 400 if form.errors else 200, _("See what that proves")
     template, total = "admin/reconciliation/settle_many.html", action.items.count()
     return render_bulk(
@@ -151,7 +151,7 @@ def _take_decision(request: HttpRequest, action: BulkAction) -> HttpResponseBase
     if form.is_valid():
         choose_groups(action, form.groups)
         confirm(action, form.cleaned_data["reason"])
-        return HttpResponseRedirect(bulk_address(action.id))
+        return HttpResponseRedirect(bulk_url(action.id))
     shown = [
         (GROUPS[group], counts[group], [(why, len(ids), ids[:MOST_EXAMPLES]) for why, ids in found[group].items()])
         for group in Group
@@ -175,7 +175,7 @@ def _take_decision(request: HttpRequest, action: BulkAction) -> HttpResponseBase
 def register_settling() -> None:
     """Offer it on the list of exports, and let the server carry it out."""
     bulk_action.VERBS["settle"] = lambda item, _using: settle(item, ALIAS)
-    BULK_VERBS["settle"] = BulkVerb(
+    BULK_ACTION_TYPES["settle"] = BulkActionType(
         gettext_lazy("Reconcile"),
         "reconcile_exportjob",
         gettext_lazy("Reconcile exports"),

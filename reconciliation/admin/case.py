@@ -14,14 +14,14 @@ from django.utils.translation import gettext as _
 
 from exports.admin.exports.action_page import export_url, render_export_page
 from exports.admin.formats import time_tag
-from exports.admin.forms import LOST, ActForm, hidden_uuid
+from exports.admin.forms import INCOMPLETE_FORM, ActionForm, hidden_uuid
 from exports.delivery.verdicts.evidence import PartnerStatement, decode
 from exports.delivery.verdicts.facts import Case
 from exports.delivery.verdicts.proof_rules import Conclusion, Evaluator, Verdict, evaluate
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.queries import delivery_case
 from exports.queries.delivery_case import read_expected_file
-from exports.queries.evidence_text import Side, describe_evidence, judge_evidence, name_actor
+from exports.queries.evidence_text import Side, classify_evidence, describe_evidence, name_actor
 from exports.states import EventKind, FailureReason, Status
 from reconciliation.actions import STATUS_OF, count_evidence, find_event, find_export, judge_for_person
 from reconciliation.admin import ALIAS
@@ -107,11 +107,11 @@ def load_case(shown: ExportJob) -> AttemptCase:
 
 
 def _read_evidence(job: ExportJob) -> tuple[tuple[Side, str, datetime], ...]:
-    of_attempt = {"job_id": job.id, "attempt_id": job.attempt_id, "kind": EventKind.DELIVERY_EVIDENCE}
-    latest = ExportAttemptEvent.objects.using(ALIAS).filter(**of_attempt).order_by("-id")[:MOST_EVIDENCE]
+    attempt_events = {"job_id": job.id, "attempt_id": job.attempt_id, "kind": EventKind.DELIVERY_EVIDENCE}
+    latest = ExportAttemptEvent.objects.using(ALIAS).filter(**attempt_events).order_by("-id")[:MOST_EVIDENCE]
     records = [(decode(event.detail), event.recorded_at) for event in reversed(latest)]
     return tuple(
-        (judge_evidence(record, read_expected_file(job)), describe_evidence(record), at) for record, at in records
+        (classify_evidence(record, read_expected_file(job)), describe_evidence(record), at) for record, at in records
     )
 
 
@@ -163,12 +163,15 @@ class _Shown(forms.IntegerField):
         return initial
 
 
-class CaseForm(ActForm):
+class CaseForm(ActionForm):
     """A decision about an attempt. The evidence count acts as an optimistic lock."""
 
     attempt_id = hidden_uuid()
     judged_evidence = _Shown(
-        widget=forms.HiddenInput(), min_value=0, max_value=HIGHEST, error_messages={"required": LOST, "invalid": LOST}
+        widget=forms.HiddenInput(),
+        min_value=0,
+        max_value=HIGHEST,
+        error_messages={"required": INCOMPLETE_FORM, "invalid": INCOMPLETE_FORM},
     )
 
     def __init__(self, *arguments: Any, case: AttemptCase, **named: Any) -> None:

@@ -11,10 +11,10 @@ from django.utils.translation import gettext_lazy
 from django.views.decorators.http import require_http_methods
 
 from exports.access import actor_name
-from exports.admin.exports.action_page import Verb, export_url, render_busy, render_export_notice
-from exports.admin.exports.status_text import BADGES, BUSY_UNKNOWN, NOT_FOUND
-from exports.admin.forms import LOST, long_text, posted_data, radio_choice, short_text
-from exports.admin.page import Notice
+from exports.admin.exports.action_page import ExportAction, export_url, render_busy, render_export_notice
+from exports.admin.forms import INCOMPLETE_FORM, long_text, posted_data, radio_choice, short_text
+from exports.admin.status_text import BADGES, BUSY_UNKNOWN, NOT_FOUND
+from exports.admin.views import Notice
 from exports.conf import get_settings
 from exports.models import ExportJob
 from exports.states import FailureReason, Status
@@ -44,7 +44,7 @@ class CorrectForm(CaseForm):
     recorded_status = forms.ChoiceField(
         widget=forms.HiddenInput(),
         choices=[(status.value, status.value) for status in OPPOSITE],
-        error_messages={"required": LOST, "invalid_choice": LOST},
+        error_messages={"required": INCOMPLETE_FORM, "invalid_choice": INCOMPLETE_FORM},
     )
     failure_reason = radio_choice(gettext_lazy("What happened instead?"), [])
     evidence_ref = short_text(
@@ -143,11 +143,11 @@ def _find_obstacle(request: HttpRequest, case: AttemptCase) -> Notice | None:
     return None
 
 
-CORRECT = Verb(
+CORRECT = ExportAction(
     name="correct",
     label=gettext_lazy("Correct"),
     permission="correct_exportjob",
     view=correct_view,
-    asks_again=True,
+    requires_reauthentication=True,
     is_offered=lambda job: Status(job.status) in OPPOSITE and job.delivery_authorized_at is not None,
 )

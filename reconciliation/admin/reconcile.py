@@ -8,10 +8,10 @@ from django.utils.translation import gettext_lazy
 from django.views.decorators.http import require_http_methods
 
 from exports.access import actor_name
-from exports.admin.exports.action_page import Verb, export_url, render_busy, render_export_notice
-from exports.admin.exports.status_text import BADGES, BUSY_UNKNOWN, NOT_FOUND
+from exports.admin.exports.action_page import ExportAction, export_url, render_busy, render_export_notice
 from exports.admin.forms import conditional, long_text, posted_data, radio_choice, short_text
-from exports.admin.page import Notice
+from exports.admin.status_text import BADGES, BUSY_UNKNOWN, NOT_FOUND
+from exports.admin.views import Notice
 from exports.models import ExportJob
 from exports.states import FailureReason, Status
 from reconciliation.actions import Decision, DecisionResult, reconcile_outcome
@@ -103,11 +103,11 @@ def _find_obstacle(case: AttemptCase) -> Notice | None:
     return Notice("grey", _("Only an unknown outcome can be reconciled."), before)
 
 
-RECONCILE = Verb(
+RECONCILE = ExportAction(
     name="reconcile",
     label=gettext_lazy("Reconcile"),
     permission="reconcile_exportjob",
     view=reconcile_view,
-    asks_again=True,
+    requires_reauthentication=True,
     is_offered=lambda job: job.status == Status.OUTCOME_UNKNOWN,
 )

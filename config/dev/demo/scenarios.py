@@ -15,7 +15,7 @@ from config.dev.demo import partners
 from config.dev.demo.seed import change_columns
 from exports.access import actor_name
 from exports.actions.create_export import Created, create_export
-from exports.admin.base import require_permission, tenant_scope
+from exports.admin.access import require_permission, tenant_scope
 from exports.admin.exports.action_page import export_url
 from exports.models import Destination, ExportJob
 from exports.states import Status

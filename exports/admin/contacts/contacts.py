@@ -11,10 +11,10 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from exports.access import actor_name
-from exports.admin.base import tenant_scope
-from exports.admin.page import Breadcrumbs, reject_null_characters
+from exports.admin.access import tenant_scope
+from exports.admin.lists import PAGE_SIZE, paginate
 from exports.admin.privacy.disclosures import get_disclosure_context
-from exports.admin.views import PAGE_SIZE, ConsoleView, paginate
+from exports.admin.views import Breadcrumbs, ConsoleView, reject_null_characters
 from exports.contacts.fields import get_fields
 from exports.contacts.search import search_contacts
 from exports.models import Contact

@@ -13,10 +13,9 @@ from django.utils.translation import gettext_lazy
 from psycopg.errors import LockNotAvailable
 
 from exports.access import actor_name
-from exports.admin.base import audit, tenant_scope
+from exports.admin.access import audit, tenant_scope
 from exports.admin.contacts.forms import ParseForm
-from exports.admin.page import Breadcrumbs
-from exports.admin.views import ConsoleFormView, ConsoleView
+from exports.admin.views import Breadcrumbs, ConsoleFormView, ConsoleView
 from exports.contacts.field_changes import find_partners_using, rename_field, request_conversion
 from exports.contacts.fields import ContactDataError, add_field
 from exports.contacts.import_settings import ImportSettings

@@ -14,10 +14,17 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from exports.access import TenantScope, actor_name
-from exports.admin.base import available_tenants, require_permission, selected_scope, tenant_scope
+from exports.admin.access import available_tenants, require_permission, selected_scope, tenant_scope
 from exports.admin.contacts.forms import MappingForm, UploadForm
-from exports.admin.page import AttentionItem, Breadcrumbs, reject_null_characters
-from exports.admin.views import ConsoleFormView, ConsoleMixin, ConsoleView, paginate
+from exports.admin.lists import paginate
+from exports.admin.views import (
+    AttentionItem,
+    Breadcrumbs,
+    ConsoleFormView,
+    ConsoleMixin,
+    ConsoleView,
+    reject_null_characters,
+)
 from exports.contacts.import_settings import ImportSettings
 from exports.contacts.lifecycle import cancel_import, confirm_import, dismiss_import, request_preview, submit_import
 from exports.models import ContactImport, DatabaseSync, ImportMode, ImportSource, ImportStatus

@@ -15,7 +15,7 @@ from django.views import View
 from django.views.decorators.debug import sensitive_post_parameters
 
 from exports.access import actor_name
-from exports.admin.base import audit, tenant_scope
+from exports.admin.access import audit, tenant_scope
 from exports.admin.contacts.imports import ImportsMixin
 from exports.admin.schedules.forms import find_first_run
 from exports.admin.views import ConsoleFormView

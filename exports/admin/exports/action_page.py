@@ -19,10 +19,10 @@ from django.utils.functional import Promise
 from django.utils.translation import gettext as _
 
 from exports.access import actor_name
-from exports.admin.base import require_permission, tenant_scope
-from exports.admin.exports.status_text import describe_status
-from exports.admin.forms import ActForm
-from exports.admin.page import Breadcrumbs, Notice, render_page
+from exports.admin.access import require_permission, tenant_scope
+from exports.admin.forms import ActionForm
+from exports.admin.status_text import describe_status
+from exports.admin.views import Breadcrumbs, Notice, render_page
 from exports.models import CreationRequest, ExportJob
 from exports.queries.exports import as_uuid, find_export
 from exports.queries.history import load_history
@@ -35,7 +35,7 @@ ORDER = ("cancel", "terms", "reconcile", "replace", "again", "correct", "evidenc
 
 
 @dataclass(frozen=True, slots=True)
-class Verb:
+class ExportAction:
     """An action on one export.
 
     Attributes:
@@ -45,7 +45,7 @@ class Verb:
         view: Called with the request and the export, after tenant and permission were checked.
         is_offered: Whether to show the button. This is only a hint: the action decides under the row lock.
         is_dangerous: Whether the button is red.
-        asks_again: Whether the user must have authenticated within the last five minutes.
+        requires_reauthentication: Whether the user must have authenticated within the last five minutes.
         pages: The route, URL name and view of further pages with the same permission.
 
     """
@@ -56,7 +56,7 @@ class Verb:
     view: View
     is_offered: Callable[[ExportJob], bool]
     is_dangerous: bool = False
-    asks_again: bool = False
+    requires_reauthentication: bool = False
     pages: tuple[tuple[str, str, View], ...] = ()
 
     def is_allowed(self, request: HttpRequest) -> bool:
@@ -64,15 +64,15 @@ class Verb:
         return request.user.has_perm(f"exports.{self.permission}")
 
 
-_verbs: dict[str, Verb] = {}
+_verbs: dict[str, ExportAction] = {}
 
 
-def register_verb(verb: Verb) -> None:
+def register_action(verb: ExportAction) -> None:
     """Register an action. Must be called before the URLconf is loaded."""
     _verbs[verb.name] = verb
 
 
-def find_verbs(request: HttpRequest, job: ExportJob) -> dict[str, Verb]:
+def find_actions(request: HttpRequest, job: ExportJob) -> dict[str, ExportAction]:
     """Return the actions that the user can take on an export now, by name and in `ORDER`."""
     registered = [_verbs[name] for name in (*ORDER, *_verbs) if name in _verbs]
     offered = {verb.name: verb for verb in registered if verb.is_allowed(request) and verb.is_offered(job)}
@@ -103,11 +103,11 @@ def get_export_or_404(request: HttpRequest, job_id: str) -> ExportJob:
     return job
 
 
-def _dispatch(verb: Verb, view: View, request: HttpRequest, job_id: str, **kwargs: Any) -> HttpResponseBase:
+def _dispatch(verb: ExportAction, view: View, request: HttpRequest, job_id: str, **kwargs: Any) -> HttpResponseBase:
     job = get_export_or_404(request, job_id)
     if not verb.is_allowed(request):
         raise PermissionDenied
-    guarded: View = reauthentication_required(view) if verb.asks_again else view
+    guarded: View = reauthentication_required(view) if verb.requires_reauthentication else view
     return guarded(request, job, **kwargs)
 
 
@@ -156,7 +156,9 @@ def render_export_notice(
     return render_export_page(request, job, "admin/exports/notice.html", title, status=status, notice=notice)
 
 
-def render_check(request: HttpRequest, job: ExportJob, title: str, form: ActForm, **context: Any) -> TemplateResponse:
+def render_check(
+    request: HttpRequest, job: ExportJob, title: str, form: ActionForm, **context: Any
+) -> TemplateResponse:
     """Render a form's values for confirmation."""
     return render_export_page(request, job, "admin/exports/check.html", title, form=form, **context)
 

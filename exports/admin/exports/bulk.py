@@ -37,23 +37,23 @@ from exports.actions.bulk_action import (
 )
 from exports.actions.dismiss_export import MAY_BE_SET_ASIDE
 from exports.actions.request_cancellation import decide
-from exports.admin.base import require_permission, tenant_scope
+from exports.admin.access import require_permission, tenant_scope
 from exports.admin.exports.filter_form import ExportFilterForm
 from exports.admin.exports.replace import may_be_replaced
 from exports.admin.exports.replace_form import build_bulk_form
-from exports.admin.exports.status_text import OUTCOMES
 from exports.admin.formats import escape_formula
-from exports.admin.forms import ActForm, long_text, posted_data
-from exports.admin.page import Notice, reject_null_characters, render_page
+from exports.admin.forms import ActionForm, long_text, posted_data
+from exports.admin.status_text import OUTCOMES
+from exports.admin.views import Notice, reject_null_characters, render_page
 from exports.models import BulkAction, BulkActionItem, ExportJob
 from exports.queries.exports import any_of, as_uuid, sort_by_urgency, visible_exports
 from exports.states import CancellationOutcome, Status
 
-MOST_SHOWN = 200
+MAX_SHOWN = 200
 """Exports in the table of the page; the download has them all."""
 
 
-class ReasonForm(ActForm):
+class ReasonForm(ActionForm):
     """The reason, which is recorded for each export."""
 
     reason = long_text(gettext_lazy("Reason"), help_text=gettext_lazy("Shown in each export's timeline."))
@@ -61,7 +61,7 @@ class ReasonForm(ActForm):
 
 
 @dataclass(frozen=True, slots=True)
-class BulkVerb:
+class BulkActionType:
     """What can be done to many exports: its name on buttons, who may, and what the page is called.
 
     `make_form` returns the form on which it is decided, with `reason` and `proposal`. `plan_page` takes the place of
@@ -76,10 +76,12 @@ class BulkVerb:
     plan_page: Callable[[HttpRequest, BulkAction], HttpResponseBase] | None = None
 
 
-BULK_VERBS = {
-    "cancel": BulkVerb(gettext_lazy("Cancel"), "cancel_exportjob", gettext_lazy("Cancel exports"), is_dangerous=True),
-    "set_aside": BulkVerb(gettext_lazy("Dismiss"), "set_aside_exportjob", gettext_lazy("Dismiss exports")),
-    "replace": BulkVerb(
+BULK_ACTION_TYPES = {
+    "cancel": BulkActionType(
+        gettext_lazy("Cancel"), "cancel_exportjob", gettext_lazy("Cancel exports"), is_dangerous=True
+    ),
+    "set_aside": BulkActionType(gettext_lazy("Dismiss"), "set_aside_exportjob", gettext_lazy("Dismiss exports")),
+    "replace": BulkActionType(
         gettext_lazy("Replace"),
         "replace_exportjob",
         gettext_lazy("Replace exports"),
@@ -121,18 +123,18 @@ def plan_view(request: HttpRequest) -> HttpResponseBase:
         return HttpResponseRedirect(reverse("admin:exports_exportjob_changelist"))
     user: Any = request.user
     action = plan(verb, user, job_ids, requested_by=actor_name(user), chosen_by=chosen_by, using=ExportJob.objects.db)
-    return HttpResponseRedirect(bulk_address(action.id))
+    return HttpResponseRedirect(bulk_url(action.id))
 
 
 def _require(request: HttpRequest, verb: str) -> None:
     """Raise Http404 for an unknown action, and PermissionDenied if the user lacks its permission."""
-    if verb not in BULK_VERBS:
+    if verb not in BULK_ACTION_TYPES:
         raise Http404
     require_permission(request, "exports.view_exportjob")
-    require_permission(request, f"exports.{BULK_VERBS[verb].permission}")
+    require_permission(request, f"exports.{BULK_ACTION_TYPES[verb].permission}")
 
 
-def bulk_address(action_id: UUID, screen: str = "bulk") -> str:
+def bulk_url(action_id: UUID, screen: str = "bulk") -> str:
     """Return the address of one of an action's pages."""
     return reverse(f"admin:exports_exportjob_{screen}", args=[action_id])
 
@@ -143,16 +145,18 @@ def bulk_view(request: HttpRequest, action_id: UUID) -> HttpResponseBase:
     action = _find(request, action_id)
     if request.method == "POST" or action.confirmed_at is None:
         _require_all_tenants(request, action)
-    plan_page = BULK_VERBS[action.verb].plan_page
+    plan_page = BULK_ACTION_TYPES[action.verb].plan_page
     if action.confirmed_at is None and plan_page is not None:
         return plan_page(request, action)
-    form = BULK_VERBS[action.verb].make_form(posted_data(request), action) if action.confirmed_at is None else None
+    form = (
+        BULK_ACTION_TYPES[action.verb].make_form(posted_data(request), action) if action.confirmed_at is None else None
+    )
     if request.method == "POST" and (form is None or form.is_valid()):
         if form is None:
             retry_busy(action)
         else:
             confirm(action, form.cleaned_data["reason"], form.proposal)
-        return HttpResponseRedirect(bulk_address(action.id))
+        return HttpResponseRedirect(bulk_url(action.id))
     return _render_progress(request, action) if form is None else _render_plan(request, action, form)
 
 
@@ -167,7 +171,7 @@ def _find(request: HttpRequest, action_id: UUID) -> BulkAction:
     user: Any = request.user
     action = BulkAction.objects.filter(id=action_id, user=user).first()
     if action is None:
-        if any(request.user.has_perm(f"exports.{verb.permission}") for verb in BULK_VERBS.values()):
+        if any(request.user.has_perm(f"exports.{verb.permission}") for verb in BULK_ACTION_TYPES.values()):
             raise Http404
         raise PermissionDenied
     _require(request, action.verb)
@@ -176,14 +180,14 @@ def _find(request: HttpRequest, action_id: UUID) -> BulkAction:
 
 def render_bulk(request: HttpRequest, action: BulkAction, template: str, **context: Any) -> TemplateResponse:
     """Return a page about an action."""
-    verb = BULK_VERBS[action.verb]
+    verb = BULK_ACTION_TYPES[action.verb]
     breadcrumbs = [(_("Exports"), reverse("admin:exports_exportjob_changelist"))]
     return render_page(
         request, template, str(verb.title), breadcrumbs, action=action, is_dangerous=verb.is_dangerous, **context
     )
 
 
-def _render_plan(request: HttpRequest, action: BulkAction, form: ActForm) -> TemplateResponse:
+def _render_plan(request: HttpRequest, action: BulkAction, form: ActionForm) -> TemplateResponse:
     """Show which exports were chosen, where they go, and what it would most likely come to."""
     jobs = tenant_scope(request).narrow(ExportJob.objects.filter(id__in=action.items.values("job_id"))).order_by()
     by_place = jobs.values_list("tenant__name", "destination__name").annotate(count=Count("id")).order_by("-count")
@@ -201,9 +205,9 @@ def _render_plan(request: HttpRequest, action: BulkAction, form: ActForm) -> Tem
         form=form,
         total=total,
         is_cut=total == MOST_EXPORTS,
-        places=list(by_place[:MOST_SHOWN]),
+        places=list(by_place[:MAX_SHOWN]),
         likely=[(count, RESULTS[outcome]) for outcome, count in likely.most_common()],
-        button=_("{} {} exports").format(str(BULK_VERBS[action.verb].label), total),
+        button=_("{} {} exports").format(str(BULK_ACTION_TYPES[action.verb].label), total),
         back=reverse("admin:exports_exportjob_changelist"),
     )
 
@@ -230,9 +234,9 @@ def _render_progress(request: HttpRequest, action: BulkAction) -> TemplateRespon
         counts=[(count, RESULTS[outcome]) for outcome, count in counts.items()],
         rows=[]
         if left
-        else [(each, RESULTS[str(each.outcome)]) for each in islice(_results(request, action), MOST_SHOWN)],
-        most_shown=MOST_SHOWN,
-        table=bulk_address(action.id, "bulk_table"),
+        else [(each, RESULTS[str(each.outcome)]) for each in islice(_results(request, action), MAX_SHOWN)],
+        max_shown=MAX_SHOWN,
+        table=bulk_url(action.id, "bulk_table"),
     )
 
 
@@ -266,9 +270,9 @@ def describe_unfinished(request: HttpRequest) -> list[Notice]:
     return [
         Notice(
             "blue",
-            _("{}: in progress.").format(BULK_VERBS[each.verb].title),
+            _("{}: in progress.").format(BULK_ACTION_TYPES[each.verb].title),
             (),
-            ((_("Show progress"), bulk_address(each.id)),),
+            ((_("Show progress"), bulk_url(each.id)),),
         )
         for each in unfinished.order_by("confirmed_at")
     ]

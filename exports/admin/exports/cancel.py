@@ -23,11 +23,18 @@ from exports.actions.request_cancellation import (
     decide,
     request_cancellation,
 )
-from exports.admin.exports.action_page import Verb, export_url, render_busy, render_export_notice, render_export_page
-from exports.admin.exports.status_text import BUSY, BUSY_UNKNOWN, LIKELY, NOT_FOUND, REUSED, describe_cancellation
+from exports.admin.exports.action_page import (
+    ExportAction,
+    export_url,
+    render_busy,
+    render_export_notice,
+    render_export_page,
+)
 from exports.admin.formats import clock_tag, id_tag
-from exports.admin.forms import ActForm, hidden_uuid, long_text
-from exports.admin.page import Notice, next_request_query, request_id_for
+from exports.admin.forms import ActionForm, hidden_uuid, long_text
+from exports.admin.request_ids import next_request_query, request_id_for
+from exports.admin.status_text import BUSY, BUSY_UNKNOWN, LIKELY, NOT_FOUND, REUSED, describe_cancellation
+from exports.admin.views import Notice
 from exports.models import CancellationRequest, ExportJob
 from exports.queries.evidence_text import name_actor
 from exports.queries.history import load_history
@@ -36,7 +43,7 @@ from exports.states import Status
 TITLE = gettext_lazy("Cancel this export")
 
 
-class CancelForm(ActForm):
+class CancelForm(ActionForm):
     """A cancellation request. A replay keeps the reason that was recorded first."""
 
     request_id = hidden_uuid()
@@ -66,7 +73,7 @@ def _form_page(request: HttpRequest, job: ExportJob, form: CancelForm, *, status
     earlier = _find_request(job, request_id_for(request, "cancel", job.id))
     shown: dict[str, Any] = {"form": form, "effects": [likely], "button": button, "is_dangerous": True}
     if earlier is not None:
-        answer, anew = export_url(job.id, "cancel_answer", earlier.id), next_request_query(request)
+        answer, anew = export_url(job.id, "cancel_outcome", earlier.id), next_request_query(request)
         links = ((_("Show the outcome"), answer), (_("Make a new request"), anew))
         shown["notice"] = Notice("grey", _("You have already made this request."), (), links)
     return render_export_page(request, job, "admin/exports/form.html", str(TITLE), status=status, **shown)
@@ -75,7 +82,7 @@ def _form_page(request: HttpRequest, job: ExportJob, form: CancelForm, *, status
 def _answer(request: HttpRequest, job: ExportJob, answer: CancellationAnswer) -> HttpResponseBase:
     match answer:
         case Recorded(recorded):
-            return HttpResponseRedirect(export_url(job.id, "cancel_answer", recorded.id))
+            return HttpResponseRedirect(export_url(job.id, "cancel_outcome", recorded.id))
         case Busy(_, cause, retry_after_seconds):
             sentence = BUSY if cause is BusyCause.REFUSED else BUSY_UNKNOWN
             return render_busy(request, sentence, export_url(job.id), retry_after_seconds)
@@ -89,7 +96,7 @@ def _answer(request: HttpRequest, job: ExportJob, answer: CancellationAnswer) ->
 
 
 @require_safe
-def answer_view(request: HttpRequest, job: ExportJob, request_id: UUID) -> TemplateResponse:
+def outcome_view(request: HttpRequest, job: ExportJob, request_id: UUID) -> TemplateResponse:
     """Show what was recorded for one request, and the export's state now; it is followed until it has ended."""
     recorded = _find_request(job, request_id)
     if recorded is None:
@@ -108,12 +115,12 @@ def _find_request(job: ExportJob, request_id: UUID) -> CancellationRequest | Non
     return CancellationRequest.objects.filter(tenant_id=job.tenant_id, id=request_id, job_id=job.id).first()
 
 
-CANCEL = Verb(
+CANCEL = ExportAction(
     name="cancel",
     label=gettext_lazy("Cancel"),
     permission="cancel_exportjob",
     view=cancel_view,
     is_offered=lambda job: job.status in {Status.QUEUED, Status.RUNNING},
     is_dangerous=True,
-    pages=(("<uuid:request_id>/", "cancel_answer", answer_view),),
+    pages=(("<uuid:request_id>/", "cancel_outcome", outcome_view),),
 )

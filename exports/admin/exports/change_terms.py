@@ -15,17 +15,25 @@ from django.views.decorators.http import require_http_methods
 from exports.access import actor_name
 from exports.actions.change_terms import Changed, NoSuchExport, NotChanged, TermsBusy, TermsEdit, change_terms
 from exports.admin.exports.action_page import (
-    Verb,
+    ExportAction,
     export_url,
     render_busy,
     render_check,
     render_export_notice,
     render_export_page,
 )
-from exports.admin.exports.status_text import BUSY_UNKNOWN, NOT_FOUND, describe_status
 from exports.admin.formats import time_tag
-from exports.admin.forms import LOST, ActForm, DestinationField, FormStep, current_step, long_text, posted_data
-from exports.admin.page import Notice
+from exports.admin.forms import (
+    INCOMPLETE_FORM,
+    ActionForm,
+    DestinationField,
+    FormStep,
+    current_step,
+    long_text,
+    posted_data,
+)
+from exports.admin.status_text import BUSY_UNKNOWN, NOT_FOUND, describe_status
+from exports.admin.views import Notice
 from exports.models import Destination, ExportJob, TermsChange
 from exports.queries.evidence_text import name_actor
 from exports.queries.history import load_history
@@ -38,14 +46,14 @@ def _title() -> str:
     return _("Change the partner")
 
 
-class TermsForm(ActForm):
+class TermsForm(ActionForm):
     """Where to, why, and the version that was looked at."""
 
     expected_version = forms.IntegerField(
         widget=forms.HiddenInput(),
         min_value=1,
         max_value=HIGHEST_VERSION,
-        error_messages={"required": LOST, "invalid": LOST},
+        error_messages={"required": INCOMPLETE_FORM, "invalid": INCOMPLETE_FORM},
     )
     destination = DestinationField(label=gettext_lazy("New partner"))
     reason = long_text(gettext_lazy("Reason"), help_text=gettext_lazy("Shown in the timeline."))
@@ -143,7 +151,7 @@ def _not_changed(request: HttpRequest, job: ExportJob, form: TermsForm, now: Exp
     return render_export_notice(request, fresh, _title(), notice, status=409)
 
 
-TERMS = Verb(
+TERMS = ExportAction(
     name="terms",
     label=gettext_lazy("Change partner"),
     permission="change_terms_exportjob",

@@ -15,15 +15,16 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 from django.views.decorators.http import require_safe
 
-from exports.admin.base import ConsoleAdmin, require_permission
+from exports.admin.access import require_permission
 from exports.admin.exports.action_page import export_urls
-from exports.admin.exports.bulk import BULK_VERBS, bulk_view, describe_unfinished, plan_view, table_view
+from exports.admin.exports.bulk import BULK_ACTION_TYPES, bulk_view, describe_unfinished, plan_view, table_view
 from exports.admin.exports.detail import contacts_view, export_view, receipt_view
 from exports.admin.exports.filter_form import TABS, ExportFilterForm
 from exports.admin.exports.start import StartExportView
 from exports.admin.exports.summaries import build_rows
 from exports.admin.formats import escape_formula, format_count
-from exports.admin.views import PAGE_SIZE, ConsoleView, paginate
+from exports.admin.lists import PAGE_SIZE, ConsoleAdmin, paginate
+from exports.admin.views import ConsoleView
 from exports.models import AuthorizedFile, ExportJob
 from exports.queries.exports import NEWEST_FIRST
 from exports.queries.keyset import Keyset
@@ -68,7 +69,11 @@ class ExportListView(ConsoleView):
             partitions=tuple(Q(status=status) for status in form.statuses),
         )
         page = paginate(request, exports, keyset, PAGE_SIZE)
-        verbs = {name: verb for name, verb in BULK_VERBS.items() if request.user.has_perm(f"exports.{verb.permission}")}
+        verbs = {
+            name: verb
+            for name, verb in BULK_ACTION_TYPES.items()
+            if request.user.has_perm(f"exports.{verb.permission}")
+        }
         if form.cleaned_data.get("status") in TABS:
             active.pop("status", None)
         return super().get_context_data(
@@ -78,7 +83,7 @@ class ExportListView(ConsoleView):
             tabs=list(_build_tabs(exports)),
             page=page,
             rows=build_rows(request, page.rows),
-            bulk_verbs=verbs,
+            bulk_actions=verbs,
             unfinished=describe_unfinished(request) if verbs else [],
             **kwargs,
         )

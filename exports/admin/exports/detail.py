@@ -15,31 +15,31 @@ from django.views.decorators.http import require_safe
 from rest_framework.renderers import JSONRenderer
 
 from exports.actions.create_replacement import find_refusal
-from exports.admin.base import CURSOR_VAR, audit, require_permission
+from exports.admin.access import audit, require_permission
+from exports.admin.contract_text import describe_column, describe_condition, describe_counts
 from exports.admin.exports.action_page import (
     export_breadcrumbs,
     export_url,
-    find_verbs,
+    find_actions,
     get_export_or_404,
     name_export,
     render_export_notice,
     render_export_page,
 )
-from exports.admin.exports.selections import describe_selection
-from exports.admin.exports.status_text import DISPUTED, StatusText, describe_next, describe_status
 from exports.admin.exports.timeline import build_stages, build_timeline
-from exports.admin.page import Notice, render_page
-from exports.admin.partners.describe import describe_column, describe_condition, describe_counts
+from exports.admin.lists import CURSOR_VAR, PAGE_SIZE
+from exports.admin.selections import describe_selection
+from exports.admin.status_text import DISPUTED, StatusText, describe_next, describe_status
 from exports.admin.system.holds import end_links
 from exports.admin.system.rewinds import describe_lost_delivery
-from exports.admin.views import PAGE_SIZE
+from exports.admin.views import Notice, render_page
 from exports.contacts.fields import get_fields
 from exports.contracts.versions import find_contract
 from exports.files.counts import BuildCounts
 from exports.models import AuthorizedFile, Contact, ContactField, ExportJob, Hold
 from exports.queries.exported_contacts import list_contact_numbers
-from exports.queries.history import MOST_ROWS, History, load_history
-from exports.queries.holds import HoldInForce, find_hold
+from exports.queries.history import MAX_HISTORY_ROWS, History, load_history
+from exports.queries.holds import ActiveHold, find_hold
 from exports.queries.keyset import Page
 from exports.queries.receipts import NO_RECEIPT, build_receipt
 from exports.states import TERMINAL, HoldCause, Status
@@ -69,7 +69,7 @@ def export_view(request: HttpRequest, job_id: str) -> TemplateResponse:
         "size_change": _compare_with_previous(history),
         "stages": build_stages(history, state),
         "timeline": build_timeline(history),
-        "event_limit": MOST_ROWS if len(history.events) == MOST_ROWS else None,
+        "event_limit": MAX_HISTORY_ROWS if len(history.events) == MAX_HISTORY_ROWS else None,
         "records": list(_dump_records(history)),
         **_describe_content(history),
     }
@@ -79,14 +79,14 @@ def export_view(request: HttpRequest, job_id: str) -> TemplateResponse:
 
 
 def _list_buttons(
-    request: HttpRequest, history: History, state: StatusText, held: HoldInForce | None
+    request: HttpRequest, history: History, state: StatusText, held: ActiveHold | None
 ) -> Iterator[tuple[str, str, str]]:
     """Yield the label, URL and CSS class of each button, the most important first."""
     job = history.job
     if held is not None and held.id is not None:
         holds = Hold.objects.select_related("destination").filter(id=held.id)
         yield from ((label, url, "primary") for label, url in end_links(request, holds))
-    verbs = find_verbs(request, job)
+    verbs = find_actions(request, job)
     if "replace" in verbs and (history.replacement is not None or find_refusal(job, ExportJob.objects.db)):
         verbs.pop("replace", None)
     if job.status == Status.COMPLETED and state.badge is not DISPUTED:
@@ -141,7 +141,7 @@ def _dump_records(history: History) -> Iterator[tuple[str, int, str]]:
     """Yield the name, row count and JSON of each table that has rows about the export."""
     single = (history.job, history.request, history.file, history.progress)
     tables: list[list[Any]] = [[each] for each in single if each is not None]
-    tables += [history.events, history.cancellations, history.wake_ups, history.terms, history.rejections]
+    tables += [history.events, history.cancellations, history.outbox_messages, history.terms, history.rejections]
     for rows in filter(None, (*tables, history.set_asides)):
         # ASCII escapes keep control characters and direction marks in a partner's messages visible.
         text = json.dumps([_get_columns(row) for row in rows], indent=1, default=_to_text)

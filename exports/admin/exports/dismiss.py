@@ -9,22 +9,22 @@ from django.views.decorators.http import require_http_methods
 
 from exports.access import actor_name
 from exports.actions.dismiss_export import MAY_BE_SET_ASIDE, is_set_aside, set_aside
-from exports.admin.exports.action_page import Verb, export_url, render_export_page
-from exports.admin.forms import ActForm, long_text, posted_data
+from exports.admin.exports.action_page import ExportAction, export_url, render_export_page
+from exports.admin.forms import ActionForm, long_text, posted_data
 from exports.models import ExportJob
 
 
-class SetAsideForm(ActForm):
+class DismissForm(ActionForm):
     """The reason for a dismissal."""
 
     reason = long_text(gettext_lazy("Reason"), help_text=gettext_lazy("Shown in the timeline."))
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
-def set_aside_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
+def dismiss_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
     """Dismiss the export or, if it is dismissed, undo that."""
     undo = is_set_aside(job.id, ExportJob.objects.db)
-    form = SetAsideForm(posted_data(request))
+    form = DismissForm(posted_data(request))
     if request.method == "POST" and form.is_valid():
         who, reason = actor_name(request.user), form.cleaned_data["reason"]
         if set_aside(job.id, recorded_by=who, reason=reason, undo="undo" in request.POST, using=ExportJob.objects.db):
@@ -42,10 +42,10 @@ def set_aside_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
     return render_export_page(request, job, "admin/exports/form.html", title, status=status, **shown)
 
 
-SET_ASIDE = Verb(
+SET_ASIDE = ExportAction(
     name="set_aside",
     label=gettext_lazy("Dismiss"),
     permission="set_aside_exportjob",
-    view=set_aside_view,
+    view=dismiss_view,
     is_offered=lambda job: job.status in MAY_BE_SET_ASIDE,
 )

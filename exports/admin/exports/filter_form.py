@@ -1,21 +1,22 @@
 """The filter form that the export list, its CSV download and bulk actions share."""
 
 from collections.abc import Mapping
-from datetime import date, datetime, time, timedelta
+from datetime import timedelta
 from typing import Any, Final
 
 from django import forms
 from django.core.exceptions import BadRequest
-from django.db.models import Q, QuerySet
+from django.db.models import QuerySet
 from django.http import HttpRequest, QueryDict
 from django.utils import timezone
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
 from exports.access import TenantScope
-from exports.admin.base import CURSOR_VAR, selected_scope, tenant_scope
-from exports.admin.exports.status_text import BADGES
-from exports.admin.forms import MOST_CHOICES
+from exports.admin.access import selected_scope, tenant_scope
+from exports.admin.forms import MAX_CHOICES, DateRangeForm
+from exports.admin.lists import CURSOR_VAR
+from exports.admin.status_text import BADGES
 from exports.models import Destination, ExportJob, Tenant
 from exports.queries.attention import find_attention
 from exports.queries.exports import any_of, match_creators, search_exports, visible_exports
@@ -32,29 +33,6 @@ TABS: Final[Mapping[str, tuple[Promise, tuple[Status, ...]]]] = {
 }
 """The label and statuses of each tab, by the value of the `status` parameter. Any single status is valid too."""
 STATUS_LABELS: Final = {key: badge.label for key, badge in BADGES.items()} | {key: tab[0] for key, tab in TABS.items()}
-
-
-class DateRangeForm(forms.Form):
-    """An optional range of days in the user's time zone. Both ends are inclusive."""
-
-    start = forms.DateField(label=_("From"), required=False, widget=forms.DateInput({"type": "date"}))
-    end = forms.DateField(label=_("To"), required=False, widget=forms.DateInput({"type": "date"}))
-
-    def clean_end(self) -> date | None:
-        """Reject a range that ends before it starts."""
-        end: date | None = self.cleaned_data["end"]
-        if end and end < (self.cleaned_data.get("start") or end):
-            raise forms.ValidationError(_("The end date is before the start date."))
-        return end
-
-    def get_range(self, column: str) -> Q:
-        """Return the condition that a timestamp column lies within the range."""
-        condition, zone = Q(), timezone.get_current_timezone()
-        if start := self.cleaned_data["start"]:
-            condition &= Q(**{f"{column}__gte": datetime.combine(start, time.min, zone)})
-        if end := self.cleaned_data["end"]:
-            condition &= Q(**{f"{column}__lte": datetime.combine(end, time.max, zone)})
-        return condition
 
 
 class ExportFilterForm(DateRangeForm):
@@ -99,7 +77,7 @@ class ExportFilterForm(DateRangeForm):
         tenant = tenant or (partner and partner.tenant)
         self.scope = TenantScope(frozenset({tenant.id})) if tenant else selected_scope(request)
 
-        offered = [*selected_scope(request).narrow(partners)[:MOST_CHOICES], *([partner] if partner else [])]
+        offered = [*selected_scope(request).narrow(partners)[:MAX_CHOICES], *([partner] if partner else [])]
         has_many_tenants = len({each.tenant_id for each in offered}) > 1
         labels = {each.id: f"{each} ({each.tenant})" if has_many_tenants else each.name for each in offered}
         fields["destination"].widget.choices = [("", _("All partners")), *labels.items()]

@@ -17,7 +17,7 @@ from exports.actions import create_replacement as action
 from exports.actions.create_export import Created, IdReused, Repeated, Unsettled
 from exports.actions.record_agreement import Agreement, AgreementRecorded, RefTaken, record_agreement
 from exports.admin.exports.action_page import (
-    Verb,
+    ExportAction,
     export_url,
     render_busy,
     render_export_notice,
@@ -26,9 +26,10 @@ from exports.admin.exports.action_page import (
 )
 from exports.admin.exports.cancel import CANCEL
 from exports.admin.exports.replace_form import ReplaceForm, build_form
-from exports.admin.exports.status_text import BUSY_UNKNOWN, NOT_FOUND, REUSED, describe_status
-from exports.admin.forms import ActForm, long_text, past_time, posted_data, short_text
-from exports.admin.page import Notice, next_request_query, request_id_for
+from exports.admin.forms import ActionForm, long_text, past_time, posted_data, short_text
+from exports.admin.request_ids import next_request_query, request_id_for
+from exports.admin.status_text import BUSY_UNKNOWN, NOT_FOUND, REUSED, describe_status
+from exports.admin.views import Notice
 from exports.contracts.versions import find_contract
 from exports.models import ExportJob
 from exports.queries.history import History, load_history
@@ -137,7 +138,7 @@ def _describe_existing(request: HttpRequest, other_id: UUID | None) -> Notice:
     return Notice("amber", _("This export already has a replacement."), links=tuple(links))
 
 
-class AgreementForm(ActForm):
+class AgreementForm(ActionForm):
     """The partner's consent to overwriting a file."""
 
     ref = short_text(gettext_lazy("Reference"), help_text=gettext_lazy("For example, a ticket number."))
@@ -176,7 +177,7 @@ def agreement_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
     )
 
 
-REPLACE = Verb(
+REPLACE = ExportAction(
     name="replace",
     label=gettext_lazy("Replace"),
     permission="replace_exportjob",

@@ -12,10 +12,10 @@ from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
 from exports.actions.create_replacement import Answers, Judged, objections_to
-from exports.admin.forms import ActForm, conditional, hidden_uuid, long_text, radio_choice, short_text
+from exports.admin.forms import ActionForm, conditional, hidden_uuid, long_text, radio_choice, short_text
 from exports.delivery.verdicts.evidence import AccessRevoked, PartnerStatement
 from exports.models import BulkAction, ExportJob, OverwriteAgreement
-from exports.queries.evidence_text import describe_evidence, is_persons, name_actor, reference_of
+from exports.queries.evidence_text import describe_evidence, get_decision_reference, is_user_decision, name_actor
 from exports.queries.history import History
 from exports.queries.replacements import is_proven_unsent
 from exports.states import EventKind, Status
@@ -28,7 +28,7 @@ def _question(label: Promise, help_text: Promise) -> forms.ChoiceField:
     return radio_choice(label, [("yes", _("Yes")), ("no", _("No"))], help_text=help_text)
 
 
-class ReplaceForm(ActForm):
+class ReplaceForm(ActionForm):
     """The reason and, unless nothing was sent, the questions about the risk of a duplicate.
 
     `is_unsent` states that the records prove that nothing was sent. `known` holds the answers that the records give,
@@ -130,7 +130,7 @@ def _find_known_answers(original: History) -> dict[str, Judged]:
     if any(job.delivery_authorized_at for job in original.related):
         return {}  # the original's records prove nothing about an earlier replacement's upload
     known = {}
-    for event in original.of_attempt:
+    for event in original.attempt_events:
         record = original.evidence.get(event.id)
         if event.kind == EventKind.FINISHED:
             known["may_still_upload"] = Judged(yes=False, source="Its worker recorded the end of the attempt.")
@@ -138,8 +138,8 @@ def _find_known_answers(original: History) -> dict[str, Judged]:
             known["may_still_upload"] = Judged(yes=False, source=describe_evidence(record))
         elif isinstance(record, PartnerStatement):
             known["was_tried"] = Judged(yes=True, source=describe_evidence(record))
-        elif is_persons(event):
-            source = f"{event.kind} by {name_actor(event.observed_by)}: {reference_of(event)}"
+        elif is_user_decision(event):
+            source = f"{event.kind} by {name_actor(event.observed_by)}: {get_decision_reference(event)}"
             known["was_tried"] = Judged(yes=True, source=source)
     return known
 

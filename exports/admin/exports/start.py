@@ -20,14 +20,14 @@ from exports.access import actor_name
 from exports.actions import create_export as creation
 from exports.actions.create_replacement import original_of
 from exports.actions.holds import send_now
-from exports.admin.base import current_user, tenant_scope
-from exports.admin.exports.action_page import Verb, export_url, render_busy, render_export_notice, repeat_url
+from exports.admin.access import current_user, tenant_scope
+from exports.admin.exports.action_page import ExportAction, export_url, render_busy, render_export_notice, repeat_url
 from exports.admin.exports.replace import REPLACE
-from exports.admin.exports.selections import SelectionForm, SelectionFormView, describe_selection
-from exports.admin.exports.status_text import BUSY_UNKNOWN, REUSED
 from exports.admin.forms import CONFIRMED, hidden_uuid
 from exports.admin.match_counts import authorize_count
-from exports.admin.page import Breadcrumbs, Notice, render_notice
+from exports.admin.selections import SelectionForm, SelectionFormView, describe_selection
+from exports.admin.status_text import BUSY_UNKNOWN, REUSED
+from exports.admin.views import Breadcrumbs, Notice, render_notice
 from exports.contracts.versions import find_contract
 from exports.errors import SelectionError
 from exports.files.preview import preview_file
@@ -171,14 +171,14 @@ def send_now_view(request: HttpRequest, job: ExportJob) -> HttpResponse:
     return redirect(export_url(job.id))
 
 
-RUN_AGAIN = Verb(
+RUN_AGAIN = ExportAction(
     name="again",
     label=gettext_lazy("Run again"),
     permission="add_exportjob",
     view=again_view,
     is_offered=lambda job: job.status in TERMINAL,
 )
-SEND_NOW = Verb(
+SEND_NOW = ExportAction(
     name="send_now",
     label=gettext_lazy("Send now"),
     permission="add_exportjob",

@@ -7,13 +7,13 @@ from django.http import HttpRequest
 from django.urls import reverse
 from django.utils.translation import gettext as _
 
-from exports.admin.base import tenant_scope
-from exports.admin.exports.action_page import export_url, find_verbs
-from exports.admin.exports.status_text import DISPUTED, StatusText, describe_status
+from exports.admin.access import tenant_scope
+from exports.admin.exports.action_page import export_url, find_actions
+from exports.admin.status_text import DISPUTED, StatusText, describe_status
 from exports.models import ExportJob
 from exports.queries.attention import find_open_failures
 from exports.queries.history import History, load_histories, prefetch_attempts
-from exports.queries.holds import HoldInForce, find_holds
+from exports.queries.holds import ActiveHold, find_holds
 from exports.states import HoldCause
 
 
@@ -47,9 +47,9 @@ def build_rows(request: HttpRequest, jobs: Sequence[ExportJob]) -> list[ExportRo
 
 
 def _choose_action(
-    request: HttpRequest, job: ExportJob, held: HoldInForce | None, candidates: list[str]
+    request: HttpRequest, job: ExportJob, held: ActiveHold | None, candidates: list[str]
 ) -> tuple[str, str] | None:
     if held is not None and held.cause == HoldCause.GUARD and request.user.has_perm("exports.release_guard"):
         return _("Review"), reverse("admin:exports_hold_end", args=[held.id])
-    verbs = find_verbs(request, job)
+    verbs = find_actions(request, job)
     return next(((str(verbs[name].label), export_url(job.id, name)) for name in candidates if name in verbs), None)

@@ -8,8 +8,8 @@ from django.utils.functional import Promise
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from exports.admin.exports.status_text import BADGES, OUTCOMES, StatusText, label_hold
 from exports.admin.formats import clock_tag, format_duration
+from exports.admin.status_text import BADGES, OUTCOMES, StatusText, label_hold
 from exports.models import ExportAttemptEvent
 from exports.printable import make_printable
 from exports.queries.evidence_text import describe_evidence, name_actor
@@ -107,7 +107,7 @@ class Stage:
 def build_stages(history: History, state: StatusText) -> list[Stage]:
     """Return the four stages: those passed, the one that the export is in or ended in, and those not reached."""
     job = history.job
-    times = {event.kind: event.recorded_at for event in history.of_attempt}
+    times = {event.kind: event.recorded_at for event in history.attempt_events}
     passed = []
     if job.status not in {Status.QUEUED, Status.CANCELED, Status.REJECTED}:
         passed.append(Stage(_("Queued"), clock_tag(job.created_at, job.created_at), "green"))

@@ -7,9 +7,9 @@ from django.http import HttpRequest
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from exports.admin.base import current_user, tenant_scope
-from exports.admin.exports.selections import PartnerField
+from exports.admin.access import current_user, tenant_scope
 from exports.admin.forms import conditional
+from exports.admin.selections import PartnerField
 from exports.models import Channel, Destination, Interval, Subscription, Tenant
 from exports.notifications.connections import NotAccepted, find_addresses
 from exports.notifications.messages import TEXTS

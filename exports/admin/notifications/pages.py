@@ -20,11 +20,11 @@ from django.utils.translation import gettext_lazy
 from django.views.decorators.csrf import csrf_exempt
 from django.views.decorators.http import require_http_methods
 
-from exports.admin.base import ConsoleAdmin, audit, tenant_scope
+from exports.admin.access import audit, tenant_scope
 from exports.admin.formats import time_tag
+from exports.admin.lists import ConsoleAdmin
 from exports.admin.notifications.forms import MANAGE_WEBHOOKS, SubscriptionForm
-from exports.admin.page import Breadcrumbs, render_page
-from exports.admin.views import ConsoleFormView
+from exports.admin.views import Breadcrumbs, ConsoleFormView, render_page
 from exports.models import AuditEntry, Channel, FeedEvent, Subscription
 from exports.notifications.messages import TEXTS
 from exports.notifications.retries import MOST_REFUSED
@@ -189,7 +189,7 @@ class SubscriptionAdmin(ConsoleAdmin):
     keyset = Keyset(("id",))
     fields = list_display = ("receiver", "about", "state")
     list_select_related = ("tenant", "destination")
-    nothing = gettext_lazy("No notifications yet. Add one to learn about problems without opening the console.")
+    empty_text = gettext_lazy("No notifications yet. Add one to learn about problems without opening the console.")
 
     def get_urls(self) -> list[URLPattern]:
         """Replace the admin's add and change pages, and add the webhook pages."""

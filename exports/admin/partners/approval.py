@@ -21,13 +21,12 @@ from exports.actions.change_contract import (
     propose_contract,
     request_connection_test,
 )
-from exports.admin.base import require_permission, tenant_scope
-from exports.admin.forms import ActForm, long_text, radio_choice
-from exports.admin.page import Notice
+from exports.admin.access import require_permission, tenant_scope
+from exports.admin.contract_text import list_changes
+from exports.admin.forms import ActionForm, long_text, radio_choice
 from exports.admin.partners.base import PartnerMixin, destination_url, find_public_key, version_url
-from exports.admin.partners.describe import list_changes
 from exports.admin.partners.effect import describe_effect
-from exports.admin.views import ConsoleFormView
+from exports.admin.views import ConsoleFormView, Notice
 from exports.contracts.connection_report import ConnectionReport
 from exports.contracts.contract import Contract, list_problems
 from exports.contracts.versions import decision_about, find_contract, load_versions
@@ -53,7 +52,7 @@ _BASELINE_LABELS: Final = {
 }
 
 
-class DecisionForm(ActForm):
+class DecisionForm(ActionForm):
     """The reason for approving or declining a version, and its effect on the delta baseline."""
 
     reason = long_text("Reason", help_text="Saved permanently in the audit log.", rows=2)

@@ -8,9 +8,8 @@ from django.http import HttpRequest
 from django.shortcuts import get_object_or_404
 from django.urls import reverse
 
-from exports.admin.base import tenant_scope
-from exports.admin.page import Breadcrumbs
-from exports.admin.views import ConsoleMixin
+from exports.admin.access import tenant_scope
+from exports.admin.views import Breadcrumbs, ConsoleMixin
 from exports.contacts.fields import get_fields
 from exports.contracts.versions import Versions, load_versions
 from exports.files.conditions import Fields

@@ -17,16 +17,15 @@ from pydantic import ValidationError
 
 from exports.access import actor_name
 from exports.actions.change_contract import propose_contract, store_credential
-from exports.admin.base import current_user
-from exports.admin.forms import ActForm, long_text
+from exports.admin.access import current_user
+from exports.admin.contract_text import get_label, list_changes
+from exports.admin.forms import ActionForm, long_text
 from exports.admin.match_counts import authorize_count
-from exports.admin.page import reject_null_characters
 from exports.admin.partners.base import PartnerMixin, destination_url, find_public_key, version_url
-from exports.admin.partners.describe import get_label, list_changes
 from exports.admin.partners.effect import describe_effect
 from exports.admin.partners.forms import SECRET_INPUTS, ConnectionForm, FileForm, SelectionForm, StepForm
 from exports.admin.partners.formsets import parse_header_row
-from exports.admin.views import ConsoleFormView, ConsoleView
+from exports.admin.views import ConsoleFormView, ConsoleView, reject_null_characters
 from exports.contacts.fields import EXTERNAL_ID
 from exports.contracts.contract import Contract, list_problems
 from exports.contracts.drafts import Draft, find_problems, make_preview_contract
@@ -253,7 +252,7 @@ class FileStep(StepView):
     template_name = "admin/exports/partner/step_file.html"
 
 
-class ProposalForm(ActForm):
+class ProposalForm(ActionForm):
     """The reason for a new version, and a fingerprint of the draft that its author reviewed."""
 
     fingerprint = forms.CharField(widget=forms.HiddenInput)

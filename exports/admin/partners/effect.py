@@ -5,7 +5,7 @@ from uuid import UUID
 from django.db import OperationalError
 from django.template.defaultfilters import pluralize
 
-from exports.admin.partners.describe import describe_format, get_field_label
+from exports.admin.contract_text import describe_format, get_field_label
 from exports.contracts.contract import Contract
 from exports.errors import SelectionError
 from exports.files.conditions import Fields

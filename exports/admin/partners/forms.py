@@ -8,7 +8,7 @@ from django import forms
 from django.http import QueryDict
 
 from exports.admin.conditions import ConditionFormSet
-from exports.admin.partners.describe import describe_choice, describe_host_key, get_label
+from exports.admin.contract_text import describe_choice, describe_host_key, get_label
 from exports.admin.partners.formsets import ColumnFormSet, ControlFileFormSet
 from exports.contracts.base import Terms
 from exports.contracts.checks import list_time_zones

@@ -5,7 +5,7 @@ from typing import Any, Final
 
 from django import forms
 
-from exports.admin.partners.describe import FORMAT_LABELS, describe_choice
+from exports.admin.contract_text import FORMAT_LABELS, describe_choice
 from exports.admin.rows import Row, RowForm, TypedSelect, make_formset
 from exports.contacts.mapping import match_headers
 from exports.contracts.delivery import MAX_CONTROL_FILES, ControlContent, ControlFile

@@ -8,8 +8,8 @@ from django.http import HttpResponse, HttpResponseRedirect
 
 from exports.access import actor_name
 from exports.actions.change_contract import propose_contract
+from exports.admin.contract_text import describe_host_key
 from exports.admin.partners.base import PartnerMixin, version_url
-from exports.admin.partners.describe import describe_host_key
 from exports.admin.views import ConsoleFormView
 from exports.contracts.contract import Contract
 from exports.contracts.versions import find_contract

@@ -9,18 +9,17 @@ from django.template.loader import render_to_string
 from django.urls import URLPattern, path, reverse
 
 from exports.access import actor_name
-from exports.admin.base import ConsoleAdmin
+from exports.admin.contract_text import describe_term, get_label
 from exports.admin.filters import TenantFilter
-from exports.admin.page import Breadcrumbs
+from exports.admin.lists import ConsoleAdmin
 from exports.admin.partners.approval import VersionView
 from exports.admin.partners.base import PartnerMixin, find_public_key, get_breadcrumbs
-from exports.admin.partners.describe import describe_term, get_label
 from exports.admin.partners.editor import ConnectionStep, DiscardDraftView, FileStep, ReviewStep, SelectionStep
 from exports.admin.partners.host_key import HostKeyView
 from exports.admin.partners.resend import ResendView
 from exports.admin.partners.settings import AddPartnerView, SettingsView
 from exports.admin.system.holds import hold_links
-from exports.admin.views import ConsoleView
+from exports.admin.views import Breadcrumbs, ConsoleView
 from exports.contracts.contract import Contract
 from exports.contracts.drafts import GROUPS
 from exports.contracts.pgp import find_expiry

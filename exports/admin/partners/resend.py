@@ -7,8 +7,8 @@ from django.db import transaction
 from django.http import HttpResponse
 from django.shortcuts import redirect
 
-from exports.admin.base import audit
-from exports.admin.forms import ActForm, long_text
+from exports.admin.access import audit
+from exports.admin.forms import ActionForm, long_text
 from exports.admin.partners.base import PartnerMixin, destination_url
 from exports.admin.views import ConsoleFormView
 from exports.contracts.versions import find_contract
@@ -16,7 +16,7 @@ from exports.files.baseline import resend_all
 from exports.models import Destination
 
 
-class ResendForm(ActForm):
+class ResendForm(ActionForm):
     """The reason for resending all contacts."""
 
     reason = long_text("Reason", help_text="Saved permanently in the audit log.")

@@ -10,12 +10,11 @@ from django.shortcuts import redirect
 
 from exports.access import actor_name
 from exports.actions.change_destination import change_destination, create_destination
-from exports.admin.base import audit
-from exports.admin.forms import ActForm, FormStep, current_step, hidden_uuid, long_text, radio_choice, short_text
-from exports.admin.page import Breadcrumbs
+from exports.admin.access import audit
+from exports.admin.forms import ActionForm, FormStep, current_step, hidden_uuid, long_text, radio_choice, short_text
 from exports.admin.partners.base import PartnerMixin, destination_url, get_breadcrumbs
 from exports.admin.partners.editor import offer_host_key
-from exports.admin.views import ConsoleFormView
+from exports.admin.views import Breadcrumbs, ConsoleFormView
 from exports.contracts.checks import check_host
 from exports.contracts.drafts import Draft
 from exports.contracts.versions import load_versions
@@ -28,7 +27,7 @@ NAME_TAKEN: Final = "Another partner already has this name."
 MAX_NAME_LENGTH: Final = 200
 
 
-class AddPartnerForm(ActForm):
+class AddPartnerForm(ActionForm):
     """A partner's name and server. `destination_id` makes a repeated submission idempotent."""
 
     destination_id = hidden_uuid()
@@ -82,7 +81,7 @@ class AddPartnerView(ConsoleFormView):
         return redirect(destination_url(destination, "contract"))
 
 
-class SettingsForm(ActForm):
+class SettingsForm(ActionForm):
     """A partner's name and state, with the reason for the change."""
 
     name = forms.CharField(label="Name", max_length=MAX_NAME_LENGTH)

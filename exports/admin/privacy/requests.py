@@ -14,11 +14,11 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from exports.access import TenantScope, actor_name
-from exports.admin.base import audit, require_permission, selected_scope, tenant_scope
-from exports.admin.page import AttentionItem, Breadcrumbs
+from exports.admin.access import audit, require_permission, selected_scope, tenant_scope
+from exports.admin.lists import paginate
 from exports.admin.privacy.disclosures import download_disclosures, get_disclosure_context
 from exports.admin.privacy.search import BUSY
-from exports.admin.views import ConsoleFormView, ConsoleMixin, ConsoleView, paginate
+from exports.admin.views import AttentionItem, Breadcrumbs, ConsoleFormView, ConsoleMixin, ConsoleView
 from exports.models import Destination, PrivacyNotice, PrivacyRequest, RequestKind
 from exports.models.base import ClockTimestamp
 from exports.privacy import requests

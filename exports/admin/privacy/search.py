@@ -14,10 +14,9 @@ from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
 from exports.access import actor_name
-from exports.admin.base import audit, require_permission
-from exports.admin.page import Breadcrumbs
+from exports.admin.access import audit, require_permission
 from exports.admin.privacy.disclosures import download_disclosures, get_disclosure_context
-from exports.admin.views import ConsoleFormView
+from exports.admin.views import Breadcrumbs, ConsoleFormView
 from exports.ids import validate_request_id
 from exports.models import PrivacyRequest, RequestKind
 from exports.privacy.requests import RequestIdReusedError, record_request

@@ -11,7 +11,7 @@ from django.utils.dates import WEEKDAYS
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from exports.admin.exports.selections import SelectionForm
+from exports.admin.selections import SelectionForm
 from exports.contracts.checks import list_time_zones
 from exports.models import Schedule
 from exports.models.schedules import due_times

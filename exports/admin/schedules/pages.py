@@ -15,10 +15,11 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from exports.admin.base import ConsoleAdmin, audit, tenant_scope
-from exports.admin.exports.selections import SelectionFormView, describe_selection
-from exports.admin.page import Breadcrumbs
+from exports.admin.access import audit, tenant_scope
+from exports.admin.lists import ConsoleAdmin
 from exports.admin.schedules.forms import ScheduleForm, get_initial_values
+from exports.admin.selections import SelectionFormView, describe_selection
+from exports.admin.views import Breadcrumbs
 from exports.files.selections import save_selection
 from exports.models import AuditEntry, Destination, RunOutcome, Schedule, ScheduleRun, Selection
 from exports.queries.keyset import Keyset
@@ -118,7 +119,7 @@ class ScheduleAdmin(ConsoleAdmin):
     tenant_path = "destination__tenant_id"
     fields = list_display = ("times", "partner", "contacts", "next_run", "last_run")
     list_select_related = ("destination__tenant",)
-    nothing = gettext_lazy("No schedules yet. Add one to export to a partner automatically.")
+    empty_text = gettext_lazy("No schedules yet. Add one to export to a partner automatically.")
 
     def get_urls(self) -> list[URLPattern]:
         """Replace the admin's add and change pages."""

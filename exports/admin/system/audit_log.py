@@ -7,9 +7,10 @@ from django.db.models import Q
 from django.utils.translation import gettext_lazy as _
 
 from exports.access import TenantScope
-from exports.admin.base import available_tenants, selected_scope, selected_tenant
-from exports.admin.exports.filter_form import DateRangeForm
-from exports.admin.views import PAGE_SIZE, ConsoleView
+from exports.admin.access import available_tenants, selected_scope, selected_tenant
+from exports.admin.forms import DateRangeForm
+from exports.admin.lists import PAGE_SIZE
+from exports.admin.views import ConsoleView
 from exports.models import Tenant
 from exports.queries.audit_log import Category, read_audit_log
 from exports.queries.keyset import Page

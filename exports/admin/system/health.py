@@ -13,8 +13,7 @@ from django.utils.translation import gettext_lazy as _
 
 from exports.access import TenantScope
 from exports.admin.navigation import Entry
-from exports.admin.page import AttentionItem
-from exports.admin.views import ConsoleView
+from exports.admin.views import AttentionItem, ConsoleView
 from exports.queue.heartbeats import SystemPart, read_heartbeats
 
 COMPONENTS: Final[Mapping[str, tuple[Promise, Promise]]] = {

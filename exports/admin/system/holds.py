@@ -32,12 +32,14 @@ from exports.actions.holds import (
     end_hold,
     open_hold,
 )
-from exports.admin.base import ConsoleAdmin, covers_all_tenants, require_permission, tenant_scope
-from exports.admin.exports.status_text import END_HOLD, REUSED, label_hold, name_hold
+from exports.admin.access import covers_all_tenants, require_permission, tenant_scope
 from exports.admin.filters import OpenHoldFilter
 from exports.admin.formats import count_text, moment_tag, time_tag
-from exports.admin.forms import ActForm, hidden_uuid, long_text, posted_data
-from exports.admin.page import Notice, render_notice, render_page, request_id_for
+from exports.admin.forms import ActionForm, hidden_uuid, long_text, posted_data
+from exports.admin.lists import ConsoleAdmin
+from exports.admin.request_ids import request_id_for
+from exports.admin.status_text import END_HOLD, REUSED, label_hold, name_hold
+from exports.admin.views import Notice, render_notice, render_page
 from exports.models import Destination, ExportJob, Hold, Tenant
 from exports.queries.evidence_text import name_actor
 from exports.queries.exports import as_uuid
@@ -46,7 +48,7 @@ from exports.queries.keyset import Keyset
 from exports.states import HoldCause, Status
 
 Links = list[tuple[str, str]]
-MOST_COUNTED = 1_000
+MAX_COUNTED = 1_000
 """Exports counted to tell how many wait."""
 FORM = "admin/exports/form.html"
 
@@ -60,7 +62,7 @@ class HoldAdmin(ConsoleAdmin):
 
     keyset = Keyset(("created_at", "id"))
     list_display = ("what", "cause_text", "reason", "opened", "ended")
-    nothing = gettext_lazy("No holds yet. Pauses, connection failures and safety checks appear here.")
+    empty_text = gettext_lazy("No holds yet. Pauses, connection failures and safety checks appear here.")
     list_filter = (OpenHoldFilter,)
     list_select_related = ("tenant", "destination")
     fields = ("what", "cause_text", "reason", "opened", "until", "ended", "ended_reason")
@@ -159,7 +161,7 @@ class _Subject:
     scope: Mapping[str, UUID | None]
 
 
-class PauseForm(ActForm):
+class PauseForm(ActionForm):
     """The reason for a pause. `hold_id` makes the request idempotent."""
 
     hold_id = hidden_uuid()
@@ -254,10 +256,10 @@ def _describe_hold(request: HttpRequest, subject: _Subject) -> list[str]:
 
 def _count(request: HttpRequest, subject: _Subject, status: Status) -> str:
     scope = {name: value for name, value in subject.scope.items() if value is not None}
-    return count_text(tenant_scope(request).narrow(ExportJob.objects.filter(status=status, **scope)), MOST_COUNTED)
+    return count_text(tenant_scope(request).narrow(ExportJob.objects.filter(status=status, **scope)), MAX_COUNTED)
 
 
-class EndForm(ActForm):
+class EndForm(ActionForm):
     """The reason for ending a hold."""
 
     reason = long_text(gettext_lazy("Reason"), help_text=gettext_lazy("Saved permanently in the audit log."))

@@ -17,17 +17,18 @@ from django.utils.safestring import SafeString
 from django.utils.translation import gettext_lazy
 from django.views.decorators.http import require_safe
 
-from exports.admin.base import CURSOR_VAR, ConsoleAdmin, require_permission, selected_scope, tenant_scope
+from exports.admin.access import require_permission, selected_scope, tenant_scope
 from exports.admin.exports.action_page import export_url
-from exports.admin.exports.status_text import OUTCOMES
 from exports.admin.filters import KindFilter
 from exports.admin.formats import id_tag, time_tag
-from exports.admin.page import render_page
+from exports.admin.lists import CURSOR_VAR, ConsoleAdmin
+from exports.admin.status_text import OUTCOMES
+from exports.admin.views import render_page
 from exports.models import CancellationRequest, Delivery, ExportAttemptEvent, ExportJob, OutboxMessage
 from exports.printable import make_printable
 from exports.queries.evidence_text import name_actor
 from exports.queries.exports import as_uuid
-from exports.queries.keyset import BadCursor, Keyset
+from exports.queries.keyset import InvalidCursorError, Keyset
 
 LOOKED_THROUGH = 50_000
 """Events among which a member finds their own tenants' without an export's id, the newest: events name no tenant."""
@@ -44,7 +45,7 @@ class ExportAttemptEventAdmin(ConsoleAdmin):
 
     keyset = Keyset(("id",))
     tenant_path = "job__tenant_id"
-    nothing = gettext_lazy("None of your exports is among the newest events. Search for an export's id.")
+    empty_text = gettext_lazy("None of your exports is among the newest events. Search for an export's id.")
     list_display = ("id", "recorded", "kind", "export", "by", "what")
     fields = ("id", "export", "attempt_id", "kind", "version", "recorded", "by", "whole")
     list_filter = (KindFilter,)
@@ -93,7 +94,7 @@ class OutboxMessageAdmin(ConsoleAdmin):
     """Wake-up messages that wait for the broker, or all of one export's when searched for."""
 
     keyset = Keyset(("created_at", "message_id"))
-    nothing = gettext_lazy("No message waits for the broker. Search for an export's id to see those that were sent.")
+    empty_text = gettext_lazy("No message waits for the broker. Search for an export's id to see those that were sent.")
     list_display = ("message_id", "export", "created", "published")
     search_fields = ("job_id",)
     search_help_text = gettext_lazy("Paste the id of an export or of a message.")
@@ -194,7 +195,7 @@ def _list_view(request: HttpRequest, *, shown: PlainList) -> HttpResponseBase:
     require_permission(request, shown.permission)
     try:
         found = shown.keyset.page(selected_scope(request).narrow(shown.rows()), 50, request.GET.get(CURSOR_VAR))
-    except BadCursor:
+    except InvalidCursorError:
         return HttpResponseRedirect(request.path)
     context: dict[str, Any] = {"columns": shown.columns, "rows": list(map(shown.cells, found.rows)), "page": found}
     return render_page(request, "admin/exports/plain_list.html", str(shown.title), [], **context)

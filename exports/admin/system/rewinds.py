@@ -14,10 +14,9 @@ from django.utils.translation import gettext_lazy
 
 from exports.access import TenantScope, actor_name
 from exports.actions.review_rewind import ReviewError, drop_item, find_blockers, finish_review, send_item
-from exports.admin.base import audit, tenant_scope
-from exports.admin.page import AttentionItem
+from exports.admin.access import audit, tenant_scope
 from exports.admin.system.rewind_forms import Decision, DecisionsForm, FinishForm
-from exports.admin.views import ConsoleView
+from exports.admin.views import AttentionItem, ConsoleView
 from exports.models import DatabaseRewind, RewindScan, RewindSignal, Tenant
 from exports.queries.history import History
 from exports.queries.rewind_review import Review

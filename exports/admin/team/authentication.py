@@ -14,7 +14,7 @@ from django.contrib import admin
 from django.contrib.auth import SESSION_KEY, logout
 from django.http import HttpRequest, HttpResponse
 
-from exports.admin.page import REFRESH
+from exports.admin.views import REFRESH_HEADER
 from exports.conf import get_settings
 
 logger = logging.getLogger(__name__)
@@ -69,7 +69,7 @@ def limit_sessions(get_response: Callable[[HttpRequest], HttpResponse]) -> Calla
         if SESSION_KEY in session:
             if now - session.setdefault(SIGNED_IN_AT, now) > get_settings().session_seconds:
                 logout(request)
-            elif REFRESH not in request.headers and now - session.get(USED_AT, 0) >= USE_NOTED_EVERY_SECONDS:
+            elif REFRESH_HEADER not in request.headers and now - session.get(USED_AT, 0) >= USE_NOTED_EVERY_SECONDS:
                 session[USED_AT] = now
         return get_response(request)
 

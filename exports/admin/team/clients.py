@@ -20,11 +20,11 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from exports.access import can_approve, get_grantable_scopes
-from exports.admin.base import ConsoleAdmin, audit, current_user, tenant_scope
+from exports.admin.access import audit, current_user, tenant_scope
 from exports.admin.formats import time_tag
-from exports.admin.forms import ActForm, hidden_uuid
-from exports.admin.page import Breadcrumbs, Notice, render_notice, render_page
-from exports.admin.views import ConsoleFormView
+from exports.admin.forms import ActionForm, hidden_uuid
+from exports.admin.lists import ConsoleAdmin
+from exports.admin.views import Breadcrumbs, ConsoleFormView, Notice, render_notice, render_page
 from exports.models import AuditEntry, Client, ClientToken, ClientVerb, Tenant
 from exports.queries.keyset import Keyset
 
@@ -177,7 +177,7 @@ def _describe(client: Client) -> str:
     return f"{'Active' if client.is_active else 'Inactive'}. Scopes: {', '.join(client.verbs)}."
 
 
-class TokenForm(ActForm):
+class TokenForm(ActionForm):
     """A new token. `request_id` makes a repeated submission issue only one."""
 
     request_id = hidden_uuid()
@@ -280,7 +280,7 @@ class ClientAdmin(ConsoleAdmin):
     keyset = Keyset(("name",), descending=False)
     tenant_path = "tenants"
     fields = list_display = ("name", "scopes", "is_active", "last_request")
-    nothing = gettext_lazy("No API clients yet. Add one to let another system use the REST API.")
+    empty_text = gettext_lazy("No API clients yet. Add one to let another system use the REST API.")
 
     def get_urls(self) -> list[URLPattern]:
         """Replace the admin's add and change pages, and add the token pages."""

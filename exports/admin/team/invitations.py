@@ -20,10 +20,9 @@ from django.utils.translation import gettext_lazy
 
 from exports.access import TenantScope
 from exports.actions import team
-from exports.admin.base import current_user, public_url, tenant_scope
-from exports.admin.page import Breadcrumbs
+from exports.admin.access import current_user, public_url, tenant_scope
 from exports.admin.team.forms import InvitationForm
-from exports.admin.views import ConsoleFormView, ConsoleView
+from exports.admin.views import Breadcrumbs, ConsoleFormView, ConsoleView
 from exports.models import Invitation, Tenant
 
 logger = logging.getLogger(__name__)

@@ -20,12 +20,12 @@ from django.utils.translation import gettext_lazy
 
 from exports.access import TenantScope
 from exports.actions import team
-from exports.admin.base import audit, current_user, selected_scope, tenant_scope
-from exports.admin.page import Breadcrumbs, render_page
+from exports.admin.access import audit, current_user, selected_scope, tenant_scope
+from exports.admin.lists import paginate
 from exports.admin.team.forms import EmailForm, MemberForm
 from exports.admin.team.invitations import find_invitations
 from exports.admin.team.passwords import make_reset_link
-from exports.admin.views import ConsoleFormView, ConsoleView, paginate
+from exports.admin.views import Breadcrumbs, ConsoleFormView, ConsoleView, render_page
 from exports.models import Membership, UnconfirmedAccount
 from exports.queries.keyset import Keyset
 

@@ -15,7 +15,7 @@ from django.utils.http import urlsafe_base64_encode
 from django.utils.translation import gettext as _
 
 from exports.access import actor_name
-from exports.admin.base import public_url
+from exports.admin.access import public_url
 from exports.models import AuditEntry
 
 

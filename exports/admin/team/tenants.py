@@ -13,11 +13,11 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from exports.actions import team
-from exports.admin.base import ConsoleAdmin, current_user, tenant_scope
-from exports.admin.filters import exports_of
-from exports.admin.page import Breadcrumbs
+from exports.admin.access import current_user, tenant_scope
+from exports.admin.filters import export_list_links
+from exports.admin.lists import ConsoleAdmin
 from exports.admin.system.holds import hold_links
-from exports.admin.views import ConsoleFormView
+from exports.admin.views import Breadcrumbs, ConsoleFormView
 from exports.models import Membership, Tenant
 from exports.queries.keyset import Keyset
 
@@ -102,7 +102,10 @@ class TenantAdmin(ConsoleAdmin):
 
     def links(self, request: HttpRequest, obj: Any) -> list[tuple[str, str]]:
         """Offer the tenant's exports, pausing or resuming it, and editing it."""
-        links = [*exports_of(request, tenant=obj.slug), *hold_links(request, tenant_id=obj.id, destination_id=None)]
+        links = [
+            *export_list_links(request, tenant=obj.slug),
+            *hold_links(request, tenant_id=obj.id, destination_id=None),
+        ]
         if request.user.has_perm("exports.change_tenant"):
             links.append((_("Edit"), reverse("admin:tenant_edit", args=[obj.id])))
         return links

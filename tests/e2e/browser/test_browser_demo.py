@@ -20,7 +20,7 @@ def start(page: Page, demo: Demo, scenario: str, action: str = "") -> None:
 def submit(page: Page, expected: str, **values: str) -> None:
     for label, value in values.items():
         page.get_by_label(label).fill(value)
-    page.locator("#act-form button[type=submit]").click()
+    page.locator("#action-form button[type=submit]").click()
     page.locator(".notice", has_text=expected).first.wait_for(timeout=60_000)
 
 

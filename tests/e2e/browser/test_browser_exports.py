@@ -38,7 +38,7 @@ def test_a_double_click_is_one_request_and_going_back_shows_its_answer(
     assert "Cancelled. It had not started; nothing was sent." in operator.text()
 
     page.go_back()
-    page.locator("#act-form button[type=submit]").click()
+    page.locator("#action-form button[type=submit]").click()
 
     page.wait_for_url("**/cancel/*-*/")
     assert page.url == answered
@@ -137,7 +137,7 @@ def test_all_of_it_works_without_a_script(
     page.get_by_label(f"Select {job.id}").check()
     page.get_by_role("button", name="Cancel").first.click()
     page.locator("#id_reason").fill("The wrong list.")
-    page.locator("#act-form button[type=submit]").click()
+    page.locator("#action-form button[type=submit]").click()
     assert "1 of 1 exports are still to do." in olga.text()
 
     page = olga.open(page_of(job, "cancel"))
@@ -202,7 +202,7 @@ def test_a_schedule_is_set_and_shows_its_next_runs(
 def click(person: Visitor, job: ExportJob) -> str:
     """Open the cancel page and click whatever its button says; return what comes back."""
     page = person.open(page_of(job, "cancel"))
-    page.locator("#act-form button[type=submit]").click()
+    page.locator("#action-form button[type=submit]").click()
     page.wait_for_url("**/cancel/*-*/")
     return person.text()
 

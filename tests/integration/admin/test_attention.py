@@ -12,7 +12,7 @@ from exports.delivery.verdicts.facts import ExpectedFile
 from exports.files.safety import Check, Finding
 from exports.models import ExportJob, Hold
 from exports.queries.attention import WRITTEN_ON_THE_WAY
-from exports.queries.evidence_text import Side, judge_evidence
+from exports.queries.evidence_text import Side, classify_evidence
 from exports.queue.holds import hold_guarded
 from exports.states import FailureReason, Status
 from reconciliation.actions import add_evidence
@@ -192,4 +192,4 @@ def answered(reply: seen.Reply, after: seen.StatResult | None = None) -> seen.Pu
     ],
 )
 def test_a_record_is_on_the_side_that_it_speaks_for(record: seen.Evidence, side: Side) -> None:
-    assert judge_evidence(record, OURS) is side
+    assert classify_evidence(record, OURS) is side

@@ -40,7 +40,7 @@ OPERATORS, APPROVERS = "Export operators", "Export replacement approvers"
 STAFF, ADMINISTRATORS = "Reconciliation staff", "Export administrators"
 OF_AN_EXPORT = {
     "cancel": OPERATORS,
-    "cancel_answer": OPERATORS,
+    "cancel_outcome": OPERATORS,
     "terms": OPERATORS,
     "set_aside": OPERATORS,
     "again": OPERATORS,
@@ -52,7 +52,7 @@ OF_AN_EXPORT = {
     "evidence": STAFF,
 }
 """The pages of one export's verbs, and the one group that may use each."""
-BULK_VERBS = {"cancel": OPERATORS, "set_aside": OPERATORS, "replace": APPROVERS, "settle": STAFF}
+BULK_ACTION_TYPES = {"cancel": OPERATORS, "set_aside": OPERATORS, "replace": APPROVERS, "settle": STAFF}
 OF_MANY, OF_HOLDS = {"start", "many", "bulk", "bulk_table", "download"}, {"pause", "freeze", "end"}
 ADMINISTERED = {"client"}
 """Lists that only administrators have. Every role has the others."""
@@ -73,7 +73,7 @@ class TenantPages:
     guard: Hold
 
     def verb(self, name: str) -> str:
-        more = [self.request_id] if name == "cancel_answer" else []
+        more = [self.request_id] if name == "cancel_outcome" else []
         address = reverse(f"admin:exports_exportjob_{name}", args=[self.job.id, *more])
         return f"{address}?kind=document" if name == "evidence" else address
 
@@ -151,7 +151,7 @@ def test_each_verb_opens_to_its_group_for_its_own_tenant_alone(group: str) -> No
         may = group == allowed
         opened = 405 if name == "send_now" else 200
         assert browser.get(own.verb(name)).status_code == (opened if may else 403), name
-        refused = {"cancel_answer": 405, "again": 405, "send_now": 302, "correct": 409}.get(name, 400)
+        refused = {"cancel_outcome": 405, "again": 405, "send_now": 302, "correct": 409}.get(name, 400)
         body = {} if name == "set_aside" else WRONG
         assert browser.post(own.verb(name), body).status_code == (refused if may else 403), name
         missing = [own.verb(name).replace(str(own.job.id), other) for other in (str(uuid.uuid4()), "x")]
@@ -159,20 +159,20 @@ def test_each_verb_opens_to_its_group_for_its_own_tenant_alone(group: str) -> No
             answers = [method(address) for address in (foreign.verb(name), *missing)]
             assert [answer.status_code for answer in answers] == [404] * 3, name
             assert len({answer.content for answer in answers}) == 1, name
-    crossed = reverse("admin:exports_exportjob_cancel_answer", args=[own.job.id, foreign.request_id])
+    crossed = reverse("admin:exports_exportjob_cancel_outcome", args=[own.job.id, foreign.request_id])
     assert browser.get(crossed).status_code == (404 if group == OPERATORS else 403)
     assert written() == before
 
 
 @pytest.mark.parametrize("group", GROUPS)
 def test_acting_on_many_is_for_who_may_act_on_one_and_each_action_its_makers(group: str) -> None:
-    own, acts = a_world(), group in BULK_VERBS.values()
+    own, acts = a_world(), group in BULK_ACTION_TYPES.values()
     maker, browser = one_of(OPERATORS, own.tenant), one_of(group, own.tenant)
     many = f"{reverse('admin:exports_exportjob_many')}?matching=yes&verb="
     plan, before = str(maker.post(f"{many}cancel")["Location"]), written()
 
     assert browser.get(f"{many}cancel").status_code == 405
-    for verb, allowed in BULK_VERBS.items():
+    for verb, allowed in BULK_ACTION_TYPES.items():
         assert browser.post(f"{many}{verb}").status_code == (302 if group == allowed else 403)
     assert browser.post(f"{many}destroy").status_code == 404
     for address in (plan, f"{plan}table/"):
@@ -261,7 +261,7 @@ def test_no_form_is_taken_from_another_site() -> None:
     world = a_world()
     browser, before = signed_in(a_person(is_superuser=True)), written()
     browser.handler.enforce_csrf_checks = True
-    addresses = [world.verb(name) for name in OF_AN_EXPORT.keys() - {"cancel_answer"}]
+    addresses = [world.verb(name) for name in OF_AN_EXPORT.keys() - {"cancel_outcome"}]
 
     for address in (*addresses, f"{reverse('admin:exports_exportjob_many')}?verb=cancel&matching=yes"):
         assert browser.post(address, WRONG).status_code == 403, address

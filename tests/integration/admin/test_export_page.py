@@ -12,7 +12,7 @@ from django.db import connections
 from django.test.utils import CaptureQueriesContext
 from django.utils.html import strip_tags
 
-from exports.admin.exports.status_text import HOLD_CAUSES
+from exports.admin.status_text import HOLD_CAUSES
 from exports.delivery.verdicts import evidence as seen
 from exports.models import Destination, ExportJob, Hold
 from exports.queries.evidence_text import failure_detail
@@ -201,7 +201,7 @@ def test_a_long_life_asks_the_database_no_more_questions_and_is_cut_with_a_word(
     viewer: RoleClient, destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     for module in ("queries.history", "admin.export_detail"):
-        monkeypatch.setattr(f"exports.{module}.MOST_ROWS", 20)
+        monkeypatch.setattr(f"exports.{module}.MAX_HISTORY_ROWS", 20)
     attempted, counts = delivering(destination), []
     page(viewer, attempted.job)
     for more in (1, 20):

@@ -2,7 +2,7 @@
 
 import pytest
 
-from exports.admin.base import current_tenant
+from exports.admin.access import current_tenant
 from exports.models import Destination, Hold, Membership
 from tests.support import stages
 from tests.support.console.pages import EXPORTS, fields_of, listed, one_of, text_of

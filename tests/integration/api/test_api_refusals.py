@@ -186,7 +186,7 @@ def test_asking_for_a_foreign_export_is_logged_as_such(
     stranger.get(f"{foreign.id}/")
 
     (logged,) = (record.__dict__ for record in caplog.records if record.name == "exports.access")
-    assert logged["msg"] == "export_out_of_reach"
+    assert logged["msg"] == "export_not_accessible"
     assert (logged["actor"], logged["asked_for"]) == (f"client:{stranger.name}", str(foreign.id))
     assert logged["why"] == "foreign"
 

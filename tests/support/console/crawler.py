@@ -141,7 +141,7 @@ def _exports(tenant: Tenant) -> Iterator[tuple[str, str]]:
                 yield f"{verb}: {status}", reverse(f"admin:exports_exportjob_{verb}", args=[job.id]) + query
     request = CancellationRequest.objects.filter(tenant=tenant).order_by("-recorded_at", "-id").first()
     if request is not None:
-        yield "cancel's answer", reverse("admin:exports_exportjob_cancel_answer", args=[request.job_id, request.id])
+        yield "cancel's answer", reverse("admin:exports_exportjob_cancel_outcome", args=[request.job_id, request.id])
 
 
 def _records(tenant: Tenant) -> Iterator[tuple[str, str]]:

@@ -100,14 +100,14 @@ def _read(answer: Any, form_id: str) -> _Fields:
     return fields
 
 
-def fields_of(answer: Any, form_id: str = "act-form") -> dict[str, str]:
+def fields_of(answer: Any, form_id: str = "action-form") -> dict[str, str]:
     """Return the form's fields with what stands in them."""
     values = _read(answer, form_id).values
     values.pop("csrfmiddlewaretoken", None)
     return values
 
 
-def offered(answer: Any, name: str, form_id: str = "act-form") -> list[str]:
+def offered(answer: Any, name: str, form_id: str = "action-form") -> list[str]:
     """Return what a list or a row of buttons offers to choose from."""
     return _read(answer, form_id).options.get(name, [])
 

@@ -32,7 +32,9 @@ def come_to_rest(scenario: Scenario, job_id: uuid.UUID) -> ExportJob:
     job: ExportJob | None = None
     for _ in range(ROUNDS):
         job = ExportJob.objects.filter(id=job_id).first()
-        if job is not None and (job.status in scenario.ends or (job.status in TERMINAL and not asks_again(scenario))):
+        if job is not None and (
+            job.status in scenario.ends or (job.status in TERMINAL and not requires_reauthentication(scenario))
+        ):
             rested: ExportJob = job
             return rested
         go_on(scenario, job_id)
@@ -44,7 +46,7 @@ def go_on(scenario: Scenario, job_id: uuid.UUID) -> None:
     for connection in connections.all(initialized_only=True):
         connection.close()  # whoever goes on is another process
     job = ExportJob.objects.filter(id=job_id).first()
-    if asks_again(scenario):
+    if requires_reauthentication(scenario):
         scenario.act(job_id, scenario.role)
     if job is not None and job.status == Status.QUEUED:
         wake(job_id, "worker")
@@ -53,7 +55,7 @@ def go_on(scenario: Scenario, job_id: uuid.UUID) -> None:
         recovery.recover("worker")
 
 
-def asks_again(scenario: Scenario) -> bool:
+def requires_reauthentication(scenario: Scenario) -> bool:
     """Whether whoever got no answer does the same again: a client or person, or the collector at its next run."""
     return scenario.role in {"api", "acknowledger"}
 

@@ -10,10 +10,10 @@ from django.http import HttpRequest, HttpResponse
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext
 
-from exports.admin.base import tenant_scope
+from exports.admin.access import tenant_scope
 from exports.admin.conditions import ConditionFormSet
-from exports.admin.forms import ActForm, DestinationField
-from exports.admin.partners.describe import describe_condition
+from exports.admin.contract_text import describe_condition
+from exports.admin.forms import ActionForm, DestinationField
 from exports.admin.views import ConsoleFormView
 from exports.contacts.fields import get_fields
 from exports.contracts.versions import find_contract
@@ -55,8 +55,8 @@ class PartnerField(DestinationField):
         return f"{obj.name} ({obj.tenant.name})"
 
 
-class SelectionForm(ActForm):
-    """A partner with optional conditions and contact IDs. Render it with admin/exports/selection_fields.html.
+class SelectionForm(ActionForm):
+    """A partner with optional conditions and contact IDs. Render it with components/selection_fields.html.
 
     Attributes:
         partner: The chosen partner, if it is among `partners`. Its tenant determines the available fields.

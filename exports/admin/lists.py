@@ -1,16 +1,12 @@
-"""Tenant selection, permission checks, auditing, and the base class of the console's model pages."""
+"""Keyset pagination, and the base class of the model pages."""
 
-from collections.abc import Callable
-from functools import wraps
-from typing import TYPE_CHECKING, Any, ClassVar, TypeVar
-from uuid import UUID
+from typing import TYPE_CHECKING, Any, ClassVar
 
 from django.contrib import admin
 from django.contrib.admin import ShowFacets
 from django.contrib.admin.options import IncorrectLookupParameters
 from django.contrib.admin.views.main import ChangeList
-from django.contrib.auth.models import User
-from django.core.exceptions import PermissionDenied
+from django.core.exceptions import BadRequest
 from django.core.paginator import Paginator
 from django.db.models import Model, QuerySet
 from django.http import Http404, HttpRequest, HttpResponse
@@ -19,10 +15,10 @@ from django.utils.functional import Promise
 from django.utils.safestring import SafeString
 from django.utils.text import capfirst
 
-from exports.access import TenantScope, actor_name, find_tenant_scope
-from exports.conf import get_settings
-from exports.models import AuditEntry, Tenant
-from exports.queries.keyset import BadCursor, Keyset, Page
+from exports.access import TenantScope
+from exports.admin.access import selected_scope, selected_tenant, tenant_scope
+from exports.models import AuditEntry
+from exports.queries.keyset import InvalidCursorError, Keyset, Page
 
 if TYPE_CHECKING:
     _ModelAdmin = admin.ModelAdmin[Any]
@@ -31,100 +27,17 @@ else:
 
 CURSOR_VAR = "at"
 """The query parameter that holds the pagination cursor."""
-SHOWN_CHANGES = 10
+MAX_SHOWN_CHANGES = 10
 """Audit entries shown on a record's page."""
-TENANT_FIELD = "_tenant"
-"""The session key and form field that hold the ID of the selected tenant."""
-
-Result = TypeVar("Result")
+PAGE_SIZE = 50
 
 
-class TenantRequiredError(Exception):
-    """The page works on one tenant, and none is selected. The site responds with a tenant chooser."""
-
-
-def per_request(function: Callable[[HttpRequest], Result]) -> Callable[[HttpRequest], Result]:
-    """Cache a function's result for the lifetime of the request."""
-
-    @wraps(function)
-    def cached(request: HttpRequest) -> Result:
-        results: dict[object, Result] = vars(request).setdefault("console_cache", {})
-        if function not in results:
-            results[function] = function(request)
-        return results[function]
-
-    return cached
-
-
-def current_user(request: HttpRequest) -> User:
-    """Return the signed-in user, or raise PermissionDenied."""
-    if not isinstance(request.user, User):
-        raise PermissionDenied
-    return request.user
-
-
-def public_url(request: HttpRequest, path: str) -> str:
-    """Return an absolute URL for an email or a link to copy. PUBLIC_URL takes precedence over the Host header."""
-    return (get_settings().console_url or request.build_absolute_uri("/")).rstrip("/") + path
-
-
-@per_request
-def tenant_scope(request: HttpRequest) -> TenantScope:
-    """Return the tenants that the user may access. Check every client-supplied ID against this scope."""
-    return find_tenant_scope(request.user)
-
-
-@per_request
-def available_tenants(request: HttpRequest) -> list[Tenant]:
-    """Return the tenants that the switcher offers, ordered by name."""
-    return list(tenant_scope(request).narrow(Tenant.objects.order_by("name"), "id"))
-
-
-def selected_tenant(request: HttpRequest) -> Tenant | None:
-    """Return the tenant that the posted form or else the session selects, or None for all tenants.
-
-    Raises:
-        Http404: The form names a tenant that the user may not access.
-
-    """
-    tenants = {str(tenant.id): tenant for tenant in available_tenants(request)}
-    posted = request.POST.get(TENANT_FIELD)
-    if posted and posted not in tenants:
-        raise Http404
-    return tenants.get(request.session.get(TENANT_FIELD, "") if posted is None else posted)
-
-
-def selected_scope(request: HttpRequest) -> TenantScope:
-    """Return the tenants that lists show: the selected one, or all that the user may access."""
-    tenant = selected_tenant(request)
-    return TenantScope(frozenset({tenant.id})) if tenant else tenant_scope(request)
-
-
-def current_tenant(request: HttpRequest) -> Tenant:
-    """Return the selected tenant, or the user's only one. Raise TenantRequiredError if there is neither."""
-    if tenant := selected_tenant(request):
-        return tenant
-    tenants = available_tenants(request)
-    if len(tenants) != 1:
-        raise TenantRequiredError
-    return tenants[0]
-
-
-def covers_all_tenants(request: HttpRequest) -> bool:
-    """Return whether the user may access every active tenant."""
-    mine = tenant_scope(request).tenant_ids
-    return mine is None or not Tenant.objects.filter(is_active=True).exclude(id__in=mine).exists()
-
-
-def require_permission(request: HttpRequest, permission: str) -> None:
-    """Raise PermissionDenied unless the user has the permission."""
-    if not request.user.has_perm(permission):
-        raise PermissionDenied
-
-
-def audit(request: HttpRequest, action: str, target: Model, detail: str = "", *, tenant_id: UUID | None = None) -> None:
-    """Record the user's action in the audit log; see `AuditEntryManager.record()`."""
-    AuditEntry.objects.record(actor_name(request.user), action, target, detail, tenant_id=tenant_id)
+def paginate(request: HttpRequest, rows: QuerySet[Any], keyset: Keyset, size: int = PAGE_SIZE) -> Page:
+    """Return the requested page of `rows`, for `{% pagination page %}`. An invalid cursor raises BadRequest."""
+    try:
+        return keyset.page(rows, size, request.GET.get(CURSOR_VAR))
+    except InvalidCursorError as error:
+        raise BadRequest(str(error)) from error
 
 
 class KeysetChangeList(ChangeList):
@@ -149,7 +62,7 @@ class KeysetChangeList(ChangeList):
         keyset = self.model_admin.keyset
         try:
             self.page = keyset.page(self.queryset, self.list_per_page, request.GET.get(CURSOR_VAR))
-        except BadCursor as error:
+        except InvalidCursorError as error:
             raise IncorrectLookupParameters(str(error)) from error
         self.result_list = self.model_admin.prepare(request, self.page.rows)
         # Equal, so that the search form prints no totals: nobody has counted.
@@ -172,7 +85,7 @@ class ConsoleAdmin(_ModelAdmin):
 
     keyset: ClassVar[Keyset]
     tenant_path: ClassVar[str] = "tenant_id"
-    nothing: ClassVar[str | Promise] = ""
+    empty_text: ClassVar[str | Promise] = ""
 
     actions = None
     list_per_page = 50
@@ -207,7 +120,9 @@ class ConsoleAdmin(_ModelAdmin):
     @admin.display(description="history")
     def history(self, obj: Any) -> SafeString | str:
         """Return the latest audit entries about a record."""
-        return render_to_string("components/history.html", {"entries": AuditEntry.objects.about(obj)[:SHOWN_CHANGES]})
+        return render_to_string(
+            "components/history.html", {"entries": AuditEntry.objects.about(obj)[:MAX_SHOWN_CHANGES]}
+        )
 
     def history_view(self, request: HttpRequest, object_id: str, extra_context: Any = None) -> HttpResponse:  # noqa: ARG002 - the framework's signature
         """Raise Http404: the audit log replaces the admin's history page."""

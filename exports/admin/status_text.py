@@ -14,7 +14,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from exports.admin.formats import moment_tag
-from exports.admin.page import Notice
+from exports.admin.views import Notice
 from exports.models import AttemptProgress, CancellationRequest, ExportJob, Hold
 from exports.queries.evidence_text import (
     describe_contradiction,
@@ -24,7 +24,7 @@ from exports.queries.evidence_text import (
     summarize_failure,
 )
 from exports.queries.history import History
-from exports.queries.holds import HoldInForce, Scope, scope_of
+from exports.queries.holds import ActiveHold, Scope, scope_of
 from exports.states import CancellationOutcome, HoldCause, Status
 
 MAX_COUNTDOWN_SECONDS = 300
@@ -72,7 +72,7 @@ class StatusText:
         return format_html("{} {}", self.headline, self.detail)
 
 
-def describe_status(history: History, held: HoldInForce | None = None) -> StatusText:
+def describe_status(history: History, held: ActiveHold | None = None) -> StatusText:
     """Describe an export's status, given the hold that applies to it, if any."""
     status, badge = Status(history.job.status), BADGES[history.job.status]
     match status:
@@ -103,7 +103,7 @@ def describe_status(history: History, held: HoldInForce | None = None) -> Status
     assert_never(status)
 
 
-def _describe_queued(held: HoldInForce | None) -> StatusText:
+def _describe_queued(held: ActiveHold | None) -> StatusText:
     waiting = BADGES[Status.QUEUED]
     if held is None:
         return StatusText(waiting, _("Waiting."), _("Nothing has been sent."), _("Waiting for a worker"))
@@ -154,7 +154,7 @@ def _add_contradiction(text: StatusText, history: History) -> StatusText:
     return text
 
 
-def describe_next(job: ExportJob, held: HoldInForce | None, refused: tuple[str, ...]) -> str:
+def describe_next(job: ExportJob, held: ActiveHold | None, refused: tuple[str, ...]) -> str:
     """Describe what happens without user action. `refused` holds the reasons for which policy will reject it."""
     match Status(job.status):
         case Status.QUEUED if refused:
@@ -173,7 +173,7 @@ def describe_next(job: ExportJob, held: HoldInForce | None, refused: tuple[str, 
             return ""
 
 
-def _describe_hold_end(held: HoldInForce) -> str:
+def _describe_hold_end(held: ActiveHold) -> str:
     match held.cause:
         case HoldCause.FULL:
             return _("It starts when earlier exports to this partner have ended.")
@@ -289,7 +289,7 @@ END_HOLD: Mapping[HoldCause, Promise] = {
 """The button label for each kind of hold that users may end."""
 
 
-def label_hold(hold: Hold | HoldInForce) -> str:
+def label_hold(hold: Hold | ActiveHold) -> str:
     """Return a short label for a hold's cause."""
     if hold.has_new_host_key:
         return _("Host key changed")

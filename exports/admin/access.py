@@ -1,0 +1,108 @@
+"""Tenant selection, permission checks, auditing, and the base class of the console's model pages."""
+
+from collections.abc import Callable
+from functools import wraps
+from typing import TypeVar
+from uuid import UUID
+
+from django.contrib.auth.models import User
+from django.core.exceptions import PermissionDenied
+from django.db.models import Model
+from django.http import Http404, HttpRequest
+
+from exports.access import TenantScope, actor_name, find_tenant_scope
+from exports.conf import get_settings
+from exports.models import AuditEntry, Tenant
+
+TENANT_FIELD = "_tenant"
+"""The session key and form field that hold the ID of the selected tenant."""
+
+Result = TypeVar("Result")
+
+
+class TenantRequiredError(Exception):
+    """The page works on one tenant, and none is selected. The site responds with a tenant chooser."""
+
+
+def per_request(function: Callable[[HttpRequest], Result]) -> Callable[[HttpRequest], Result]:
+    """Cache a function's result for the lifetime of the request."""
+
+    @wraps(function)
+    def cached(request: HttpRequest) -> Result:
+        results: dict[object, Result] = vars(request).setdefault("console_cache", {})
+        if function not in results:
+            results[function] = function(request)
+        return results[function]
+
+    return cached
+
+
+def current_user(request: HttpRequest) -> User:
+    """Return the signed-in user, or raise PermissionDenied."""
+    if not isinstance(request.user, User):
+        raise PermissionDenied
+    return request.user
+
+
+def public_url(request: HttpRequest, path: str) -> str:
+    """Return an absolute URL for an email or a link to copy. PUBLIC_URL takes precedence over the Host header."""
+    return (get_settings().console_url or request.build_absolute_uri("/")).rstrip("/") + path
+
+
+@per_request
+def tenant_scope(request: HttpRequest) -> TenantScope:
+    """Return the tenants that the user may access. Check every client-supplied ID against this scope."""
+    return find_tenant_scope(request.user)
+
+
+@per_request
+def available_tenants(request: HttpRequest) -> list[Tenant]:
+    """Return the tenants that the switcher offers, ordered by name."""
+    return list(tenant_scope(request).narrow(Tenant.objects.order_by("name"), "id"))
+
+
+def selected_tenant(request: HttpRequest) -> Tenant | None:
+    """Return the tenant that the posted form or else the session selects, or None for all tenants.
+
+    Raises:
+        Http404: The form names a tenant that the user may not access.
+
+    """
+    tenants = {str(tenant.id): tenant for tenant in available_tenants(request)}
+    posted = request.POST.get(TENANT_FIELD)
+    if posted and posted not in tenants:
+        raise Http404
+    return tenants.get(request.session.get(TENANT_FIELD, "") if posted is None else posted)
+
+
+def selected_scope(request: HttpRequest) -> TenantScope:
+    """Return the tenants that lists show: the selected one, or all that the user may access."""
+    tenant = selected_tenant(request)
+    return TenantScope(frozenset({tenant.id})) if tenant else tenant_scope(request)
+
+
+def current_tenant(request: HttpRequest) -> Tenant:
+    """Return the selected tenant, or the user's only one. Raise TenantRequiredError if there is neither."""
+    if tenant := selected_tenant(request):
+        return tenant
+    tenants = available_tenants(request)
+    if len(tenants) != 1:
+        raise TenantRequiredError
+    return tenants[0]
+
+
+def covers_all_tenants(request: HttpRequest) -> bool:
+    """Return whether the user may access every active tenant."""
+    mine = tenant_scope(request).tenant_ids
+    return mine is None or not Tenant.objects.filter(is_active=True).exclude(id__in=mine).exists()
+
+
+def require_permission(request: HttpRequest, permission: str) -> None:
+    """Raise PermissionDenied unless the user has the permission."""
+    if not request.user.has_perm(permission):
+        raise PermissionDenied
+
+
+def audit(request: HttpRequest, action: str, target: Model, detail: str = "", *, tenant_id: UUID | None = None) -> None:
+    """Record the user's action in the audit log; see `AuditEntryManager.record()`."""
+    AuditEntry.objects.record(actor_name(request.user), action, target, detail, tenant_id=tenant_id)
