@@ -41,7 +41,7 @@ HOLD_REASON = "reason has_new_host_key"
 HOLD_END = "until ended_at ended_by ended_reason released_at"
 HOLD = f"id tenant_id destination_id job_id version cause findings created_by created_at {HOLD_REASON} {HOLD_END}"
 SCHEDULE = "selection_id cron_line time_zone window_hours waits next_run_at"
-PRIVACY_PROGRESS = "contact_ids process_at dismissed_removals lifted_by lifted_reason lifted_at"
+PRIVACY_PROGRESS = "contact_ids mentioned_in process_at dismissed_removals lifted_by lifted_reason lifted_at"
 NOTICE = (
     "id request_id destination_id export_ids created_at due_at problem sent_to dismissed_by dismissed_reason closed_at"
 )

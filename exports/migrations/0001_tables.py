@@ -679,6 +679,7 @@ class Migration(migrations.Migration):
                 ("created_at", models.DateTimeField(db_default=NOW)),
                 ("process_at", models.DateTimeField(db_default=NOW, null=True)),
                 ("planned_at", models.DateTimeField(null=True)),
+                ("mentioned_in", ArrayField(models.UUIDField(), default=list)),
                 ("dismissed_removals", ArrayField(models.UUIDField(), default=list)),
                 ("erased_at", models.DateTimeField(null=True)),
                 ("lifted_by", models.TextField(default="")),

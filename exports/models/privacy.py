@@ -33,6 +33,8 @@ class PrivacyRequest(models.Model):
     """When a worker next plans notices and continues the erasure; None if nothing is left to do."""
     planned_at = models.DateTimeField(null=True)
     """When notices had been planned for every export that began before the request."""
+    mentioned_in = ArrayField(models.UUIDField(), default=list)
+    """Contract versions with one of the erased person's values in a condition. Versions are immutable."""
     dismissed_removals = ArrayField(models.UUIDField(), default=list)
     """Destinations whose removal row the erasure no longer waits for."""
     erased_at = models.DateTimeField(null=True)

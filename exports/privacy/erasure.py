@@ -3,7 +3,12 @@
 from exports.contacts.lifecycle import cancel_open_imports
 from exports.contacts.store import delete_contacts, lock_store
 from exports.models import Destination, PrivacyRequest, RequestKind
-from exports.privacy.selections import erase_from_selections
+from exports.privacy.selections import (
+    PersonalValues,
+    erase_from_drafts,
+    erase_from_selections,
+    find_mentioning_contracts,
+)
 from exports.privacy.suppressions import find_named_contacts
 from exports.sql import execute
 
@@ -13,10 +18,12 @@ def start_erasure(request: PrivacyRequest) -> None:
     lock_store(request.tenant_id)
     # An import that held the lock may have created the contact with the subject's ID.
     request.contact_ids = [each.id for each in find_named_contacts(request)]
-    request.save(update_fields=["contact_ids"])
-    erase_from_selections(
-        request.tenant_id, request.contact_ids, [bytes(each.hash) for each in request.suppressions.all()]
-    )
+    hashes = [bytes(each.hash) for each in request.suppressions.all()]
+    person = PersonalValues(request.tenant_id, request.contact_ids, hashes)
+    request.mentioned_in = find_mentioning_contracts(person)
+    request.save(update_fields=["contact_ids", "mentioned_in"])
+    erase_from_selections(person)
+    erase_from_drafts(person)
     delete_contacts(request.tenant_id, request.contact_ids)
     cancel_open_imports(request.tenant_id, "A person who may be in this file was erased. Import the file again.")
 

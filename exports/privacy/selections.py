@@ -1,8 +1,8 @@
-"""Erase a person from the one-off selections of exports and schedules."""
+"""Finds and erases a person's values in the conditions and ID lists that select contacts."""
 
 from collections.abc import Collection
 from functools import cache
-from typing import Final
+from typing import Any, Final
 from uuid import UUID
 
 from django.db.models import Q
@@ -11,56 +11,86 @@ from exports.contacts.fields import EXTERNAL_ID, get_fields
 from exports.contacts.hashing import get_hasher
 from exports.contacts.normalization import normalize, normalize_email
 from exports.contracts.selection import Operator
-from exports.models import Contact, Selection
+from exports.models import Contact, ContractDraft, DestinationContract, Selection
 from exports.states import FieldType
 
 _NAMING_OPERATORS: Final = (Operator.IS, Operator.IS_NOT, Operator.ONE_OF, Operator.CONTAINS)
 _CATEGORY_TYPES: Final = (FieldType.BOOLEAN, FieldType.COUNTRY)
 
 
-def erase_from_selections(tenant_id: UUID, numbers: Collection[int], hashes: Collection[bytes]) -> None:
-    """Remove a person from ID lists and conditions. Call this under the store's lock, before deleting their values.
+class PersonalValues:
+    """Recognizes a person's ID and addresses, and any other of their values that no remaining contact shares.
 
-    A condition loses the person's ID and addresses, and any other value that no remaining contact shares. A selection
-    with an emptied condition is rejected from then on, because dropping the condition would widen it.
+    Create an instance under the contact store's lock, before deleting the person's contacts.
 
     Args:
         tenant_id: The person's tenant.
         numbers: The numbers of the person's contacts.
         hashes: Keyed hashes of the person's IDs and addresses, including those that no contact has.
     """
-    fields, hasher = get_fields(tenant_id), get_hasher(tenant_id)
-    contacts = list(Contact.all_objects.filter(id__in=numbers))
-    identifiers = {*hashes, *(bytes(each) for contact in contacts for each in contact.known_email_hashes)}
-    own_values = {value for contact in contacts for value in enumerate(contact.normalized, start=1) if value[1]}
-    others = Contact.objects.filter(tenant_id=tenant_id).exclude(id__in=numbers)
 
-    @cache
-    def is_personal(key: str, text: str) -> bool:
+    def __init__(self, tenant_id: UUID, numbers: Collection[int], hashes: Collection[bytes]) -> None:
+        self.tenant_id = tenant_id
+        self.numbers = numbers
+        self._fields = get_fields(tenant_id)
+        self._hasher = get_hasher(tenant_id)
+        contacts = list(Contact.all_objects.filter(id__in=numbers))
+        self._hashes = {*hashes, *(bytes(each) for contact in contacts for each in contact.known_email_hashes)}
+        self._values = {value for contact in contacts for value in enumerate(contact.normalized, start=1) if value[1]}
+        self._is_shared = cache(self._query_is_shared)
+
+    def remove_from(self, conditions: list[dict[str, Any]]) -> int:
+        """Remove the person's values from the JSON of some conditions, in place, and return how many were removed.
+
+        An emptied condition is kept and fails validation, because dropping it would widen the selection.
+        """
+        removed = 0
+        for condition in conditions:
+            if condition.get("operator") in _NAMING_OPERATORS and (values := condition.get("values")):
+                condition["values"] = [text for text in values if not self._matches(condition.get("field", ""), text)]
+                removed += len(values) - len(condition["values"])
+        return removed
+
+    def _matches(self, key: str, text: str) -> bool:
         if key == EXTERNAL_ID:
-            return hasher.hash_id(text.strip()) in identifiers
-        if (address := normalize_email(text)) and hasher.hash_email(address) in identifiers:
+            return self._hasher.hash_id(text.strip()) in self._hashes
+        if (address := normalize_email(text)) and self._hasher.hash_email(address) in self._hashes:
             return True
-        field = fields.get(key)
+        field = self._fields.get(key)
         if field is None or field.type in _CATEGORY_TYPES:
             return False
         value = normalize(FieldType(field.type), text)
-        sharing = others.filter(**{f"normalized__{field.position - 1}": value})
-        return (field.position, value) in own_values and not sharing.exists()
+        return (field.position, value) in self._values and not self._is_shared(field.position, value)
 
-    candidates = Q(numbers__overlap=list(numbers)) | ~Q(conditions=[])
-    for selection in Selection.objects.filter(candidates, tenant_id=tenant_id):
-        size = _count_values(selection)
+    def _query_is_shared(self, position: int, value: str) -> bool:
+        others = Contact.objects.filter(tenant_id=self.tenant_id).exclude(id__in=self.numbers)
+        return others.filter(**{f"normalized__{position - 1}": value}).exists()
+
+
+def erase_from_selections(person: PersonalValues) -> None:
+    """Remove a person from the ID lists and conditions of exports and schedules."""
+    candidates = Q(numbers__overlap=list(person.numbers)) | ~Q(conditions=[])
+    for selection in Selection.objects.filter(candidates, tenant_id=person.tenant_id):
+        erased = person.remove_from(selection.conditions)
         if selection.numbers is not None:
-            selection.numbers = [number for number in selection.numbers if number not in numbers]
-        for condition in selection.conditions:
-            if condition["operator"] in _NAMING_OPERATORS:
-                key = condition["field"]
-                condition["values"] = [text for text in condition["values"] if not is_personal(key, text)]
-        if erased := size - _count_values(selection):
+            remaining = [number for number in selection.numbers if number not in person.numbers]
+            erased += len(selection.numbers) - len(remaining)
+            selection.numbers = remaining
+        if erased:
             selection.erased_count += erased
             selection.save(update_fields=["conditions", "numbers", "erased_count"])
 
 
-def _count_values(selection: Selection) -> int:
-    return len(selection.numbers or ()) + sum(len(condition["values"]) for condition in selection.conditions)
+def erase_from_drafts(person: PersonalValues) -> None:
+    """Remove a person from the conditions of contract drafts. Must be called in a transaction."""
+    drafts = ContractDraft.objects.filter(destination__tenant_id=person.tenant_id, changes__has_key="filters")
+    for draft in drafts.select_for_update(of=["self"]):
+        if person.remove_from(draft.changes["filters"]):
+            draft.save(update_fields=["changes"])
+
+
+def find_mentioning_contracts(person: PersonalValues) -> list[UUID]:
+    """Return the IDs of the contract versions that have one of a person's values in a condition."""
+    versions = DestinationContract.objects.filter(destination__tenant_id=person.tenant_id, terms__has_key="filters")
+    conditions = dict(versions.values_list("id", "terms__filters"))
+    return [version_id for version_id, copy in conditions.items() if person.remove_from(copy)]

@@ -19,7 +19,7 @@ from exports.admin.lists import paginate
 from exports.admin.privacy.disclosures import download_disclosures, get_disclosure_context
 from exports.admin.privacy.search import BUSY
 from exports.admin.views import AttentionItem, Breadcrumbs, ConsoleFormView, ConsoleMixin, ConsoleView
-from exports.models import Destination, PrivacyNotice, PrivacyRequest, RequestKind
+from exports.models import Destination, DestinationContract, PrivacyNotice, PrivacyRequest, RequestKind
 from exports.models.base import ClockTimestamp
 from exports.privacy import requests
 from exports.privacy.erasure import find_pending_removals
@@ -94,12 +94,14 @@ class RequestView(RequestMixin, ConsoleView):
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         """Add the contacts, notices, pending removal rows and disclosure records."""
         shown = self.privacy_request
+        mentions = DestinationContract.objects.filter(id__in=shown.mentioned_in)
         notices = shown.notices.select_related("destination").order_by("destination__name", "created_at")
         return super().get_context_data(
             privacy_request=shown,
             contacts=find_named_contacts(shown),
             erasure=PrivacyRequest.objects.filter(id=requests.get_erasure_id(shown)).first(),
             notices=[(each, get_content(each) if each.status == "NeedsAttention" else None) for each in notices],
+            mentions=mentions.select_related("destination").order_by("destination__name", "version"),
             removals=find_pending_removals(shown),
             **get_disclosure_context(shown.tenant_id, shown.contact_ids),
             **kwargs,

@@ -16,7 +16,15 @@ from config.dev.stack import Stack
 from exports.actions.create_export import create_export
 from exports.contacts.imports import import_file
 from exports.contacts.lifecycle import submit_import
-from exports.models import ContactImport, ContactImportChunk, ImportMode, ImportSource, PrivacyRequest, Selection
+from exports.models import (
+    ContactImport,
+    ContactImportChunk,
+    ContractDraft,
+    ImportMode,
+    ImportSource,
+    PrivacyRequest,
+    Selection,
+)
 from reconciliation.recovery import recover
 from tests.support.console.pages import signed_in, text_of
 from tests.support.people import a_destination, a_person
@@ -133,6 +141,21 @@ def test_dismissed_removal_row_completes_the_erasure(stack: Stack, partner: Part
     )
     process_requests()
     assert find_in_dump(stack) == set()
+
+
+def test_erasure_cleans_drafts_and_lists_contracts_with_personal_values(world: World, partner: PartnerAccount) -> None:
+    import_person(world)
+    phones = {"field": "phone", "operator": "one_of", "values": [PERSON["phone"], "+49 30 1234567"]}
+    agree(world.destination, partner, filters=[phones])
+    ContractDraft.objects.create(destination=world.destination, base_version=2, changes={"filters": [phones]})
+    officer = signed_in(a_person(world.tenant, group="Privacy officers"))
+    form = {"external_id": PERSON["external_id"], "kind": "Erasure", "request_id": uuid.uuid4()}
+
+    page = text_of(officer.post("/admin/privacy-requests/search/", form, follow=True))
+
+    assert ContractDraft.objects.get().changes == {"filters": [phones | {"values": ["+49 30 1234567"]}]}
+    assert f"{world.destination}, version 2 Active" in page
+    assert "version 1" not in page
 
 
 def test_erasure_waits_for_a_running_build(stack: Stack, partner: PartnerAccount, waking: Waking) -> None:

@@ -32,6 +32,7 @@ from exports.models import (
     Contact,
     Destination,
     DestinationSecret,
+    ExportJob,
     Hold,
     ImportMode,
     PrivacyNotice,
@@ -45,7 +46,7 @@ from exports.states import BaselineChoice, Status
 from reconciliation.actions import DecisionResult
 from reconciliation.polling import visit_destination
 from reconciliation.recovery import recover
-from tests.support import contracts, decisions
+from tests.support import contracts, decisions, privacy
 from tests.support.database.cleanup import empty_tables
 from tests.support.factories import TenantFactory
 from tests.support.oracle.model import IDS, Terms, Values
@@ -164,6 +165,11 @@ class Product:
         """Lift a request's suppression."""
         with role("api"):
             requests.lift_request(PrivacyRequest.objects.get(id=request_id), USER, "Consented again")
+
+    def process_requests(self) -> None:
+        """Process the unfinished privacy requests, if there are any."""
+        if PrivacyRequest.objects.exclude(process_at=None).exists():
+            privacy.process_requests()
 
     def collect_notices(self, index: int) -> list[bytes]:
         """Remove and return the notices on a partner's server."""
@@ -293,11 +299,19 @@ class Product:
         return status
 
     def correct(self, job_id: UUID, *, is_delivered: bool) -> str:
-        """Request a correction and return the status. The product refuses a second delivered replacement."""
+        """Request a correction and return the status.
+
+        The product may refuse only a second delivered replacement, or a file that has the same name and bytes as
+        another, because no statement by the partner can then identify it.
+        """
         correct = decisions.correct_to_delivered if is_delivered else decisions.correct
         result = correct(now_of(job_id))
         job = now_of(job_id)
-        assert result is DecisionResult.RECORDED or job.replaces_job_id, result
+        if result is DecisionResult.NOT_PROVED:
+            namesakes = ExportJob.objects.filter(expected_file_name=job.expected_file_name).exclude(id=job_id)
+            assert namesakes.filter(expected_file_sha256=job.expected_file_sha256).exists(), result
+        elif result is not DecisionResult.RECORDED:
+            assert result is DecisionResult.REPLACEMENT_EXISTS, result
         return job.status
 
     def close(self) -> None:

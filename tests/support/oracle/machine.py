@@ -30,7 +30,7 @@ from tests.support.oracle.model import (
     Values,
 )
 from tests.support.oracle.partner import Export, Partner
-from tests.support.privacy import pass_retention_period, process_requests
+from tests.support.privacy import pass_retention_period
 
 Option = TypeVar("Option")
 Operation = Callable[[], None]
@@ -54,7 +54,7 @@ TERMS: dict[str, tuple[Any, ...]] = {
     "line_end": ("lf", "crlf"),
     "has_header": (True, False),
     "quotes_all": (False, True),
-    "packaging": ("none", "none", "none", "gzip", "zip", "pgp"),
+    "packaging": ("none",) * 7 + ("gzip", "zip", "pgp"),
 }
 """The values of each contract term. A repeated value is drawn more often."""
 BASELINE_TERMS = ("key", "account", "folder")
@@ -129,7 +129,7 @@ class Oracle(RuleBasedStateMachine):
             (self.export_narrowed, 2, contacts and terms.has_unique_names and not terms.is_delta),
             (self.replace_export, 3, self._find_exports(lambda export: export.is_replaceable)),
             (self.reconcile, 3, self._find_exports(lambda export: export.is_unknown)),
-            (self.correct, 5, misrecorded),
+            (self.correct, 5, self._find_exports(lambda export: export.is_correctable)),
         ]
         return [
             operation
@@ -248,7 +248,7 @@ class Oracle(RuleBasedStateMachine):
 
     def correct(self) -> None:
         """Correct an export whose recorded status is wrong."""
-        _, export = self._choose("export", self._find_exports(lambda export: export.is_misrecorded))
+        _, export = self._choose("export", self._find_exports(lambda export: export.is_correctable))
         export.status = self.product.correct(export.id, is_delivered=export.has_arrived)
         export.is_corrected = True
 
@@ -296,7 +296,7 @@ class Oracle(RuleBasedStateMachine):
     def _check_records(self) -> None:
         """Process privacy requests, then compare notices and disclosure records with what was sent."""
         if self.request_ids:
-            process_requests()
+            self.product.process_requests()
         disclosures = self.product.get_disclosures()
         for index, partner in enumerate(self.partners):
             self._check_notices(index, partner)

@@ -60,6 +60,11 @@ class Export:
         """Whether the status is definite and wrong."""
         return self.status == ("Failed" if self.has_arrived else "Completed")
 
+    @property
+    def is_correctable(self) -> bool:
+        """Whether the status is wrong and no correction has been attempted."""
+        return self.is_misrecorded and not self.is_corrected
+
 
 def unpack(content: bytes, packaging: str) -> bytes:
     """Decompress or decrypt a file."""
