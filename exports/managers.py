@@ -27,7 +27,7 @@ class StatementManager(models.Manager[Model]):
 
     def run_one(self, name: str, /, **params: Any) -> Row | None:
         """Run a statement; None means that it changed nothing."""
-        rows = execute(self.statements[name].text, self.db, params)
+        rows = execute(self.statements[name].text, params, using=self.db)
         assert len(rows) <= 1, f"{name} touched {len(rows)} rows; it is keyed by one"  # noqa: S101 - a bug, not the world
         return rows[0] if rows else None
 
@@ -158,7 +158,7 @@ class ExportJobManager(StatementManager[Any]):
 
     def woken(self, job_id: UUID) -> Any:
         """Return the export with what policy judges it by, and the id of the web request that created it, or None."""
-        found = read_instances(self.model, "id = %(job_id)s", self.db, {"job_id": job_id}, **_READ_WHEN_WOKEN)
+        found = read_instances(self.model, "id = %(job_id)s", {"job_id": job_id}, using=self.db, **_READ_WHEN_WOKEN)
         return found[0] if found else None
 
     def authorized_for_key(self, job: Any) -> models.QuerySet[Any]:
@@ -290,7 +290,7 @@ class ExportJobManager(StatementManager[Any]):
     def sweep(self, *, sweep_after_seconds: float, batch: int) -> list[UUID]:
         """Wake up to `batch` queued exports whose last wake-up is older than the bound; return their ids."""
         params = {"sweep_after_seconds": sweep_after_seconds, "batch": batch}
-        return [job_id for (job_id,) in run("sweep", self.db, params, prepare=False)]
+        return [job_id for (job_id,) in run("sweep", params, using=self.db, prepare=False)]
 
 
 class AttemptEventManager(StatementManager[Any]):
@@ -345,13 +345,13 @@ class OutboxManager(StatementManager[Any]):
         The first round begins with the tenant after `after_tenant`, in the order of their ids.
         """
         params = {"batch": batch, "after_tenant": after_tenant}
-        return [WakeUp(*row) for row in run("take_outbox", self.db, params, prepare=False)]
+        return [WakeUp(*row) for row in run("take_outbox", params, using=self.db, prepare=False)]
 
     def waits(self) -> bool:
         """Whether any wake-up is unpublished."""
-        ((found,),) = execute("SELECT EXISTS (SELECT FROM outbox WHERE published_at IS NULL)", self.db, {})
+        ((found,),) = execute("SELECT EXISTS (SELECT FROM outbox WHERE published_at IS NULL)", {}, using=self.db)
         return bool(found)
 
     def mark_published(self, *, message_ids: list[UUID]) -> list[UUID]:
         """Mark wake-ups the broker has accepted; return those that were not marked before."""
-        return [row[0] for row in run("mark_published", self.db, {"message_ids": message_ids}, prepare=False)]
+        return [row[0] for row in run("mark_published", {"message_ids": message_ids}, using=self.db, prepare=False)]

@@ -53,14 +53,14 @@ class AwaitedResponse:
     file: ResponseFile
 
 
-def collect_acknowledgments(session: SftpSession, contract: Contract, jobs: list[Any], using: str) -> None:
+def collect_acknowledgments(session: SftpSession, contract: Contract, jobs: list[Any]) -> None:
     """Poll for responses to the exports from `find_unacknowledged`, and append each as evidence once.
 
     `contract` is the session's. Deliveries to another account are skipped, because its paths are other folders.
     """
     by_folder: dict[str, list[AwaitedResponse]] = defaultdict(list)
     for job in jobs:
-        case = load_case(job, using)
+        case = load_case(job)
         if case is not None and case.contract.account == contract.account:
             for file in _list_awaited(job, case):
                 by_folder[file.folder].append(AwaitedResponse(job, case, file))
@@ -69,19 +69,19 @@ def collect_acknowledgments(session: SftpSession, contract: Contract, jobs: list
         for each in awaited:
             result = seen[each.file.name]
             if result.is_file and result.found is (Found.ABSENT if each.file.disappears else Found.PRESENT):
-                _append(session, each, result, using)
+                _append(session, each, result)
     for job in jobs:
         if job.status == Status.OUTCOME_UNKNOWN:
-            _complete(job, using)
+            _complete(job)
 
 
-def find_unacknowledged(destination_id: UUID, contract: Contract, using: str) -> list[Any]:
+def find_unacknowledged(destination_id: UUID, contract: Contract) -> list[Any]:
     """Return all unknown outcomes, and the deliveries to which the partner can still respond.
 
     Each export has the attribute `in_time`: whether its acknowledgment deadline is still ahead.
     """
     in_time = Q(delivery_authorized_at__gt=ClockTimestamp() - timedelta(hours=contract.acknowledgment_hours))
-    jobs = ExportJob.objects.using(using).filter(destination_id=destination_id)
+    jobs = ExportJob.objects.filter(destination_id=destination_id)
     # A partner can acknowledge receipt and reject the content later.
     is_answered = _has_response('"accepted":false' if contract.rejection_name else "")
     awaited = (Q(status=Status.COMPLETED) & in_time & ~is_answered) | Q(status=Status.OUTCOME_UNKNOWN)
@@ -111,20 +111,20 @@ def _was_published(case: Case, name: str) -> bool:
     return any(file.answer.reply is Reply.ACCEPTED or file.after.found is Found.PRESENT for file in files)
 
 
-def _append(session: SftpSession, awaited: AwaitedResponse, seen: StatResult, using: str) -> None:
+def _append(session: SftpSession, awaited: AwaitedResponse, seen: StatResult) -> None:
     """Append a response to the delivery's evidence, unless it concerns an earlier or later file."""
     job, case, file = awaited.job, awaited.case, awaited.file
     hashes = set() if file.disappears else _read_hashes(session, awaited, seen)
     is_stale = _is_stale(session, awaited, hashes)
     if session.is_broken:
         return
-    binding = _find_binding(awaited, hashes, using)
+    binding = _find_binding(awaited, hashes)
     if is_stale and binding is not Binding.ORIGINAL:
         return
-    if case.namesakes and binding is Binding.KEY and _is_for_namesake(awaited, hashes, using):
+    if case.namesakes and binding is Binding.KEY and _is_for_namesake(awaited, hashes):
         return
     failpoint("acknowledgment.append.before")
-    ExportAttemptEvent.objects.db_manager(using).append_evidence(
+    ExportAttemptEvent.objects.append_evidence(
         job_id=job.id,
         attempt_id=job.attempt_id,
         observed_by=COLLECTOR,
@@ -154,18 +154,18 @@ def _is_stale(session: SftpSession, awaited: AwaitedResponse, hashes: set[str]) 
     return session.inspect(file.name, file.folder).sha256 in (None, before.sha256)
 
 
-def _is_for_namesake(awaited: AwaitedResponse, hashes: set[str], using: str) -> bool:
+def _is_for_namesake(awaited: AwaitedResponse, hashes: set[str]) -> bool:
     """Return whether an ambiguous response is better recorded with another delivery: by its hash, or the latest."""
     if hashes:
         return awaited.case.files[0].sha256 not in hashes
-    others = _find_other_candidates(awaited, using)
+    others = _find_other_candidates(awaited)
     return others.filter(delivery_authorized_at__gt=awaited.job.delivery_authorized_at).exists()
 
 
-def _find_binding(awaited: AwaitedResponse, hashes: set[str], using: str) -> Binding:
+def _find_binding(awaited: AwaitedResponse, hashes: set[str]) -> Binding:
     """Return which upload a response concerns: the only candidate, or the only one with the hash it contains (I8)."""
     case = awaited.case
-    others = {file.sha256 for other in _find_other_candidates(awaited, using) if (file := read_expected_file(other))}
+    others = {file.sha256 for other in _find_other_candidates(awaited) if (file := read_expected_file(other))}
     mine = case.files[0].sha256
     if (hashes == {mine} and mine not in others) or not (hashes or others):
         return Binding.ATTEMPT
@@ -174,23 +174,23 @@ def _find_binding(awaited: AwaitedResponse, hashes: set[str], using: str) -> Bin
     return Binding.KEY
 
 
-def _find_other_candidates(awaited: AwaitedResponse, using: str) -> QuerySet[ExportJob]:
+def _find_other_candidates(awaited: AwaitedResponse) -> QuerySet[ExportJob]:
     """Return the other deliveries that the response could concern.
 
     Under a reusable name these are all later deliveries, and earlier ones whose own response may still arrive.
     """
     job, contract = awaited.job, awaited.case.contract
     if not contract.has_reusable_name:
-        return ExportJob.objects.db_manager(using).authorized_for_key(job).exclude(id=job.id)
+        return ExportJob.objects.authorized_for_key(job).exclude(id=job.id)
     candidates = Q(delivery_authorized_at__gt=job.delivery_authorized_at)
     if not awaited.file.disappears:
         candidates |= ~Q(_has_response(f'"binding":"{Binding.ATTEMPT}"'))
-    return find_namesakes(job, contract, using).exclude(status=Status.FAILED).filter(candidates)
+    return find_namesakes(job, contract).exclude(status=Status.FAILED).filter(candidates)
 
 
-def _complete(job: Any, using: str) -> None:
+def _complete(job: Any) -> None:
     """Complete an unknown outcome whose evidence proves the delivery, where the contract lets this rule do so."""
-    case = load_case(job, using)
+    case = load_case(job)
     if case is None:
         return
     verdict = evaluate(case, Evaluator.ACKNOWLEDGER)
@@ -198,7 +198,7 @@ def _complete(job: Any, using: str) -> None:
         return
     names = [each.name for each in case.evidence if isinstance(each, Acknowledged) and each.accepted]
     failpoint("acknowledgment.complete.before")
-    Acknowledgments(using).complete_acknowledged(
+    Acknowledgments().complete_acknowledged(
         tenant_id=job.tenant_id,
         job_id=job.id,
         attempt_id=job.attempt_id,

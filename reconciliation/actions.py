@@ -20,7 +20,7 @@ from exports.failpoints import failpoint
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.queries.delivery_case import load_case
 from exports.states import EventKind, FailureReason, Status, Written
-from reconciliation.managers import Settlements
+from reconciliation.managers import ALIAS, Settlements
 
 logger = logging.getLogger(__name__)
 
@@ -74,45 +74,45 @@ class Decision:
     reason: str
 
 
-def reconcile_outcome(decision: Decision, why_against: str = "", *, using: str = "reconciliation") -> DecisionResult:
+def reconcile_outcome(decision: Decision, why_against: str = "") -> DecisionResult:
     """Record what an unknown outcome was: Completed, or Failed as not delivered.
 
     `why_against` is needed when the evidence does not prove it, and is kept with the reason.
     """
-    job = find_export(decision.tenant_id, decision.job_id, using)
+    job = find_export(decision.tenant_id, decision.job_id)
     if job is None:
         return DecisionResult.NOT_FOUND
     if (job.status, job.attempt_id) != (Status.OUTCOME_UNKNOWN, decision.attempt_id):
         return DecisionResult.DECIDED_BEFORE
-    verdict = judge_for_person(job, using)
+    verdict = judge_for_person(job)
     if (verdict is None or STATUS_OF.get(verdict.conclusion) is not decision.status) and not why_against.strip():
         return DecisionResult.AGAINST_EVIDENCE
     proved = f"The evidence proves {verdict.conclusion}." if verdict else "The evidence cannot be judged."
     reason = f"{decision.reason} [{f'{proved} {why_against}'.strip()}]"
-    return _record(replace(decision, reason=reason), EventKind.RECONCILED, using)
+    return _record(replace(decision, reason=reason), EventKind.RECONCILED)
 
 
-def correct_outcome(decision: Decision, *, using: str = "reconciliation") -> DecisionResult:
+def correct_outcome(decision: Decision) -> DecisionResult:
     """Correct a recorded Completed or Failed that later evidence proved wrong."""
-    job = find_export(decision.tenant_id, decision.job_id, using)
+    job = find_export(decision.tenant_id, decision.job_id)
     if job is None:
         return DecisionResult.NOT_FOUND
-    is_corrected = find_event(job, EventKind.CORRECTED, using) is not None
+    is_corrected = find_event(job, EventKind.CORRECTED) is not None
     if is_corrected or (job.status, job.attempt_id) != (decision.found_status, decision.attempt_id):
         return DecisionResult.DECIDED_BEFORE
     if job.delivery_authorized_at is None:
         return DecisionResult.NOT_AUTHORIZED
     if decision.status is Status.COMPLETED:
-        verdict = judge_for_person(job, using)
+        verdict = judge_for_person(job)
         if verdict is None or verdict.conclusion is not Conclusion.COMPLETED:
             return DecisionResult.NOT_PROVED
     assert decision.failure_reason in list_reasons(job, decision.status), "the page offers no other"  # noqa: S101
-    reconciled = find_event(job, EventKind.RECONCILED, using)
+    reconciled = find_event(job, EventKind.RECONCILED)
     if reconciled is not None and reconciled.observed_by == decision.decided_by:
         if not get_settings().allow_same_person_correction:
             return DecisionResult.SAME_PERSON
         decision = replace(decision, reason=f"{decision.reason} [by the person who reconciled it, as a setting allows]")
-    return _record(decision, EventKind.CORRECTED, using)
+    return _record(decision, EventKind.CORRECTED)
 
 
 def list_reasons(job: ExportJob, status: Status) -> tuple[FailureReason | None, ...]:
@@ -122,69 +122,62 @@ def list_reasons(job: ExportJob, status: Status) -> tuple[FailureReason | None, 
     return (FailureReason.NOT_DELIVERED, *((FailureReason.ORIGINAL_DELIVERED,) if job.replaces_job_id else ()))
 
 
-def add_evidence(
-    tenant_id: UUID,
-    job_id: UUID,
-    attempt_id: UUID,
-    record: Learned,
-    *,
-    using: str = "reconciliation",
-) -> bool:
+def add_evidence(tenant_id: UUID, job_id: UUID, attempt_id: UUID, record: Learned) -> bool:
     """Append what a person learned about an attempt; it changes no status (I6). False: there is no such attempt."""
-    return find_export(tenant_id, job_id, using) is not None and append_record(job_id, attempt_id, record, using)
+    return find_export(tenant_id, job_id) is not None and append_record(job_id, attempt_id, record)
 
 
-def append_record(job_id: UUID, attempt_id: UUID, record: Learned, using: str) -> bool:
+def append_record(job_id: UUID, attempt_id: UUID, record: Learned) -> bool:
     """Append it for an export that was found within the person's tenants."""
     failpoint("person_evidence.before")
-    written = ExportAttemptEvent.objects.db_manager(using).append_evidence(
+    written = ExportAttemptEvent.objects.db_manager(ALIAS).append_evidence(
         job_id=job_id, attempt_id=attempt_id, observed_by=record.observed_by, detail=encode(record)
     )
     failpoint("person_evidence.after")
     return written is Written.APPLIED
 
 
-def find_other_replacement(job: ExportJob, using: str) -> ExportJob | None:
+def find_other_replacement(job: ExportJob) -> ExportJob | None:
     """Return the live or delivered export that replaces the same original as this one."""
-    others = ExportJob.objects.using(using).filter(tenant_id=job.tenant_id, replaces_job_id=job.replaces_job_id)
+    others = ExportJob.objects.filter(tenant_id=job.tenant_id, replaces_job_id=job.replaces_job_id)
     ended = (Status.CANCELED, Status.REJECTED, Status.STOPPED, Status.FAILED)
     found: ExportJob | None = others.exclude(id=job.id).exclude(status__in=ended).first()
     return found
 
 
-def find_export(tenant_id: UUID, job_id: UUID, using: str) -> ExportJob | None:
+def find_export(tenant_id: UUID, job_id: UUID) -> ExportJob | None:
     """Return this tenant's export; None for a missing and a foreign one alike."""
-    job: ExportJob | None = ExportJob.objects.using(using).filter(id=job_id, tenant_id=tenant_id).first()
+    job: ExportJob | None = ExportJob.objects.filter(id=job_id, tenant_id=tenant_id).first()
     return job
 
 
-def judge_for_person(job: ExportJob, using: str) -> Verdict | None:
+def judge_for_person(job: ExportJob) -> Verdict | None:
     """Return what the evidence proves to reconciliation staff; None where it cannot be judged."""
-    case = load_case(job, using)
+    case = load_case(job)
     return evaluate(case, Evaluator.USER) if case else None
 
 
-def count_evidence(job_id: UUID, attempt_id: UUID | None, using: str) -> int:
+def count_evidence(job_id: UUID, attempt_id: UUID | None) -> int:
     """Return how many records of evidence an attempt has. None is ever removed, so the number says what was seen."""
-    records = ExportAttemptEvent.objects.using(using).filter(job_id=job_id, attempt_id=attempt_id)
+    records = ExportAttemptEvent.objects.filter(job_id=job_id, attempt_id=attempt_id)
     return records.filter(kind=EventKind.DELIVERY_EVIDENCE).count()
 
 
-def find_event(job: ExportJob, kind: EventKind, using: str) -> ExportAttemptEvent | None:
+def find_event(job: ExportJob, kind: EventKind) -> ExportAttemptEvent | None:
     """Return the current attempt's one event of this kind: who decided, when, and in which words."""
-    events = ExportAttemptEvent.objects.using(using).filter(job_id=job.id, attempt_id=job.attempt_id, kind=kind)
+    events = ExportAttemptEvent.objects.filter(job_id=job.id, attempt_id=job.attempt_id, kind=kind)
     event: ExportAttemptEvent | None = events.first()
     return event
 
 
-def _record(decision: Decision, kind: EventKind, using: str) -> DecisionResult:
+def _record(decision: Decision, kind: EventKind) -> DecisionResult:
     try:
         return write_or_reread(
-            lambda: _write(decision, kind, using),
-            lambda: _read_answer(decision, kind, using),
+            lambda: _write(decision, kind),
+            lambda: _read_answer(decision, kind),
             unknown=DecisionResult.NO_ANSWER,
             give_up_at=time.monotonic() + GIVE_UP_SECONDS,
-            using=using,
+            using=ALIAS,
         )
     except IntegrityError as error:
         if "uq_export_jobs_one_replacement" not in str(error):
@@ -192,19 +185,19 @@ def _record(decision: Decision, kind: EventKind, using: str) -> DecisionResult:
         return DecisionResult.REPLACEMENT_EXISTS
 
 
-def _write(decision: Decision, kind: EventKind, using: str) -> DecisionResult:
+def _write(decision: Decision, kind: EventKind) -> DecisionResult:
     failpoint("decision.before")
-    written = _reconcile(decision, using) if kind is EventKind.RECONCILED else _correct(decision, using)
+    written = _reconcile(decision) if kind is EventKind.RECONCILED else _correct(decision)
     failpoint("decision.after")
     if written is not Written.APPLIED:
-        return _read_answer(decision, kind, using)
+        return _read_answer(decision, kind)
     ids = {name: str(getattr(decision, name)) for name in ("tenant_id", "job_id", "attempt_id")}
     logger.info("outcome_decided", extra=ids | {"actor": decision.decided_by, "kind": kind, "to": decision.status})
     return DecisionResult.RECORDED
 
 
-def _reconcile(decision: Decision, using: str) -> Written:
-    return Settlements(using).reconcile(
+def _reconcile(decision: Decision) -> Written:
+    return Settlements(ALIAS).reconcile(
         tenant_id=decision.tenant_id,
         job_id=decision.job_id,
         attempt_id=decision.attempt_id,
@@ -216,8 +209,8 @@ def _reconcile(decision: Decision, using: str) -> Written:
     )
 
 
-def _correct(decision: Decision, using: str) -> Written:
-    return Settlements(using).correct(
+def _correct(decision: Decision) -> Written:
+    return Settlements(ALIAS).correct(
         tenant_id=decision.tenant_id,
         job_id=decision.job_id,
         attempt_id=decision.attempt_id,
@@ -232,10 +225,10 @@ def _correct(decision: Decision, using: str) -> Written:
     )
 
 
-def _read_answer(decision: Decision, kind: EventKind, using: str) -> DecisionResult:
+def _read_answer(decision: Decision, kind: EventKind) -> DecisionResult:
     """Say from the row and its one event of this kind what was recorded, and why not what was asked for."""
-    job = ExportJob.objects.using(using).get(id=decision.job_id)
-    event = find_event(job, kind, using)
+    job = ExportJob.objects.get(id=decision.job_id)
+    event = find_event(job, kind)
     if (
         event is not None
         and event.observed_by == decision.decided_by
@@ -244,5 +237,5 @@ def _read_answer(decision: Decision, kind: EventKind, using: str) -> DecisionRes
         return DecisionResult.RECORDED
     if event is not None or job.status != decision.found_status:
         return DecisionResult.DECIDED_BEFORE
-    was_shown = count_evidence(decision.job_id, decision.attempt_id, using) == decision.judged_evidence
+    was_shown = count_evidence(decision.job_id, decision.attempt_id) == decision.judged_evidence
     return DecisionResult.NO_ANSWER if was_shown else DecisionResult.NEW_EVIDENCE

@@ -6,6 +6,7 @@ from django.apps import AppConfig
 from django.conf import settings
 
 from reconciliation import admin
+from reconciliation.managers import ALIAS
 
 
 class ReconciliationConfig(AppConfig):
@@ -16,5 +17,5 @@ class ReconciliationConfig(AppConfig):
     def ready(self) -> None:
         """Register this app's statements, in every kind of process, and its screens where their login is set."""
         import_module("reconciliation.sql")
-        if admin.ALIAS in settings.DATABASES:
+        if ALIAS in settings.DATABASES:
             admin.register()

@@ -50,13 +50,13 @@ LEFT_ALONE, CHANGED, BUSY = "LeftAlone", "ChangedMeanwhile", "Busy"
 """Outcomes of an export that was not settled; the others are statuses."""
 
 
-def sort_exports(action: BulkAction, listed: Mapping[str, set[ListedFile]], reference: str, using: str) -> None:
+def sort_exports(action: BulkAction, listed: Mapping[str, set[ListedFile]], reference: str) -> None:
     """Judge each export of a planned action with what the partner says, and keep the result with it."""
     items = list(action.items.order_by("id").values_list("id", "job_id"))
     for at in range(0, len(items), BATCH):
         batch = {job_id: item_id for item_id, job_id in items[at : at + BATCH]}
-        jobs = list(ExportJob.objects.using(using).filter(id__in=batch))
-        cases = load_cases(jobs, using)
+        jobs = list(ExportJob.objects.filter(id__in=batch))
+        cases = load_cases(jobs)
         proposals = [_propose(job, cases[job.id], listed, action, reference) for job in jobs]
         changed = [
             BulkActionItem(id=batch[job.id], proposal=proposal) for job, proposal in zip(jobs, proposals, strict=True)
@@ -137,19 +137,19 @@ def choose_groups(action: BulkAction, groups: Sequence[Group]) -> None:
     action.items.exclude(proposal__group__in=groups).update(outcome=LEFT_ALONE)
 
 
-def settle(item: BulkActionItem, using: str) -> str:
+def settle(item: BulkActionItem) -> str:
     """Record the decision about one export; return what became of it. Doing it twice has the same effect as once."""
     proposal, action, job = item.proposal, item.action, item.job
     group, attempt_id = Group(proposal["group"]), UUID(proposal["attempt_id"])
     record = _make_record(group, action, proposal)
-    evidence = load_evidence(job, using)
+    evidence = load_evidence(job)
     is_recorded = record in evidence
     if job.status != Status.OUTCOME_UNKNOWN and is_recorded:  # the worker was lost before it could say so
-        event = find_event(job, EventKind.RECONCILED, using)
+        event = find_event(job, EventKind.RECONCILED)
         return str(job.status) if event and event.observed_by == action.requested_by else CHANGED
     if job.attempt_id != attempt_id or len(evidence) != proposal["judged_evidence"] + is_recorded:
         return CHANGED
-    if not is_recorded and not append_record(job.id, attempt_id, record, using):
+    if not is_recorded and not append_record(job.id, attempt_id, record):
         return CHANGED
     status = STATUS_OF[group]
     decision = Decision(
@@ -164,7 +164,7 @@ def settle(item: BulkActionItem, using: str) -> str:
         evidence_ref=proposal["reference"],
         reason=action.reason,
     )
-    answer = reconcile_outcome(decision, proposal["reason"], using=using)
+    answer = reconcile_outcome(decision, proposal["reason"])
     return {DecisionResult.RECORDED: str(status), DecisionResult.NO_ANSWER: BUSY}.get(answer, CHANGED)
 
 

@@ -10,6 +10,9 @@ from exports.states import FailureReason, Status, Written
 if TYPE_CHECKING:
     from uuid import UUID
 
+ALIAS = "reconciliation"
+"""The web process's second connection. Only its role, exports_reconciler, may reconcile or correct an outcome."""
+
 
 class Statements:
     """Runs registered statements on one alias; the row they return means that they applied."""
@@ -18,7 +21,7 @@ class Statements:
         self.using = using
 
     def _write(self, name: str, /, **params: Any) -> Written:
-        return Written.APPLIED if sql.run(name, self.using, params) else Written.REFUSED
+        return Written.APPLIED if sql.run(name, params, using=self.using) else Written.REFUSED
 
 
 class Takeovers(Statements):

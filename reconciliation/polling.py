@@ -60,74 +60,74 @@ MOST_REMOVED: Final = 200
 """Temporary files removed in one visit; each is a request, and the partner has others to serve."""
 
 
-def visit_due_destinations(using: str = "default") -> dict[str, int]:
+def visit_due_destinations() -> dict[str, int]:
     """Visit every destination that is due, one after the other; return how many."""
-    record_heartbeats({"visits"}, using)
-    end_interrupted_tests(using)
-    create_scans(using)
-    due = find_due_destinations(using)
+    record_heartbeats({"visits"})
+    end_interrupted_tests()
+    create_scans()
+    due = find_due_destinations()
     for destination_id in due:
-        visit_destination(destination_id, using)
+        visit_destination(destination_id)
     return {"visited": len(due)}
 
 
-def find_due_destinations(using: str = "default") -> list[UUID]:
+def find_due_destinations() -> list[UUID]:
     """Return destinations where something is to be done, those first that were not visited for longest."""
     tests = ConnectionTest.objects.filter(contract__destination=OuterRef("pk"), started_at=None)
     scans = find_due_scans().filter(destination=OuterRef("pk"))
-    due = Destination.objects.using(using).filter(Exists(tests) | Exists(scans) | _is_due(using))
+    due = Destination.objects.filter(Exists(tests) | Exists(scans) | _is_due())
     return list(due.order_by(F("visited_at").asc(nulls_first=True)).values_list("id", flat=True)[:MOST_DUE])
 
 
-def visit_destination(destination_id: UUID, using: str = "default") -> None:
+def visit_destination(destination_id: UUID) -> None:
     """Do what is due at one destination. What goes wrong there is logged, and tried again when it is due again."""
-    _run_connection_tests(destination_id, using)
-    run_scans(destination_id, using)
+    _run_connection_tests(destination_id)
+    run_scans(destination_id)
     # Read before it is known to be due: one that another process prolongs meanwhile cannot be prolonged again.
-    outage = _find_outages(destination_id, using).first()
-    due = Destination.objects.using(using).filter(_is_due(using), id=destination_id)
+    outage = _find_outages(destination_id).first()
+    due = Destination.objects.filter(_is_due(), id=destination_id)
     destination: Any = due.annotate(now=ClockTimestamp()).first()
-    contract = find_contract(destination.active_contract_id, using) if destination else None
+    contract = find_contract(destination.active_contract_id) if destination else None
     if contract is None:
         return
-    if not (_prolong(outage, destination.now, using) if outage else _claim(destination, using)):
+    if not (_prolong(outage, destination.now) if outage else _claim(destination)):
         return  # another process visits it
-    jobs = find_unacknowledged(destination_id, contract, using)
+    jobs = find_unacknowledged(destination_id, contract)
     is_first_of_hour = destination.visited_at is None or destination.visited_at.hour != destination.now.hour
-    if not (outage or jobs or is_first_of_hour or find_waiting_exports(destination_id, using).exists()):
+    if not (outage or jobs or is_first_of_hour or find_waiting_exports(destination_id).exists()):
         return
     try:
-        session = open_session(contract, using)
+        session = open_session(contract)
     except ConnectError as error:
         logger.info("partner_not_visited", extra={"destination_id": str(destination_id), "words": str(error)})
-        record_connection_error(destination_id, contract, error, using)
+        record_connection_error(destination_id, contract, error)
         if outage and error.kind is ConnectFailure.AUTHENTICATION:
-            _prolong(outage, destination.now, using, LONGEST_PAUSE_IF_REFUSED)
+            _prolong(outage, destination.now, LONGEST_PAUSE_IF_REFUSED)
         return
     try:
         session.set_deadline(VISIT_SECONDS)
-        if outage and not _end_outage(session, contract, outage, using):
+        if outage and not _end_outage(session, contract, outage):
             return
-        collect_acknowledgments(session, contract, jobs, using)
-        release_waiting_exports(session, destination_id, contract, using)
+        collect_acknowledgments(session, contract, jobs)
+        release_waiting_exports(session, destination_id, contract)
         if is_first_of_hour and contract.may_remove:
-            _remove_left_files(session, contract, destination, using)
+            _remove_left_files(session, contract, destination)
     finally:
         session.close()
-    cases = load_cases([job for job in jobs if job.status == Status.OUTCOME_UNKNOWN], using)
-    look_at_partners([job for job in jobs if are_control_files_missing(cases.get(job.id))], "the visitor", using)
+    cases = load_cases([job for job in jobs if job.status == Status.OUTCOME_UNKNOWN])
+    look_at_partners([job for job in jobs if are_control_files_missing(cases.get(job.id))], "the visitor")
 
 
-def _is_due(using: str) -> Any:
+def _is_due() -> Any:
     """Return the condition on destinations to visit: open, not held by people, and not visited or tried lately."""
     now = ClockTimestamp()
-    outages = _find_outages(OuterRef("pk"), using)
+    outages = _find_outages(OuterRef("pk"))
     rested = (
         Q(visited_at=None)
         | Q(visited_at__lt=now - VISITED_EVERY)
         | Q(active_contract__terms__acknowledgment_name__gt="", visited_at__lt=now - ACKNOWLEDGED_EVERY)
         | Q(active_contract__terms__rejection_name__gt="", visited_at__lt=now - ACKNOWLEDGED_EVERY)
-        | Q(Exists(find_waiting_exports(OuterRef("pk"), using)), visited_at__lt=now - POLL_INTERVAL)
+        | Q(Exists(find_waiting_exports(OuterRef("pk"))), visited_at__lt=now - POLL_INTERVAL)
     )
     # While people hold exports back, nothing goes to the partner but a test that somebody asks for.
     is_open = Q(is_enabled=True, tenant__is_active=True, active_contract__isnull=False)
@@ -135,30 +135,30 @@ def _is_due(using: str) -> Any:
     return is_open & (Exists(outages.filter(until__lt=now + AHEAD)) | (~Exists(outages) & rested))
 
 
-def _find_outages(destination_id: Any, using: str) -> QuerySet[Hold]:
-    holds = Hold.objects.using(using)
+def _find_outages(destination_id: Any) -> QuerySet[Hold]:
+    holds = Hold.objects
     return holds.filter(destination_id=destination_id, cause=HoldCause.UNREACHABLE, ended_at=None)
 
 
-def _claim(destination: Destination, using: str) -> bool:
+def _claim(destination: Destination) -> bool:
     """Record a visit; False when somebody else has begun one since the destination was read."""
-    unchanged = Destination.objects.using(using).filter(id=destination.id, visited_at=destination.visited_at)
+    unchanged = Destination.objects.filter(id=destination.id, visited_at=destination.visited_at)
     return bool(unchanged.update(visited_at=ClockTimestamp()))
 
 
-def _prolong(outage: Hold, now: datetime, using: str, longest: timedelta = LONGEST_PAUSE) -> bool:
+def _prolong(outage: Hold, now: datetime, longest: timedelta = LONGEST_PAUSE) -> bool:
     """Put off the next try; False when somebody else did."""
     assert outage.until is not None  # noqa: S101 - every hold of this cause has it
-    unchanged = Hold.objects.using(using).filter(id=outage.id, until=outage.until, ended_at=None)
+    unchanged = Hold.objects.filter(id=outage.id, until=outage.until, ended_at=None)
     outage.until = now + AHEAD + min(longest, max(SHORTEST_PAUSE, (now - outage.created_at) / 4))
     return bool(unchanged.update(until=outage.until))
 
 
-def _end_outage(session: SftpSession, contract: Contract, outage: Hold, using: str) -> bool:
+def _end_outage(session: SftpSession, contract: Contract, outage: Hold) -> bool:
     """End the hold of a destination that takes files again, so that what waits behind it is woken."""
     if not _takes_files(session, contract):
         return False
-    held = Hold.objects.using(using).filter(id=outage.id, ended_at=None)
+    held = Hold.objects.filter(id=outage.id, ended_at=None)
     held.update(ended_at=ClockTimestamp(), ended_by="the visitor", ended_reason="The destination works again.")
     return True
 
@@ -178,23 +178,23 @@ def _takes_files(session: SftpSession, contract: Contract) -> bool:
     return answer.reply is Reply.ACCEPTED and seen.found is not Found.ABSENT
 
 
-def _run_connection_tests(destination_id: UUID, using: str) -> None:
+def _run_connection_tests(destination_id: UUID) -> None:
     """Run the tests that people have asked for, each once."""
-    tests = ConnectionTest.objects.using(using)
+    tests = ConnectionTest.objects
     for test in tests.filter(contract__destination_id=destination_id, started_at=None).select_related("contract"):
         if tests.filter(id=test.id, started_at=None).update(started_at=ClockTimestamp()):
-            _save_report(test, _test_connection(test, using))
+            _save_report(test, _test_connection(test))
             tests.filter(id=test.id).update(finished_at=ClockTimestamp())
 
 
-def _test_connection(test: ConnectionTest, using: str) -> ConnectionReport:
-    contract = find_contract(test.contract_id, using)
+def _test_connection(test: ConnectionTest) -> ConnectionReport:
+    contract = find_contract(test.contract_id)
     if contract is None:
         return ConnectionReport(problem="This version of the contract cannot be read. Save it again.")
-    if load_versions(test.contract.destination, using).redirects_credential(test.contract.terms):
+    if load_versions(test.contract.destination).redirects_credential(test.contract.terms):
         return ConnectionReport(problem="The stored credential belongs to another server. Enter it again.")
     try:
-        return run_connection_test(contract, partial(open_session, using=using), partial(_save_report, test))
+        return run_connection_test(contract, partial(open_session), partial(_save_report, test))
     except Exception:
         logger.exception("connection_test_failed", extra={"connection_test_id": str(test.id)})
         return ConnectionReport(problem="The test failed for a reason of our own; the worker's log has it.")
@@ -205,20 +205,20 @@ def _save_report(test: ConnectionTest, report: ConnectionReport) -> None:
     test.save(update_fields=["report"])
 
 
-def end_interrupted_tests(using: str = "default") -> None:
+def end_interrupted_tests() -> None:
     """Finish tests whose process has ended, so that nobody waits for them."""
     began = ClockTimestamp() - timedelta(seconds=2 * MAX_TEST_SECONDS)
     report = ConnectionReport(problem="The test was interrupted. Start it again.").model_dump(mode="json")
-    lost = ConnectionTest.objects.using(using).filter(finished_at=None, started_at__lt=began)
+    lost = ConnectionTest.objects.filter(finished_at=None, started_at__lt=began)
     lost.update(report=report, finished_at=ClockTimestamp())
 
 
-def _remove_left_files(session: SftpSession, contract: Contract, destination: Destination, using: str) -> None:
+def _remove_left_files(session: SftpSession, contract: Contract, destination: Destination) -> None:
     """Remove temporary files of attempts that are over: a killed worker and a broken connection leave them."""
     removed = 0
     for name in session.list_names(contract.temporary_folder) or {}:
         attempt_id = parse_temporary_name(contract, name)
-        if attempt_id is None or not _is_over(attempt_id, contract, destination, using):
+        if attempt_id is None or not _is_over(attempt_id, contract, destination):
             continue
         answer = session.remove(name, contract.temporary_folder)
         facts = {"destination_id": str(destination.id), "attempt_id": str(attempt_id), "answer": answer.reply}
@@ -229,12 +229,12 @@ def _remove_left_files(session: SftpSession, contract: Contract, destination: De
             return
 
 
-def _is_over(attempt_id: UUID, contract: Contract, destination: Destination, using: str) -> bool:
+def _is_over(attempt_id: UUID, contract: Contract, destination: Destination) -> bool:
     """Whether this is an attempt of ours that can publish nothing more.
 
     While its outcome is unknown the file stays: it may tell something to whoever asks the partner.
     """
-    of_attempt = ExportAttemptEvent.objects.using(using).filter(attempt_id=attempt_id)
+    of_attempt = ExportAttemptEvent.objects.filter(attempt_id=attempt_id)
     jobs = of_attempt.filter(kind=EventKind.CLAIMED, job__tenant_id=destination.tenant_id).values("job_id")
     events = of_attempt.filter(job_id__in=jobs)
     needed = Q(job__attempt_id=attempt_id, job__status__in=(Status.RUNNING, Status.DELIVERING, Status.OUTCOME_UNKNOWN))

@@ -16,7 +16,7 @@ from datetime import UTC, datetime, timedelta
 from enum import StrEnum
 from typing import Any, assert_never
 
-from django.db import DatabaseError, InterfaceError, connections
+from django.db import DatabaseError, InterfaceError, connection
 from django.db.models import F
 from structlog.contextvars import bound_contextvars
 
@@ -70,19 +70,19 @@ for _result in Result:
     metrics.takeovers.labels(_result)  # a counter that first appears at one shows no increase
 
 
-def recover(using: str = "default") -> dict[str, int]:
+def recover() -> dict[str, int]:
     """Visit every expired attempt once and return how many had which result; `unvisited` is 1 when some are left.
 
     Only the loss of the database ends a run early.
     """
-    run = _Run(using)
+    run = _Run()
     try:
         unvisited = int(not run.visit_all())
     except (DatabaseError, InterfaceError) as error:
         logger.warning("recovery_stopped", extra={"error": type(error).__name__, "words": str(error)})
         unvisited = 1
     finally:
-        connections[using].close()  # it has the run's own lock_timeout
+        connection.close()  # it has the run's own lock_timeout
     metrics.recovery_unfinished.inc(unvisited)
     counts = {result.value: run.results[result] for result in Result} | {"unvisited": unvisited}
     if any(counts.values()):
@@ -90,9 +90,9 @@ def recover(using: str = "default") -> dict[str, int]:
     return counts
 
 
-def find_expired_attempts(using: str = "default") -> list[Any]:
+def find_expired_attempts() -> list[Any]:
     """Return jobs whose attempt lost its lease, the longest expired first, with `expired_for` (a timedelta)."""
-    live = ExportJob.objects.using(using).filter(status__in=(Status.RUNNING, Status.DELIVERING))
+    live = ExportJob.objects.filter(status__in=(Status.RUNNING, Status.DELIVERING))
     expired = live.filter(lease_expires_at__lt=ClockTimestamp())
     with_age = expired.annotate(expired_for=ClockTimestamp() - F("lease_expires_at"))
     return list(with_age.order_by("lease_expires_at")[:MOST_ATTEMPTS])
@@ -101,20 +101,19 @@ def find_expired_attempts(using: str = "default") -> list[Any]:
 class _Run:
     """One run: its name in the events it writes, and its results so far."""
 
-    def __init__(self, using: str) -> None:
+    def __init__(self) -> None:
         self.results: Counter[Result] = Counter()
         self._were_asked = False
-        self._using = using
         self._name = f"recovery:{socket.gethostname()}:{os.getpid()}:{secrets.token_hex(4)}"
-        self._takeovers = Takeovers(using)
+        self._takeovers = Takeovers()
         self._stop_at = time.monotonic() + RUN_SECONDS
 
     def visit_all(self) -> bool:
         """Take over what can be judged now; look at partners for the rest, and judge that again. False: out of time."""
-        with connections[self._using].cursor() as cursor:
+        with connection.cursor() as cursor:
             cursor.execute(f"SET lock_timeout = {LOCK_TIMEOUT_MS}")
-        if waiting := self._visit(find_expired_attempts(self._using)):
-            look_at_partners(waiting, self._name, self._using)
+        if waiting := self._visit(find_expired_attempts()):
+            look_at_partners(waiting, self._name)
             self._were_asked = True
             waiting = self._visit(waiting)
         self.results[Result.WAITING] = len(waiting)
@@ -141,7 +140,7 @@ class _Run:
         try:
             result = self._resolve(job) if job.status == Status.DELIVERING else self._take_over(job)
         except (DatabaseError, InterfaceError) as error:
-            match classify_failure(error, self._using):
+            match classify_failure(error):
                 case Failure.NOT_APPLIED:
                     return Result.SKIPPED
                 case Failure.ERROR:
@@ -169,7 +168,7 @@ class _Run:
 
     def _resolve(self, job: Any) -> Result:
         """End a Delivering attempt from its evidence: delivered, never published, or unknown (I6)."""
-        case = load_case(job, self._using)
+        case = load_case(job)
         if case is None:
             return self._end(job, Result.OUTCOME_UNKNOWN, "The contract of this attempt cannot be read.")
         case = self._record_lost_history(job, case)
@@ -187,10 +186,10 @@ class _Run:
         """Add HistoryLost to an attempt that was authorized before a rewind: its file may have been published."""
         assert job.attempt_id is not None  # noqa: S101 - every Delivering export has an attempt
         record = HistoryLost()
-        rewinds = DatabaseRewind.objects.using(self._using).filter(detected_at__gt=job.delivery_authorized_at)
+        rewinds = DatabaseRewind.objects.filter(detected_at__gt=job.delivery_authorized_at)
         if record in case.evidence or not rewinds.exists():
             return case
-        ExportAttemptEvent.objects.db_manager(self._using).append_evidence(
+        ExportAttemptEvent.objects.append_evidence(
             job_id=job.id, attempt_id=job.attempt_id, observed_by=self._name, detail=encode(record)
         )
         return replace(case, evidence=(*case.evidence, record))

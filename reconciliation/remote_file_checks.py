@@ -12,7 +12,7 @@ import time
 from functools import partial
 from typing import Any
 
-from django.db import DatabaseError, InterfaceError, connections
+from django.db import DatabaseError, InterfaceError, connection
 
 from exports.contracts.delivery import Looking
 from exports.delivery.connections import ConnectError, open_session
@@ -37,14 +37,14 @@ def may_look(case: Case) -> bool:
     return case.contract.looking is not Looking.NOT_ALLOWED or case.contract.may_read
 
 
-def look_at_partners(jobs: list[Any], observed_by: str, using: str = "default") -> None:
+def look_at_partners(jobs: list[Any], observed_by: str) -> None:
     """Look for the files of these jobs' attempts; return when all looks are done or WAIT_SECONDS are over."""
     by_destination: dict[str, list[Any]] = {}
     for job in jobs:
         by_destination.setdefault(f"look-{job.destination_id}", []).append(job)
     under_way = {thread.name for thread in threading.enumerate() if thread.name.startswith("look-")}
     threads = [
-        threading.Thread(target=_look_at_partner, args=(there, observed_by, using), name=name, daemon=True)
+        threading.Thread(target=_look_at_partner, args=(there, observed_by), name=name, daemon=True)
         for name, there in by_destination.items()
         if name not in under_way
     ][: MOST_THREADS - len(under_way)]
@@ -55,30 +55,30 @@ def look_at_partners(jobs: list[Any], observed_by: str, using: str = "default") 
         thread.join(max(0.0, stop_at - time.monotonic()))
 
 
-def _look_at_partner(jobs: list[Any], observed_by: str, using: str) -> None:
+def _look_at_partner(jobs: list[Any], observed_by: str) -> None:
     """Look for each attempt's files; what gets no answer is asked again by the next run."""
     session = contract = None
     try:
         for job in jobs:
-            case = load_case(job, using)
+            case = load_case(job)
             if case is None:
                 continue
             if session is None or contract != case.contract:
                 if session is not None:
                     session.close()
                 contract = case.contract
-                session = open_session(contract, using)
+                session = open_session(contract)
                 session.set_deadline(contract.deadline_seconds)  # it may have to read large files
             is_asked = job.status == Status.OUTCOME_UNKNOWN and are_control_files_missing(case)
-            announce = partial(_announce, job, observed_by=observed_by, using=using)
+            announce = partial(_announce, job, observed_by=observed_by)
             if is_asked and (published := tuple(deliver_missing_files(session, case, job.attempt_id, announce))):
-                _append(job, Published(files=published), observed_by, using)
+                _append(job, Published(files=published), observed_by)
             failpoint("recover.look.before")
             files = {file.name: session.inspect(file.name) for file in case.files}
             failpoint("recover.look.after")
             if any(seen.found is Found.NO_RESPONSE for seen in files.values()):
                 return
-            _append(job, LaterCheck(files=files), observed_by, using)
+            _append(job, LaterCheck(files=files), observed_by)
     except (ConnectError, DatabaseError, InterfaceError) as error:
         facts = {"destination_id": str(jobs[0].destination_id), "error": type(error).__name__, "words": str(error)}
         logger.warning("partner_not_looked_at", extra=facts)
@@ -87,19 +87,19 @@ def _look_at_partner(jobs: list[Any], observed_by: str, using: str) -> None:
     finally:
         if session is not None:
             session.close()
-        connections[using].close()
+        connection.close()
 
 
-def _announce(job: Any, record: AboutToPublish, observed_by: str, using: str) -> bool:
+def _announce(job: Any, record: AboutToPublish, observed_by: str) -> bool:
     """Record a temporary file, then check for a fence: an export that begins fencing later will remove the file."""
-    _append(job, record, observed_by, using)
-    case = load_case(job, using)
+    _append(job, record, observed_by)
+    case = load_case(job)
     return case is not None and not case.is_fenced
 
 
-def _append(job: Any, record: Evidence, observed_by: str, using: str) -> None:
+def _append(job: Any, record: Evidence, observed_by: str) -> None:
     failpoint("recover.evidence.before")
-    ExportAttemptEvent.objects.db_manager(using).append_evidence(
+    ExportAttemptEvent.objects.append_evidence(
         job_id=job.id, attempt_id=job.attempt_id, observed_by=observed_by, detail=encode(record)
     )
     failpoint("recover.evidence.after")

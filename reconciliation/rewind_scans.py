@@ -27,12 +27,12 @@ LEASE = timedelta(minutes=3)
 """After this time, another worker repeats an unfinished search."""
 
 
-def create_scans(using: str = "default") -> None:
+def create_scans() -> None:
     """Request a search of every server that has no scan yet for the open rewind."""
-    if rewind := find_open_rewind(using):
-        missing = find_scanned_destinations().using(using).exclude(id__in=rewind.scans.values("destination_id"))
+    if rewind := find_open_rewind():
+        missing = find_scanned_destinations().exclude(id__in=rewind.scans.values("destination_id"))
         scans = [RewindScan(rewind=rewind, destination=destination) for destination in missing]
-        RewindScan.objects.using(using).bulk_create(scans, ignore_conflicts=True)
+        RewindScan.objects.bulk_create(scans, ignore_conflicts=True)
 
 
 def find_due_scans() -> QuerySet[RewindScan]:
@@ -41,55 +41,51 @@ def find_due_scans() -> QuerySet[RewindScan]:
     return RewindScan.objects.filter(is_free, finished_at=None)
 
 
-def run_scans(destination_id: UUID, using: str) -> None:
+def run_scans(destination_id: UUID) -> None:
     """Run the destination's requested searches, and record their results."""
-    due = find_due_scans().using(using).filter(destination_id=destination_id)
+    due = find_due_scans().filter(destination_id=destination_id)
     for scan in due.select_related("destination", "rewind"):
         if due.filter(id=scan.id).update(started_at=ClockTimestamp()):
-            names, error = _search(scan, using)
+            names, error = _search(scan)
             files = sorted({*scan.files, *names})
-            RewindScan.objects.using(using).filter(id=scan.id).update(
-                files=files, error=error, finished_at=ClockTimestamp()
-            )
+            RewindScan.objects.filter(id=scan.id).update(files=files, error=error, finished_at=ClockTimestamp())
 
 
-def _search(scan: RewindScan, using: str) -> tuple[set[str], str]:
+def _search(scan: RewindScan) -> tuple[set[str], str]:
     """Return the names found, and why the search is incomplete (empty if it is complete)."""
-    contract = find_contract(scan.destination.active_contract_id, using)
+    contract = find_contract(scan.destination.active_contract_id)
     if contract is None:
         return set(), "The contract is no longer valid."
     if contract.looking is Looking.NOT_ALLOWED:
         return set(), "The contract does not allow listing files."
     try:
-        session = open_session(contract, using)
+        session = open_session(contract)
     except ConnectError as error:
         return set(), str(error)
     with closing(session):
         session.set_deadline(SCAN_SECONDS)
         listing = session.list_names()
         # Some servers hide their folder's content, but still respond to a stat of a known name.
-        results = session.stat_many(_predict_names(scan, contract, using)) | (listing or {})
+        results = session.stat_many(_predict_names(scan, contract)) | (listing or {})
     present = [name for name, result in results.items() if result.found is Found.PRESENT and result.is_file]
-    return _filter_unrecorded(
-        present, scan, contract, using
-    ), "The folder could not be listed." if listing is None else ""
+    return _filter_unrecorded(present, scan, contract), "The folder could not be listed." if listing is None else ""
 
 
-def _predict_names(scan: RewindScan, contract: Contract, using: str) -> list[str]:
+def _predict_names(scan: RewindScan, contract: Contract) -> list[str]:
     """Return the file names of unfinished exports and missed runs, if their delivery keys alone determine them."""
     if not set(list_parts(contract.file_name)) <= {"key"}:
         return []
-    jobs = ExportJob.objects.using(using).filter(destination_id=scan.destination_id, status__in=UNFINISHED)
+    jobs = ExportJob.objects.filter(destination_id=scan.destination_id, status__in=UNFINISHED)
     keys = list(jobs.values_list("delivery_key", flat=True))
     for schedule in scan.destination.schedules.all():
         keys += [derive_delivery_key(schedule.export_id(due_at)) for due_at in list_missed_runs(schedule, scan.rewind)]
     return sorted({contract.final_name(key) for key in keys})
 
 
-def _filter_unrecorded(names: Iterable[str], scan: RewindScan, contract: Contract, using: str) -> set[str]:
+def _filter_unrecorded(names: Iterable[str], scan: RewindScan, contract: Contract) -> set[str]:
     """Return the names that match the contract's pattern and that no completed export accounts for."""
     days = {name: parsed.day for name in names if (parsed := parse_name(contract.file_name, name))}
-    completed = ExportJob.objects.using(using).filter(status=Status.COMPLETED, expected_file_name__in=days)
+    completed = ExportJob.objects.filter(status=Status.COMPLETED, expected_file_name__in=days)
     if "key" not in list_parts(contract.file_name):  # Keys are unique even among destinations that share a folder.
         completed = completed.filter(destination_id=scan.destination_id)
     recorded = set(completed.values_list("expected_file_name", flat=True))

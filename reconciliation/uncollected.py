@@ -18,34 +18,34 @@ from exports.states import HoldCause, Status
 POLL_INTERVAL: Final = timedelta(seconds=15)
 
 
-def find_waiting_exports(destination_id: Any, using: str) -> QuerySet[ExportJob]:
+def find_waiting_exports(destination_id: Any) -> QuerySet[ExportJob]:
     """Return the exports with an open Uncollected hold, oldest first. `destination_id` can be an expression."""
-    jobs = ExportJob.objects.using(using).filter(id__in=_find_holds(using).values("job_id"))
+    jobs = ExportJob.objects.filter(id__in=_find_holds().values("job_id"))
     return jobs.filter(destination_id=destination_id).order_by("created_at")
 
 
-def release_waiting_exports(session: SftpSession, destination_id: UUID, contract: Contract, using: str) -> None:
+def release_waiting_exports(session: SftpSession, destination_id: UUID, contract: Contract) -> None:
     """End the holds that no longer apply, and the hold of the oldest export whose name is free.
 
     Releasing one export per poll spares the others a claim that would find the name taken again.
     """
-    jobs = ExportJob.objects.using(using).filter(destination_id=destination_id)
+    jobs = ExportJob.objects.filter(destination_id=destination_id)
     is_busy = jobs.filter(status__in=(Status.RUNNING, Status.DELIVERING)).exists()
-    for job in find_waiting_exports(destination_id, using):
+    for job in find_waiting_exports(destination_id):
         if job.status not in (Status.QUEUED, Status.RUNNING) or not contract.waits_for_collection:
-            _end_hold(job, "The export no longer needs this name.", using)
+            _end_hold(job, "The export no longer needs this name.")
         elif not is_busy:
-            file_time = find_file_time(job, contract, using)
+            file_time = find_file_time(job, contract)
             name = contract.final_name(job.delivery_key, file_time)
             if stat_final_names(session, contract, name) == {Found.ABSENT}:
-                _end_hold(job, f"The name {name} is free.", using)
+                _end_hold(job, f"The name {name} is free.")
                 is_busy = True
 
 
-def _find_holds(using: str) -> QuerySet[Hold]:
-    return Hold.objects.using(using).filter(cause=HoldCause.UNCOLLECTED, ended_at=None)
+def _find_holds() -> QuerySet[Hold]:
+    return Hold.objects.filter(cause=HoldCause.UNCOLLECTED, ended_at=None)
 
 
-def _end_hold(job: ExportJob, reason: str, using: str) -> None:
-    holds = _find_holds(using).filter(job_id=job.id)
+def _end_hold(job: ExportJob, reason: str) -> None:
+    holds = _find_holds().filter(job_id=job.id)
     holds.update(ended_at=ClockTimestamp(), ended_by="the partner poll", ended_reason=reason)

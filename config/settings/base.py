@@ -84,7 +84,6 @@ if ROLE_DATABASE_URLS[EXPORT_ROLE]:
     DATABASES["default"] = database_options(ROLE_DATABASE_URLS[EXPORT_ROLE])
     if EXPORT_ROLE == "api" and ROLE_DATABASE_URLS["reconciler"]:
         DATABASES["reconciliation"] = database_options(ROLE_DATABASE_URLS["reconciler"])
-DATABASE_ROUTERS: list[str] = []
 
 DEFAULT_AUTO_FIELD = "django.db.models.BigAutoField"
 AUTH_PASSWORD_VALIDATORS = [

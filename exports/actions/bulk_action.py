@@ -13,7 +13,7 @@ from typing import Any
 from uuid import UUID
 
 from django.contrib.auth.models import User
-from django.db import DEFAULT_DB_ALIAS, transaction
+from django.db import transaction
 from django.db.models import Q
 from pydantic import TypeAdapter
 
@@ -47,7 +47,7 @@ RUN_SECONDS = 20.0
 """How long one task goes on; the next one follows within a second."""
 
 
-def _cancel(item: BulkActionItem, using: str) -> str:
+def _cancel(item: BulkActionItem) -> str:
     action, job = item.action, item.job
     click = Click(
         tenant_id=job.tenant_id,
@@ -56,17 +56,17 @@ def _cancel(item: BulkActionItem, using: str) -> str:
         requested_by=action.requested_by,
         reason=action.reason or None,
     )
-    answer = request_cancellation(click, using=using)
+    answer = request_cancellation(click)
     return answer.request.outcome if isinstance(answer, Recorded) else BUSY
 
 
-def _set_aside(item: BulkActionItem, using: str) -> str:
+def _set_aside(item: BulkActionItem) -> str:
     action = item.action
-    done = set_aside(item.job_id, recorded_by=action.requested_by, reason=action.reason, using=using)
+    done = set_aside(item.job_id, recorded_by=action.requested_by, reason=action.reason)
     return SET_ASIDE if done else NOTHING_TO_DO
 
 
-def _replace(item: BulkActionItem, using: str) -> str:
+def _replace(item: BulkActionItem) -> str:
     wish = ReplacementRequest(
         tenant_id=item.job.tenant_id,
         replaced_job_id=item.job_id,
@@ -77,7 +77,7 @@ def _replace(item: BulkActionItem, using: str) -> str:
         job_id=request_id_of(item.action, item.job_id),
         from_console=True,
     )
-    match create_replacement(wish, using=using):
+    match create_replacement(wish):
         case Created() | Repeated():
             return SENT_AGAIN
         case ReplacementExists():
@@ -88,7 +88,7 @@ def _replace(item: BulkActionItem, using: str) -> str:
             return NOT_REPLACEABLE
 
 
-VERBS: dict[str, Callable[[BulkActionItem, str], str]] = {
+VERBS: dict[str, Callable[[BulkActionItem], str]] = {
     "cancel": _cancel,
     "set_aside": _set_aside,
     "replace": _replace,
@@ -102,21 +102,19 @@ def request_id_of(action: BulkAction, job_id: UUID) -> UUID:
 
 
 def plan(
-    verb: str, user: User, job_ids: Sequence[UUID], *, requested_by: str, chosen_by: list[list[str]] | None, using: str
+    verb: str, user: User, job_ids: Sequence[UUID], *, requested_by: str, chosen_by: list[list[str]] | None
 ) -> BulkAction:
     """Keep which exports somebody chose, in the order of their turn; nothing is done before they confirm it."""
-    with transaction.atomic(using=using):
-        action = BulkAction.objects.using(using).create(
-            verb=verb, user_id=user.pk, requested_by=requested_by, chosen_by=chosen_by
-        )
-        BulkActionItem.objects.using(using).bulk_create(BulkActionItem(action=action, job_id=each) for each in job_ids)
+    with transaction.atomic():
+        action = BulkAction.objects.create(verb=verb, user_id=user.pk, requested_by=requested_by, chosen_by=chosen_by)
+        BulkActionItem.objects.bulk_create(BulkActionItem(action=action, job_id=each) for each in job_ids)
     return action
 
 
 def confirm(action: BulkAction, reason: str, proposal: dict[str, Any] | None = None) -> None:
     """Let the server begin, with what was decided alike for each export; a second confirmation changes nothing."""
     waiting = BulkAction.objects.filter(id=action.id, confirmed_at=None)
-    with transaction.atomic(using=waiting.db):
+    with transaction.atomic():
         if waiting.update(confirmed_at=ClockTimestamp(), reason=reason) and proposal:
             action.items.update(proposal=proposal)
 
@@ -134,39 +132,39 @@ def run() -> None:
         pass
 
 
-def run_batch(using: str = DEFAULT_DB_ALIAS) -> bool:
+def run_batch() -> bool:
     """Take the next exports of the action that waits longest; False when no action waits for a worker."""
-    action = _take(using)
+    action = _take()
     if action is None:
         return False
     left = action.items.select_related("action", "job").filter(outcome=None)
     give_up_at = time.monotonic() + BATCH_SECONDS
     for item in left.order_by("id")[:BATCH]:
-        outcome = _run_item(item, using)
+        outcome = _run_item(item)
         failpoint("bulk.item.after")
-        BulkActionItem.objects.using(using).filter(id=item.id).update(outcome=outcome)
+        BulkActionItem.objects.filter(id=item.id).update(outcome=outcome)
         if time.monotonic() > give_up_at:
             break
     ended = {} if left.exists() else {"finished_at": ClockTimestamp()}
-    BulkAction.objects.using(using).filter(id=action.id).update(lease_expires_at=None, **ended)
+    BulkAction.objects.filter(id=action.id).update(lease_expires_at=None, **ended)
     return True
 
 
-def _run_item(item: BulkActionItem, using: str) -> str:
+def _run_item(item: BulkActionItem) -> str:
     """Return the item's outcome. An exception fails only this item, so that it cannot block later items or actions."""
     try:
-        return VERBS[item.action.verb](item, using)
+        return VERBS[item.action.verb](item)
     except Exception:
         logger.exception("bulk_item_failed", extra={"action_id": str(item.action_id), "job_id": str(item.job_id)})
         return ERROR
 
 
-def _take(using: str) -> BulkAction | None:
+def _take() -> BulkAction | None:
     """Take the lease of a confirmed action that no other worker has."""
-    with transaction.atomic(using=using):
+    with transaction.atomic():
         free = Q(lease_expires_at=None) | Q(lease_expires_at__lt=ClockTimestamp())
-        waiting = BulkAction.objects.using(using).filter(free, confirmed_at__isnull=False, finished_at=None)
+        waiting = BulkAction.objects.filter(free, confirmed_at__isnull=False, finished_at=None)
         action = waiting.select_for_update(skip_locked=True).order_by("confirmed_at").first()
         if action is not None:
-            BulkAction.objects.using(using).filter(id=action.id).update(lease_expires_at=ClockTimestamp() + LEASE)
+            BulkAction.objects.filter(id=action.id).update(lease_expires_at=ClockTimestamp() + LEASE)
     return action

@@ -5,7 +5,7 @@ A version is kept for good, whatever is decided about it (I7). The database hold
 
 from enum import Enum, auto
 
-from django.db import DEFAULT_DB_ALIAS, transaction
+from django.db import transaction
 
 from exports.conf import get_settings
 from exports.contracts.contract import Contract
@@ -29,13 +29,7 @@ def store_credential(destination: Destination, secret: Secret, created_by: str) 
 
 
 def propose_contract(
-    destination: Destination,
-    contract: Contract,
-    *,
-    expected_version: int,
-    reason: str,
-    proposed_by: str,
-    using: str = DEFAULT_DB_ALIAS,
+    destination: Destination, contract: Contract, *, expected_version: int, reason: str, proposed_by: str
 ) -> DestinationContract | None:
     """Record a contract as the version after `expected_version` and request its connection test.
 
@@ -47,16 +41,16 @@ def propose_contract(
 
     """
     terms = contract.model_dump(mode="json")
-    with transaction.atomic(using=using, durable=True):
-        own = DestinationSecret.objects.using(using).filter(destination=destination)
+    with transaction.atomic(durable=True):
+        own = DestinationSecret.objects.filter(destination=destination)
         assert contract.credential_id is None or own.filter(id=contract.credential_id).exists()  # noqa: S101 - a bug
-        versions = _lock_versions(destination, using)
+        versions = _lock_versions(destination)
         latest = versions.latest
         if latest and latest == versions.base and (latest.created_by, latest.terms) == (proposed_by, terms):
             return latest
         if expected_version != (latest.version if latest else 0):
             return None
-        version = DestinationContract.objects.using(using).create(
+        version = DestinationContract.objects.create(
             destination=destination,
             version=expected_version + 1,
             terms=terms,
@@ -64,15 +58,14 @@ def propose_contract(
             created_by=proposed_by,
         )
         if not versions.redirects_credential(terms):
-            ConnectionTest.objects.using(using).create(contract=version, requested_by=proposed_by)
+            ConnectionTest.objects.create(contract=version, requested_by=proposed_by)
         return version
 
 
 def request_connection_test(version: DestinationContract, requested_by: str) -> bool:
     """Request a test unless one is already open. Return False if the version may not be tested."""
-    using = ConnectionTest.objects.db
-    with transaction.atomic(using=using):
-        if not _lock_versions(version.destination, using).may_test(version):
+    with transaction.atomic():
+        if not _lock_versions(version.destination).may_test(version):
             return False
         ConnectionTest.objects.get_or_create(
             contract=version, finished_at=None, defaults={"requested_by": requested_by}
@@ -104,14 +97,13 @@ def decide_contract(
     allow_same_person: bool = False,
     baseline: BaselineChoice | None = None,
     allow_untested: bool = False,
-    using: str = DEFAULT_DB_ALIAS,
 ) -> ContractAnswer:
     """Confirm a version, so that every attempt from now on works under it, or decline it for good.
 
     A repeated request gets the same answer. The caller has checked who decides.
     """
-    with transaction.atomic(using=using, durable=True):
-        versions = _lock_versions(version.destination, using)
+    with transaction.atomic(durable=True):
+        versions = _lock_versions(version.destination)
         if versions.latest != version:
             return ContractAnswer.SUPERSEDED
         if (earlier := decision_about(versions.all[0])) is not None:
@@ -121,13 +113,13 @@ def decide_contract(
         if confirms and is_one_person and not allow_same_person:
             return ContractAnswer.SAME_PERSON
         is_test_deferred = versions.redirects_credential(version.terms)
-        if confirms and not (allow_untested or is_test_deferred or is_tested(version, using)):
+        if confirms and not (allow_untested or is_test_deferred or is_tested(version)):
             return ContractAnswer.NOT_TESTED
-        choices = list_baseline_choices(versions, using) if confirms else ()
+        choices = list_baseline_choices(versions) if confirms else ()
         if choices and baseline not in choices:
             return ContractAnswer.BASELINE_NOT_CHOSEN
         baseline = baseline if choices else None
-        recorded = ContractDecision.objects.using(using).create(
+        recorded = ContractDecision.objects.create(
             contract=version,
             decision=decision,
             proposed_by=version.created_by,
@@ -137,51 +129,51 @@ def decide_contract(
             reason=reason,
         )
         if confirms:
-            old, new = _load_change(versions, using)
+            old, new = _load_change(versions)
             if new is not None:
-                apply_contract_change(version.destination_id, old, new, baseline, using)
-            _put_in_force(recorded, is_first=versions.active is None, using=using)
+                apply_contract_change(version.destination_id, old, new, baseline)
+            _put_in_force(recorded, is_first=versions.active is None)
             if is_test_deferred:
-                ConnectionTest.objects.using(using).create(contract=version, requested_by=decided_by)
+                ConnectionTest.objects.create(contract=version, requested_by=decided_by)
         return ContractAnswer.RECORDED
 
 
-def list_baseline_choices(versions: Versions, using: str = DEFAULT_DB_ALIAS) -> tuple[BaselineChoice, ...]:
+def list_baseline_choices(versions: Versions) -> tuple[BaselineChoice, ...]:
     """Return the choices of which the approver of the latest version must confirm one, if any."""
-    old, new = _load_change(versions, using)
+    old, new = _load_change(versions)
     if new is None or versions.active is None:
         return ()
     # If the active version is no longer valid, its key is unknown, as if deltas were switched on.
     return list_choices(old or new.model_copy(update={"only_changes": False}), new)
 
 
-def _load_change(versions: Versions, using: str) -> tuple[Contract | None, Contract | None]:
+def _load_change(versions: Versions) -> tuple[Contract | None, Contract | None]:
     """Return the terms of the active version and of the latest one."""
-    old = find_contract(versions.active.id, using) if versions.active else None
-    return old, find_contract(versions.all[0].id, using)
+    old = find_contract(versions.active.id) if versions.active else None
+    return old, find_contract(versions.all[0].id)
 
 
-def is_tested(version: DestinationContract, using: str = DEFAULT_DB_ALIAS) -> bool:
+def is_tested(version: DestinationContract) -> bool:
     """Return whether a connection test of this version was successful."""
-    tests = ConnectionTest.objects.using(using).filter(contract=version, finished_at__isnull=False)
+    tests = ConnectionTest.objects.filter(contract=version, finished_at__isnull=False)
     return tests.filter(report__problem="").exists()
 
 
-def _lock_versions(destination: Destination, using: str) -> Versions:
+def _lock_versions(destination: Destination) -> Versions:
     """Read a destination's versions; nobody else writes or decides until the transaction ends.
 
     Exports to it are created meanwhile: their foreign key needs a weaker lock.
     """
-    rows = Destination.objects.using(using).select_for_update(no_key=True)
-    return load_versions(rows.get(id=destination.id), using)
+    rows = Destination.objects.select_for_update(no_key=True)
+    return load_versions(rows.get(id=destination.id))
 
 
-def _put_in_force(confirmed: ContractDecision, *, is_first: bool, using: str) -> None:
+def _put_in_force(confirmed: ContractDecision, *, is_first: bool) -> None:
     """Let every attempt from now on work under this version; the first one also wakes what waited for it."""
     destination = confirmed.contract.destination
     if is_first:
         # What waits behind a hold that ended is woken within seconds (I5).
-        Hold.objects.using(using).create(
+        Hold.objects.create(
             tenant_id=destination.tenant_id,
             destination=destination,
             cause=HoldCause.PAUSED,
@@ -192,7 +184,7 @@ def _put_in_force(confirmed: ContractDecision, *, is_first: bool, using: str) ->
             ended_reason=confirmed.reason,
         )
     # The connection error occurred under the previous version, so the new one is tried immediately.
-    Hold.objects.using(using).filter(destination=destination, cause=HoldCause.UNREACHABLE, ended_at=None).update(
+    Hold.objects.filter(destination=destination, cause=HoldCause.UNREACHABLE, ended_at=None).update(
         ended_at=ClockTimestamp(), ended_by="contract approval", ended_reason=confirmed.reason
     )
-    Destination.objects.using(using).filter(id=destination.id).update(active_contract=confirmed.contract)
+    Destination.objects.filter(id=destination.id).update(active_contract=confirmed.contract)

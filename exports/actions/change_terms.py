@@ -66,19 +66,19 @@ class TermsBusy:
 TermsAnswer = Changed | NotChanged | NoSuchExport | TermsBusy
 
 
-def change_terms(edit: TermsEdit, *, using: str = "default") -> TermsAnswer:
+def change_terms(edit: TermsEdit) -> TermsAnswer:
     """Apply an edit of a queued export's terms, or say why nothing changed; other database errors pass through."""
     failpoint("terms.before")
     try:
-        answer = _change(edit, using)
+        answer = _change(edit)
     except (DatabaseError, InterfaceError) as error:
-        return _without_an_answer(edit, using, error)
+        return _without_an_answer(edit, error)
     failpoint("terms.after")
     return answer
 
 
-def _change(edit: TermsEdit, using: str) -> TermsAnswer:
-    version = ExportJob.objects.db_manager(using).change_terms(
+def _change(edit: TermsEdit) -> TermsAnswer:
+    version = ExportJob.objects.change_terms(
         tenant_id=edit.tenant_id,
         job_id=edit.job_id,
         destination_id=edit.destination_id,
@@ -87,29 +87,29 @@ def _change(edit: TermsEdit, using: str) -> TermsAnswer:
         reason=edit.reason,
     )
     if version is None:  # also what an edit finds that was sent again because its answer was lost
-        return _find_recorded(edit, using) or _as_it_is(edit, using)
+        return _find_recorded(edit) or _as_it_is(edit)
     ids = {"job_id": str(edit.job_id), "tenant_id": str(edit.tenant_id)}
     logger.info("terms_changed", extra=ids | {"actor": edit.changed_by, "version": version})
     return Changed(version)
 
 
-def _without_an_answer(edit: TermsEdit, using: str, error: Exception) -> TermsAnswer:
-    match classify_failure(error, using):
+def _without_an_answer(edit: TermsEdit, error: Exception) -> TermsAnswer:
+    match classify_failure(error):
         case Failure.NOT_APPLIED:
             return TermsBusy()
         case Failure.NO_ANSWER:
             unknown: TermsAnswer = TermsBusy()
-            return reread_after_loss(lambda: _what_came_of_it(edit, using), unknown=unknown, using=using)
+            return reread_after_loss(lambda: _what_came_of_it(edit), unknown=unknown)
         case Failure.ERROR:
             raise error
         case failure:
             assert_never(failure)
 
 
-def _find_recorded(edit: TermsEdit, using: str) -> Changed | None:
+def _find_recorded(edit: TermsEdit) -> Changed | None:
     # Only this edit's own record proves it: the same version may be another person's edit.
     version = edit.expected_version + 1
-    recorded = TermsChange.objects.using(using).filter(
+    recorded = TermsChange.objects.filter(
         job_id=edit.job_id,
         version=version,
         to_destination_id=edit.destination_id,
@@ -119,14 +119,14 @@ def _find_recorded(edit: TermsEdit, using: str) -> Changed | None:
     return Changed(version) if recorded.exists() else None
 
 
-def _what_came_of_it(edit: TermsEdit, using: str) -> TermsAnswer:
-    if recorded := _find_recorded(edit, using):
+def _what_came_of_it(edit: TermsEdit) -> TermsAnswer:
+    if recorded := _find_recorded(edit):
         return recorded
-    current = _as_it_is(edit, using)
+    current = _as_it_is(edit)
     untouched = isinstance(current, NotChanged) and current.job.version == edit.expected_version
     return TermsBusy() if untouched else current
 
 
-def _as_it_is(edit: TermsEdit, using: str) -> NotChanged | NoSuchExport:
-    job = ExportJob.objects.using(using).filter(id=edit.job_id, tenant_id=edit.tenant_id).first()
+def _as_it_is(edit: TermsEdit) -> NotChanged | NoSuchExport:
+    job = ExportJob.objects.filter(id=edit.job_id, tenant_id=edit.tenant_id).first()
     return NoSuchExport() if job is None else NotChanged(job)

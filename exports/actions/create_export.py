@@ -15,7 +15,7 @@ from datetime import datetime, timedelta
 from typing import TYPE_CHECKING
 
 from django.core.exceptions import ValidationError
-from django.db import DEFAULT_DB_ALIAS, IntegrityError
+from django.db import IntegrityError
 from django.utils import timezone
 from psycopg.errors import UniqueViolation
 from structlog.contextvars import get_contextvars
@@ -71,7 +71,7 @@ Creation = Created | Repeated | IdReused | Unsettled
 
 @dataclass(frozen=True, slots=True)
 class _Request:
-    """The requested export, and the database alias to create it on."""
+    """The requested export."""
 
     job_id: UUID
     tenant_id: UUID
@@ -80,7 +80,6 @@ class _Request:
     selection_id: UUID | None
     not_before: datetime | None
     window_seconds: int
-    using: str
 
 
 def create_export(
@@ -91,7 +90,6 @@ def create_export(
     selection: Selection | None = None,
     not_before: datetime | None = None,
     from_console: bool = False,
-    using: str = DEFAULT_DB_ALIAS,
 ) -> Creation:
     """Create an export. The caller has checked that `created_by` may export this tenant's contacts.
 
@@ -102,7 +100,6 @@ def create_export(
         selection: Narrows the export; see `build_selection()`.
         not_before: The earliest start. A past time has no effect, so that a late retry is still valid.
         from_console: Whether the partner's cancellation window for the console applies.
-        using: The database alias.
 
     Raises:
         SelectionError: The selection does not suit the partner or the tenant's fields. Nothing was written.
@@ -115,19 +112,17 @@ def create_export(
         selection_id=selection.id if selection else None,
         not_before=not_before,
         window_seconds=get_cancellation_window(destination, from_console=from_console),
-        using=using,
     )
     # A retry returns its export even if the contract or the fields have changed since.
-    if selection is not None and not CreationRequest.objects.using(using).filter(job_id=request.job_id).exists():
-        check_selection(selection, find_contract(destination.active_contract_id, using), using)
-        save_selection(selection, using)
+    if selection is not None and not CreationRequest.objects.filter(job_id=request.job_id).exists():
+        check_selection(selection, find_contract(destination.active_contract_id))
+        save_selection(selection)
     unknown: Creation = Unsettled(request.job_id)
     answer = write_or_reread(
         lambda: _write(request),
         lambda: _read_back(request),
         unknown=unknown,
         give_up_at=time.monotonic() + GIVE_UP_SECONDS,
-        using=using,
     )
     if isinstance(answer, Created):
         ids = {"job_id": str(request.job_id), "tenant_id": str(request.tenant_id)}
@@ -151,7 +146,7 @@ def validate_start_time(not_before: datetime) -> None:
 def _write(request: _Request) -> Creation:
     failpoint("create.before")
     try:
-        ExportJob.objects.db_manager(request.using).create_export(
+        ExportJob.objects.create_export(
             job_id=request.job_id,
             tenant_id=request.tenant_id,
             destination_id=request.destination_id,
@@ -167,18 +162,16 @@ def _write(request: _Request) -> Creation:
             raise
         return _whose(request)
     failpoint("create.after")
-    return Created(ExportJob.objects.using(request.using).get(id=request.job_id))
+    return Created(ExportJob.objects.get(id=request.job_id))
 
 
 def _read_back(request: _Request) -> Creation:
     """Say what the row shows after a lost answer; absent, the old session being over, it was not applied."""
     found = _whose(request)
     if isinstance(found, Repeated):
-        first = CreationRequest.objects.using(request.using).get(job_id=request.job_id)
+        first = CreationRequest.objects.get(job_id=request.job_id)
         return Created(found.job) if first.web_request_id == get_contextvars().get("request_id") else found
-    absent = (
-        isinstance(found, IdReused) and not ExportJob.objects.using(request.using).filter(id=request.job_id).exists()
-    )
+    absent = isinstance(found, IdReused) and not ExportJob.objects.filter(id=request.job_id).exists()
     return Unsettled(request.job_id) if absent else found
 
 
@@ -187,7 +180,7 @@ def _whose(request: _Request) -> Creation:
 
     The creation request is compared, not the job: an edit of the terms since makes no retry dishonest.
     """
-    first = CreationRequest.objects.using(request.using).filter(
+    first = CreationRequest.objects.filter(
         job_id=request.job_id,
         tenant_id=request.tenant_id,
         requested_by=request.created_by,
@@ -198,4 +191,4 @@ def _whose(request: _Request) -> Creation:
     )
     if not first.exists():
         return IdReused()
-    return Repeated(ExportJob.objects.using(request.using).get(id=request.job_id))
+    return Repeated(ExportJob.objects.get(id=request.job_id))

@@ -13,7 +13,7 @@ import uuid
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from django.db import DEFAULT_DB_ALIAS, IntegrityError
+from django.db import IntegrityError
 from psycopg.errors import UniqueViolation
 from structlog.contextvars import get_contextvars
 
@@ -131,32 +131,28 @@ Replacement = (
 )
 
 
-def create_replacement(wish: ReplacementRequest, *, using: str = DEFAULT_DB_ALIAS) -> Replacement:
+def create_replacement(wish: ReplacementRequest) -> Replacement:
     """Create a replacement for an original, or for the original of the replacement that is named.
 
     The caller has checked that `decided_by` is a signed-in person who may approve replacements in this tenant.
     """
-    original = original_of(wish.tenant_id, wish.replaced_job_id, using)
+    original = original_of(wish.tenant_id, wish.replaced_job_id)
     if original is None:
         return OriginalNotFound()
-    request = _PlannedReplacement(wish, original, wish.job_id or uuid.uuid4(), using)
+    request = _PlannedReplacement(wish, original, wish.job_id or uuid.uuid4())
     unknown: Replacement = Unsettled(request.job_id)
     return (
         request.earlier()
         or request.objection()
         or write_or_reread(
-            request.write,
-            request.read_back,
-            unknown=unknown,
-            give_up_at=time.monotonic() + GIVE_UP_SECONDS,
-            using=using,
+            request.write, request.read_back, unknown=unknown, give_up_at=time.monotonic() + GIVE_UP_SECONDS
         )
     )
 
 
-def original_of(tenant_id: UUID, job_id: UUID, using: str = DEFAULT_DB_ALIAS) -> ExportJob | None:
+def original_of(tenant_id: UUID, job_id: UUID) -> ExportJob | None:
     """Return the export itself, or the original it replaced; None for a missing or foreign one."""
-    jobs = ExportJob.objects.using(using).filter(tenant_id=tenant_id)
+    jobs = ExportJob.objects.filter(tenant_id=tenant_id)
     job: ExportJob | None = jobs.filter(id=job_id).first()
     if job is None or job.replaces_job_id is None:
         return job
@@ -164,10 +160,10 @@ def original_of(tenant_id: UUID, job_id: UUID, using: str = DEFAULT_DB_ALIAS) ->
     return original
 
 
-def find_refusal(job: ExportJob, using: str = DEFAULT_DB_ALIAS) -> str:
+def find_refusal(job: ExportJob) -> str:
     """Return why the active contract rules out replacing this export, or an empty string."""
-    contract = find_contract(job.destination.active_contract_id, using)
-    return find_replacement_conflict(job, contract, using) if contract else ""
+    contract = find_contract(job.destination.active_contract_id)
+    return find_replacement_conflict(job, contract) if contract else ""
 
 
 def objections_to(original: ExportJob, answers: Answers) -> tuple[str, ...]:
@@ -192,7 +188,6 @@ class _PlannedReplacement:
     wish: ReplacementRequest
     original: ExportJob
     job_id: UUID
-    using: str
 
     def earlier(self) -> Replacement | None:
         """Return the replacement this same request made before, whatever stands in its way now."""
@@ -202,16 +197,16 @@ class _PlannedReplacement:
 
     def objection(self) -> Replacement | None:
         """Say what has to be answered or recorded first."""
-        if reason := find_refusal(self.original, self.using):
+        if reason := find_refusal(self.original):
             return ReplacementRefused(reason)
         answers = self.wish.answers
         if answers is None:
-            if not is_proven_unsent([self.original.id], self.using):
+            if not is_proven_unsent([self.original.id]):
                 return SayWhy(("The records do not prove that nothing was sent.",))
         elif (objections := objections_to(self.original, answers)) and not answers.why_nevertheless.strip():
             return SayWhy(objections)
         ref = self.wish.overwrite_agreement_ref
-        agreements = OverwriteAgreement.objects.using(self.using).filter(
+        agreements = OverwriteAgreement.objects.filter(
             ref=ref, tenant_id=self.original.tenant_id, destination_id=self.original.destination_id
         )
         return None if ref is None or agreements.exists() else NoSuchAgreement()
@@ -266,7 +261,7 @@ class _PlannedReplacement:
 
     def _whose(self) -> Replacement:
         """Tell an honest retry from a foreign use of the id by who first asked to replace what."""
-        first = CreationRequest.objects.using(self.using).filter(
+        first = CreationRequest.objects.filter(
             job_id=self.job_id,
             tenant_id=self.original.tenant_id,
             requested_by=self.wish.decided_by,
@@ -275,10 +270,10 @@ class _PlannedReplacement:
         return Repeated(self._jobs().get(id=self.job_id)) if first.exists() else IdReused()
 
     def _jobs(self) -> QuerySet[ExportJob]:
-        return ExportJob.objects.using(self.using).all()
+        return ExportJob.objects.all()
 
     def _jobs_manager(self) -> ExportJobManager:
-        return ExportJob.objects.db_manager(self.using)
+        return ExportJob.objects
 
 
 def full_reason(wish: ReplacementRequest) -> str:

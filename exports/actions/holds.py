@@ -8,8 +8,6 @@ from __future__ import annotations
 from dataclasses import asdict, dataclass
 from typing import TYPE_CHECKING
 
-from django.db import DEFAULT_DB_ALIAS
-
 from exports.failpoints import failpoint
 from exports.models import ExportJob, Hold
 from exports.models.base import ClockTimestamp
@@ -52,13 +50,13 @@ class IdReused:
     """The id belongs to another hold; nothing was written."""
 
 
-def open_hold(pause: Pause, *, using: str = DEFAULT_DB_ALIAS) -> HoldOpened | IdReused:
+def open_hold(pause: Pause) -> HoldOpened | IdReused:
     """Open a person's hold, once; the caller has checked who they are and that the scope is theirs.
 
     Database errors pass through: sent again under the same id, the wish is still one hold.
     """
     wanted = asdict(pause) | {"cause": pause.cause.value}
-    hold, _ = Hold.objects.using(using).get_or_create(id=pause.id, defaults=wanted)
+    hold, _ = Hold.objects.get_or_create(id=pause.id, defaults=wanted)
     failpoint("hold.open.after")
     same = all(getattr(hold, name) == value for name, value in wanted.items() if name != "reason")
     return HoldOpened(hold) if same else IdReused()
@@ -92,9 +90,9 @@ class NotByPeople:
     """There is no such hold, or it is one that only the system ends; nothing was written."""
 
 
-def end_hold(ending: Ending, *, using: str = DEFAULT_DB_ALIAS) -> HoldEnded | EndedBefore | NotByPeople:
+def end_hold(ending: Ending) -> HoldEnded | EndedBefore | NotByPeople:
     """End an open hold; the caller has checked that this person may. Database errors pass through."""
-    holds = Hold.objects.using(using).filter(id=ending.hold_id, cause__in=ENDED_BY_PEOPLE)
+    holds = Hold.objects.filter(id=ending.hold_id, cause__in=ENDED_BY_PEOPLE)
     ending_values = {"ended_by": ending.ended_by, "ended_reason": ending.reason}
     holds.filter(ended_at=None).update(ended_at=ClockTimestamp(), **ending_values)
     failpoint("hold.end.after")

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import asdict, dataclass
 from typing import TYPE_CHECKING
 
-from django.db import DEFAULT_DB_ALIAS, IntegrityError, transaction
+from django.db import IntegrityError, transaction
 from psycopg.errors import UniqueViolation
 
 from exports.failpoints import failpoint
@@ -41,18 +41,18 @@ class RefTaken:
     """The reference is that of another agreement; nothing was written."""
 
 
-def record_agreement(agreement: Agreement, *, using: str = DEFAULT_DB_ALIAS) -> AgreementRecorded | RefTaken:
+def record_agreement(agreement: Agreement) -> AgreementRecorded | RefTaken:
     """Record an agreement, once; the caller has checked who records it and that the destination is this tenant's.
 
     Database errors pass through: nothing is decided by this record before a replacement names it.
     """
     try:
-        with transaction.atomic(using=using, durable=True):
-            OverwriteAgreement.objects.using(using).create(**asdict(agreement))
+        with transaction.atomic(durable=True):
+            OverwriteAgreement.objects.create(**asdict(agreement))
         failpoint("agreement.after")
     except IntegrityError as error:
         if not isinstance(error.__cause__, UniqueViolation):
             raise
-        same = OverwriteAgreement.objects.using(using).filter(**asdict(agreement))
+        same = OverwriteAgreement.objects.filter(**asdict(agreement))
         return AgreementRecorded(agreement.ref) if same.exists() else RefTaken()
     return AgreementRecorded(agreement.ref)

@@ -13,7 +13,7 @@ from enum import StrEnum
 from typing import TYPE_CHECKING, assert_never
 
 import psycopg.errors
-from django.db import DatabaseError, InterfaceError, connections, transaction
+from django.db import DatabaseError, InterfaceError, connection, transaction
 
 from exports.conf import get_settings
 from exports.database.lost_response import Failure, classify_failure, reread_after_loss
@@ -91,9 +91,9 @@ class Busy:
 CancellationAnswer = Recorded | NotFound | RequestIdReused | Busy
 
 
-def request_cancellation(click: Click, *, using: str = "default") -> CancellationAnswer:
+def request_cancellation(click: Click) -> CancellationAnswer:
     """Record a click and say what it found; raise ChangedUnderLock only when the row lock itself failed."""
-    answer = _answer(click, using)
+    answer = _answer(click)
     log.info("cancellation_answered", extra=_ids(click) | {"actor": click.requested_by, "outcome": _word(answer)})
     return answer
 
@@ -105,11 +105,11 @@ def _word(answer: CancellationAnswer) -> str:
     return type(answer).__name__ if not isinstance(answer, Recorded) else "Repeated"
 
 
-def _answer(click: Click, using: str) -> CancellationAnswer:
+def _answer(click: Click) -> CancellationAnswer:
     try:
-        answer = _decide_and_record(click, using)
+        answer = _decide_and_record(click)
     except (DatabaseError, InterfaceError) as error:
-        return _without_an_answer(click, using, error)
+        return _without_an_answer(click, error)
     failpoint("cancel.commit.after")
     return answer
 
@@ -132,40 +132,40 @@ def decide(status: Status, *, stop_requested: bool) -> CancellationOutcome:
             assert_never(status)
 
 
-def _decide_and_record(click: Click, using: str) -> CancellationAnswer:
+def _decide_and_record(click: Click) -> CancellationAnswer:
     # durable: inside a caller's transaction the lock would last until theirs ends, and so would every claim's wait.
-    with transaction.atomic(using=using, durable=True):
-        _bound_lock_waits(using)
-        found = _lock(click, using)
+    with transaction.atomic(durable=True):
+        _bound_lock_waits()
+        found = _lock(click)
         if found is None:
             return _not_found(click)
         # Looked up under the lock, so that two submissions of one click are served one after the other.
-        earlier = _find(click, using)
+        earlier = _find(click)
         if earlier is not None:
             return _answer_again(click, earlier)
         outcome = decide(Status(found.status), stop_requested=found.stop_request_id is not None)
-        if _apply(click, outcome, using) is Written.REFUSED:
+        if _apply(click, outcome) is Written.REFUSED:
             _refuse_to_record(click, outcome)
-        recorded = _record(click, found, outcome, using)
+        recorded = _record(click, found, outcome)
         failpoint("cancel.commit.before")
         return Recorded(recorded, repeated=False)
 
 
-def _bound_lock_waits(using: str) -> None:
+def _bound_lock_waits() -> None:
     # SET LOCAL, in the form that takes a parameter. It bounds this transaction's waits, not the holder's lock.
-    with connections[using].cursor() as cursor:
+    with connection.cursor() as cursor:
         cursor.execute("SELECT set_config('lock_timeout', %s, true)", [f"{get_settings().cancel_lock_timeout_ms}ms"])
 
 
-def _lock(click: Click, using: str) -> ExportJob | None:
-    jobs = ExportJob.objects.db_manager(using)
+def _lock(click: Click) -> ExportJob | None:
+    jobs = ExportJob.objects
     job: ExportJob | None = jobs.lock_for_cancellation(tenant_id=click.tenant_id, job_id=click.job_id)
     return job
 
 
-def _find(click: Click, using: str) -> CancellationRequest | None:
+def _find(click: Click) -> CancellationRequest | None:
     key = {"tenant_id": click.tenant_id, "request_id": click.request_id}
-    found = read_instances(CancellationRequest, "tenant_id = %(tenant_id)s AND id = %(request_id)s", using, key)
+    found = read_instances(CancellationRequest, "tenant_id = %(tenant_id)s AND id = %(request_id)s", key)
     return found[0] if found else None
 
 
@@ -176,8 +176,8 @@ def _answer_again(click: Click, earlier: CancellationRequest) -> CancellationAns
     return RequestIdReused(click.request_id)
 
 
-def _apply(click: Click, outcome: CancellationOutcome, using: str) -> Written:
-    jobs = ExportJob.objects.db_manager(using)
+def _apply(click: Click, outcome: CancellationOutcome) -> Written:
+    jobs = ExportJob.objects
     named = {"tenant_id": click.tenant_id, "job_id": click.job_id, "request_id": click.request_id}
     match outcome:
         case CancellationOutcome.CANCELED_WHILE_QUEUED:
@@ -195,8 +195,8 @@ def _apply(click: Click, outcome: CancellationOutcome, using: str) -> Written:
             assert_never(outcome)
 
 
-def _record(click: Click, found: ExportJob, outcome: CancellationOutcome, using: str) -> CancellationRequest:
-    recorded: CancellationRequest = CancellationRequest.objects.db_manager(using).record(
+def _record(click: Click, found: ExportJob, outcome: CancellationOutcome) -> CancellationRequest:
+    recorded: CancellationRequest = CancellationRequest.objects.record(
         tenant_id=click.tenant_id,
         request_id=click.request_id,
         job_id=click.job_id,
@@ -227,31 +227,31 @@ def _ids(click: Click) -> dict[str, str]:
     return {"job_id": str(click.job_id), "tenant_id": str(click.tenant_id), "click_id": str(click.request_id)}
 
 
-def _without_an_answer(click: Click, using: str, error: Exception) -> CancellationAnswer:
-    match classify_failure(error, using):
+def _without_an_answer(click: Click, error: Exception) -> CancellationAnswer:
+    match classify_failure(error):
         case Failure.NOT_APPLIED:
             return Busy(click.request_id, BusyCause.REFUSED)
         case Failure.NO_ANSWER:
-            return _read_back(click, using)
+            return _read_back(click)
         case Failure.ERROR:
-            return _recorded_under_another_lock(click, using, error)
+            return _recorded_under_another_lock(click, error)
         case failure:
             assert_never(failure)
 
 
-def _recorded_under_another_lock(click: Click, using: str, error: Exception) -> CancellationAnswer:
+def _recorded_under_another_lock(click: Click, error: Exception) -> CancellationAnswer:
     # Two jobs are two locks: the same request id can be committed under the other while this one inserts it.
     if not isinstance(error.__cause__, psycopg.errors.UniqueViolation):
         raise error
-    return _read_back(click, using)
+    return _read_back(click)
 
 
-def _read_back(click: Click, using: str) -> CancellationAnswer:
+def _read_back(click: Click) -> CancellationAnswer:
     # That transaction is over, or lost with its session: only a new connection can say what is recorded.
     unknown: CancellationAnswer = Busy(click.request_id, BusyCause.UNKNOWN)
 
     def reread() -> CancellationAnswer:
-        earlier = _find(click, using)
+        earlier = _find(click)
         return unknown if earlier is None else _answer_again(click, earlier)
 
-    return reread_after_loss(reread, unknown=unknown, using=using)
+    return reread_after_loss(reread, unknown=unknown)

@@ -11,7 +11,7 @@ from exports.errors import ExportError
 from exports.files.baseline import reset_baseline
 from exports.files.names import advance_sequence
 from exports.ids import derive_id
-from exports.models import BulkAction, DatabaseRewind, ExportJob, Hold, RewindRelease, RunOutcome, Schedule
+from exports.models import BulkAction, DatabaseRewind, Hold, RewindRelease, RunOutcome, Schedule
 from exports.models.base import ClockTimestamp
 from exports.queries.rewind_review import NumberSequence, Review, ReviewItem
 from exports.states import Status
@@ -46,16 +46,15 @@ def drop_item(rewind: DatabaseRewind, item: ReviewItem, actor: str) -> None:
         requested_by=actor,
         reason=f"Not sent again after a database rewind. {evidence}",
     )
-    if not isinstance(request_cancellation(request, using=ExportJob.objects.db), Recorded):
+    if not isinstance(request_cancellation(request), Recorded):
         raise ReviewError(_("Export %s is busy. Save the remaining decisions again.") % item.export_id)
 
 
 def _record_missed_run(schedule: Schedule, item: ReviewItem, outcome: RunOutcome) -> None:
-    using = Schedule.objects.db
-    with transaction.atomic(using=using):
+    with transaction.atomic():
         locked = Schedule.objects.select_for_update().get(id=schedule.id)
         if not locked.runs.filter(due_at=item.due_at).exists():
-            record_run(locked, item.due_at, outcome, using)
+            record_run(locked, item.due_at, outcome)
 
 
 def find_blockers(review: Review) -> Iterator[str]:
@@ -80,7 +79,7 @@ def finish_review(
     Raises:
         ReviewError: The review is incomplete, already finished, or superseded by another rewind.
     """
-    with transaction.atomic(using=Hold.objects.db):
+    with transaction.atomic():
         freeze = Hold.objects.filter(id=rewind.hold_id, ended_at=None)
         if freeze.select_for_update().first() is None:
             raise ReviewError(_("This review has already ended."))
@@ -90,5 +89,5 @@ def finish_review(
         for sequence, number in next_numbers:
             advance_sequence(sequence.destination.id, sequence.contract, sequence.day, number)
         for destination in review.delta_destinations:
-            reset_baseline(destination.id, freeze.db)
+            reset_baseline(destination.id)
         freeze.update(ended_at=ClockTimestamp(), ended_by=actor, ended_reason=reason)

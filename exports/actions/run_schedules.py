@@ -5,7 +5,7 @@ import time
 from datetime import datetime, timedelta
 from uuid import UUID
 
-from django.db import DEFAULT_DB_ALIAS, transaction
+from django.db import transaction
 
 from exports.actions.create_export import get_cancellation_window
 from exports.models import ExportJob, RunOutcome, Schedule, ScheduleRun
@@ -19,30 +19,30 @@ RUN_SECONDS = 20.0
 """How long one task goes on with runs that were missed; the next task continues."""
 
 
-def run(using: str = DEFAULT_DB_ALIAS) -> None:
+def run() -> None:
     """Decide about every run that is due; a schedule that fails is tried again, and holds up no other."""
     stop_at = time.monotonic() + RUN_SECONDS
-    due = Schedule.objects.using(using).filter(next_run_at__lte=ClockTimestamp()).order_by("next_run_at")
+    due = Schedule.objects.filter(next_run_at__lte=ClockTimestamp()).order_by("next_run_at")
     for schedule_id in list(due.values_list("id", flat=True)):
         try:
-            while time.monotonic() < stop_at and run_next(schedule_id, using):
+            while time.monotonic() < stop_at and run_next(schedule_id):
                 pass
         except Exception:
             logger.exception("schedule_not_run", extra={"schedule_id": str(schedule_id)})
 
 
-def run_next(schedule_id: UUID, using: str = DEFAULT_DB_ALIAS) -> bool:
+def run_next(schedule_id: UUID) -> bool:
     """Decide about a schedule's next run; False if none is due, if it waits, or if another worker has it.
 
     The export, the record of the run and the time of the next one are one transaction, by the database's clock.
     """
-    with transaction.atomic(using=using, durable=True):
-        due = Schedule.objects.using(using).filter(id=schedule_id, next_run_at__lte=ClockTimestamp())
+    with transaction.atomic(durable=True):
+        due = Schedule.objects.filter(id=schedule_id, next_run_at__lte=ClockTimestamp())
         locked = due.select_related("destination").select_for_update(skip_locked=True, of=("self",))
         schedule = locked.annotate(now=ClockTimestamp()).first()
         if schedule is None or schedule.next_run_at is None:
             return False
-        if find_open_rewind(using) is not None:
+        if find_open_rewind() is not None:
             return False  # The run may already have been delivered; the review decides.
         due_at = schedule.next_run_at
         following = next(schedule.due_times(due_at), None)
@@ -54,8 +54,8 @@ def run_next(schedule_id: UUID, using: str = DEFAULT_DB_ALIAS) -> bool:
             outcome = decide(is_late=is_late or is_overtaken, is_blocked=is_blocked, waits=schedule.waits)
             if outcome is None:
                 return False
-            record_run(schedule, due_at, outcome, using)
-        Schedule.objects.using(using).filter(id=schedule.id).update(next_run_at=following)
+            record_run(schedule, due_at, outcome)
+        Schedule.objects.filter(id=schedule.id).update(next_run_at=following)
     return True
 
 
@@ -74,12 +74,12 @@ def _is_previous_under_way(schedule: Schedule) -> bool:
     return started.values_list("job__status", flat=True).first() not in {None, *TERMINAL}
 
 
-def record_run(schedule: Schedule, due_at: datetime, outcome: RunOutcome, using: str) -> None:
+def record_run(schedule: Schedule, due_at: datetime, outcome: RunOutcome) -> None:
     """Record a run, and create its export if the outcome is Started. The caller holds the schedule's row lock."""
     job_id = None
     if outcome is RunOutcome.STARTED:
         job_id = schedule.export_id(due_at)
-        ExportJob.objects.db_manager(using).create_export(
+        ExportJob.objects.create_export(
             job_id=job_id,
             tenant_id=schedule.destination.tenant_id,
             destination_id=schedule.destination_id,
@@ -88,6 +88,6 @@ def record_run(schedule: Schedule, due_at: datetime, outcome: RunOutcome, using:
             selection_id=schedule.selection_id,
             window_seconds=get_cancellation_window(schedule.destination),
         )
-    ScheduleRun.objects.using(using).create(schedule=schedule, due_at=due_at, outcome=outcome, job_id=job_id)
+    ScheduleRun.objects.create(schedule=schedule, due_at=due_at, outcome=outcome, job_id=job_id)
     facts = {"schedule_id": str(schedule.id), "job_id": str(job_id), "outcome": outcome.value}
     logger.info("schedule_run", extra=facts)

@@ -13,7 +13,7 @@ from typing import Final, Self
 from django.contrib.auth.models import Group, Permission, User
 from django.core import signing
 from django.core.exceptions import PermissionDenied
-from django.db import connections, transaction
+from django.db import connection, transaction
 from django.db.models import Q, QuerySet
 from django.utils import timezone
 
@@ -265,8 +265,7 @@ def remove_from_tenants(user: User, member: User, tenants: Collection[Tenant]) -
 @contextmanager
 def lock_team() -> Iterator[None]:
     """Open a transaction that is serialized with all other changes to users. The role's lock timeout applies."""
-    using = User.objects.db
-    with transaction.atomic(using=using), connections[using].cursor() as cursor:
+    with transaction.atomic(), connection.cursor() as cursor:
         cursor.execute("SELECT pg_advisory_xact_lock(hashtextextended('exports.team', 0))")
         yield
 

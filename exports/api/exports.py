@@ -162,12 +162,7 @@ class ExportViewSet(ClientViewSet):
             )
         try:
             result = creation.create_export(
-                destination,
-                self.actor,
-                job_id,
-                selection=selection,
-                not_before=body.get("not_before"),
-                using=ExportJob.objects.db,
+                destination, self.actor, job_id, selection=selection, not_before=body.get("not_before")
             )
         except SelectionError as error:
             raise exceptions.ValidationError({"selection": [str(error)]}) from error
@@ -210,7 +205,7 @@ class ExportViewSet(ClientViewSet):
             requested_by=self.actor,
             reason=body.get("reason") or None,
         )
-        match request_cancellation(click, using=ExportJob.objects.db):
+        match request_cancellation(click):
             case Recorded(recorded, repeated):
                 return Response(CancellationRequestSerializer(recorded).data, status=200 if repeated else 201)
             case RequestIdReused():
@@ -234,7 +229,7 @@ class ExportViewSet(ClientViewSet):
             changed_by=self.actor,
             reason=body.get("reason") or None,
         )
-        match change_terms(edit, using=ExportJob.objects.db):
+        match change_terms(edit):
             case Changed(version):
                 # Report the result of this edit, even if another edit has followed.
                 name = Destination.objects.get(id=edit.destination_id).name
@@ -263,7 +258,7 @@ class ExportViewSet(ClientViewSet):
         access_log.info("replacement_requested", extra=ids | {"actor": self.actor, "decided_by": decided_by})
         body["reason"] += f"\n(Requested through API client {self.client.name}.)"
         wish = build_replacement_request(job, decided_by, body)
-        match replacement.create_replacement(wish, using=ExportJob.objects.db):
+        match replacement.create_replacement(wish):
             case creation.Created(made):
                 return self.respond_with(made, is_new=True)
             case creation.Repeated(made):

@@ -245,7 +245,7 @@ class DestinationSerializer(serializers.ModelSerializer[Destination]):
 
     def get_accepts_selection(self, destination: Destination) -> bool:
         """Return whether exports to the destination can be narrowed."""
-        contract = find_contract(destination.active_contract_id, Destination.objects.db)
+        contract = find_contract(destination.active_contract_id)
         return contract is None or not contract.is_sequential
 
 

@@ -32,7 +32,7 @@ def schedule_imports() -> None:
     abandoned = ContactImport.objects.filter(status__in=PAUSED_STATUSES, created_at__lt=ClockTimestamp() - MAX_PAUSE)
     finish_imports(abandoned, ImportStatus.FAILED, detail=f"The import was not confirmed within {MAX_PAUSE.days} days.")
     now = timezone.now()
-    with transaction.atomic(using=DatabaseSync.objects.db):
+    with transaction.atomic():
         due = DatabaseSync.objects.filter(next_run_at__lte=now, tenant__is_active=True)
         for sync in due.select_for_update(skip_locked=True, no_key=True, of=("self",)):
             start_sync(sync, f"schedule:{sync.id}")
@@ -46,7 +46,7 @@ def _claim() -> ContactImport | None:
         tenant_id=OuterRef("tenant_id"),
     )
     queued = ContactImport.objects.filter(~Exists(ahead), status=ImportStatus.QUEUED).order_by("created_at")
-    with transaction.atomic(using=ContactImport.objects.db):
+    with transaction.atomic():
         record = queued.select_for_update(skip_locked=True, no_key=True).first()
         if record is not None:
             record.status = ImportStatus.RUNNING

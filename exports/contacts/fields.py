@@ -4,11 +4,11 @@ import re
 from typing import Final
 from uuid import UUID
 
-from django.db import connections, transaction
+from django.db import connection, transaction
 from psycopg import sql
 
 from exports.errors import ExportError
-from exports.models import Contact, ContactField
+from exports.models import ContactField
 from exports.states import FieldType
 
 EXTERNAL_ID: Final = "external_id"
@@ -21,10 +21,10 @@ class ContactDataError(ExportError):
     """Contact data or a field definition was rejected. The message is for users and quotes no contact's values."""
 
 
-def get_fields(tenant_id: UUID, using: str | None = None) -> dict[str, ContactField]:
+def get_fields(tenant_id: UUID) -> dict[str, ContactField]:
     """Return a tenant's fields by key, in order. The first is the external ID, an unsaved text field at position 0."""
     external_id = ContactField(tenant_id=tenant_id, key=EXTERNAL_ID, label="ID", type=FieldType.TEXT, position=0)
-    stored = ContactField.objects.using(using).filter(tenant_id=tenant_id)
+    stored = ContactField.objects.filter(tenant_id=tenant_id)
     return {field.key: field for field in (external_id, *stored)}
 
 
@@ -35,7 +35,7 @@ def lock_store(tenant_id: UUID) -> None:
         OperationalError: The lock timeout passed, usually because an import is running.
 
     """
-    with connections[Contact.objects.db].cursor() as cursor:
+    with connection.cursor() as cursor:
         cursor.execute("SELECT pg_advisory_xact_lock(hashtextextended(%s, 0))", [f"exports.contacts:{tenant_id}"])
 
 
@@ -56,7 +56,7 @@ def add_field(tenant_id: UUID, key: str, label: str, field_type: FieldType) -> C
 
     """
     validate_key(key)
-    with transaction.atomic(using=Contact.objects.db):
+    with transaction.atomic():
         lock_store(tenant_id)
         fields = get_fields(tenant_id)
         if key in fields:

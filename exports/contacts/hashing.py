@@ -27,20 +27,20 @@ class Hasher:
         return blake2b(address.encode(), key=self._key, person=b"email", digest_size=HASH_BYTES).digest()
 
 
-def get_store(tenant_id: UUID, using: str | None = None) -> ContactStore:
+def get_store(tenant_id: UUID) -> ContactStore:
     """Return a tenant's store, creating it with a random hash key on first use."""
-    store, _ = ContactStore.objects.using(using).get_or_create(tenant_id=tenant_id, defaults={"ciphertext": _new_key})
+    store, _ = ContactStore.objects.get_or_create(tenant_id=tenant_id, defaults={"ciphertext": _new_key})
     return store
 
 
-def get_hasher(tenant_id: UUID, using: str | None = None) -> Hasher:
+def get_hasher(tenant_id: UUID) -> Hasher:
     """Return a tenant's hasher.
 
     Raises:
         SecretError: None of CREDENTIAL_KEYS decrypts the hash key.
 
     """
-    secret = decrypt(bytes(get_store(tenant_id, using).ciphertext), get_settings().credential_keys)
+    secret = decrypt(bytes(get_store(tenant_id).ciphertext), get_settings().credential_keys)
     return Hasher(bytes.fromhex(secret.password))
 
 

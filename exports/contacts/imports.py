@@ -13,7 +13,7 @@ from tempfile import TemporaryFile
 from typing import IO, Any, Final
 from uuid import UUID
 
-from django.db import Error, OperationalError, connections, transaction
+from django.db import Error, OperationalError, connection, transaction
 from psycopg.errors import LockNotAvailable
 
 from exports.contacts.field_changes import convert_field, read_field
@@ -85,7 +85,7 @@ def check_file(
     table, settings = _open_mapped(record, file)
     with _import_transaction(tenant_id, on_progress):
         result = _apply(record, table, settings, on_progress)
-        transaction.set_rollback(True, using=ContactImport.objects.db)
+        transaction.set_rollback(True)
     return ContactImport(detail=_describe_risk(result), **result)
 
 
@@ -107,7 +107,7 @@ def run_import(record: ContactImport, file: IO[bytes] | None = None, on_progress
             raise
         except Exception as error:  # noqa: BLE001 - recorded without its message, which may quote a contact
             if isinstance(error, Error):
-                connections[lease.owned.db].close_if_unusable_or_obsolete()
+                connection.close_if_unusable_or_obsolete()
             finish_imports(lease.owned, ImportStatus.FAILED, detail=_describe_failure(record, error))
 
 
@@ -127,7 +127,7 @@ def _run(record: ContactImport, file: IO[bytes] | None, lease: ImportLease) -> N
         if reason is None:
             _complete(record, lease, result)
             return
-        transaction.set_rollback(True, using=lease.owned.db)
+        transaction.set_rollback(True)
     _pause(record, file, table, lease, status=ImportStatus.WAITING, detail=reason, confirmed_by="", **result)
 
 
@@ -145,21 +145,20 @@ def _open_mapped(record: ContactImport, file: IO[bytes]) -> tuple[Table, ImportS
 @contextmanager
 def _import_transaction(tenant_id: UUID, checkpoint: Progress) -> Iterator[None]:
     """Open a transaction and wait for the tenant's lock, for longer than the role's lock timeout allows."""
-    using = ContactImport.objects.db
     get_store(tenant_id)  # others would wait for an uncommitted row
     deadline = time.monotonic() + MAX_LOCK_WAIT_SECONDS
-    with transaction.atomic(using=using):
+    with transaction.atomic():
         while not _try_lock(tenant_id):
             checkpoint(0, 0)
             if time.monotonic() > deadline:
                 raise ContactDataError("Another import kept the contacts locked for an hour.")
-        execute(_CONFIGURE, using, {})
+        execute(_CONFIGURE, {})
         yield
 
 
 def _try_lock(tenant_id: UUID) -> bool:
     try:
-        with transaction.atomic(using=ContactImport.objects.db):
+        with transaction.atomic():
             lock_store(tenant_id)
     except OperationalError as error:
         if not isinstance(error.__cause__, LockNotAvailable):
@@ -240,7 +239,7 @@ def _complete(record: ContactImport, lease: ImportLease, result: dict[str, Any])
 
 def _pause(record: ContactImport, file: IO[bytes] | None, table: Table, lease: ImportLease, **values: Any) -> None:
     """Wait for a user's input, keeping the file so that any worker can continue."""
-    with transaction.atomic(using=lease.owned.db):
+    with transaction.atomic():
         if file is not None and record.size is None:
             values["size"] = store_upload(record.id, file)
         if not lease.owned.update(sample=[table.header, *table.sample], **values):

@@ -36,7 +36,7 @@ class ImportLease:
     """
 
     def __init__(self, record: ContactImport, on_progress: Progress | None = None) -> None:
-        imports = ContactImport.objects.using(ContactImport.objects.db)
+        imports = ContactImport.objects
         self.owned = imports.filter(id=record.id, status=ImportStatus.RUNNING, attempt_id=record.attempt_id)
         self._on_progress = on_progress
         self._rows_read = self._percent = 0

@@ -19,7 +19,7 @@ from exports.models.imports import PAUSED_STATUSES
 
 def submit_import(record: ContactImport, file: IO[bytes]) -> None:
     """Save a new import together with its file. Raise IntegrityError if its ID is taken."""
-    with transaction.atomic(using=ContactImport.objects.db):
+    with transaction.atomic():
         record.save(force_insert=True)
         record.size = store_upload(record.id, file)
         record.save(update_fields=["size"])
@@ -27,7 +27,7 @@ def submit_import(record: ContactImport, file: IO[bytes]) -> None:
 
 def start_sync(sync: DatabaseSync, created_by: str, *, needs_review: bool = False) -> ContactImport:
     """Queue a run of a sync, or return the run in progress. A user maps the columns of a sync's first run."""
-    with transaction.atomic(using=ContactImport.objects.db):
+    with transaction.atomic():
         DatabaseSync.objects.select_for_update(no_key=True).get(id=sync.id)
         unfinished = sync.imports.filter(finished_at=None)
         # An unconfirmed run is out of date now, unless a user is in the middle of reviewing it.
@@ -59,7 +59,7 @@ def request_preview(record: ContactImport, settings: ImportSettings) -> bool:
 def confirm_import(record: ContactImport, preview_digest: str, confirmed_by: str) -> bool:
     """Queue a waiting import to be applied. Return False unless `preview_digest` is that of its current preview."""
     waiting = ContactImport.objects.filter(id=record.id, status=ImportStatus.WAITING, preview_digest=preview_digest)
-    with transaction.atomic(using=ContactImport.objects.db):
+    with transaction.atomic():
         if is_confirmed := _queue(waiting, confirmed_by=confirmed_by):
             effect = f"{record.added:,} added, {record.changed:,} changed, {record.deleted:,} deleted"
             AuditEntry.objects.record(confirmed_by, "Confirmed import", record, effect)
@@ -75,7 +75,7 @@ def cancel_import(record: ContactImport, canceled_by: str) -> bool:
 def dismiss_import(record: ContactImport, dismissed_by: str) -> bool:
     """Remove a failed import from the overview. Return False if it is not listed there as failed."""
     failed = ContactImport.objects.filter(id=record.id, status=ImportStatus.FAILED, is_dismissed=False)
-    with transaction.atomic(using=ContactImport.objects.db):
+    with transaction.atomic():
         if is_dismissed := bool(failed.update(is_dismissed=True)):
             AuditEntry.objects.record(dismissed_by, "Dismissed import", record)
     return is_dismissed
@@ -89,7 +89,7 @@ def cancel_open_imports(tenant_id: UUID, reason: str) -> None:
 
 def finish_imports(imports: QuerySet[ContactImport], status: ImportStatus, **values: Any) -> bool:
     """End the unfinished imports among `imports` and delete their data. Return whether there were any."""
-    with transaction.atomic(using=ContactImport.objects.db):
+    with transaction.atomic():
         ids = list(imports.filter(finished_at=None).select_for_update(no_key=True).values_list("id", flat=True))
         ContactImport.objects.filter(id__in=ids).update(
             status=status, finished_at=ClockTimestamp(), sample=[], **values

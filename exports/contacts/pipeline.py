@@ -20,7 +20,6 @@ from exports.contacts.normalization import PARSER_VERSION, normalize_email
 from exports.contacts.readers import ABSENT, UNREADABLE
 from exports.contacts.store import BATCH_SIZE, Change, ContactWriter, Outcome, delete_contacts, is_valid_id
 from exports.contacts.tables import Table
-from exports.models import Contact
 from exports.sql import execute
 from exports.states import FieldType
 
@@ -253,7 +252,7 @@ class Pipeline:
             self._checkpoint(self._rows_read, 100)
 
     def _query(self, statement: str, **parameters: object) -> list[tuple[Any, ...]]:
-        return execute(statement, Contact.objects.db, {"tenant_id": self._tenant_id, **parameters}, prepare=False)
+        return execute(statement, {"tenant_id": self._tenant_id, **parameters}, prepare=False)
 
 
 def _find_encoding_problem(text: str) -> str | None:

@@ -51,7 +51,7 @@ def search_contacts(tenant_id: UUID, text: str, limit: int) -> list[Contact]:
     phone = _PHONE.fullmatch(text)
     if terms := split_terms(re.sub(r"\(0\)|\D", "", phone[2]) if phone else text)[:MAX_SEARCH_TERMS]:
         parameters = {"tenant_id": tenant_id, "query": " & ".join(map(_quote_term, terms)), "limit": limit}
-        numbers = [number for (number,) in execute(_SEARCH, contacts.db, parameters, prepare=False)]
+        numbers = [number for (number,) in execute(_SEARCH, parameters, prepare=False)]
         found += sorted(set(contacts.filter(id__in=numbers)) - set(found), key=str)
     return found[:limit]
 

@@ -203,7 +203,7 @@ class ContactWriter:
         return [*values, *[None] * (self._width - len(values))]
 
     def _execute(self, statement: str, **parameters: object) -> list[Row]:
-        return execute(statement, Contact.objects.db, {"tenant_id": self._tenant_id, **parameters}, prepare=False)
+        return execute(statement, {"tenant_id": self._tenant_id, **parameters}, prepare=False)
 
 
 def is_valid_id(text: str) -> bool:
@@ -218,7 +218,7 @@ def _bytea(value: bytes) -> str:
 @contextmanager
 def changing_contacts(tenant_id: UUID) -> Iterator[None]:
     """Run a block in one transaction that holds the tenant's lock, so that a build sees all of it or none."""
-    with transaction.atomic(using=Contact.objects.db):
+    with transaction.atomic():
         lock_store(tenant_id)
         yield
         ContactStore.objects.filter(tenant_id=tenant_id).update(revision=F("revision") + 1)

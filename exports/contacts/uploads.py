@@ -22,7 +22,7 @@ def store_upload(import_id: UUID, file: IO[bytes]) -> int:
     """Store a whole file and return its size in bytes. Call it in the transaction that sets `ContactImport.size`."""
     file.seek(0)
     for index, data in enumerate(iter(partial(file.read, CHUNK_BYTES), b"")):
-        execute(_INSERT, ContactImportChunk.objects.db, {"id": import_id, "index": index, "data": data})
+        execute(_INSERT, {"id": import_id, "index": index, "data": data})
     return file.tell()
 
 

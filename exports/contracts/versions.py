@@ -7,7 +7,6 @@ from itertools import takewhile
 from typing import Any
 from uuid import UUID
 
-from django.db import DEFAULT_DB_ALIAS
 from pydantic import ValidationError
 
 from exports.contracts.contract import Contract
@@ -16,13 +15,13 @@ from exports.states import Approval
 
 
 @lru_cache(maxsize=1_024)
-def find_contract(version_id: UUID | str | None, using: str = DEFAULT_DB_ALIAS) -> Contract | None:
+def find_contract(version_id: UUID | str | None) -> Contract | None:
     """Return the terms of a version. They are cached, because versions are immutable.
 
     None where there is no such version, or where it breaks a rule that was added since. Database errors pass through.
     """
     try:
-        version = DestinationContract.objects.using(using).get(id=UUID(str(version_id)))
+        version = DestinationContract.objects.get(id=UUID(str(version_id)))
         return Contract.model_validate(version.terms)
     except (ValueError, ValidationError, DestinationContract.DoesNotExist):
         return None
@@ -91,9 +90,9 @@ class Versions:
         return version != self.active and decision_about(version) is None
 
 
-def load_versions(destination: Destination, using: str = DEFAULT_DB_ALIAS) -> Versions:
+def load_versions(destination: Destination) -> Versions:
     """Read all versions of a destination's contract with their decisions, in one query."""
-    rows = DestinationContract.objects.using(using).filter(destination_id=destination.id)
+    rows = DestinationContract.objects.filter(destination_id=destination.id)
     versions = tuple(rows.select_related("decision").order_by("-version"))
     active = next((each for each in versions if each.id == destination.active_contract_id), None)
     return Versions(versions, active)

@@ -8,7 +8,7 @@ from enum import Enum, auto
 from typing import TypeVar
 
 import psycopg
-from django.db import DatabaseError, InterfaceError, connections
+from django.db import DEFAULT_DB_ALIAS, DatabaseError, InterfaceError, connection, connections
 
 from exports.database.sessions import end_session, get_session
 
@@ -34,7 +34,7 @@ class Failure(Enum):
     """Certainly not, and it would fail again: a constraint, a missing right, a bug."""
 
 
-def classify_failure(error: Exception, using: str) -> Failure:
+def classify_failure(error: Exception, using: str = DEFAULT_DB_ALIAS) -> Failure:
     """Judge a failed write: severity ERROR on an open connection is an answer, everything else is not."""
     cause = error.__cause__
     raw = connections[using].connection
@@ -50,7 +50,7 @@ def write_or_reread(
     *,
     unknown: Answer,
     give_up_at: float,
-    using: str = "default",
+    using: str = DEFAULT_DB_ALIAS,
 ) -> Answer:
     """Run a conditional write and return what is known of it; without an answer, return what `reread` finds.
 
@@ -70,7 +70,7 @@ def write_or_reread(
         time.sleep(PAUSE_SECONDS * random.uniform(0.5, 1.5))  # noqa: S311 - jitter, not a secret
 
 
-def reread_after_loss(reread: Callable[[], Answer], *, unknown: Answer, using: str) -> Answer:
+def reread_after_loss(reread: Callable[[], Answer], *, unknown: Answer, using: str = DEFAULT_DB_ALIAS) -> Answer:
     """End the old session, then return what `reread` finds on a new one; `unknown` when that got no answer."""
     old = get_session(using)
     connections[using].close()
@@ -86,7 +86,7 @@ def reread_after_loss(reread: Callable[[], Answer], *, unknown: Answer, using: s
     return unknown
 
 
-def retry_read(read: Callable[[], Answer], *, give_up_at: float, using: str = "default") -> Answer:
+def retry_read(read: Callable[[], Answer], *, give_up_at: float) -> Answer:
     """Return what `read` returns, tried again on a new connection when the old one turns out lost.
 
     A connection that lay idle through a long build may be gone without a trace. The last loss passes through once
@@ -96,8 +96,8 @@ def retry_read(read: Callable[[], Answer], *, give_up_at: float, using: str = "d
         try:
             return read()
         except (DatabaseError, InterfaceError) as error:
-            if classify_failure(error, using) is Failure.ERROR or time.monotonic() >= give_up_at:
+            if classify_failure(error) is Failure.ERROR or time.monotonic() >= give_up_at:
                 raise
             logger.warning("read_without_answer", extra={"error": type(error).__name__})
-            connections[using].close()
+            connection.close()
         time.sleep(PAUSE_SECONDS)

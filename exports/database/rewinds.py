@@ -20,7 +20,8 @@ from typing import Any
 from uuid import UUID
 
 from celery import current_app
-from django.db import DEFAULT_DB_ALIAS, ProgrammingError, connections
+from django import db
+from django.db import DEFAULT_DB_ALIAS, ProgrammingError
 from django.db.backends.base.base import BaseDatabaseWrapper
 from kombu.exceptions import KombuError
 from psycopg.errors import UndefinedFunction
@@ -66,7 +67,7 @@ def check_on_connect(connection: BaseDatabaseWrapper, **_: object) -> None:
         connection.close_at = time.monotonic()
 
 
-def check_for_rewind(using: str = DEFAULT_DB_ALIAS) -> bool:
+def check_for_rewind() -> bool:
     """Freeze all exports if the database went back in time, and advance the high-water mark.
 
     The mark is read before the database and written after the commit, so it is never ahead of an intact database,
@@ -79,7 +80,7 @@ def check_for_rewind(using: str = DEFAULT_DB_ALIAS) -> bool:
     mark = stored or Mark()
     arguments = [mark.installation_id, mark.checked_at, stored is not None, get_settings().synchronous_replication]
     try:
-        with connections[using].cursor() as cursor:
+        with db.connection.cursor() as cursor:
             cursor.execute("SELECT * FROM exports_check_rewind(%s, %s, %s, %s)", arguments)
             installation_id, checked_at, signals = cursor.fetchone()
     except ProgrammingError as error:

@@ -79,11 +79,11 @@ class ConnectError(ExportError):
         super().__init__(words)
 
 
-def open_session(contract: Contract, using: str = "default", stop: StopSignal | None = None) -> SftpSession:
+def open_session(contract: Contract, stop: StopSignal | None = None) -> SftpSession:
     """Open a session with the stored credential; raises ConnectError and nothing else."""
     try:
         with metrics.phase_seconds.labels("connect").time():
-            return connect(contract, _read_secret(contract, using), stop)
+            return connect(contract, _read_secret(contract), stop)
     except ConnectError as error:
         metrics.sftp_errors.labels("connect", error.kind).inc()
         raise
@@ -144,10 +144,10 @@ def _check_host_key(contract: Contract, proven: paramiko.PKey) -> None:
         raise ConnectError(ConnectFailure.HOST_KEY, words, f"{proven.get_name()} {proven.get_base64()}")
 
 
-def _read_secret(contract: Contract, using: str) -> Secret:
-    stored = DestinationSecret.objects.using(using).filter(id__in=[contract.credential_id])
+def _read_secret(contract: Contract) -> Secret:
+    stored = DestinationSecret.objects.filter(id__in=[contract.credential_id])
     try:
-        row = retry_read(stored.first, give_up_at=time.monotonic() + contract.timeout_seconds, using=using)
+        row = retry_read(stored.first, give_up_at=time.monotonic() + contract.timeout_seconds)
     except (DatabaseError, InterfaceError) as error:
         raise ConnectError(ConnectFailure.CREDENTIAL, "Our database does not give out the stored password.") from error
     if row is None:
@@ -277,7 +277,6 @@ class Partner:
 
     contract_id: UUID
     contract: Contract
-    using: str = "default"
 
     def open(self, stop: StopSignal | None = None) -> SftpSession:
         """Return a session that an export before has left, or a new one; raises ConnectError.
@@ -289,7 +288,7 @@ class Partner:
             session = kept.pop() if kept else None
             _kept[self.contract_id] = kept
         if session is None:
-            return open_session(self.contract, self.using, stop)
+            return open_session(self.contract, stop)
         session.set_deadline(self.contract.deadline_seconds)
         return session
 

@@ -5,7 +5,7 @@ These functions only flag files, so they are fast for any size of list. The next
 
 from uuid import UUID
 
-from django.db import DEFAULT_DB_ALIAS, transaction
+from django.db import transaction
 
 from exports.contracts.contract import Contract
 from exports.models import DeltaFile, Destination
@@ -24,30 +24,30 @@ def list_choices(old: Contract | None, new: Contract) -> tuple[BaselineChoice, .
 
 
 def apply_contract_change(
-    destination_id: UUID, old: Contract | None, new: Contract, choice: BaselineChoice | None, using: str
+    destination_id: UUID, old: Contract | None, new: Contract, choice: BaselineChoice | None
 ) -> None:
     """Update the baseline in the transaction that activates `new`. Old keys never reach a new key column (I11)."""
     if old is None or not _has_same_key(old, new) or choice is BaselineChoice.NEW_LIST:
-        reset_baseline(destination_id, using)
+        reset_baseline(destination_id)
     elif old.columns != new.columns or choice is BaselineChoice.SAME_LIST:
-        resend_all(destination_id, using)
+        resend_all(destination_id)
 
 
-def resend_all(destination_id: UUID, using: str = DEFAULT_DB_ALIAS) -> None:
+def resend_all(destination_id: UUID) -> None:
     """Put every key in doubt: the next delta has a row for each selected contact and a removal for every other key."""
-    _flag_files(destination_id, using, needs_resend=True)
+    _flag_files(destination_id, needs_resend=True)
 
 
-def reset_baseline(destination_id: UUID, using: str = DEFAULT_DB_ALIAS) -> None:
+def reset_baseline(destination_id: UUID) -> None:
     """Empty the baseline: the next delta adds every selected contact and removes none."""
-    _flag_files(destination_id, using, is_discarded=True)
+    _flag_files(destination_id, is_discarded=True)
 
 
-def _flag_files(destination_id: UUID, using: str, **flags: bool) -> None:
-    with transaction.atomic(using=using):
+def _flag_files(destination_id: UUID, **flags: bool) -> None:
+    with transaction.atomic():
         # This lock blocks the foreign key check of a new file, so each build is either flagged or sees the flags.
-        Destination.objects.using(using).select_for_update().get(id=destination_id)
-        DeltaFile.objects.using(using).filter(destination_id=destination_id).update(**flags)
+        Destination.objects.select_for_update().get(id=destination_id)
+        DeltaFile.objects.filter(destination_id=destination_id).update(**flags)
 
 
 def _has_same_key(old: Contract, new: Contract) -> bool:

@@ -16,7 +16,7 @@ from uuid import UUID
 from zoneinfo import ZoneInfo
 
 import psycopg
-from django.db import connections
+from django import db
 from psycopg import sql
 from psycopg.abc import PQGen
 from psycopg.pq import ExecStatus
@@ -96,7 +96,6 @@ def build(
     conditions: Sequence[Condition] = (),
     numbers: Sequence[int] | None = None,
     progress: Callable[[int, int], None] = lambda rows, size: None,  # noqa: ARG005 - reports to nobody
-    using: str = "default",
 ) -> ExportFile:
     """Build the file of an attempt from one snapshot of the contacts. The caller must delete the file.
 
@@ -111,7 +110,6 @@ def build(
         conditions: Narrows the contract's selection with further conditions.
         numbers: Narrows it to these contact numbers.
         progress: Called with the rows and bytes written so far, after each block.
-        using: The database alias.
 
     Raises:
         BuildStopped: `stop` was set.
@@ -121,10 +119,10 @@ def build(
     """
     copy = _Copy(contract, name, day or datetime.now(ZoneInfo(contract.time_zone)).date(), stop)
     try:
-        fields = get_fields(tenant_id, using) if conditions else _get_contract_fields(tenant_id, contract, using)
+        fields = get_fields(tenant_id) if conditions else _get_contract_fields(tenant_id, contract)
         statements = _compose_build(ContactQuery(tenant_id, contract, fields, conditions, numbers), job_id, attempt_id)
         copy.check_stop()
-        with create_file(job_id, attempt_id) as stream, _lend_session(using) as connection:
+        with create_file(job_id, attempt_id) as stream, _lend_session() as connection:
             written = _HashedFile(stream)
             with pack(cast("IO[bytes]", written), contract, name) as packed:
                 for block in copy.read(connection, statements):
@@ -160,9 +158,9 @@ class _HashedFile:
 
 
 @lru_cache(maxsize=1_024)
-def _get_contract_fields(tenant_id: UUID, contract: Contract, using: str) -> Fields:
+def _get_contract_fields(tenant_id: UUID, contract: Contract) -> Fields:
     """Return the fields that a contract uses. They can be cached, because a field in use is immutable."""
-    fields = get_fields(tenant_id, using)
+    fields = get_fields(tenant_id)
     return {key: get_field(key, fields) for key in contract.field_keys}
 
 
@@ -204,16 +202,16 @@ def _compose_settings(settings: dict[str, str]) -> sql.Composed:
 
 
 @contextmanager
-def _lend_session(using: str) -> Iterator[psycopg.Connection[Any]]:
+def _lend_session() -> Iterator[psycopg.Connection[Any]]:
     """Lend this thread's connection, which is closed if the block fails."""
-    connections[using].ensure_connection()
-    connection = connections[using].connection
+    db.connection.ensure_connection()
+    connection = db.connection.connection
     try:
         yield connection
     except BaseException:
         with suppress(psycopg.Error):
             connection.cancel_safe(timeout=CANCEL_SECONDS)
-        connections[using].close()  # the request may still be on its way, and would end the next statement
+        db.connection.close()  # the request may still be on its way, and would end the next statement
         raise
 
 

@@ -9,7 +9,6 @@ from typing import Any, Final
 from uuid import UUID
 from zoneinfo import ZoneInfo
 
-from django.db import DEFAULT_DB_ALIAS
 from django.db.models import Exists, Max, OuterRef, Q, QuerySet
 
 from exports.contracts import name_patterns
@@ -30,7 +29,7 @@ RETURNING id
 """
 
 
-def find_file_time(job: ExportJob, contract: Contract, using: str) -> datetime:
+def find_file_time(job: ExportJob, contract: Contract) -> datetime:
     """Return the time that dates an export's file: its due time if scheduled, otherwise its creation time.
 
     A delayed export has its start time.
@@ -40,26 +39,26 @@ def find_file_time(job: ExportJob, contract: Contract, using: str) -> datetime:
     original: Any = job
     # A worker's export already carries its start time, which saves a query for each attempt.
     if job.replaces_job_id or not hasattr(job, "delayed_until"):
-        original = ExportJob.objects.db_manager(using).woken(job.replaces_job_id or job.id)
+        original = ExportJob.objects.woken(job.replaces_job_id or job.id)
     file_time: datetime = original.delayed_until or original.created_at
     creator, _, creator_id = original.created_by.partition(":")
     if creator == "schedule":
-        runs = ScheduleRun.objects.using(using).filter(schedule_id=creator_id, job_id=original.id)
+        runs = ScheduleRun.objects.filter(schedule_id=creator_id, job_id=original.id)
         file_time = runs.values_list("due_at", flat=True).first() or file_time
     if contract.only_changes:
-        sent = FileName.objects.using(using).filter(destination_id=job.destination_id, is_consumed=True)
+        sent = FileName.objects.filter(destination_id=job.destination_id, is_consumed=True)
         later = sent.filter(file_time__gt=file_time).annotate(now=ClockTimestamp())
         file_time = later.values_list("now", flat=True).first() or file_time
     return file_time.astimezone(ZoneInfo(contract.time_zone))
 
 
-def reserve_name(job: ExportJob, attempt_id: UUID, contract: Contract, file_time: datetime, using: str) -> str:
+def reserve_name(job: ExportJob, attempt_id: UUID, contract: Contract, file_time: datetime) -> str:
     """Return the final name for a Running attempt, reserving it if necessary. Safe to repeat.
 
     Raises:
         BuildStopped: The attempt no longer owns the export.
     """
-    jobs = ExportJob.objects.db_manager(using)
+    jobs = ExportJob.objects
     if job.replaces_job_id and (earlier := jobs.authorized_for_key(job).first()):
         return str(earlier.expected_file_name)
     if set(name_patterns.list_parts(contract.file_name)) <= {"key"}:
@@ -68,12 +67,12 @@ def reserve_name(job: ExportJob, attempt_id: UUID, contract: Contract, file_time
     owned = jobs.filter(id=job.id, attempt_id=attempt_id, status=Status.RUNNING)
     period = _get_period(contract, file_time.date())
     # Concurrent exports may have taken higher numbers since an earlier attempt; keeping its number avoids a gap.
-    own = FileName.objects.using(using).filter(job_id=job.id, destination_id=job.destination_id, period=period)
+    own = FileName.objects.filter(job_id=job.id, destination_id=job.destination_id, period=period)
     kept_number = None if contract.is_sequential else own.values_list("number", flat=True).first()
     number = 0
     while owned.exists():
-        _find_abandoned(job, contract, using).filter(Exists(owned)).delete()
-        following = next_sequence_number(job.destination_id, contract, file_time.date(), using)
+        _find_abandoned(job, contract).filter(Exists(owned)).delete()
+        following = next_sequence_number(job.destination_id, contract, file_time.date())
         number, kept_number = kept_number or max(following, number + 1), None
         name = contract.final_name(job.delivery_key, file_time, number)
         reservation = {
@@ -86,19 +85,19 @@ def reserve_name(job: ExportJob, attempt_id: UUID, contract: Contract, file_time
             "period": period,
             "number": number if name_patterns.is_numbered(contract.file_name) else None,
         }
-        if execute(_RESERVE, using, reservation):
+        if execute(_RESERVE, reservation):
             return name
     raise BuildStopped
 
 
-def next_sequence_number(destination_id: UUID, contract: Contract, day: date, using: str = DEFAULT_DB_ALIAS) -> int:
+def next_sequence_number(destination_id: UUID, contract: Contract, day: date) -> int:
     """Return the number after the highest that is reserved or consumed.
 
     The sequence belongs to the destination, whatever its contract, and is shared with destinations that write the same
     pattern to the same location. It restarts each `day` only if the pattern contains a full date.
     """
     shared = Q(location=contract.location, pattern=contract.file_name)
-    names = FileName.objects.using(using).filter(Q(destination_id=destination_id) | shared)
+    names = FileName.objects.filter(Q(destination_id=destination_id) | shared)
     if period := _get_period(contract, day):
         names = names.filter(period=period)
     return int(names.aggregate(highest=Max("number", default=0))["highest"]) + 1
@@ -126,7 +125,7 @@ def _get_period(contract: Contract, day: date) -> str:
     return day.isoformat() if name_patterns.has_full_date(contract.file_name) else ""
 
 
-def _find_abandoned(job: ExportJob, contract: Contract, using: str) -> QuerySet[FileName]:
+def _find_abandoned(job: ExportJob, contract: Contract) -> QuerySet[FileName]:
     """Return the export's previous reservation, and those at its destination that no export will consume.
 
     At a sequential destination a waiting export loses its number, so that numbers follow the order of delivery.
@@ -134,4 +133,4 @@ def _find_abandoned(job: ExportJob, contract: Contract, using: str) -> QuerySet[
     statuses = [Status.RUNNING] if contract.is_sequential else [Status.RUNNING, Status.QUEUED]
     holders = ExportJob.objects.filter(id=OuterRef("job_id"), destination_id=job.destination_id, status__in=statuses)
     unused = Q(destination_id=job.destination_id) & ~Exists(holders)
-    return FileName.objects.using(using).filter(Q(job_id=job.id) | unused, is_consumed=False)
+    return FileName.objects.filter(Q(job_id=job.id) | unused, is_consumed=False)

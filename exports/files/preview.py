@@ -5,7 +5,7 @@ from datetime import datetime
 from typing import Final
 from zoneinfo import ZoneInfo
 
-from django.db import connections
+from django.db import connection
 from psycopg import sql
 
 from exports.contacts.normalization import normalize
@@ -13,7 +13,6 @@ from exports.contracts.file_format import Encoding
 from exports.files.conditions import EXAMPLES, Fields
 from exports.files.layout import begin_file, compose_copy, end_file
 from exports.files.source import ContactQuery
-from exports.models import Contact
 from exports.states import FieldType
 
 MAX_ROWS: Final = 3
@@ -61,7 +60,7 @@ def preview_file(query: ContactQuery, *, show_contacts: bool, show_count: bool =
         select = sql.SQL("SELECT {} FROM ({}) contact").format(query.cells(), _compose_sample(query.fields))
     else:
         select = sql.SQL("{} LIMIT {}").format(query.select_ordered(query.cells()), MAX_ROWS)
-    with connections[Contact.objects.db].cursor() as cursor, cursor.copy(compose_copy(select, contract)) as lines:
+    with connection.cursor() as cursor, cursor.copy(compose_copy(select, contract)) as lines:
         rows = b"".join(lines)
 
     now = datetime.now(ZoneInfo(contract.time_zone))

@@ -59,9 +59,9 @@ def build_selection(
     return BuiltSelection(selection, unknown_ids)
 
 
-def save_selection(selection: Selection, using: str | None = None) -> None:
+def save_selection(selection: Selection) -> None:
     """Save a selection, unless an earlier attempt of the same request has saved it."""
-    Selection.objects.using(using).bulk_create([selection], ignore_conflicts=True)
+    Selection.objects.bulk_create([selection], ignore_conflicts=True)
 
 
 def get_conditions(selection: Selection) -> list[Condition]:
@@ -72,10 +72,10 @@ def get_conditions(selection: Selection) -> list[Condition]:
         raise SelectionError(ERASED) from None  # the cause would quote condition values in the logs
 
 
-def check_selection(selection: Selection, contract: Contract | None, using: str | None = None) -> None:
+def check_selection(selection: Selection, contract: Contract | None) -> None:
     """Raise SelectionError if the partner is sequential, or a condition does not fit the tenant's fields."""
     if contract is not None and contract.is_sequential:
         raise SelectionError(SEQUENTIAL)
-    fields = get_fields(selection.tenant_id, using)
+    fields = get_fields(selection.tenant_id)
     for condition in get_conditions(selection):
         compose_condition(condition, fields)

@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 from typing import Final, Self
 from uuid import UUID
 
-from django.db import connections
+from django.db import connection
 from psycopg import sql
 
 from exports.contacts.fields import get_fields, is_invalid_sql
@@ -16,7 +16,6 @@ from exports.contracts.contract import Contract
 from exports.contracts.selection import Column, ColumnFormat, Condition
 from exports.files.columns import compose_cell
 from exports.files.conditions import Fields, compose_condition, get_field
-from exports.models import Contact
 from exports.states import FieldType
 
 SUPPRESSED: Final = sql.SQL("SELECT exports_suppressed_contacts({tenant})")
@@ -60,10 +59,9 @@ class ContactQuery:
         contract: Contract,
         conditions: Sequence[Condition] = (),
         numbers: Sequence[int] | None = None,
-        using: str | None = None,
     ) -> Self:
         """Return the query with the tenant's current fields."""
-        return cls(tenant_id, contract, get_fields(tenant_id, using), conditions, numbers)
+        return cls(tenant_id, contract, get_fields(tenant_id), conditions, numbers)
 
     def cells(self) -> sql.Composed:
         """Return the select list `cell_0, cell_1, ...`: each column's text exactly as it is written."""
@@ -87,9 +85,9 @@ class ContactQuery:
         """Return an unordered SELECT of `number, cell_0, cell_1, ...`."""
         return self.select(sql.SQL("contact.id AS number, {}").format(self.cells()))
 
-    def count(self, using: str | None = None) -> int:
+    def count(self) -> int:
         """Count the contacts that are selected now."""
-        with connections[using or Contact.objects.db].cursor() as cursor:
+        with connection.cursor() as cursor:
             cursor.execute(self.select(sql.SQL("count(*)")).as_string())
             return int(cursor.fetchone()[0])
 

@@ -143,7 +143,7 @@ class Contact(models.Model):
     @property
     def values(self) -> dict[str, str]:
         """The original values by field key, with "" for empty values. Queries the tenant's fields."""
-        fields = ContactField.objects.using(self._state.db).filter(tenant_id=self.tenant_id)
+        fields = ContactField.objects.filter(tenant_id=self.tenant_id)
         return {field.key: self.get_original(field) or "" for field in fields}
 
     def get_original(self, field: ContactField) -> str | None:

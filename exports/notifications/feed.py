@@ -51,37 +51,37 @@ SELECT count(*) FROM numbered
 """
 
 
-def number_events(using: str = "default") -> int:
+def number_events() -> int:
     """Give committed events their numbers; return how many. While another process does it, this one does nothing.
 
     The lock is taken in a statement of its own: the next one then sees every number that was given under it.
     """
-    if not FeedEvent.objects.using(using).filter(number=None).exists():
+    if not FeedEvent.objects.filter(number=None).exists():
         return 0
-    with transaction.atomic(using=using):
-        ((is_mine,),) = execute(_LOCK, using, {})
-        count = int(execute(_NUMBER, using, {}, prepare=False)[0][0]) if is_mine else 0
+    with transaction.atomic():
+        ((is_mine,),) = execute(_LOCK, {})
+        count = int(execute(_NUMBER, {}, prepare=False)[0][0]) if is_mine else 0
         failpoint("feed.number.before")
     failpoint("feed.number.after")
     return count
 
 
 @contextmanager
-def hold_numbers(using: str) -> Iterator[int]:
+def hold_numbers() -> Iterator[int]:
     """Return the feed's last number, which stays the last until the block's transaction ends."""
-    with transaction.atomic(using=using):
-        execute(_WAIT, using, {})
-        yield FeedEvent.objects.using(using).aggregate(latest=Max("number"))["latest"] or 0
+    with transaction.atomic():
+        execute(_WAIT, {})
+        yield FeedEvent.objects.aggregate(latest=Max("number"))["latest"] or 0
 
 
-def report_late_exports(using: str = "default") -> int:
+def report_late_exports() -> int:
     """Tell, once for each export, that it has waited too long though nothing holds it; return how many were late."""
-    sent = FeedEvent.objects.using(using).filter(job_id=OuterRef("id"), kind=FeedKind.WAITING)
-    waiting = ExportJob.objects.using(using).filter(status=Status.QUEUED, woken_at__lt=ClockTimestamp() - LATE)
+    sent = FeedEvent.objects.filter(job_id=OuterRef("id"), kind=FeedKind.WAITING)
+    waiting = ExportJob.objects.filter(status=Status.QUEUED, woken_at__lt=ClockTimestamp() - LATE)
     late = waiting.exclude(Q(IS_EXPORT_HELD) | Exists(sent)).order_by("woken_at")[:MOST_LATE]
     events = [
         FeedEvent(tenant_id=job.tenant_id, destination_id=job.destination_id, job_id=job.id, kind=FeedKind.WAITING)
         for job in late
     ]
-    FeedEvent.objects.using(using).bulk_create(events, ignore_conflicts=True)
+    FeedEvent.objects.bulk_create(events, ignore_conflicts=True)
     return len(events)

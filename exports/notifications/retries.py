@@ -43,20 +43,20 @@ def go_on(subscription: Any, events: Sequence[FeedEvent], took: timedelta) -> di
     return {"cursor": Greatest("cursor", last), "failing_since": None, "due_at": ClockTimestamp() + pause}
 
 
-def try_later(subscription: Any, events: Sequence[FeedEvent], problem: str, using: str) -> dict[str, Any]:
+def try_later(subscription: Any, events: Sequence[FeedEvent], problem: str) -> dict[str, Any]:
     """Return the columns to change after a message that was not accepted."""
     since = subscription.failing_since or subscription.now
     failed_for = subscription.now - since
     changes = {"failing_since": since, "due_at": ClockTimestamp() + min(max(failed_for, SHORTEST_PAUSE), LONGEST_PAUSE)}
     if subscription.channel != Channel.MAIL and failed_for >= GIVE_UP_AFTER:
-        _tell(subscription, FeedKind.SWITCHED_OFF, problem, using)
+        _tell(subscription, FeedKind.SWITCHED_OFF, problem)
         return changes | {"is_active": False}
-    if subscription.channel == Channel.WEBHOOK and _keep_apart(subscription, events[0], problem, using):
+    if subscription.channel == Channel.WEBHOOK and _keep_apart(subscription, events[0], problem):
         changes["cursor"] = Greatest("cursor", events[0].number)
     return changes
 
 
-def _keep_apart(subscription: Any, event: FeedEvent, problem: str, using: str) -> bool:
+def _keep_apart(subscription: Any, event: FeedEvent, problem: str) -> bool:
     """Plan when an event is tried again by itself; False when too many wait for that already."""
     refused = subscription.refused.filter(event=event).first()
     if refused is None:
@@ -68,11 +68,11 @@ def _keep_apart(subscription: Any, event: FeedEvent, problem: str, using: str) -
     refused.problem, refused.due_at = problem, subscription.now + min(5 * failed_for, LONGEST_PAUSE)
     if failed_for >= GIVE_UP_AFTER:
         refused.due_at = None
-        _tell(subscription, FeedKind.GIVEN_UP, problem, using)
-    refused.save(using=using)
+        _tell(subscription, FeedKind.GIVEN_UP, problem)
+    refused.save()
     return True
 
 
-def _tell(subscription: Any, kind: FeedKind, problem: str, using: str) -> None:
+def _tell(subscription: Any, kind: FeedKind, problem: str) -> None:
     detail = f"{subscription.host}: {problem}"
-    FeedEvent.objects.using(using).create(tenant_id=subscription.tenant_id, kind=kind, detail=detail)
+    FeedEvent.objects.create(tenant_id=subscription.tenant_id, kind=kind, detail=detail)

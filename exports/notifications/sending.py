@@ -49,42 +49,42 @@ _MAY_BE_DUE = """
 """Asked each second by every worker, because `_take` is slow to find nothing. What that would find, this lets pass."""
 
 
-def run(using: str = "default") -> None:
+def run() -> None:
     """Send what is due, for a while; new events get their place in the feed first."""
-    number_events(using)
-    if not execute(_MAY_BE_DUE, using, {})[0][0]:
+    number_events()
+    if not execute(_MAY_BE_DUE, {})[0][0]:
         return
     give_up_at = time.monotonic() + RUN_SECONDS
-    while time.monotonic() < give_up_at and send_next(using):
+    while time.monotonic() < give_up_at and send_next():
         pass
 
 
-def send_next(using: str = "default") -> bool:
+def send_next() -> bool:
     """Send one message of the subscription that has waited longest; False when none is due."""
-    subscription = _take(using)
+    subscription = _take()
     if subscription is None:
         return False
     refused = find_refused(subscription)
-    events = [refused.event] if refused else _find_events(subscription, using)
+    events = [refused.event] if refused else _find_events(subscription)
     problem, began = None, time.monotonic()
     try:
         if events:
-            _send(subscription, events, using)
+            _send(subscription, events)
             failpoint("notification.before")
     except (NotAccepted, SecretError, OSError) as error:  # smtplib's errors are OSErrors
         problem = make_printable(str(error))
         logger.info("notification_not_accepted", extra={"subscription_id": subscription.id, "words": problem})
-    _record(subscription, events, problem, timedelta(seconds=time.monotonic() - began), using)
+    _record(subscription, events, problem, timedelta(seconds=time.monotonic() - began))
     failpoint("notification.after")
     return True
 
 
-def _take(using: str) -> Any:
+def _take() -> Any:
     """Lease the subscription that is due longest, unless its person may no longer see what it tells of."""
     may_see = User.objects.with_perm("exports.view_exportjob", backend=BACKEND)
     members = may_see.filter(Q(is_superuser=True) | Q(memberships__tenant=OuterRef("tenant")), id=OuterRef("user"))
     refused = RefusedEvent.objects.filter(subscription=OuterRef("id"), due_at__lte=ClockTimestamp())
-    due = Subscription.objects.using(using).filter(
+    due = Subscription.objects.filter(
         Q(lease_expires_at=None) | Q(lease_expires_at__lt=ClockTimestamp()),
         Q(user=None) | Exists(members),
         Q(newest__gt=F("cursor")) | Exists(refused),
@@ -92,7 +92,7 @@ def _take(using: str) -> Any:
         is_active=True,
         tenant__is_active=True,
     )
-    with transaction.atomic(using=using):
+    with transaction.atomic():
         waiting = due.select_for_update(skip_locked=True, of=("self",)).order_by("due_at")
         subscription: Any = waiting.annotate(now=ClockTimestamp()).first()
         if subscription is not None:
@@ -101,9 +101,9 @@ def _take(using: str) -> Any:
     return subscription
 
 
-def _find_events(subscription: Subscription, using: str) -> list[FeedEvent]:
+def _find_events(subscription: Subscription) -> list[FeedEvent]:
     """Return what the next message tells of: one event to a program, all that wait to people."""
-    events = FeedEvent.objects.using(using).filter(
+    events = FeedEvent.objects.filter(
         tenant_id=subscription.tenant_id,
         number__gt=subscription.cursor,
         number__lte=subscription.newest,
@@ -115,14 +115,14 @@ def _find_events(subscription: Subscription, using: str) -> list[FeedEvent]:
     return list(events.order_by("number")[:most])
 
 
-def _send(subscription: Any, events: Sequence[FeedEvent], using: str) -> None:
+def _send(subscription: Any, events: Sequence[FeedEvent]) -> None:
     """Send one message; raise what says why it was not accepted."""
     channel = Channel(subscription.channel)
     if channel is Channel.WEBHOOK:
         body = json.dumps(as_json(events[0]), default=str).encode()
         post(subscription.url, body, sign(subscription, str(events[0].number), body))
         return
-    places = Destination.objects.using(using).filter(id__in={event.destination_id for event in events})
+    places = Destination.objects.filter(id__in={event.destination_id for event in events})
     sentences = write_sentences(events, dict(places.values_list("id", "name")))
     if channel is not Channel.MAIL:
         post(subscription.url, json.dumps(as_chat(channel, sentences)).encode(), {})
@@ -131,7 +131,7 @@ def _send(subscription: Any, events: Sequence[FeedEvent], using: str) -> None:
     EmailMessage(
         subject=make_printable(title_of(sentences)),
         body=f"{as_text(sentences)}\n\n-- \nNo more of these mails: {leave}\n",
-        to=[User.objects.using(using).values_list("email", flat=True).get(id=subscription.user_id)],
+        to=[User.objects.values_list("email", flat=True).get(id=subscription.user_id)],
         # The button of mail programs, as RFC 8058 says.
         headers={"List-Unsubscribe": f"<{leave}>", "List-Unsubscribe-Post": "List-Unsubscribe=One-Click"},
     ).send()
@@ -148,16 +148,13 @@ def sign(subscription: Any, event_id: str, body: bytes) -> dict[str, str]:
     return {"webhook-id": event_id, "webhook-timestamp": str(int(now.timestamp())), "webhook-signature": signatures}
 
 
-def _record(subscription: Any, events: Sequence[FeedEvent], problem: str | None, took: timedelta, using: str) -> None:
+def _record(subscription: Any, events: Sequence[FeedEvent], problem: str | None, took: timedelta) -> None:
     """Record what became of a message and end the lease; nothing if the lease was taken away meanwhile."""
     about = {"at": subscription.now.isoformat(), "count": len(events), "problem": problem}
     tries = [about | {"number": event.number, "kind": event.kind} for event in events[:1]]
-    mine = Subscription.objects.using(using).filter(id=subscription.id, lease_expires_at=subscription.lease_expires_at)
-    with transaction.atomic(using=using):
+    mine = Subscription.objects.filter(id=subscription.id, lease_expires_at=subscription.lease_expires_at)
+    with transaction.atomic():
         if not mine.select_for_update().exists():
             return
-        if problem is None:
-            changes = go_on(subscription, events, took)
-        else:
-            changes = try_later(subscription, events, problem, using)
+        changes = go_on(subscription, events, took) if problem is None else try_later(subscription, events, problem)
         mine.update(lease_expires_at=None, last_tries=[*tries, *subscription.last_tries][:KEPT_TRIES], **changes)

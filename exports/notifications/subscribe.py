@@ -5,7 +5,7 @@ from base64 import b64encode
 from collections.abc import Iterable
 from datetime import timedelta
 
-from django.db import DEFAULT_DB_ALIAS, transaction
+from django.db import transaction
 from django.db.models import Case, F, Q, When
 
 from exports.conf import get_settings
@@ -20,7 +20,7 @@ OVERLAP = timedelta(days=1)
 
 def subscribe(subscription: Subscription) -> None:
     """Save a new subscription; it tells of what happens from now on."""
-    with hold_numbers(Subscription.objects.db) as latest:
+    with hold_numbers() as latest:
         subscription.cursor = subscription.newest = latest
         subscription.save(force_insert=True)
 
@@ -33,26 +33,26 @@ def change_subscription(subscription: Subscription, names: Iterable[str]) -> Non
     """
     now, rows = ClockTimestamp(), Subscription.objects.filter(id=subscription.id)
     changed = {name: getattr(subscription, name) for name in names}
-    with hold_numbers(Subscription.objects.db) as latest:
+    with hold_numbers() as latest:
         had_ended = Q(channel=Channel.MAIL, is_active=False)
         waits = Case(When(Q(newest__gt=F("cursor")) & ~had_ended, then=F("cursor")), default=latest)
         rows.update(cursor=waits, newest=latest, due_at=now, failing_since=None, **changed)
         subscription.refused.update(since=now, due_at=now)
 
 
-def issue_secret(subscription: Subscription, using: str = DEFAULT_DB_ALIAS) -> str:
+def issue_secret(subscription: Subscription) -> str:
     """Return a new secret, which nobody can read again; the earlier ones end after OVERLAP."""
     secret = f"whsec_{b64encode(secrets.token_bytes(32)).decode()}"
     sealed = encrypt(Secret(password=secret), get_settings().credential_keys)
-    with transaction.atomic(using=using):
-        earlier = SubscriptionSecret.objects.using(using).filter(subscription=subscription, ends_at=None)
+    with transaction.atomic():
+        earlier = SubscriptionSecret.objects.filter(subscription=subscription, ends_at=None)
         earlier.update(ends_at=ClockTimestamp() + OVERLAP)
-        SubscriptionSecret.objects.using(using).create(subscription=subscription, ciphertext=sealed)
+        SubscriptionSecret.objects.create(subscription=subscription, ciphertext=sealed)
     return secret
 
 
-def send_again(webhook: Subscription, event: FeedEvent, using: str = DEFAULT_DB_ALIAS) -> None:
+def send_again(webhook: Subscription, event: FeedEvent) -> None:
     """Send an event again within seconds; whoever has it already knows it by its id."""
     again = {"since": ClockTimestamp(), "due_at": ClockTimestamp()}
-    RefusedEvent.objects.using(using).update_or_create(subscription=webhook, event=event, defaults=again)
-    Subscription.objects.using(using).filter(id=webhook.id).update(due_at=ClockTimestamp())
+    RefusedEvent.objects.update_or_create(subscription=webhook, event=event, defaults=again)
+    Subscription.objects.filter(id=webhook.id).update(due_at=ClockTimestamp())

@@ -47,7 +47,7 @@ class Disclosure:
 def find_disclosures(tenant_id: UUID, contact_ids: Sequence[int]) -> list[Disclosure]:
     """Return every authorized export that contained one of these contacts, newest first, failed ones included."""
     parameters = {"tenant_id": tenant_id, "contact_ids": list(contact_ids)}
-    files = execute(_FILES, ExportJob.objects.db, parameters, prepare=False)
+    files = execute(_FILES, parameters, prepare=False)
     exports = ExportJob.objects.select_related("destination").in_bulk([job_id for job_id, *_ in files])
     contracts = DestinationContract.objects.in_bulk({contract_id for _, contract_id, *_ in files})
     return [

@@ -30,7 +30,7 @@ def start_erasure(request: PrivacyRequest) -> None:
 
 def continue_erasure(request: PrivacyRequest) -> bool:
     """Delete the values that are no longer needed, and return whether the erasure is complete."""
-    ((is_complete,),) = execute("SELECT exports_erase(%(id)s)", PrivacyRequest.objects.db, {"id": request.id})
+    ((is_complete,),) = execute("SELECT exports_erase(%(id)s)", {"id": request.id})
     return bool(is_complete)
 
 
@@ -39,5 +39,5 @@ def find_pending_removals(request: PrivacyRequest) -> list[Destination]:
     if request.kind != RequestKind.ERASURE or request.erased_at or request.lifted_at:
         return []
     query = "SELECT exports_pending_removals(%(contact_ids)s::bigint[])"
-    rows = execute(query, Destination.objects.db, {"contact_ids": request.contact_ids})
+    rows = execute(query, {"contact_ids": request.contact_ids})
     return list(Destination.objects.filter(id__in={row[0] for row in rows} - set(request.dismissed_removals)))

@@ -5,13 +5,12 @@ from collections.abc import Iterable, Iterator
 from typing import Final
 from uuid import UUID
 
-from django.db import connections
+from django.db import connection
 from psycopg import sql
 
 from exports.contacts.fields import get_fields, normalized_sql
 from exports.contracts.versions import find_contract
 from exports.files.columns import compose_cell
-from exports.models import Contact
 from exports.privacy.disclosures import Disclosure
 from exports.sql import execute
 
@@ -49,10 +48,9 @@ def find_identifiers(tenant_id: UUID, disclosures: Iterable[Disclosure]) -> list
 
 def _read_identifiers(tenant_id: UUID, contract_id: UUID, rows: list[tuple[int, int]]) -> Iterator[Identifiers]:
     """Yield the identifiers of (contact number, store revision) pairs under one contract version."""
-    using = Contact.objects.db
-    contract, fields = find_contract(contract_id, using), get_fields(tenant_id, using)
+    contract, fields = find_contract(contract_id), get_fields(tenant_id)
     is_postal: dict[str, bool] = dict(
-        execute("SELECT key, is_postal FROM exports_identifying_fields(%(id)s)", using, {"id": contract_id})
+        execute("SELECT key, is_postal FROM exports_identifying_fields(%(id)s)", {"id": contract_id})
     )
     if contract is None or not is_postal:
         return
@@ -67,7 +65,7 @@ def _read_identifiers(tenant_id: UUID, contract_id: UUID, rows: list[tuple[int, 
         contact_ids=[contact_id for contact_id, _ in rows],
         revisions=[revision for _, revision in rows],
     )
-    with connections[using].cursor() as cursor:
+    with connection.cursor() as cursor:
         cursor.execute(query.as_string())
         results = cursor.fetchall()
     for cells in results:

@@ -61,7 +61,7 @@ def send_next_notice() -> bool:
     """Try to send the notice that has been due longest, and record the result. Return False if none is due."""
     unsent = PrivacyNotice.objects.filter(closed_at=None)
     due = unsent.filter(due_at__lte=ClockTimestamp())
-    with transaction.atomic(using=due.db):
+    with transaction.atomic():
         notice = due.select_for_update(skip_locked=True).order_by("due_at").first()
         if notice is None:
             return False
@@ -101,7 +101,7 @@ def _send(notice: PrivacyNotice, content: Content) -> str:
         raise NoticeError(_("No export with this person counts as received any more. You can dismiss the notice."))
     if not content.identifiers:
         raise NoticeError(_("We hold no value by which this partner knows the person. Contact the partner."))
-    contract = find_contract(notice.destination.active_contract_id, PrivacyNotice.objects.db)
+    contract = find_contract(notice.destination.active_contract_id)
     if contract is None or not contract.notices_to:
         raise NoticeError(_("The contract has no address for notices. Add one, or contact the partner."))
     name, body = f"person-{notice.id}.json", _serialize(notice, asdict(content))
@@ -130,7 +130,7 @@ def _serialize(notice: PrivacyNotice, data: dict[str, Any]) -> bytes:
 
 def _upload(contract: Contract, name: str, body: bytes) -> None:
     """Write a notice to the partner's folder, replacing what an earlier try left."""
-    session = open_session(contract, PrivacyNotice.objects.db)
+    session = open_session(contract)
     try:
         session.set_deadline(SFTP_DEADLINE_SECONDS)
         response = session.put(name, contract.notices_to, io.BytesIO(body), len(body), replace=True)

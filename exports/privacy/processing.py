@@ -34,13 +34,13 @@ def run() -> None:
 
 def _process_next_request() -> bool:
     due = PrivacyRequest.objects.filter(process_at__lte=ClockTimestamp()).order_by("process_at")
-    with transaction.atomic(using=due.db):
+    with transaction.atomic():
         request = due.select_for_update(skip_locked=True, no_key=True).first()
         if request is None:
             return False
         age = timezone.now() - request.created_at
         try:
-            with transaction.atomic(using=due.db):
+            with transaction.atomic():
                 is_under_review = find_open_rewind() is not None  # More files may yet be found at partners.
                 is_finished = _process(request) and age > COMMIT_MARGIN and not is_under_review
         except Exception:  # one request must not block the others

@@ -88,7 +88,7 @@ def _save(request: PrivacyRequest, subject_hashes: list[bytes]) -> bool:
     for contact in Contact.all_objects.filter(id__in=request.contact_ids):
         hashes |= {bytes(contact.id_hash), *get_personal_addresses(contact)}
     try:
-        with transaction.atomic(using=PrivacyRequest.objects.db):
+        with transaction.atomic():
             request.save(force_insert=True)
             Suppression.objects.bulk_create(Suppression(request=request, hash=each) for each in hashes)
             AuditEntry.objects.record(request.created_by, "Recorded privacy request", request)
@@ -103,7 +103,7 @@ def _save(request: PrivacyRequest, subject_hashes: list[bytes]) -> bool:
 
 def lift_request(request: PrivacyRequest, actor: str, reason: str) -> None:
     """End a request's suppression and dismiss its unsent notices. Idempotent. Erased values are not restored."""
-    with transaction.atomic(using=PrivacyRequest.objects.db):
+    with transaction.atomic():
         in_force = PrivacyRequest.objects.filter(id=request.id, lifted_at=None)
         if in_force.update(lifted_at=ClockTimestamp(), lifted_by=actor, lifted_reason=reason, process_at=None):
             unsent = request.notices.filter(closed_at=None)
@@ -113,7 +113,7 @@ def lift_request(request: PrivacyRequest, actor: str, reason: str) -> None:
 
 def dismiss_notices(request: PrivacyRequest, destination: Destination, actor: str, reason: str) -> None:
     """Close a request's unsent notices to a partner, usually because an operator has informed the partner."""
-    with transaction.atomic(using=PrivacyRequest.objects.db):
+    with transaction.atomic():
         PrivacyRequest.objects.filter(id=request.id, lifted_at=None).update(process_at=ClockTimestamp())
         unsent = request.notices.filter(destination=destination, closed_at=None)
         if unsent.update(closed_at=ClockTimestamp(), dismissed_by=actor, dismissed_reason=reason):
@@ -122,7 +122,7 @@ def dismiss_notices(request: PrivacyRequest, destination: Destination, actor: st
 
 def dismiss_removal(request: PrivacyRequest, destination: Destination, actor: str, reason: str) -> None:
     """Let an erasure delete the person's delta key at a partner, which will then get no removal row."""
-    with transaction.atomic(using=PrivacyRequest.objects.db):
+    with transaction.atomic():
         in_force = PrivacyRequest.objects.filter(id=request.id, lifted_at=None)
         locked = in_force.select_for_update().first()
         if locked and destination.id not in locked.dismissed_removals:

@@ -17,17 +17,17 @@ from exports.models import AuthorizedFile, DestinationContract, ExportAttemptEve
 from exports.states import EventKind
 
 
-def load_case(job: ExportJob, using: str = "default") -> Case | None:
+def load_case(job: ExportJob) -> Case | None:
     """Return the case of the job's current attempt, judged by the contract it was claimed under.
 
     None before cutoff 2, or when this release cannot read the contract.
     """
-    return load_cases([job], using)[job.id]
+    return load_cases([job])[job.id]
 
 
-def load_cases(jobs: Sequence[ExportJob], using: str = "default") -> dict[UUID, Case | None]:
+def load_cases(jobs: Sequence[ExportJob]) -> dict[UUID, Case | None]:
     """Return the case of each job by its id, as `load_case` does, with one query for all their events."""
-    events = ExportAttemptEvent.objects.using(using).filter(
+    events = ExportAttemptEvent.objects.filter(
         job_id__in=[job.id for job in jobs], kind__in=(EventKind.CLAIMED, EventKind.DELIVERY_EVIDENCE)
     )
     details: dict[tuple[UUID, UUID | None, str], list[str | None]] = defaultdict(list)
@@ -38,41 +38,39 @@ def load_cases(jobs: Sequence[ExportJob], using: str = "default") -> dict[UUID, 
         claimed, evidence = (
             details[job.id, job.attempt_id, kind] for kind in (EventKind.CLAIMED, EventKind.DELIVERY_EVIDENCE)
         )
-        file, contract = read_expected_file(job), find_contract(claimed[0] if claimed else None, using)
+        file, contract = read_expected_file(job), find_contract(claimed[0] if claimed else None)
         cases[job.id] = None
         if file is not None and contract is not None:
-            case = build_case(job, contract, file, tuple(map(decode, evidence)), using)
+            case = build_case(job, contract, file, tuple(map(decode, evidence)))
             if contract.has_reusable_name:
-                others = find_namesakes(job, contract, using).distinct("expected_file_sha256")
+                others = find_namesakes(job, contract).distinct("expected_file_sha256")
                 case = replace(case, namesakes=tuple(filter(None, map(read_expected_file, others))))
             cases[job.id] = case
     return cases
 
 
-def find_namesakes(job: ExportJob, contract: Contract, using: str) -> QuerySet[ExportJob]:
+def find_namesakes(job: ExportJob, contract: Contract) -> QuerySet[ExportJob]:
     """Return the other exports authorized under the job's file name, at any destination that has used its folder."""
     sharing = DestinationContract.objects.filter(
         terms__host__iexact=contract.host, terms__user=contract.user, terms__folder=contract.folder
     )
-    jobs = ExportJob.objects.using(using).filter(destination_id__in=sharing.values("destination_id"))
+    jobs = ExportJob.objects.filter(destination_id__in=sharing.values("destination_id"))
     return jobs.filter(expected_file_name=job.expected_file_name).exclude(id=job.id)
 
 
-def build_case(
-    job: ExportJob, contract: Contract, file: ExpectedFile, evidence: tuple[Evidence, ...] = (), using: str = "default"
-) -> Case:
+def build_case(job: ExportJob, contract: Contract, file: ExpectedFile, evidence: tuple[Evidence, ...] = ()) -> Case:
     """Return the case of delivering `file` for this job. A replacement's also has what is known of its original."""
     if file.rows is None and any(control.content is ControlContent.ROW_COUNT for control in contract.control_files):
-        file = replace(file, rows=AuthorizedFile.objects.using(using).get(pk=str(job.attempt_id)).rows)
+        file = replace(file, rows=AuthorizedFile.objects.get(pk=str(job.attempt_id)).rows)
     original = None
     if job.replaces_job_id is not None:
-        original = ExportJob.objects.using(using).get(id=job.replaces_job_id, tenant_id=job.tenant_id)
+        original = ExportJob.objects.get(id=job.replaces_job_id, tenant_id=job.tenant_id)
     return Case(
         contract=contract,
         files=list_files(contract, file),
         evidence=evidence,
         original=read_expected_file(original) if original else None,
-        original_acknowledged=original is not None and any(map(_is_acknowledgment, load_evidence(original, using))),
+        original_acknowledged=original is not None and any(map(_is_acknowledgment, load_evidence(original))),
         may_overwrite=job.overwrite_agreement_ref is not None or contract.overwrites,
     )
 
@@ -85,17 +83,15 @@ def read_expected_file(job: ExportJob) -> ExpectedFile | None:
     return ExpectedFile(name, size, bytes(sha256).hex())
 
 
-def load_contract(job: ExportJob, using: str = "default") -> Contract | None:
+def load_contract(job: ExportJob) -> Contract | None:
     """Return the contract that the current attempt was claimed under; None when it cannot be read."""
-    claimed = ExportAttemptEvent.objects.using(using).filter(
-        job_id=job.id, attempt_id=job.attempt_id, kind=EventKind.CLAIMED
-    )
-    return find_contract(claimed.values_list("detail", flat=True).first(), using)
+    claimed = ExportAttemptEvent.objects.filter(job_id=job.id, attempt_id=job.attempt_id, kind=EventKind.CLAIMED)
+    return find_contract(claimed.values_list("detail", flat=True).first())
 
 
-def load_evidence(job: ExportJob, using: str = "default") -> tuple[Evidence, ...]:
+def load_evidence(job: ExportJob) -> tuple[Evidence, ...]:
     """Return the evidence of the job's current attempt, oldest first."""
-    events = ExportAttemptEvent.objects.using(using).filter(
+    events = ExportAttemptEvent.objects.filter(
         job_id=job.id, attempt_id=job.attempt_id, kind=EventKind.DELIVERY_EVIDENCE
     )
     return tuple(map(decode, events.order_by("id").values_list("detail", flat=True)))

@@ -100,8 +100,7 @@ def _as_held(hold: Hold) -> ActiveHold:
 
 def _find_missing_contracts(jobs: list[ExportJob]) -> dict[UUID, ActiveHold]:
     """Return what policy answers for destinations whose contract lets nothing go: no hold is on record for that."""
-    using = ExportJob.objects.db
-    answered = ((job.id, policy.allow_under(job.destination.active_contract_id, using)) for job in jobs)
+    answered = ((job.id, policy.allow_under(job.destination.active_contract_id)) for job in jobs)
     return {
         job_id: _by_policy(Scope.DESTINATION, each) for job_id, each in answered if isinstance(each, policy.PolicyHold)
     }
@@ -126,7 +125,7 @@ def _ask_policy(job: ExportJob) -> policy.Decision | None:
     try:
         own = policy.policy()
         if type(own) is not policy.BuiltInPolicy:
-            return own.evaluate(ExportJob.objects.woken(job.id), ExportJob.objects.db)
+            return own.evaluate(ExportJob.objects.woken(job.id))
         tenant, destination = job.tenant, job.destination
         reasons = tuple(policy.objections(is_active=tenant.is_active, is_enabled=destination.is_enabled))
         return policy.Reject(reasons) if reasons else None

@@ -17,16 +17,16 @@ from exports.states import Status
 _UNSENT: Final = {Conclusion.NOT_DELIVERED, Conclusion.FINAL_NAME_OCCUPIED}
 
 
-def is_proven_unsent(original_ids: Collection[UUID], using: str) -> bool:
+def is_proven_unsent(original_ids: Collection[UUID]) -> bool:
     """Return whether the evidence proves that neither these originals nor their replacements published a file.
 
     The status Failed is not enough: a user may have recorded it without proof, or later evidence may contradict it.
     """
     same_keys = Q(any_of("id", original_ids)) | Q(any_of("replaces_job_id", original_ids))
-    authorized = ExportJob.objects.using(using).filter(same_keys, delivery_authorized_at__isnull=False)
+    authorized = ExportJob.objects.filter(same_keys, delivery_authorized_at__isnull=False)
     if authorized.exclude(status=Status.FAILED).exists():
         return False
-    return all(map(_proves_unsent, load_cases(list(authorized), using).values()))
+    return all(map(_proves_unsent, load_cases(list(authorized)).values()))
 
 
 def _proves_unsent(case: Case | None) -> bool:

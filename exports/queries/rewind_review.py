@@ -117,9 +117,7 @@ class Review:
         scanned = set(find_scanned_destinations().values_list("id", flat=True))
         destinations = Destination.objects.select_related("tenant").order_by("tenant__name", "name")
         return {
-            each.id: PartnerState(
-                each, find_contract(each.active_contract_id, destinations.db), scans.get(each.id), each.id in scanned
-            )
+            each.id: PartnerState(each, find_contract(each.active_contract_id), scans.get(each.id), each.id in scanned)
             for each in destinations
         }
 
@@ -175,10 +173,10 @@ class Review:
         days = {timezone.localdate(timezone=zone)}
         if is_daily:  # A waiting export keeps the date on which it was due.
             jobs = [item.job for item in self.unfinished if item.job and item.partner is partner]
-            days |= {find_file_time(job, contract, ExportJob.objects.db).date() for job in jobs}
+            days |= {find_file_time(job, contract).date() for job in jobs}
             first_lost_day = timezone.localdate(self.rewind.lost_from, zone)
             days |= {each.day for each in partner.files.values() if each.day and each.day >= first_lost_day}
         for day in sorted(days):
-            recorded = next_sequence_number(partner.destination.id, contract, day, ExportJob.objects.db) - 1
+            recorded = next_sequence_number(partner.destination.id, contract, day) - 1
             found = max((each.number or 0 for each in partner.files.values() if each.day in (day, None)), default=0)
             yield NumberSequence(partner.destination, contract, day, is_daily, recorded, found)

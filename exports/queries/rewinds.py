@@ -7,9 +7,9 @@ from uuid import UUID
 from exports.models import DatabaseRewind, RewindScan
 
 
-def find_open_rewind(using: str | None = None) -> DatabaseRewind | None:
+def find_open_rewind() -> DatabaseRewind | None:
     """Return the rewind that is waiting for review. There is at most one."""
-    return DatabaseRewind.objects.using(using).filter(hold__ended_at=None).first()
+    return DatabaseRewind.objects.filter(hold__ended_at=None).first()
 
 
 @dataclass(frozen=True, slots=True)

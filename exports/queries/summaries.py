@@ -5,7 +5,7 @@ from typing import Any, Final
 
 from rest_framework import serializers
 
-from exports.models import ExportJob, Selection
+from exports.models import Selection
 from exports.sql import execute
 from exports.states import TERMINAL
 
@@ -27,7 +27,7 @@ _SUMMARIES: Final = """
 def attach_summaries(jobs: Sequence[Any]) -> None:
     """Set `not_before`, `selection`, `contact_count` and `ended_at` on each export, in at most two queries."""
     by_id = {job.id: job for job in jobs}
-    rows = execute(_SUMMARIES, ExportJob.objects.db, {"ids": list(by_id)}, prepare=False)
+    rows = execute(_SUMMARIES, {"ids": list(by_id)}, prepare=False)
     selections = Selection.objects.in_bulk({selection_id for _, _, selection_id, *_ in rows} - {None})
     for job_id, not_before, selection_id, contact_count, last_transition_at in rows:
         job = by_id[job_id]

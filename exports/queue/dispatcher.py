@@ -12,7 +12,7 @@ import time
 from dataclasses import dataclass
 from uuid import UUID
 
-from django.db import DatabaseError, InterfaceError, close_old_connections, connections, transaction
+from django.db import DatabaseError, InterfaceError, close_old_connections, connection, transaction
 from kombu.exceptions import KombuError, OperationalError
 from redis.exceptions import RedisError
 
@@ -44,21 +44,21 @@ class Dispatched:
     """Whose turn it was last; the next batch begins with the tenant after it."""
 
 
-def run_once(limit: int, using: str = "default", after_tenant: UUID = NO_TENANT) -> Dispatched:
+def run_once(limit: int, after_tenant: UUID = NO_TENANT) -> Dispatched:
     """Publish and mark up to `limit` wake-ups; database and broker errors pass through and mark nothing.
 
     Never deeper than EXPORT_DISPATCH_DEPTH: what the broker holds is served first come, first served, so whoever
     comes next waits for no more than that. Dispatchers that look at the same moment may each fill it. It is filled
     again when half is taken: nobody is served later for it, and one look does for hundreds.
     """
-    outbox = OutboxMessage.objects.db_manager(using)
+    outbox = OutboxMessage.objects
     if not outbox.waits():
         return Dispatched(0, last_tenant=after_tenant)
     with broker.open_producer() as producer:
         depth, waiting = get_settings().dispatch_depth, broker.count_waiting(producer)
         if waiting > depth / 2:
             return Dispatched(0, held_back=True, last_tenant=after_tenant)
-        with transaction.atomic(using=using):
+        with transaction.atomic():
             wake_ups = outbox.take(batch=min(limit, depth - waiting), after_tenant=after_tenant)
             if wake_ups:
                 failpoint("dispatch.publish.before")
@@ -71,7 +71,7 @@ def run_once(limit: int, using: str = "default", after_tenant: UUID = NO_TENANT)
     return Dispatched(len(wake_ups), last_tenant=wake_ups[-1].tenant_id if wake_ups else after_tenant)
 
 
-def run(stopped: threading.Event, using: str = "default") -> None:
+def run(stopped: threading.Event) -> None:
     """Dispatch until `stopped`; an outage of database or broker is waited out with a growing pause.
 
     The heartbeat is written by the loop itself: a dispatcher that gets nothing through soon counts as missing.
@@ -80,14 +80,14 @@ def run(stopped: threading.Event, using: str = "default") -> None:
     pause, last_tenant = BACKOFF_SECONDS[0], NO_TENANT
     while not stopped.is_set():
         try:
-            done = run_once(get_settings().dispatch_batch, using, last_tenant)
+            done = run_once(get_settings().dispatch_batch, last_tenant)
             if time.monotonic() - seen_at >= EVERY_SECONDS:
                 close_old_connections()  # not at each look: it asks the session whether it is well
-                record_heartbeats([name], using)
+                record_heartbeats([name])
                 seen_at = time.monotonic()
         except UNREACHABLE as error:
             logger.warning("dispatching_waits", extra={"error": type(error).__name__, "words": str(error)})
-            connections[using].close()
+            connection.close()
             broker.close_connections()
             stopped.wait(pause)
             pause = min(pause * 2, BACKOFF_SECONDS[1])

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 from functools import cache
 
-from django.conf import settings
+from django.db import connection
 
 from exports import metrics
 from exports.models import ProcessHeartbeat
@@ -40,14 +40,14 @@ def name_process(kind: str) -> str:
     return f"{kind}:{socket.gethostname()}:{os.getpid()}:{secrets.token_hex(3)}"
 
 
-def record_heartbeats(names: Iterable[str], using: str = "default") -> None:
+def record_heartbeats(names: Iterable[str]) -> None:
     """Record that these are alive now; database errors pass through.
 
     Sorted, so that two processes that stamp the same rows never wait for each other in a circle.
     """
-    role = settings.DATABASES[using]["USER"]
+    role = connection.settings_dict["USER"]
     rows = [ProcessHeartbeat(process_id=name, role=role) for name in sorted(set(names))]
-    ProcessHeartbeat.objects.using(using).bulk_create(
+    ProcessHeartbeat.objects.bulk_create(
         rows, update_conflicts=True, unique_fields=["process_id"], update_fields=["seen_at"]
     )
 
@@ -66,9 +66,9 @@ def make_worker_heartbeat(role: str, queues: Collection[str], slots: int) -> Cal
     return record
 
 
-def forget_old_heartbeats(using: str = "default") -> int:
+def forget_old_heartbeats() -> int:
     """Remove the rows of processes that ended more than an hour ago; return how many."""
-    return ProcessHeartbeat.objects.using(using).filter(seen_at__lt=ClockTimestamp() - KEPT).delete()[0]
+    return ProcessHeartbeat.objects.filter(seen_at__lt=ClockTimestamp() - KEPT).delete()[0]
 
 
 @dataclass(frozen=True, slots=True)
@@ -96,9 +96,9 @@ class SeenProcess:
     is_alive: bool
 
 
-def read_heartbeats(using: str = "default") -> tuple[list[SystemPart], list[SeenProcess]]:
+def read_heartbeats() -> tuple[list[SystemPart], list[SeenProcess]]:
     """Return the state of each part, and every process seen within the hour, the latest first; database errors pass."""
-    rows = ProcessHeartbeat.objects.using(using).annotate(now=ClockTimestamp()).order_by("-seen_at", "process_id")
+    rows = ProcessHeartbeat.objects.annotate(now=ClockTimestamp()).order_by("-seen_at", "process_id")
     ages: dict[str, float] = {}
     processes = []
     for name, seen_at, now in rows.values_list("process_id", "seen_at", "now"):

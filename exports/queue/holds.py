@@ -60,30 +60,30 @@ def is_destination_held(ignore: Iterable[HoldCause]) -> Func:
     return _is_held(Value(None), Value(None), "id", "tenant_id", ignore=ignore)
 
 
-def hold_destination(destination_id: UUID, cause: HoldCause, reason: str, created_by: str, using: str) -> None:
+def hold_destination(destination_id: UUID, cause: HoldCause, reason: str, created_by: str) -> None:
     """Let the exports to a destination wait; an open hold of the same cause is prolonged instead."""
     hold = {"destination_id": destination_id, "cause": cause.value, "reason": reason, "created_by": created_by}
-    sql.run("open_hold", using, hold | {"for_seconds": HOLD_SECONDS.get(cause)})
+    sql.run("open_hold", hold | {"for_seconds": HOLD_SECONDS.get(cause)})
 
 
-def record_connection_error(destination_id: UUID, contract: Contract, error: Exception, using: str) -> None:
+def record_connection_error(destination_id: UUID, contract: Contract, error: Exception) -> None:
     """Update a destination's open Unreachable hold, because the cause can change during an outage."""
-    holds = Hold.objects.using(using).filter(destination_id=destination_id, cause=HoldCause.UNREACHABLE, ended_at=None)
+    holds = Hold.objects.filter(destination_id=destination_id, cause=HoldCause.UNREACHABLE, ended_at=None)
     holds.update(
         reason=contract.add_contact(str(error)),
         has_new_host_key=isinstance(error, ConnectError) and error.kind is ConnectFailure.HOST_KEY,
     )
 
 
-def hold_full(destination_id: UUID, created_by: str, using: str) -> None:
+def hold_full(destination_id: UUID, created_by: str) -> None:
     """Record that exports wait for room at a destination: from now on each attempt that ends there wakes the next."""
     reason = "The limit of concurrent exports is reached."
-    hold_destination(destination_id, HoldCause.FULL, reason, created_by, using)
+    hold_destination(destination_id, HoldCause.FULL, reason, created_by)
 
 
-def hold_guarded(job: ExportJob, findings: Sequence[Finding], created_by: str, using: str) -> None:
+def hold_guarded(job: ExportJob, findings: Sequence[Finding], created_by: str) -> None:
     """Hold this version of an export until a user releases the findings of its safety checks."""
-    Hold.objects.using(using).create(
+    Hold.objects.create(
         job_id=job.id,
         version=job.version,
         tenant_id=job.tenant_id,
@@ -94,9 +94,9 @@ def hold_guarded(job: ExportJob, findings: Sequence[Finding], created_by: str, u
     )
 
 
-def hold_uncollected(job: ExportJob, name: str, created_by: str, using: str) -> None:
+def hold_uncollected(job: ExportJob, name: str, created_by: str) -> None:
     """Hold this version of an export until the partner poll finds its reusable name free."""
-    Hold.objects.using(using).create(
+    Hold.objects.create(
         job_id=job.id,
         version=job.version,
         tenant_id=job.tenant_id,
@@ -106,16 +106,16 @@ def hold_uncollected(job: ExportJob, name: str, created_by: str, using: str) -> 
     )
 
 
-def end_refused(destination_id: UUID, ended_by: str, using: str) -> None:
+def end_refused(destination_id: UUID, ended_by: str) -> None:
     """Let the exports to a destination go on, because the one that was refused there is through."""
-    held = Hold.objects.using(using).filter(destination_id=destination_id, cause=HoldCause.REFUSED, ended_at=None)
+    held = Hold.objects.filter(destination_id=destination_id, cause=HoldCause.REFUSED, ended_at=None)
     held.update(ended_at=ClockTimestamp(), ended_by=ended_by, ended_reason="The partner takes files again.")
 
 
-def wake_next(destination_id: UUID, using: str) -> None:
+def wake_next(destination_id: UUID) -> None:
     """Wake the export that has waited longest for room at a destination; called when an attempt ends there."""
-    if sql.execute(_IS_FULL, using, {"destination_id": destination_id})[0][0]:
-        _wake(destination_id, 1, "infinity", None, using)
+    if sql.execute(_IS_FULL, {"destination_id": destination_id})[0][0]:
+        _wake(destination_id, 1, "infinity", None)
 
 
 @dataclass(frozen=True, slots=True)
@@ -134,14 +134,14 @@ def run() -> Woken:
     return done
 
 
-def run_once(using: str = "default") -> Woken:
+def run_once() -> Woken:
     """End holds whose time is over, and wake the exports that ended holds and full destinations kept waiting.
 
     At each destination as many are woken as may run there. Where others are left it counts as full, and each attempt
     that ends there wakes the next. Only then is a hold released, so that a crash repeats this.
     """
-    _extend_refused(using)
-    holds = Hold.objects.using(using)
+    _extend_refused()
+    holds = Hold.objects
     due = holds.filter(ended_at=None, until__lte=ClockTimestamp())
     due.update(ended_at=F("until"), ended_by=MAINTENANCE, ended_reason="Its time was over.")
     canceled = ExportJob.objects.filter(id=OuterRef("job_id"), status=Status.CANCELED)
@@ -151,10 +151,10 @@ def run_once(using: str = "default") -> Woken:
     unreleased = holds.filter(Q(cause=HoldCause.FULL) | Q(ended_at__isnull=False), released_at=None)
     for hold in unreleased.annotate(now=ClockTimestamp()).order_by("ended_at"):
         before = hold.ended_at or hold.now - ON_ITS_WAY
-        for destination in _find_waiting(hold, before, using):
-            room = _count_room(destination, before, using)
-            woken += _wake(destination.id, room, before, hold.job_id, using)
-        released += _release(hold, using)
+        for destination in _find_waiting(hold, before):
+            room = _count_room(destination, before)
+            woken += _wake(destination.id, room, before, hold.job_id)
+        released += _release(hold)
     return Woken(woken, released)
 
 
@@ -165,35 +165,34 @@ def wake_all() -> int:
     """
     queued = ExportJob.objects.filter(status=Status.QUEUED, destination_id=OuterRef("id")).exclude(IS_EXPORT_HELD)
     destinations = Destination.objects.exclude(is_destination_held([HoldCause.FULL]))
-    using = destinations.db
     woken = 0
     for destination in destinations.filter(Exists(queued)).annotate(now=ClockTimestamp()):
-        woken += _wake(destination.id, _count_room(destination, destination.now, using), destination.now, None, using)
+        woken += _wake(destination.id, _count_room(destination, destination.now), destination.now, None)
         if destinations.filter(Exists(queued.filter(woken_at__lt=destination.now)), id=destination.id).exists():
-            hold_full(destination.id, MAINTENANCE, using)
+            hold_full(destination.id, MAINTENANCE)
     return woken
 
 
-def _extend_refused(using: str) -> None:
+def _extend_refused() -> None:
     """Keep Refused holds open while a live worker is retrying: one upload can take longer than the hold lasts."""
     now = ClockTimestamp()
     recently_renewed = now + timedelta(seconds=get_settings().lease_seconds - 1.5 * get_settings().renew_seconds)
     retrying = ExportJob.objects.filter(
         status=Status.DELIVERING, destination_id=OuterRef("destination_id"), lease_expires_at__gt=recently_renewed
     )
-    refused = Hold.objects.using(using).filter(Exists(retrying), cause=HoldCause.REFUSED, ended_at=None)
+    refused = Hold.objects.filter(Exists(retrying), cause=HoldCause.REFUSED, ended_at=None)
     refused.filter(until__lt=now + REFUSED_EXTENSION).update(until=now + REFUSED_EXTENSION)
 
 
-def _find_waiting(hold: Hold, before: datetime | None, using: str) -> QuerySet[Destination]:
+def _find_waiting(hold: Hold, before: datetime | None) -> QuerySet[Destination]:
     """Return the destinations where exports wait that this hold kept, and that no other keeps.
 
     `before`: last woken before that moment.
     """
-    kept = ExportJob.objects.using(using).filter(status=Status.QUEUED, destination_id=OuterRef("id"))
+    kept = ExportJob.objects.filter(status=Status.QUEUED, destination_id=OuterRef("id"))
     if before is not None:
         kept = kept.filter(woken_at__lt=before)
-    destinations = Destination.objects.using(using)
+    destinations = Destination.objects
     if hold.job_id is not None:
         kept = kept.filter(id=hold.job_id)
     elif hold.destination_id is not None:
@@ -204,40 +203,40 @@ def _find_waiting(hold: Hold, before: datetime | None, using: str) -> QuerySet[D
     return destinations.exclude(is_destination_held([HoldCause.FULL])).filter(Exists(kept.exclude(IS_EXPORT_HELD)))
 
 
-def _count_room(destination: Destination, since: datetime, using: str) -> int:
+def _count_room(destination: Destination, since: datetime) -> int:
     """Return how many exports to wake at a destination: as many as may run beside those that do, or were woken since.
 
     Where a destination is closed or its contract cannot be read, policy answers them all.
     """
-    contract = find_contract(destination.active_contract_id, using) if destination.is_enabled else None
+    contract = find_contract(destination.active_contract_id) if destination.is_enabled else None
     if contract is None:
         return BATCH
     starting = Q(status=Status.QUEUED, woken_at__gte=since) & ~Q(IS_EXPORT_HELD)
     running = Q(status__in=(Status.RUNNING, Status.DELIVERING)) | starting
-    taken = ExportJob.objects.using(using).filter(running, destination_id=destination.id)[: contract.concurrency_limit]
+    taken = ExportJob.objects.filter(running, destination_id=destination.id)[: contract.concurrency_limit]
     return contract.concurrency_limit - taken.count()
 
 
-def _wake(destination_id: UUID, batch: int, woken_before: datetime | str, job_id: UUID | None, using: str) -> int:
+def _wake(destination_id: UUID, batch: int, woken_before: datetime | str, job_id: UUID | None) -> int:
     """Write wake-ups for exports of a destination, those first that were woken longest ago."""
     if batch == 0:
         return 0
     failpoint("wake.before")
     params = {"destination_id": destination_id, "batch": batch, "woken_before": woken_before, "job_id": job_id}
-    woken = len(sql.run("wake_waiting", using, params, prepare=False))
+    woken = len(sql.run("wake_waiting", params, prepare=False))
     failpoint("wake.after")
     metrics.woken.inc(woken)
     return woken
 
 
-def _release(hold: Hold, using: str) -> int:
+def _release(hold: Hold) -> int:
     """Close a hold that keeps nobody any more; whether this run did."""
-    unreleased = Hold.objects.using(using).filter(id=hold.id, released_at=None)
+    unreleased = Hold.objects.filter(id=hold.id, released_at=None)
     if hold.ended_at is not None:
-        for destination in _find_waiting(hold, hold.ended_at, using):
-            hold_full(destination.id, MAINTENANCE, using)
+        for destination in _find_waiting(hold, hold.ended_at):
+            hold_full(destination.id, MAINTENANCE)
         return unreleased.update(released_at=ClockTimestamp())
     ended = {"ended_at": ClockTimestamp(), "ended_by": MAINTENANCE, "ended_reason": "Nothing waits there any more."}
     # In one statement: an export that finds the destination full meanwhile records the hold anew.
-    nobody = ~Exists(_find_waiting(hold, None, using))
+    nobody = ~Exists(_find_waiting(hold, None))
     return unreleased.filter(nobody).update(released_at=ClockTimestamp(), **ended)

@@ -70,20 +70,20 @@ KINDS = {
 class Policy(Protocol):
     """What EXPORT_POLICY must name."""
 
-    def evaluate(self, job: ExportJob, using: str) -> Decision:
+    def evaluate(self, job: ExportJob) -> Decision:
         """Decide about a queued export, read as `ExportJob.objects.woken` does; database errors pass through."""
 
 
 class BuiltInPolicy:
     """An active tenant, an enabled destination of its own with an active contract, and no hold."""
 
-    def evaluate(self, job: Any, using: str) -> Decision:
+    def evaluate(self, job: Any) -> Decision:
         """Reject what can never go out, hold what may not go now, allow the rest."""
         if reasons := tuple(objections(is_active=job.tenant_is_active, is_enabled=job.destination_is_enabled)):
             return Reject(reasons)
         if job.held_because is not None:
             return PolicyHold(job.held_because)
-        answer = allow_under(job.contract_id, using)
+        answer = allow_under(job.contract_id)
         # Asked here and not there, because only workers have the key: the console would see a hold where there is none.
         if isinstance(answer, Allow) and answer.contract.signed and not can_sign(get_settings().signing_key):
             return PolicyHold(NO_SIGNING_KEY)
@@ -100,11 +100,11 @@ def objections(*, is_active: bool | None, is_enabled: bool | None) -> Iterator[s
         yield DESTINATION_DISABLED
 
 
-def allow_under(contract_id: UUID | None, using: str = "default") -> Allow | PolicyHold:
+def allow_under(contract_id: UUID | None) -> Allow | PolicyHold:
     """Allow under a destination's contract in force; hold without one, and under one that breaks a newer rule."""
     if contract_id is None:
         return PolicyHold(NO_CONTRACT)
-    contract = find_contract(contract_id, using)
+    contract = find_contract(contract_id)
     if contract is None:
         return PolicyHold(OUTDATED_CONTRACT)
     if contract.pgp_keys and not find_usable_keys(contract.pgp_keys):
@@ -112,25 +112,25 @@ def allow_under(contract_id: UUID | None, using: str = "default") -> Allow | Pol
     return Allow(contract_id, contract)
 
 
-def decide(job: Any, selection: Selection | None, using: str) -> Decision:
+def decide(job: Any, selection: Selection | None) -> Decision:
     """Evaluate the configured policy for a woken export, within the rules that no policy can override."""
     if job.is_delayed:
         return PolicyHold("Waiting for its start time.", job.delayed_until)
-    decision = policy().evaluate(job, using)
-    if isinstance(decision, Allow) and (conflict := _find_conflict(job, selection, decision.contract, using)):
+    decision = policy().evaluate(job)
+    if isinstance(decision, Allow) and (conflict := _find_conflict(job, selection, decision.contract)):
         return Reject((conflict,))
     return decision
 
 
-def _find_conflict(job: ExportJob, selection: Selection | None, contract: Contract, using: str) -> str:
+def _find_conflict(job: ExportJob, selection: Selection | None, contract: Contract) -> str:
     """Return why an export would break an invariant under a contract, or an empty string."""
     if selection is not None:
         try:
-            check_selection(selection, contract, using)
+            check_selection(selection, contract)
         except SelectionError as error:
             return str(error)
     if job.replaces_job_id is not None:
-        return find_replacement_conflict(job, contract, using)
+        return find_replacement_conflict(job, contract)
     return ""
 
 

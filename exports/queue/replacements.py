@@ -15,19 +15,19 @@ REPACKAGED: Final = "The compression or encryption has changed since this file w
 UNREADABLE: Final = "The contract under which this file was first sent is no longer valid. Start a new export."
 
 
-def find_replacement_conflict(job: ExportJob, contract: Contract, using: str) -> str:
+def find_replacement_conflict(job: ExportJob, contract: Contract) -> str:
     """Return why the export's delivery key cannot be replaced under `contract`, or an empty string if it can.
 
     The name is what identifies a repeat, so the replacement must put the same kind of file in the same folder.
     """
     if contract.is_sequential:
         return SEQUENTIAL
-    authorized = ExportJob.objects.db_manager(using).authorized_for_key(job)
-    claims = ExportAttemptEvent.objects.using(using).filter(
+    authorized = ExportJob.objects.authorized_for_key(job)
+    claims = ExportAttemptEvent.objects.filter(
         kind=EventKind.CLAIMED, job_id__in=authorized.values("id"), attempt_id__in=authorized.values("attempt_id")
     )
     for contract_id in claims.exclude(detail=None).values_list("detail", flat=True):
-        earlier = find_contract(contract_id, using)
+        earlier = find_contract(contract_id)
         if earlier is None:
             return UNREADABLE
         if earlier.is_sequential:

@@ -12,7 +12,7 @@ import time
 from dataclasses import asdict, dataclass
 from typing import TYPE_CHECKING
 
-from django.db import DatabaseError, InterfaceError, connections
+from django.db import DatabaseError, InterfaceError, connection
 from django.db.models import Exists, F, OuterRef
 
 from exports import metrics
@@ -53,14 +53,14 @@ def run() -> Swept:
     return swept
 
 
-def run_once(limit: int, *, time_budget_seconds: float, using: str = "default") -> Swept:
+def run_once(limit: int, *, time_budget_seconds: float) -> Swept:
     """Wake every export that is due, up to `limit` a statement, until none is left or the time is over."""
     stop_at = time.monotonic() + time_budget_seconds
     swept = Swept()
     try:
         while True:
-            woken = _sweep(limit, using)
-            swept = _add(swept, woken, using)
+            woken = _sweep(limit)
+            swept = _add(swept, woken)
             if len(woken) < limit:
                 return swept
             if time.monotonic() >= stop_at:
@@ -68,41 +68,39 @@ def run_once(limit: int, *, time_budget_seconds: float, using: str = "default") 
     except (DatabaseError, InterfaceError) as error:
         # Applied or not, the row says so: what was woken is no longer due, the rest still is.
         logger.warning("sweep_stopped", extra={"error": type(error).__name__, "words": str(error)})
-        connections[using].close()
+        connection.close()
         return Swept(swept.woken, swept.batches, swept.swept_often, finished=False)
 
 
-def _sweep(limit: int, using: str) -> list[UUID]:
+def _sweep(limit: int) -> list[UUID]:
     failpoint("sweep.before")
-    woken = ExportJob.objects.db_manager(using).sweep(
-        sweep_after_seconds=get_settings().sweep_after_seconds, batch=limit
-    )
+    woken = ExportJob.objects.sweep(sweep_after_seconds=get_settings().sweep_after_seconds, batch=limit)
     failpoint("sweep.after")
     return woken
 
 
-def _add(swept: Swept, woken: Sequence[UUID], using: str) -> Swept:
-    often = _warn_of_rising_counts(woken, using)
+def _add(swept: Swept, woken: Sequence[UUID]) -> Swept:
+    often = _warn_of_rising_counts(woken)
     metrics.swept.inc(len(woken))
     metrics.swept_often.inc(often)
     return Swept(swept.woken + len(woken), swept.batches + bool(woken), swept.swept_often + often)
 
 
-def _warn_of_rising_counts(woken: Sequence[UUID], using: str) -> int:
-    lost = [job for job in _swept_often(woken, using)[:MOST_ASKED] if not _is_held(job, using)]
+def _warn_of_rising_counts(woken: Sequence[UUID]) -> int:
+    lost = [job for job in _swept_often(woken)[:MOST_ASKED] if not _is_held(job)]
     for job in lost:
         ids = {"job_id": str(job.id), "tenant_id": str(job.tenant_id)}
         logger.warning("swept_often", extra=ids | {"sweep_count": job.sweep_count})
     return len(lost)
 
 
-def _swept_often(woken: Sequence[UUID], using: str) -> list[ExportJob]:
+def _swept_often(woken: Sequence[UUID]) -> list[ExportJob]:
     """Return those that were swept often though none of their wake-ups waits and their destination has a contract."""
     earlier = OutboxMessage.objects.filter(
         job_id=OuterRef("id"), created_at__lt=OuterRef("woken_at"), published_at=None
     )
     under = F("destination__active_contract")
-    swept = ExportJob.objects.using(using).filter(id__in=woken).annotate(waits=Exists(earlier), under=under)
+    swept = ExportJob.objects.filter(id__in=woken).annotate(waits=Exists(earlier), under=under)
     often = []
     for job in swept.order_by("sweep_count"):
         metrics.sweeps_per_job.observe(job.sweep_count)
@@ -111,11 +109,11 @@ def _swept_often(woken: Sequence[UUID], using: str) -> list[ExportJob]:
     return often
 
 
-def _is_held(job: ExportJob, using: str) -> bool:
+def _is_held(job: ExportJob) -> bool:
     """Ask policy as the woken worker will; one that fails holds nothing back, and no worker gets past it either."""
     try:
-        woken = ExportJob.objects.db_manager(using).woken(job.id)
-        return isinstance(policy().evaluate(woken, using), PolicyHold)
+        woken = ExportJob.objects.woken(job.id)
+        return isinstance(policy().evaluate(woken), PolicyHold)
     except (DatabaseError, InterfaceError):
         raise
     except Exception:  # a policy of one's own must not end the sweep of everybody's exports

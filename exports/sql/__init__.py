@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import Any, TypeVar
 
 import psycopg
-from django.db import connections, models
+from django.db import DEFAULT_DB_ALIAS, connections, models
 
 HEADER_FIELDS = ("Moves", "Guard", "Locks", "Role", "Returns")
 PARAMETER = re.compile(r"%\((\w+)\)s")
@@ -24,7 +24,7 @@ _encode = lru_cache(maxsize=1_024)(str.encode)  # the driver finds the bytes it 
 Model = TypeVar("Model", bound=models.Model)
 
 
-def execute(text: str, using: str, params: Mapping[str, Any], *, prepare: bool = True) -> list[Row]:
+def execute(text: str, params: Mapping[str, Any], *, prepare: bool = True, using: str = DEFAULT_DB_ALIAS) -> list[Row]:
     """Run a statement and return its rows; database errors pass through as Django's.
 
     The server parses and plans it once a session: that halves what a short statement costs. `prepare=False` has it
@@ -51,7 +51,7 @@ def _cursor_of(raw: Any) -> psycopg.Cursor[Row]:
 
 
 def read_instances(
-    model: type[Model], condition: str, using: str, params: Mapping[str, Any], **more: str
+    model: type[Model], condition: str, params: Mapping[str, Any], using: str = DEFAULT_DB_ALIAS, **more: str
 ) -> list[Model]:
     """Return the model's rows that meet a condition, for what is read for every export.
 
@@ -61,7 +61,7 @@ def read_instances(
     names = [field.attname for field in model._meta.concrete_fields]  # noqa: SLF001 - documented by Django
     text = f"SELECT {', '.join([*names, *more.values()])} FROM {model._meta.db_table} WHERE {condition}"  # noqa: SLF001 - the same
     found = []
-    for row in execute(text, using, params):
+    for row in execute(text, params, using=using):
         instance = model.from_db(using, names, row[: len(names)])
         vars(instance).update(zip(more, row[len(names) :], strict=True))
         found.append(instance)
@@ -90,9 +90,9 @@ STATEMENTS: dict[str, Statement] = {}
 """Statements about exports, by name."""
 
 
-def run(name: str, using: str, params: Mapping[str, Any], *, prepare: bool = True) -> list[Row]:
+def run(name: str, params: Mapping[str, Any], *, prepare: bool = True, using: str = DEFAULT_DB_ALIAS) -> list[Row]:
     """Run a statement about exports, as `execute` does."""
-    return execute(STATEMENTS[name].text, using, params, prepare=prepare)
+    return execute(STATEMENTS[name].text, params, using=using, prepare=prepare)
 
 
 def register(directory: Path, statements: dict[str, Statement] = STATEMENTS) -> None:

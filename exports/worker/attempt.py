@@ -56,13 +56,13 @@ class Attempt:
     @cached_property
     def file_time(self) -> datetime:
         """The time that dates the file, in the contract's time zone."""
-        return self.read(partial(find_file_time, self.job, self.contract, self.worker.using))
+        return self.read(partial(find_file_time, self.job, self.contract))
 
     @cached_property
     def final_name(self) -> str:
         """The file's name at the partner. The first access reserves its sequence number."""
-        attempt_id, using = self.writes.attempt_id, self.worker.using
-        return self.read(partial(reserve_name, self.job, attempt_id, self.contract, self.file_time, using))
+        attempt_id = self.writes.attempt_id
+        return self.read(partial(reserve_name, self.job, attempt_id, self.contract, self.file_time))
 
     @contextmanager
     def watch(self, claimed_at: float) -> Iterator[None]:
@@ -84,7 +84,7 @@ class Attempt:
 
     def read(self, read: Callable[[], T]) -> T:
         """Read from the database between the attempt's writes, for as long as the lease is certainly current."""
-        return retry_read(read, give_up_at=self.lease.current_until, using=self.worker.using)
+        return retry_read(read, give_up_at=self.lease.current_until)
 
     def append(self, record: Evidence) -> None:
         """Append evidence of this attempt."""
@@ -98,30 +98,26 @@ class Attempt:
 
     def confirm_ownership(self) -> bool:
         """Renew the lease now, and return whether this attempt still owns the export."""
-        return self.lease.renew_now(self.worker.using)
+        return self.lease.renew_now()
 
     def hold(self, cause: HoldCause, words: str) -> None:
         """Let other exports to this partner wait, and say whom to ask there."""
         reason = self.contract.add_contact(words)
         logger.warning("destination_held", extra={"cause": cause, "words": words})
-        self._write_hold(
-            lambda: hold_destination(self.job.destination_id, cause, reason, self.worker.worker_id, self.worker.using)
-        )
+        self._write_hold(lambda: hold_destination(self.job.destination_id, cause, reason, self.worker.worker_id))
 
     def hold_unreachable(self, error: Exception) -> None:
         """Hold the partner's exports because of an error before delivery authorization."""
         self.hold(HoldCause.UNREACHABLE, str(error))
-        self._write_hold(
-            lambda: record_connection_error(self.job.destination_id, self.contract, error, self.worker.using)
-        )
+        self._write_hold(lambda: record_connection_error(self.job.destination_id, self.contract, error))
 
     def end_hold(self) -> None:
         """Let them go on, because this export is through."""
-        self._write_hold(lambda: end_refused(self.job.destination_id, self.worker.worker_id, self.worker.using))
+        self._write_hold(lambda: end_refused(self.job.destination_id, self.worker.worker_id))
 
     def wake_next(self) -> None:
         """Let the next export begin that waits until fewer run at this partner."""
-        self._write_hold(lambda: wake_next(self.job.destination_id, self.worker.using))
+        self._write_hold(lambda: wake_next(self.job.destination_id))
 
     def _write_hold(self, write: Callable[[], object]) -> None:
         """Write about the exports that wait. They find out for themselves too, so a lost database ends nothing here."""

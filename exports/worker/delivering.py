@@ -8,7 +8,7 @@ from contextlib import ExitStack
 from functools import partial
 from typing import assert_never
 
-from django.db import connections
+from django.db import connection
 
 from exports import metrics
 from exports.delivery.verdicts.evidence import Evidence, encode
@@ -53,7 +53,7 @@ def run_attempt(attempt: Attempt, claimed_at: float) -> None:
 def _retry(attempt: Attempt, prepared: Prepared, cleanup: ExitStack) -> None:
     with cleanup:
         # Many deliveries can be pausing at once; none of them keeps a database connection meanwhile.
-        verdict = prepared.delivery.run(between_tries=connections[attempt.worker.using].close)
+        verdict = prepared.delivery.run(between_tries=connection.close)
         _finish(attempt, prepared, verdict)
 
 

@@ -66,7 +66,7 @@ def begin_fencing(attempt: Attempt) -> list[EarlierFile]:
 
 
 def _find_attempts_for_key(attempt: Attempt) -> list[_EarlierAttempt]:
-    jobs = ExportJob.objects.db_manager(attempt.worker.using).authorized_for_key(attempt.job)
+    jobs = ExportJob.objects.authorized_for_key(attempt.job)
     return [_load_attempt(attempt, job, must_wait=True) for job in jobs]
 
 
@@ -76,18 +76,18 @@ def _mark_predecessors(attempt: Attempt) -> list[_EarlierAttempt]:
     A late control file is published in the opposite order (record the name, then check for a fence), so at least one
     side sees the other.
     """
-    using, found = attempt.worker.using, []
-    rows = execute(_UNFENCED, using, {"destination_id": attempt.job.destination_id}, prepare=False)
+    found = []
+    rows = execute(_UNFENCED, {"destination_id": attempt.job.destination_id}, prepare=False)
     for job_id, attempt_id, has_ended_itself in rows:
-        job = ExportJob.objects.using(using).get(id=job_id)
-        if not any(isinstance(record, Fenced) for record in load_evidence(job, using)):
+        job = ExportJob.objects.get(id=job_id)
+        if not any(isinstance(record, Fenced) for record in load_evidence(job)):
             _record_fence(attempt, job_id, attempt_id)
         found.append(_load_attempt(attempt, job, must_wait=not has_ended_itself))
     return found
 
 
 def _record_fence(attempt: Attempt, job_id: UUID, attempt_id: UUID) -> None:
-    ExportAttemptEvent.objects.db_manager(attempt.worker.using).append_evidence(
+    ExportAttemptEvent.objects.append_evidence(
         job_id=job_id,
         attempt_id=attempt_id,
         observed_by=attempt.worker.worker_id,
@@ -96,8 +96,8 @@ def _record_fence(attempt: Attempt, job_id: UUID, attempt_id: UUID) -> None:
 
 
 def _load_attempt(attempt: Attempt, job: ExportJob, *, must_wait: bool) -> _EarlierAttempt:
-    contract = load_contract(job, attempt.worker.using) or attempt.contract
-    announced = [record for record in load_evidence(job, attempt.worker.using) if isinstance(record, AboutToPublish)]
+    contract = load_contract(job) or attempt.contract
+    announced = [record for record in load_evidence(job) if isinstance(record, AboutToPublish)]
     names = dict.fromkeys(file.temporary for record in announced for file in record.files)
     harmless_at = time.monotonic()
     if must_wait and job.delivery_authorized_at:
@@ -124,7 +124,7 @@ def _remove_with_old_account(attempt: Attempt, contract: Contract, name: str) ->
     if not contract.may_remove:
         return False
     try:
-        with closing(open_session(contract, attempt.worker.using, attempt.stop)) as session:
+        with closing(open_session(contract, attempt.stop)) as session:
             session.set_deadline(contract.timeout_seconds)
             return session.remove(name, contract.temporary_folder).reply is Reply.ACCEPTED
     except ConnectError:

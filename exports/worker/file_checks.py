@@ -21,23 +21,21 @@ WHERE attempt_id = (SELECT attempt_id FROM export_jobs
 """
 
 
-def find_unreleased(job: ExportJob, contract: Contract, file: ExportFile, using: str) -> list[Finding]:
+def find_unreleased(job: ExportJob, contract: Contract, file: ExportFile) -> list[Finding]:
     """Return the findings that no release covers. The export must be held if there are any."""
-    last = execute(_LAST_COUNTS, using, {"destination_id": job.destination_id})
+    last = execute(_LAST_COUNTS, {"destination_id": job.destination_id})
     previous_size = BuildCounts.model_validate_json(last[0][0]).contract_size if last else None
     findings = list(run_checks(contract, file.counts, rows=file.rows, previous_size=previous_size, now=timezone.now()))
-    released = _load_released(job, using) if findings else []
+    released = _load_released(job) if findings else []
     return [finding for finding in findings if not any(earlier.covers(finding) for earlier in released)]
 
 
-def _load_released(job: ExportJob, using: str) -> list[Finding]:
+def _load_released(job: ExportJob) -> list[Finding]:
     """Return the findings released for this version of the export, and the invalid shares accepted for its partner."""
-    holds = Hold.objects.using(using).filter(cause=HoldCause.GUARD, job_id__isnull=False, ended_at__isnull=False)
+    holds = Hold.objects.filter(cause=HoldCause.GUARD, job_id__isnull=False, ended_at__isnull=False)
     own = _parse_findings(holds.filter(job_id=job.id, version=job.version))
     # The share of invalid values in a narrowed export is no measure of the whole selection.
-    files = AuthorizedFile.objects.using(using).filter(
-        job__destination_id=job.destination_id, counts__before_narrowing=None
-    )
+    files = AuthorizedFile.objects.filter(job__destination_id=job.destination_id, counts__before_narrowing=None)
     sent = _parse_findings(
         holds.filter(Exists(files.filter(job_id=OuterRef("job_id"), job__version=OuterRef("version"))))
     )

@@ -14,7 +14,7 @@ import time
 from enum import StrEnum
 from typing import TYPE_CHECKING
 
-from django.db import DatabaseError, InterfaceError, close_old_connections, connections
+from django.db import DatabaseError, InterfaceError, close_old_connections, connection
 from structlog.contextvars import get_contextvars
 
 from exports import metrics
@@ -74,13 +74,13 @@ class HeldLease:
         """Whether the attempt's last write is behind it; a finished lease is never renewed or reported lost."""
         return self._finished
 
-    def renew(self, using: str) -> Written | None:
+    def renew(self) -> Written | None:
         """Renew once; None when it is finished. Renewals by timer and on demand take turns here."""
         with self._one_at_a_time:
             if self._finished:
                 return None
             sent_at = time.monotonic()
-            written = ExportJob.objects.db_manager(using).renew_lease(
+            written = ExportJob.objects.renew_lease(
                 job_id=self.job_id, attempt_id=self.attempt_id, lease_seconds=get_settings().lease_seconds
             )
             if written is Written.APPLIED:
@@ -90,17 +90,17 @@ class HeldLease:
         self._report_lost()
         return written
 
-    def renew_now(self, using: str = "default") -> bool:
+    def renew_now(self) -> bool:
         """Renew on demand, trying a few times; False when a takeover has committed or no try got an answer."""
         for turn in range(ON_DEMAND_TRIES):
             try:
-                return self.renew(using) is Written.APPLIED
+                return self.renew() is Written.APPLIED
             except (DatabaseError, InterfaceError) as error:
                 metrics.renewals_failed.labels(RenewalFailure.ON_DEMAND).inc()
                 logger.warning(
                     "renewal_failed", extra=self.ids | {"why": RenewalFailure.ON_DEMAND, "error": type(error).__name__}
                 )
-                connections[using].close()
+                connection.close()
                 time.sleep(0.1 * 2**turn)
         return False
 
@@ -124,8 +124,7 @@ class HeldLease:
 class LeaseRenewer:
     """Renews all leases of this process from one thread; started with the first lease, it idles without any."""
 
-    def __init__(self, using: str = "default") -> None:
-        self._using = using
+    def __init__(self) -> None:
         self._leases: set[HeldLease] = set()
         self._changed = threading.Condition()
         self._wakes_at = math.inf
@@ -156,7 +155,7 @@ class LeaseRenewer:
         with self._changed:
             self._wakes_at = min((lease.due_at for lease in self._live()), default=math.inf)
             if self._wakes_at == math.inf:
-                connections[self._using].close()  # an idle renewer holds no session
+                connection.close()  # an idle renewer holds no session
                 self._changed.wait()
             else:
                 self._changed.wait(max(0.0, self._wakes_at - time.monotonic()))
@@ -170,7 +169,7 @@ class LeaseRenewer:
     def _renew(self, lease: HeldLease) -> None:
         try:
             self._open()
-            if lease.renew(self._using) is Written.REFUSED:
+            if lease.renew() is Written.REFUSED:
                 lease.finish()
         except Exception as error:  # noqa: BLE001 - the one thread that keeps every lease must outlive anything
             metrics.renewals_failed.labels(RenewalFailure.NO_RESPONSE).inc()
@@ -182,7 +181,6 @@ class LeaseRenewer:
 
     def _open(self) -> None:
         close_old_connections()
-        connection = connections[self._using]
         fresh = connection.connection is None
         connection.ensure_connection()
         if fresh:
@@ -190,6 +188,6 @@ class LeaseRenewer:
                 cursor.execute(f"SET lock_timeout = {LOCK_TIMEOUT_MS}")
 
     def _drop_broken(self) -> None:
-        raw = connections[self._using].connection
+        raw = connection.connection
         if raw is None or raw.closed or raw.broken:
-            connections[self._using].close()
+            connection.close()

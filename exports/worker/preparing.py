@@ -79,7 +79,7 @@ def _hold_if_name_taken(attempt: Attempt) -> bool:
     """Check a reusable name early, so that an export that must wait builds nothing and fences no earlier delivery."""
     if not attempt.contract.waits_for_collection:
         return False
-    name, partner = attempt.final_name, Partner(attempt.contract_id, attempt.contract, attempt.worker.using)
+    name, partner = attempt.final_name, Partner(attempt.contract_id, attempt.contract)
     try:
         session = partner.open(attempt.stop)
     except ConnectError:
@@ -95,7 +95,7 @@ def _hold_if_name_taken(attempt: Attempt) -> bool:
 
 def _wait_for_collection(attempt: Attempt) -> None:
     worker = attempt.worker
-    attempt.read(partial(hold_uncollected, attempt.job, attempt.final_name, worker.worker_id, worker.using))
+    attempt.read(partial(hold_uncollected, attempt.job, attempt.final_name, worker.worker_id))
     _give_back(attempt)
 
 
@@ -114,7 +114,6 @@ def _build(attempt: Attempt) -> ExportFile:
             conditions=get_conditions(attempt.selection) if attempt.selection else (),
             numbers=attempt.selection.numbers if attempt.selection else None,
             progress=attempt.progress_tracker.built,
-            using=attempt.worker.using,
         )
     attempt.progress_tracker.built(file.rows, file.bytes)
     metrics.built_rows.inc(file.rows)
@@ -124,20 +123,19 @@ def _build(attempt: Attempt) -> ExportFile:
 
 def _hold_doubtful_file(attempt: Attempt, file: ExportFile) -> bool:
     """Hold the export if a safety check fails, and return whether it was held."""
-    using = attempt.worker.using
-    findings = attempt.read(lambda: find_unreleased(attempt.job, attempt.contract, file, using))
+    findings = attempt.read(lambda: find_unreleased(attempt.job, attempt.contract, file))
     if not findings:
         return False
-    attempt.read(lambda: hold_guarded(attempt.job, findings, attempt.worker.worker_id, using))
+    attempt.read(lambda: hold_guarded(attempt.job, findings, attempt.worker.worker_id))
     _give_back(attempt)
     return True
 
 
 def _plan_delivery(attempt: Attempt, file: ExportFile) -> PartnerDelivery:
-    using, contract = attempt.worker.using, attempt.contract
+    contract = attempt.contract
     data = ExpectedFile(attempt.final_name, file.bytes, file.sha256.hex(), file.rows)
-    case = attempt.read(lambda: build_case(attempt.job, contract, data, using=using))
-    partner = Partner(attempt.contract_id, contract, using)
+    case = attempt.read(lambda: build_case(attempt.job, contract, data))
+    partner = Partner(attempt.contract_id, contract)
     return PartnerDelivery(
         case,
         attempt.writes.attempt_id,
@@ -163,7 +161,7 @@ def _find_name_free(attempt: Attempt, delivery: PartnerDelivery) -> bool:
 def _authorize(attempt: Attempt, file: ExportFile) -> bool:
     """Cutoff 2, with one renewal and one retry for a lease that only lapsed."""
     word = _authorize_once(attempt, file)
-    if word is Authorization.LEASE_LAPSED and attempt.lease.renew_now(attempt.worker.using):
+    if word is Authorization.LEASE_LAPSED and attempt.lease.renew_now():
         word = _authorize_once(attempt, file)
     match word:
         case Authorization.AUTHORIZED:
@@ -191,7 +189,7 @@ def _authorize_once(attempt: Attempt, file: ExportFile) -> Authorization:
     ids = attempt.job.tenant_id, attempt.writes.attempt_id
     *earlier, last = split(file.contacts)
     for piece in earlier:
-        if attempt.read(partial(record_recipients, *ids, file.revision, piece, attempt.worker.using)):
+        if attempt.read(partial(record_recipients, *ids, file.revision, piece)):
             return Authorization.CONTACT_SUPPRESSED
     return attempt.writes.authorize(file, attempt.final_name, last, lease_until=attempt.lease.current_until)
 

@@ -79,13 +79,12 @@ class Drain:
 class WorkerProcess:
     """One process of role exports_worker. `worker_id` is what claimed_by and observed_by record."""
 
-    def __init__(self, using: str = "default", max_retry_threads: int = 0) -> None:
-        self.using = using
+    def __init__(self, max_retry_threads: int = 0) -> None:
         self.worker_id = name_process("worker")
         self.drain = Drain()
         self.retries = RetryThreads(max_retry_threads)
-        self.renewer = LeaseRenewer(using)
-        self.watcher = StopWatcher(using)
+        self.renewer = LeaseRenewer()
+        self.watcher = StopWatcher()
 
 
 @cache

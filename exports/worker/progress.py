@@ -13,7 +13,7 @@ from enum import StrEnum
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from django.db import connections
+from django.db import connection
 
 from exports.models import AttemptProgress
 from exports.models.base import ClockTimestamp
@@ -74,13 +74,13 @@ class ProgressTracker:
         self.latest = ProgressSnapshot(self._phase, rows, size, self._total, time.monotonic() - self._began)
 
 
-def note(counts: Mapping[tuple[UUID, UUID], ProgressSnapshot], using: str) -> None:
+def note(counts: Mapping[tuple[UUID, UUID], ProgressSnapshot]) -> None:
     """Write down the counts, by job and attempt, of attempts that still own their jobs. Database errors pass through.
 
     One statement outside of any transaction: it holds nothing that the attempt's own writes could wait for.
     """
     reported = list(counts.values())
-    with connections[using].cursor() as cursor:
+    with connection.cursor() as cursor:
         cursor.execute(
             _NOTE,
             {
@@ -95,14 +95,14 @@ def note(counts: Mapping[tuple[UUID, UUID], ProgressSnapshot], using: str) -> No
         )
 
 
-def forget(attempt_ids: Collection[UUID], using: str) -> None:
+def forget(attempt_ids: Collection[UUID]) -> None:
     """Remove the counts of attempts that are over. Database errors pass through."""
-    with connections[using].cursor() as cursor:
+    with connection.cursor() as cursor:
         cursor.execute("DELETE FROM attempt_progress WHERE attempt_id = ANY(%s)", [list(attempt_ids)])
 
 
-def forget_old(using: str = "default") -> int:
+def forget_old() -> int:
     """Remove counts that nobody has moved for a day; return how many. Database errors pass through."""
-    old = AttemptProgress.objects.using(using).filter(updated_at__lt=ClockTimestamp() - KEPT)
+    old = AttemptProgress.objects.filter(updated_at__lt=ClockTimestamp() - KEPT)
     removed, _ = old.delete()
     return removed

@@ -39,10 +39,10 @@ def split(contacts: ContactSet) -> Iterator[Recipients]:
         yield Recipients([part for part, _ in piece], b"".join(members for _, members in piece))
 
 
-def record_recipients(tenant_id: UUID, attempt_id: UUID, revision: int, piece: Recipients, using: str) -> bool:
+def record_recipients(tenant_id: UUID, attempt_id: UUID, revision: int, piece: Recipients) -> bool:
     """Store a piece before authorization, and return whether one of its contacts was suppressed during the build.
 
     Database errors pass through; a repeat is harmless.
     """
     values = {"tenant_id": tenant_id, "attempt_id": attempt_id, "parts": piece.parts, "members": piece.members}
-    return bool(execute(_RECORD, using, values | {"revision": revision})[0][0])
+    return bool(execute(_RECORD, values | {"revision": revision})[0][0])

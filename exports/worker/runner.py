@@ -8,7 +8,7 @@ from functools import partial
 from typing import assert_never
 from uuid import UUID
 
-from django.db import connections
+from django.db import connection
 from structlog.contextvars import bound_contextvars
 
 from exports import metrics
@@ -36,17 +36,17 @@ def run_wake_up(job_id: UUID, acknowledge: Callable[[], None], worker: WorkerPro
     if worker.drain.has_begun:
         return
     # Whether the session still answers shows at this read, which is tried again.
-    connections[worker.using].health_check_done = True  # type: ignore[attr-defined] # the types lack it
-    find = partial(ExportJob.objects.db_manager(worker.using).woken, job_id)
-    job = retry_read(find, give_up_at=time.monotonic() + CLAIM_RETRY_SECONDS, using=worker.using)
+    connection.health_check_done = True  # type: ignore[attr-defined] # the types lack it
+    find = partial(ExportJob.objects.woken, job_id)
+    job = retry_read(find, give_up_at=time.monotonic() + CLAIM_RETRY_SECONDS)
     if job is None or job.status != Status.QUEUED:
         _acknowledge(acknowledge)
         return
     # Every line about this export carries the web request that created it, if one did.
     request = {} if job.web_request_id is None else {"request_id": job.web_request_id}
     with bound_contextvars(job_id=str(job_id), tenant_id=str(job.tenant_id), **request):
-        selection = Selection.objects.using(worker.using).get(id=job.selection_id) if job.selection_id else None
-        decision = decide(job, selection, worker.using)
+        selection = Selection.objects.get(id=job.selection_id) if job.selection_id else None
+        decision = decide(job, selection)
         metrics.policy_decisions.labels(type(decision).__name__).inc()
         match decision:
             case Allow():
@@ -54,7 +54,7 @@ def run_wake_up(job_id: UUID, acknowledge: Callable[[], None], worker: WorkerPro
                     _claim_and_run(job, selection, decision, acknowledge, worker)
                 return
             case Reject():
-                _reject(job, decision, worker)
+                _reject(job, decision)
             case PolicyHold():
                 logger.info("export_held", extra={"reason": decision.reason})
             case never:
@@ -67,10 +67,10 @@ def _claim_and_run(
 ) -> None:
     """Claim the export and run the attempt; a claim that could not be confirmed leaves the message as it is."""
     attempt_id, sent_at = uuid.uuid4(), time.monotonic()
-    writes = AttemptWrites(job.id, attempt_id, worker.worker_id, lambda: worker.drain.ends_at, worker.using)
+    writes = AttemptWrites(job.id, attempt_id, worker.worker_id, lambda: worker.drain.ends_at)
     claim = writes.claim(job, allowed.contract_id, allowed.contract.concurrency_limit)
     if claim is Claim.FULL:
-        hold_full(job.destination_id, worker.worker_id, worker.using)
+        hold_full(job.destination_id, worker.worker_id)
         # An attempt that ended before this was on record woke nobody: there may be room now.
         claim = writes.claim(job, allowed.contract_id, allowed.contract.concurrency_limit)
     if claim is Claim.UNKNOWN:
@@ -84,10 +84,10 @@ def _claim_and_run(
             )
 
 
-def _reject(job: ExportJob, refused: Reject, worker: WorkerProcess) -> None:
+def _reject(job: ExportJob, refused: Reject) -> None:
     """Record policy's refusal of this version of the export."""
     failpoint("reject.before")
-    jobs = ExportJob.objects.db_manager(worker.using)
+    jobs = ExportJob.objects
     jobs.reject(job_id=job.id, checked_version=job.version, reasons=refused.reasons)
     failpoint("reject.after")
     for reason in refused.reasons:

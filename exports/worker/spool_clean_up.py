@@ -62,7 +62,7 @@ def run_here() -> CleanUp:
     return done
 
 
-def run_once(limit: int, *, using: str = "default") -> CleanUp:
+def run_once(limit: int) -> CleanUp:
     """Remove up to `limit` files of attempts that are over.
 
     SpoolRefused when the directory is not one a worker would write to; database errors pass through.
@@ -70,7 +70,7 @@ def run_once(limit: int, *, using: str = "default") -> CleanUp:
     removed = failed = kept = 0
     with open_spool() as directory:
         left = _find_old_files(directory)
-        live = _find_live_attempts([job_id for job_id, _ in left.values()], using)
+        live = _find_live_attempts([job_id for job_id, _ in left.values()])
         for name, (job_id, attempt_id) in left.items():
             if attempt_id in live or removed == limit:
                 kept += 1
@@ -97,7 +97,7 @@ def _find_old_files(directory: int) -> dict[str, tuple[UUID, UUID]]:
     return found
 
 
-def _find_live_attempts(job_ids: Iterable[UUID], using: str) -> set[UUID | None]:
+def _find_live_attempts(job_ids: Iterable[UUID]) -> set[UUID | None]:
     """Return the current attempts of those jobs that are under way: they still need their files."""
-    under_way = ExportJob.objects.using(using).filter(status__in=(Status.RUNNING, Status.DELIVERING))
+    under_way = ExportJob.objects.filter(status__in=(Status.RUNNING, Status.DELIVERING))
     return set(under_way.filter(id__in=job_ids).values_list("attempt_id", flat=True))

@@ -12,7 +12,7 @@ import time
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Final
 
-from django.db import close_old_connections, connections
+from django.db import close_old_connections, connection
 
 from exports.conf import get_settings
 from exports.models import ExportJob
@@ -45,8 +45,7 @@ class StopWatcher:
     `when_idle` is called when there are none, and must not raise: for what is kept only while there are attempts.
     """
 
-    def __init__(self, using: str = "default", when_idle: Callable[[], None] = lambda: None) -> None:
-        self._using = using
+    def __init__(self, when_idle: Callable[[], None] = lambda: None) -> None:
         self._when_idle = when_idle
         self._watched: _Attempts = {}
         self._over: set[UUID] = set()
@@ -95,18 +94,18 @@ class StopWatcher:
             work(watched)
         except Exception as error:  # noqa: BLE001 - as said
             logger.warning("watching_failed", extra={"doing": doing, "error": type(error).__name__})
-            connections[self._using].close()
+            connection.close()
 
     def _wait_for_work(self) -> None:
         with self._changed:
             if not self._watched and not self._over:
-                connections[self._using].close()  # an idle watcher keeps no session
+                connection.close()  # an idle watcher keeps no session
                 self._when_idle()
                 self._changed.wait()  # for any beginning: what it used has to go even if its attempt is over by now
 
     def _look(self, watched: _Attempts) -> None:
         close_old_connections()
-        asked = ExportJob.objects.using(self._using).filter(
+        asked = ExportJob.objects.filter(
             attempt_id__in=list(watched), id__in=[each.job_id for each in watched.values()]
         )
         for attempt_id in asked.exclude(stop_request_id=None).values_list("attempt_id", flat=True):
@@ -121,7 +120,7 @@ class StopWatcher:
         with self._changed:
             over, self._over = self._over, set()
         if over:
-            progress.forget(over, self._using)
+            progress.forget(over)
         if time.monotonic() < self._tell_at:
             return
         self._tell_at = time.monotonic() + TELL_SECONDS
@@ -131,7 +130,7 @@ class StopWatcher:
         )
         counts = {(job_id, attempt_id): now for job_id, attempt_id, reported, now in latest if now and now != reported}
         if counts:
-            progress.note(counts, self._using)
+            progress.note(counts)
             self._remember(watched, counts)
 
     def _remember(self, watched: _Attempts, counts: Mapping[tuple[UUID, UUID], progress.ProgressSnapshot]) -> None:

@@ -42,16 +42,13 @@ metrics.terminal_writes.labels(Status.FAILED, FailureReason.BUILD_FAILED, FinalW
 class AttemptWrites:
     """The writes of one attempt of one job. `patience` says until when (monotonic) its last writes are tried."""
 
-    def __init__(
-        self, job_id: UUID, attempt_id: UUID, worker_id: str, patience: Callable[[], float], using: str = "default"
-    ) -> None:
+    def __init__(self, job_id: UUID, attempt_id: UUID, worker_id: str, patience: Callable[[], float]) -> None:
         self.job_id = job_id
         self.attempt_id = attempt_id
         self.worker_id = worker_id
         self._patience = patience
-        self._using = using
-        self._jobs = ExportJob.objects.db_manager(using)
-        self._events = ExportAttemptEvent.objects.db_manager(using)
+        self._jobs = ExportJob.objects
+        self._events = ExportAttemptEvent.objects
         self.before_last_write: Callable[[], None] = lambda: None
         """Told that the attempt's last write is about to be sent; from there on no renewal may report a loss."""
 
@@ -84,7 +81,7 @@ class AttemptWrites:
             return Claim.CLAIMED if own else Claim.LOST
 
         give_up_at = time.monotonic() + CLAIM_RETRY_SECONDS
-        answer = write_or_reread(write, reread, unknown=Claim.UNKNOWN, give_up_at=give_up_at, using=self._using)
+        answer = write_or_reread(write, reread, unknown=Claim.UNKNOWN, give_up_at=give_up_at)
         metrics.claims.labels(answer).inc()
         return answer
 
@@ -110,9 +107,7 @@ class AttemptWrites:
             failpoint("authorize.after")
             return word
 
-        word = write_or_reread(
-            write, self._authorization_now, unknown=Authorization.UNKNOWN, give_up_at=lease_until, using=self._using
-        )
+        word = write_or_reread(write, self._authorization_now, unknown=Authorization.UNKNOWN, give_up_at=lease_until)
         metrics.authorizations.labels(word).inc()
         return word
 
@@ -280,7 +275,7 @@ class AttemptWrites:
         What got no answer may have been applied: written again it would be refused, or recorded a second time.
         """
         give_up_at = self._patience()
-        run = partial(write_or_reread, unknown=unknown, give_up_at=give_up_at, using=self._using)
+        run = partial(write_or_reread, unknown=unknown, give_up_at=give_up_at)
         end = run(write, reread)
         while end in open_ends and time.monotonic() < give_up_at:
             end = run(reread, reread)

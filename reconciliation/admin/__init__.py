@@ -1,12 +1,7 @@
 """Pages on which reconciliation staff settle and correct: there only where the process has their login (I10).
 
-They read and write over the alias `reconciliation` alone; who is signed in and may do what is the console's own.
+Writes use the `reconciliation` database alias. Authentication and permissions are those of the console.
 """
-
-from typing import Final
-
-ALIAS: Final = "reconciliation"
-"""The database login of these pages, exports_reconciler; without it they do not exist."""
 
 
 def register() -> None:

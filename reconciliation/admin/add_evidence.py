@@ -28,8 +28,8 @@ from exports.delivery.verdicts.evidence import AccessRevoked, Document, PartnerS
 from exports.models import Destination, ExportAttemptEvent, ExportJob
 from exports.states import EventKind, Status
 from reconciliation.actions import Learned, add_evidence
-from reconciliation.admin import ALIAS
 from reconciliation.admin.case import AttemptCase, load_case
+from reconciliation.managers import ALIAS
 
 LARGEST_FILE_BYTES = 2**63 - 1
 MOST_ATTEMPTS = 100
@@ -168,8 +168,8 @@ def evidence_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
 def _add(request: HttpRequest, job: ExportJob, attempt_id: UUID, learned: Learned) -> HttpResponseBase:
     """Append the record unless an identical one exists, which makes a double click harmless."""
     same = {"job_id": job.id, "attempt_id": attempt_id, "kind": EventKind.DELIVERY_EVIDENCE, "detail": encode(learned)}
-    recorded = ExportAttemptEvent.objects.using(ALIAS).filter(**same).exists()
-    if not recorded and not add_evidence(job.tenant_id, job.id, attempt_id, learned, using=ALIAS):
+    recorded = ExportAttemptEvent.objects.filter(**same).exists()
+    if not recorded and not add_evidence(job.tenant_id, job.id, attempt_id, learned):
         return render_export_notice(request, job, str(TITLE), Notice("red", str(NOT_FOUND)), status=404)
     if isinstance(learned, PartnerStatement) and learned.lacks_control_files:  # the partner is visited at once
         Destination.objects.using(ALIAS).filter(id=job.destination_id).update(visited_at=None)
@@ -179,7 +179,7 @@ def _add(request: HttpRequest, job: ExportJob, attempt_id: UUID, learned: Learne
 
 def _find_attempts(job: ExportJob) -> list[tuple[str, str]]:
     """Return the attempts to choose from, the latest first."""
-    claimed = ExportAttemptEvent.objects.using(ALIAS).filter(job_id=job.id, kind=EventKind.CLAIMED)
+    claimed = ExportAttemptEvent.objects.filter(job_id=job.id, kind=EventKind.CLAIMED)
     ids = claimed.order_by("id").values_list("attempt_id", flat=True)[:MOST_ATTEMPTS]
     return [(str(attempt), _("Attempt {}").format(number)) for number, attempt in enumerate(ids, start=1)][::-1]
 

@@ -18,7 +18,6 @@ from exports.admin.exports.bulk import BULK_ACTION_TYPES, RESULTS, BulkActionTyp
 from exports.admin.forms import ActionForm, long_text, posted_data, radio_choice, short_text
 from exports.models import BulkAction
 from exports.states import Status
-from reconciliation.admin import ALIAS
 from reconciliation.bulk_reconciliation import CHANGED, LEFT_ALONE, PROVED, Group, choose_groups, settle, sort_exports
 from reconciliation.partner_list import ListedFile, UnusableList, read_partner_list
 
@@ -133,7 +132,7 @@ def _take_answer(request: HttpRequest, action: BulkAction) -> HttpResponseBase:
         except UnusableList as error:
             form.add_error("file" if form.cleaned_data["file"] else "lines", str(error))
         else:
-            sort_exports(action, listed, form.cleaned_data["reference"], ALIAS)
+            sort_exports(action, listed, form.cleaned_data["reference"])
             return HttpResponseRedirect(bulk_url(action.id))
     status, button = 400 if form.errors else 200, _("See what that proves")
     template, total = "admin/reconciliation/settle_many.html", action.items.count()
@@ -174,7 +173,7 @@ def _take_decision(request: HttpRequest, action: BulkAction) -> HttpResponseBase
 
 def register_settling() -> None:
     """Offer it on the list of exports, and let the server carry it out."""
-    bulk_action.VERBS["settle"] = lambda item, _using: settle(item, ALIAS)
+    bulk_action.VERBS["settle"] = settle
     BULK_ACTION_TYPES["settle"] = BulkActionType(
         gettext_lazy("Reconcile"),
         "reconcile_exportjob",

@@ -24,7 +24,6 @@ from exports.queries.delivery_case import read_expected_file
 from exports.queries.evidence_text import Side, classify_evidence, describe_evidence, name_actor
 from exports.states import EventKind, FailureReason, Status
 from reconciliation.actions import STATUS_OF, count_evidence, find_event, find_export, judge_for_person
-from reconciliation.admin import ALIAS
 
 MOST_EVIDENCE = 500
 """Pieces of evidence shown, the latest; an attempt that has more is not read through by a person."""
@@ -74,7 +73,7 @@ class AttemptCase:
 
         Hypothetical statements are run through the verdict table, so this text cannot disagree with the rules.
         """
-        case = delivery_case.load_case(self.job, ALIAS)
+        case = delivery_case.load_case(self.job)
         if case is not None and _would_prove(case, size=case.files[0].size):
             return _("To prove delivery, the partner must confirm the file's size or SHA-256.")
         if case is not None and _would_prove(case, sha256=case.files[0].sha256):
@@ -93,22 +92,22 @@ def _would_prove(case: Case, *, size: int | None = None, sha256: str | None = No
 
 def load_case(shown: ExportJob) -> AttemptCase:
     """Load the case of an export that the user may access, without locking it."""
-    job = find_export(shown.tenant_id, shown.id, ALIAS)
+    job = find_export(shown.tenant_id, shown.id)
     assert job is not None, "no export is ever deleted"  # noqa: S101 - it was read a moment ago
-    count = count_evidence(job.id, job.attempt_id, ALIAS)  # counted first, so that later evidence is detected
+    count = count_evidence(job.id, job.attempt_id)  # counted first, so that later evidence is detected
     return AttemptCase(
         job=job,
         evidence_count=count,
         evidence=_read_evidence(job),
-        verdict=judge_for_person(job, ALIAS),
-        reconciled=find_event(job, EventKind.RECONCILED, ALIAS),
-        corrected=find_event(job, EventKind.CORRECTED, ALIAS),
+        verdict=judge_for_person(job),
+        reconciled=find_event(job, EventKind.RECONCILED),
+        corrected=find_event(job, EventKind.CORRECTED),
     )
 
 
 def _read_evidence(job: ExportJob) -> tuple[tuple[Side, str, datetime], ...]:
     attempt_events = {"job_id": job.id, "attempt_id": job.attempt_id, "kind": EventKind.DELIVERY_EVIDENCE}
-    latest = ExportAttemptEvent.objects.using(ALIAS).filter(**attempt_events).order_by("-id")[:MOST_EVIDENCE]
+    latest = ExportAttemptEvent.objects.filter(**attempt_events).order_by("-id")[:MOST_EVIDENCE]
     records = [(decode(event.detail), event.recorded_at) for event in reversed(latest)]
     return tuple(
         (classify_evidence(record, read_expected_file(job)), describe_evidence(record), at) for record, at in records
@@ -132,9 +131,7 @@ def describe_consequences(case: AttemptCase, to: Status, reason: FailureReason |
         ]
     if not arrived:
         return [_("The export is marked as failed. Nothing is resent automatically.")]
-    again = (
-        ExportJob.objects.using(ALIAS).filter(tenant_id=job.tenant_id, replaces_job_id=job.id).order_by("created_at")
-    )
+    again = ExportJob.objects.filter(tenant_id=job.tenant_id, replaces_job_id=job.id).order_by("created_at")
     return [
         _("The export is marked as delivered and can no longer be replaced."),
         *filter(None, map(_describe_duplicate, again)),

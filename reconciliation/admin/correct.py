@@ -19,7 +19,6 @@ from exports.conf import get_settings
 from exports.models import ExportJob
 from exports.states import FailureReason, Status
 from reconciliation.actions import Decision, DecisionResult, correct_outcome, find_other_replacement, list_reasons
-from reconciliation.admin import ALIAS
 from reconciliation.admin.case import (
     AttemptCase,
     CaseForm,
@@ -101,7 +100,7 @@ def _correct(request: HttpRequest, job: ExportJob, form: CorrectForm) -> HttpRes
         decided_by=actor_name(request.user),
         **{name: form.cleaned_data[name] for name in ("attempt_id", "judged_evidence", "evidence_ref", "reason")},
     )
-    match correct_outcome(decision, using=ALIAS):
+    match correct_outcome(decision):
         case DecisionResult.RECORDED:
             messages.success(request, _("The record was corrected to: {}.").format(BADGES[form.to].label))
             return HttpResponseRedirect(export_url(job.id))
@@ -135,7 +134,7 @@ def _find_obstacle(request: HttpRequest, case: AttemptCase) -> Notice | None:
     if case.proven_status is not Status.COMPLETED:
         link = (_("Add evidence"), export_url(job.id, "evidence"))
         return Notice("amber", _("Marking it as delivered requires proof."), (case.missing_proof,), (link,))
-    if job.replaces_job_id and (other := find_other_replacement(job, ALIAS)):
+    if job.replaces_job_id and (other := find_other_replacement(job)):
         link = (_("Open that replacement"), export_url(other.id))
         return Notice(
             "amber", _("Another replacement is in progress or was sent. Cancel or correct it first."), (), (link,)

@@ -15,7 +15,6 @@ from exports.admin.views import Notice
 from exports.models import ExportJob
 from exports.states import FailureReason, Status
 from reconciliation.actions import Decision, DecisionResult, reconcile_outcome
-from reconciliation.admin import ALIAS
 from reconciliation.admin.case import (
     AttemptCase,
     CaseForm,
@@ -81,7 +80,7 @@ def _reconcile(request: HttpRequest, job: ExportJob, form: ReconcileForm) -> Htt
         reason=form.cleaned_data["reason"] or form.case.conclusion,
     )
     why_against = "" if form.is_proven else "Decided for the reason given."
-    match reconcile_outcome(decision, why_against, using=ALIAS):
+    match reconcile_outcome(decision, why_against):
         case DecisionResult.RECORDED:
             messages.success(request, _("Recorded: {}.").format(BADGES[status].label))
             return HttpResponseRedirect(export_url(job.id))

@@ -25,6 +25,7 @@ from exports.worker.delivering import get_status
 from exports.worker.recipients import Recipients
 from exports.worker.writes import AttemptWrites, FinalWrite
 from tests.bench.places import BenchDestination
+from tests.support.routing import bind_role
 
 WORKER = "bench:1:abcdef"
 FILE = ExportFile(Path("nowhere"), 100, 6_400, hashlib.sha256(b"nothing").digest())
@@ -95,7 +96,7 @@ class NowherePartner(Partner):
 
 def claim(place: BenchDestination, job: ExportJob) -> AttemptWrites:
     """Claim an export for a new attempt."""
-    writes = AttemptWrites(job.id, uuid.uuid4(), WORKER, lambda: time.monotonic() + 60, "worker")
+    writes = bind_role("worker", AttemptWrites(job.id, uuid.uuid4(), WORKER, lambda: time.monotonic() + 60))
     assert writes.claim(job, place.contract_id, place.contract.max_running) is Claim.CLAIMED
     return writes
 

@@ -13,6 +13,7 @@ from exports.delivery.verdicts.evidence import Evidence, Found, Reply, StatResul
 from exports.models import DestinationContract, ExportAttemptEvent, ExportJob
 from exports.states import Authorization, Claim, FailureReason, Status, Written
 from tests.support.people import an_export
+from tests.support.routing import run_as
 from tests.support.stages import NOBODYS_KEY, about_to_publish, published
 
 if TYPE_CHECKING:
@@ -84,7 +85,7 @@ def applied(written: Written) -> None:
 
 def cancel(job: ExportJob, who: str = "user:ann", reason: str | None = "wrong list") -> CancellationRequest:
     click = Click(tenant_id=job.tenant_id, job_id=job.id, request_id=uuid.uuid4(), requested_by=who, reason=reason)
-    answer = request_cancellation(click, using="api")
+    answer = run_as("api", request_cancellation, click)
     assert isinstance(answer, Recorded)
     return answer.request
 

@@ -15,6 +15,7 @@ from exports.models import Tenant
 from exports.stop_signal import StopSignal, StopWhy
 from tests.support import samples
 from tests.support.contracts import make_contract
+from tests.support.routing import run_as
 
 
 def build_file(tenant: Tenant, *, stop: StopSignal | None = None, **changes: Any) -> ExportFile:
@@ -26,7 +27,7 @@ def build_file(tenant: Tenant, *, stop: StopSignal | None = None, **changes: Any
     }
     ids: dict[str, Any] = {"job_id": uuid.uuid4(), "attempt_id": uuid.uuid4(), "tenant_id": tenant.id}
     values = ids | own | {"contract": make_contract(**changes), "stop": stop or StopSignal()}
-    return build(**values, using="worker")
+    return run_as("worker", build, **values)
 
 
 def read(file: ExportFile) -> bytes:

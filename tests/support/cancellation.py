@@ -7,6 +7,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
 from exports.actions.request_cancellation import CancellationAnswer, Click, Recorded, request_cancellation
+from tests.support.routing import run_as
 
 if TYPE_CHECKING:
     from exports.models import CancellationRequest, ExportJob
@@ -25,7 +26,7 @@ def a_click(job: ExportJob, **values: Any) -> Click:
 
 
 def submit(click: Click) -> CancellationAnswer:
-    return request_cancellation(click, using="api")
+    return run_as("api", request_cancellation, click)
 
 
 def recorded(answer: CancellationAnswer) -> CancellationRequest:

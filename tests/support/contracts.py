@@ -8,6 +8,7 @@ from exports.contracts.versions import load_versions
 from exports.models import ConnectionTest, Destination, DestinationContract
 from exports.models.base import ClockTimestamp
 from exports.states import Approval
+from tests.support.routing import run_as
 from tests.support.samples import COLUMNS
 from tests.support.stages import NOBODYS_KEY
 
@@ -26,7 +27,7 @@ def try_to_propose(destination: Destination, by: str = ANN, **changes: Any) -> D
     number = load_versions(destination).latest_number
     values: dict[str, Any] = {"expected_version": number, "reason": "agreed by mail", "proposed_by": by}
     contract = changes.pop("contract", make_contract(folder=f"/in/{number}"))
-    return propose_contract(destination, contract, **values | changes, using="api")
+    return run_as("api", propose_contract, destination, contract, **values | changes)
 
 
 def propose(destination: Destination, by: str = ANN, *, is_tested: bool = True, **changes: Any) -> DestinationContract:
@@ -52,8 +53,8 @@ def decline(version: DestinationContract, by: str = BOB, **changes: Any) -> Cont
 
 
 def _decide(version: DestinationContract, decision: Approval, by: str, changes: dict[str, Any]) -> ContractAnswer:
-    values = {"reason": "as in the letter", "using": "api"} | changes
-    return decide_contract(version, decision, decided_by=by, **values)
+    values = {"reason": "as in the letter"} | changes
+    return run_as("api", decide_contract, version, decision, decided_by=by, **values)
 
 
 def in_force(destination: Destination) -> Any:

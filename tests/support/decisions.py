@@ -17,6 +17,7 @@ from reconciliation.actions import (
     reconcile_outcome,
 )
 from tests.support import stages
+from tests.support.routing import run_as
 from tests.support.stages import Place
 
 ROSA, RUDI, RUTH = "user:rosa", "user:rudi", "user:ruth"
@@ -62,7 +63,7 @@ def decision(job: ExportJob, status: Status = Status.COMPLETED, **changes: Any) 
         found_status=Status(job.status),
         status=status,
         failure_reason=FailureReason.NOT_DELIVERED if status is Status.FAILED else None,
-        judged_evidence=count_evidence(job.id, job.attempt_id, "reconciliation"),
+        judged_evidence=count_evidence(job.id, job.attempt_id),
         decided_by=ROSA,
         evidence_ref="ticket 7",
         reason="the partner confirmed it by telephone",
@@ -106,4 +107,4 @@ def wish(job: ExportJob, **changes: Any) -> ReplacementRequest:
 
 def replacement(job: ExportJob, **changes: Any) -> Replacement:
     """Have Ruth send an export again."""
-    return create_replacement(wish(job, **changes), using="api")
+    return run_as("api", create_replacement, wish(job, **changes))

@@ -2,8 +2,9 @@
 
 from exports.actions.change_destination import change_destination
 from exports.models import Destination
+from tests.support.routing import run_as
 
 
 def close(destination: Destination) -> None:
     """Close it to exports: those that wait are refused."""
-    assert change_destination(destination, name=destination.name, is_enabled=False, using="api")
+    assert run_as("api", change_destination, destination, name=destination.name, is_enabled=False)

@@ -19,6 +19,7 @@ from exports.states import Status
 from reconciliation import recovery
 from tests.support.faults.failpoint_list import all_points
 from tests.support.faults.scenarios import wake
+from tests.support.routing import run_as
 from tests.support.world import BY
 
 if TYPE_CHECKING:
@@ -36,10 +37,10 @@ def begin(ids: list[uuid.UUID], places: list[uuid.UUID]) -> None:
     for number, job_id in enumerate(ids):
         place = destinations[places[number % len(places)]]
         if job_id not in created:
-            create_export(place, BY, job_id, using="api")
+            run_as("api", create_export, place, BY, job_id)
         if number % CLICKED_EVERY == 0 and job_id not in clicked:
             click = Click(tenant_id=place.tenant_id, job_id=job_id, request_id=uuid.uuid5(job_id, ""), requested_by=BY)
-            request_cancellation(click, using="api")
+            run_as("api", request_cancellation, click)
 
 
 def work() -> None:
@@ -48,8 +49,8 @@ def work() -> None:
         queued = ExportJob.objects.using("worker").filter(status=Status.QUEUED).order_by("?")
         for job_id in queued.values_list("id", flat=True)[:50]:
             wake(job_id, "worker")
-        recovery.recover("worker")
-        holds.run_once("worker")
+        run_as("worker", recovery.recover)
+        run_as("worker", holds.run_once)
         time.sleep(0.05)
 
 
@@ -59,7 +60,7 @@ def tell(mail: Mapping[str, Any]) -> None:
     for name, value in mail.items():
         setattr(settings, name, value)
     while True:
-        sending.run("worker")
+        run_as("worker", sending.run)
         time.sleep(0.05)
 
 

@@ -16,7 +16,7 @@ from exports.actions.create_export import Created, create_export
 from exports.models import Client, ClientToken, Destination, ExportJob, Membership, Schedule, Tenant
 from exports.queue.policy import Decision, PolicyHold, policy
 from exports.states import Written
-from tests.support.routing import RoleClient
+from tests.support.routing import RoleClient, run_as
 
 if TYPE_CHECKING:
     from uuid import UUID
@@ -88,14 +88,14 @@ def a_person(*tenants: Tenant, group: str | None = None, **values: Any) -> User:
 
 
 def an_export(destination: Destination, *, job_id: UUID | None = None, created_by: str = "client:crm") -> ExportJob:
-    creation = create_export(destination, created_by, job_id, using="api")
+    creation = run_as("api", create_export, destination, created_by, job_id)
     assert isinstance(creation, Created)
     return creation.job
 
 
 def ask_policy(job: ExportJob) -> Decision:
     """Return what a worker that is woken for this export is told."""
-    return policy().evaluate(ExportJob.objects.db_manager("worker").woken(job.id), "worker")
+    return run_as("worker", policy().evaluate, ExportJob.objects.db_manager("worker").woken(job.id))
 
 
 def find_hold(job: ExportJob) -> str | None:

@@ -16,7 +16,7 @@ from exports.privacy import processing
 from exports.privacy.requests import record_request
 from exports.privacy.suppressions import Subject, find_matches
 from exports.states import Status
-from tests.support.routing import role
+from tests.support.routing import role, run_as
 from tests.support.worker import Waking
 from tests.support.world import World, now
 
@@ -85,4 +85,4 @@ def pass_retention_period() -> None:
         cursor.execute(
             f"UPDATE export_attempt_events {older} WHERE kind = 'Claimed'; UPDATE former_identifiers {older}"
         )
-    remove_expired("retention")
+    run_as("retention", remove_expired)

@@ -7,6 +7,7 @@ from exports.models import ExportJob
 from exports.states import Written
 from reconciliation import recovery
 from reconciliation.managers import Takeovers
+from tests.support.routing import run_as
 
 RUN_ID = "recovery:test"
 CAP = 5
@@ -14,7 +15,7 @@ CAP = 5
 
 def recover() -> SimpleNamespace:
     """Run recovery once; returns its counts."""
-    return SimpleNamespace(**recovery.recover("worker"))
+    return SimpleNamespace(**run_as("worker", recovery.recover))
 
 
 def requeue(job: ExportJob, attempt_id: UUID | None = None) -> Written:

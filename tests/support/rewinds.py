@@ -12,7 +12,7 @@ from django.db.models import F
 from exports.database.rewinds import check_for_rewind
 from exports.models import DatabaseIdentity, DatabaseRewind
 from tests.support.console.pages import fields_of
-from tests.support.routing import RoleClient
+from tests.support.routing import RoleClient, run_as
 
 REVIEW_URL = "/admin/rewind/"
 CONFIRMATIONS = ("cancellations", "privacy_requests", "imports", "contracts", "access", "deltas")
@@ -20,14 +20,14 @@ CONFIRMATIONS = ("cancellations", "privacy_requests", "imports", "contracts", "a
 
 def lose_an_hour() -> None:
     """Put the database an hour behind the high-water mark, without detecting it."""
-    check_for_rewind("worker")
+    run_as("worker", check_for_rewind)
     DatabaseIdentity.objects.update(checked_at=F("checked_at") - timedelta(hours=1))
 
 
 def rewind_database() -> DatabaseRewind:
     """Lose an hour, detect it, and return the open rewind."""
     lose_an_hour()
-    check_for_rewind("worker")
+    run_as("worker", check_for_rewind)
     return DatabaseRewind.objects.get(hold__ended_at=None)
 
 

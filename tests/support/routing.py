@@ -1,11 +1,19 @@
-"""Runs requests under the web process's own database role, whatever role the test itself uses."""
+"""Run application code under the database role that it has in production.
+
+The application uses Django's default connection, which in tests belongs to the schema owner. `role()` replaces that
+connection with the connection of another alias. Threads inherit the role of the thread that starts them. Failpoint
+actions are test code, so they run as the owner.
+"""
 
 from __future__ import annotations
 
+import inspect
+import threading
 import time
 from contextlib import contextmanager
-from contextvars import ContextVar
-from typing import TYPE_CHECKING, Any
+from functools import partial
+from types import GeneratorType
+from typing import TYPE_CHECKING, Any, ParamSpec, TypeVar
 
 from allauth.account.internal.flows.login import (
     _AUTHENTICATION_METHODS_USER_SESSION_KEY as USER_KEY,
@@ -13,36 +21,83 @@ from allauth.account.internal.flows.login import (
 from allauth.account.internal.flows.login import (
     AUTHENTICATION_METHODS_SESSION_KEY,
 )
+from django.db import DEFAULT_DB_ALIAS, connections
+from django.db.models import QuerySet
 from django.test import Client
 
+from exports import failpoints
+
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Callable, Iterator
 
-_ALIAS: ContextVar[str | None] = ContextVar("alias", default=None)
+Params = ParamSpec("Params")
+Result = TypeVar("Result")
+Instance = TypeVar("Instance")
 
-
-class RoleRouter:
-    """Sends every query to the alias of the moment; to the default outside of any."""
-
-    def db_for_read(self, _model: Any, **_: Any) -> str | None:
-        """Return the alias of the moment."""
-        return _ALIAS.get()
-
-    db_for_write = db_for_read
-
-    def allow_relation(self, _one: Any, _other: Any, **_: Any) -> bool:
-        """All aliases are one database."""
-        return True
+OWNER = DEFAULT_DB_ALIAS
+_local = threading.local()
+_start_thread = threading.Thread.start
+_arm_failpoint = failpoints.arm
 
 
 @contextmanager
 def role(alias: str) -> Iterator[None]:
-    """Route this thread's queries to one alias."""
-    token = _ALIAS.set(alias)
+    """Use the connection of `alias` as this thread's default connection. Blocks can be nested."""
+    previous = connections[DEFAULT_DB_ALIAS]
+    previous_alias = _get_active_alias()
+    if previous_alias == OWNER:
+        _local.owner_connection = previous
+    connections[DEFAULT_DB_ALIAS] = _local.owner_connection if alias == OWNER else connections[alias]
+    _local.alias = alias
     try:
         yield
     finally:
-        _ALIAS.reset(token)
+        connections[DEFAULT_DB_ALIAS] = previous
+        _local.alias = previous_alias
+
+
+def run_as(alias: str, function: Callable[Params, Result], /, *args: Params.args, **kwargs: Params.kwargs) -> Result:
+    """Call a function under a role. Raise TypeError for a lazy result, whose queries would run as the owner."""
+    with role(alias):
+        result = function(*args, **kwargs)
+    if isinstance(result, QuerySet | GeneratorType):
+        raise TypeError(f"{function} returns a lazy result. Evaluate it inside `with role({alias!r})`.")
+    return result
+
+
+def bind_role(alias: str, instance: Instance) -> Instance:
+    """Make every public method of an object run under a role, and return the object."""
+    for name, _ in inspect.getmembers(type(instance), inspect.isfunction):
+        if not name.startswith("_"):
+            setattr(instance, name, partial(run_as, alias, getattr(instance, name)))
+    return instance
+
+
+def _get_active_alias() -> str:
+    return getattr(_local, "alias", OWNER)
+
+
+def _start_thread_with_role(thread: threading.Thread) -> None:
+    alias = _get_active_alias()
+    if alias != OWNER:
+        thread.run = partial(_run_thread, alias, thread.run)  # type: ignore[method-assign] # also covers subclasses
+    _start_thread(thread)
+
+
+def _run_thread(alias: str, run: Callable[[], None]) -> None:
+    try:
+        run_as(alias, run)
+    finally:
+        connections[OWNER].close()  # a failpoint action may have opened it
+
+
+def _arm_failpoint_as_owner(name: str, action: Callable[[], None]) -> None:
+    _arm_failpoint(name, partial(run_as, OWNER, action))
+
+
+# Installed on import rather than by a fixture, because child processes and benchmarks need them too.
+threading.Thread.start = _start_thread_with_role  # type: ignore[method-assign,assignment] # threads have no start hook
+failpoints.arm = _arm_failpoint_as_owner
 
 
 def confirm_identity(session: Any, user: Any) -> None:
@@ -53,7 +108,7 @@ def confirm_identity(session: Any, user: Any) -> None:
 
 
 class RoleClient(Client):
-    """Django's test client, with each request served under the role of the web process."""
+    """A test client that serves each request under the web process's database role."""
 
     def __init__(self, alias: str = "api") -> None:
         super().__init__(raise_request_exception=False)

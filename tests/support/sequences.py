@@ -7,10 +7,11 @@ from typing import Any
 
 from config.dev.partner import PartnerAccount
 from exports.models import Destination, ExportJob
-from exports.operations.audit import audit
 from exports.states import BaselineChoice, Status, Written
 from reconciliation.managers import Takeovers
 from reconciliation.polling import visit_destination
+from tests.support.audit import run_audit
+from tests.support.routing import run_as
 from tests.support.stages import attempt_of
 from tests.support.waiting import PATIENCE_SECONDS
 from tests.support.worker import Waking, standing_at
@@ -76,9 +77,9 @@ class Series:
     def poll(self) -> None:
         """Run the partner poll."""
         Destination.objects.update(visited_at=None)
-        visit_destination(self.world.destination.id, "acknowledger")
+        run_as("acknowledger", visit_destination, self.world.destination.id)
 
 
 def find_violations() -> list[str]:
     """Return the violations that the audit reports."""
-    return [str(finding) for finding in audit("auditor") if finding.rule.is_violation]
+    return [str(finding) for finding in run_audit() if finding.rule.is_violation]

@@ -11,7 +11,7 @@ from exports.notifications.sending import send_next
 from exports.notifications.subscribe import subscribe
 from exports.states import FeedKind
 from tests.support.people import a_person
-from tests.support.routing import role
+from tests.support.routing import role, run_as
 from tests.support.servers.tls import make_certificate
 
 USING = "worker"
@@ -35,9 +35,9 @@ def make_due(subscription: Subscription, **values: Any) -> None:
 
 def send_all() -> int:
     """Send until nothing is due; return how many messages were tried."""
-    number_events(USING)
+    run_as(USING, number_events)
     count = 0
-    while send_next(USING):
+    while run_as(USING, send_next):
         count += 1
     return count
 

@@ -12,6 +12,7 @@ from django.db import connections
 from exports import failpoints
 from exports.worker.process import Drain, WorkerProcess
 from exports.worker.runner import run_wake_up
+from tests.support.routing import bind_role, run_as
 from tests.support.waiting import PATIENCE_SECONDS
 
 if TYPE_CHECKING:
@@ -44,13 +45,13 @@ class Waking:
     def worker(self, using: str = "worker") -> WorkerProcess:
         """Return this process's worker on an alias, with its one renewer and watcher."""
         if using not in self._workers:
-            self._workers[using] = WorkerProcess(using)
+            self._workers[using] = WorkerProcess()
         return self._workers[using]
 
     @property
     def drain(self) -> Drain:
         """The way out of the worker on its own alias."""
-        return self.worker().drain
+        return bind_role("worker", self.worker().drain)
 
     def run(self, job: ExportJob, using: str = "worker") -> bool:
         """Take one wake-up as far as it goes, in this thread; whether its message was acknowledged."""
@@ -60,7 +61,7 @@ class Waking:
             message.acknowledge()
             self.message.acknowledge()
 
-        run_wake_up(job.id, acknowledge, self.worker(using))
+        run_as(using, run_wake_up, job.id, acknowledge, self.worker(using))
         return message.acknowledged == 1
 
     def start(self, job: ExportJob, using: str = "worker") -> Future[bool]:

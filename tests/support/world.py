@@ -145,7 +145,7 @@ def agree(
     )
     if destination.active_contract_id is not None:
         old, new = find_contract(destination.active_contract_id), Contract.model_validate(contract.terms)
-        apply_contract_change(destination.id, old, new, baseline, "default")
+        apply_contract_change(destination.id, old, new, baseline)
     destination.active_contract = contract
     destination.save(update_fields=["active_contract"])
     return contract

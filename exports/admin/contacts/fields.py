@@ -89,7 +89,7 @@ class FieldFormView(ConsoleFormView):
     def form_valid(self, form: FieldForm) -> HttpResponse:
         """Save the field. A type change continues on the page of its preview."""
         try:
-            with transaction.atomic(using=ContactField.objects.db):
+            with transaction.atomic():
                 return self._change(self.field, form) if self.field else self._add(form)
         except ContactDataError as error:
             form.add_error("key", str(error))

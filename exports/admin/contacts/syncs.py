@@ -138,7 +138,7 @@ class SyncFormView(SyncMixin, ConsoleFormView):
         """Save the sync. If it may now return different data, start a run that the user maps and previews."""
         if not self.kwargs:
             form.instance.tenant = self.tenant
-        with transaction.atomic(using=DatabaseSync.objects.db):
+        with transaction.atomic():
             sync = form.save()
             audit(self.request, "Saved database sync", sync, f"{sync.host}: {', '.join(form.changed)}")
             if set(form.changed) & {*SERVER_FIELDS, "password", "query", "mode"}:
@@ -168,7 +168,7 @@ class DeleteSyncView(SyncMixin, ConsoleFormView):
 
     def form_valid(self, _form: forms.Form) -> HttpResponse:
         """Cancel an unfinished run and delete the sync."""
-        with transaction.atomic(using=DatabaseSync.objects.db):
+        with transaction.atomic():
             sync = get_object_or_404(DatabaseSync.objects.select_for_update(), id=self.sync.id)
             finish_imports(sync.imports.all(), ImportStatus.CANCELED, detail="The sync was deleted.")
             audit(self.request, "Deleted database sync", sync)

@@ -122,7 +122,7 @@ def plan_view(request: HttpRequest) -> HttpResponseBase:
         messages.warning(request, _("No exports were selected."))
         return HttpResponseRedirect(reverse("admin:exports_exportjob_changelist"))
     user: Any = request.user
-    action = plan(verb, user, job_ids, requested_by=actor_name(user), chosen_by=chosen_by, using=ExportJob.objects.db)
+    action = plan(verb, user, job_ids, requested_by=actor_name(user), chosen_by=chosen_by)
     return HttpResponseRedirect(bulk_url(action.id))
 
 

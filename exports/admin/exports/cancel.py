@@ -65,7 +65,7 @@ def cancel_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
         requested_by=actor_name(request.user),
         reason=form.cleaned_data["reason"] or None,
     )
-    return _answer(request, job, request_cancellation(click, using=ExportJob.objects.db))
+    return _answer(request, job, request_cancellation(click))
 
 
 def _form_page(request: HttpRequest, job: ExportJob, form: CancelForm, *, status: int = 200) -> TemplateResponse:

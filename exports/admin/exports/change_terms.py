@@ -111,7 +111,7 @@ def _change(request: HttpRequest, job: ExportJob, form: TermsForm) -> HttpRespon
         changed_by=actor_name(request.user),
         reason=form.cleaned_data["reason"],
     )
-    match change_terms(edit, using=ExportJob.objects.db):
+    match change_terms(edit):
         case Changed():
             return _changed(request, job.id)
         case NotChanged(now):

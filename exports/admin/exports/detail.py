@@ -87,7 +87,7 @@ def _list_buttons(
         holds = Hold.objects.select_related("destination").filter(id=held.id)
         yield from ((label, url, "primary") for label, url in end_links(request, holds))
     verbs = find_actions(request, job)
-    if "replace" in verbs and (history.replacement is not None or find_refusal(job, ExportJob.objects.db)):
+    if "replace" in verbs and (history.replacement is not None or find_refusal(job)):
         verbs.pop("replace", None)
     if job.status == Status.COMPLETED and state.badge is not DISPUTED:
         verbs.pop("set_aside", None)

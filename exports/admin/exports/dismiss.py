@@ -23,11 +23,11 @@ class DismissForm(ActionForm):
 @require_http_methods(["GET", "HEAD", "POST"])
 def dismiss_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
     """Dismiss the export or, if it is dismissed, undo that."""
-    undo = is_set_aside(job.id, ExportJob.objects.db)
+    undo = is_set_aside(job.id)
     form = DismissForm(posted_data(request))
     if request.method == "POST" and form.is_valid():
         who, reason = actor_name(request.user), form.cleaned_data["reason"]
-        if set_aside(job.id, recorded_by=who, reason=reason, undo="undo" in request.POST, using=ExportJob.objects.db):
+        if set_aside(job.id, recorded_by=who, reason=reason, undo="undo" in request.POST):
             messages.success(request, _("The dismissal was undone.") if undo else _("Dismissed."))
         return HttpResponseRedirect(export_url(job.id))
     effects = [

@@ -41,7 +41,7 @@ TITLE = gettext_lazy("Replace this export")
 @require_http_methods(["GET", "HEAD", "POST"])
 def replace_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
     """Show the form, or create the replacement. A replacement is resolved to its original."""
-    original = action.original_of(job.tenant_id, job.id, ExportJob.objects.db)
+    original = action.original_of(job.tenant_id, job.id)
     assert original is not None, "an export that was found has an original"  # noqa: S101 - a foreign key holds it
     history = load_history(original)
     # The ID changes with each replacement, so that a failed one can be followed by another.
@@ -71,7 +71,7 @@ def _replace(request: HttpRequest, job: ExportJob, form: ReplaceForm) -> HttpRes
         job_id=form.cleaned_data["request_id"],
         from_console=True,
     )
-    match action.create_replacement(replacement, using=ExportJob.objects.db):
+    match action.create_replacement(replacement):
         case Created(created) | Repeated(created):
             messages.success(request, _("The replacement was created."))
             return HttpResponseRedirect(export_url(created.id))
@@ -113,7 +113,7 @@ def _find_obstacle(request: HttpRequest, original: History) -> Notice | None:
         return _describe_not_replaceable(original.job)
     if original.replacement is not None:
         return _describe_existing(request, original.replacement.id)
-    reason = action.find_refusal(original.job, ExportJob.objects.db)
+    reason = action.find_refusal(original.job)
     return _describe_refusal(request, original.job, reason) if reason else None
 
 
@@ -158,7 +158,7 @@ def agreement_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
             recorded_by=actor_name(request.user),
             **form.cleaned_data,
         )
-        match record_agreement(agreement, using=ExportJob.objects.db):
+        match record_agreement(agreement):
             case AgreementRecorded(ref):
                 messages.success(request, _("The agreement was recorded and is selected below."))
                 return HttpResponseRedirect(f"{export_url(job.id, 'replace')}?{urlencode({'agreement': ref})}")

@@ -120,7 +120,7 @@ class ReplaceForm(ActionForm):
 
 def build_form(data: QueryDict | None, original: History, request_id: UUID, agreement: str = "") -> ReplaceForm:
     """Return the form for replacing one original export."""
-    is_unsent = is_proven_unsent([original.job.id], ExportJob.objects.db)
+    is_unsent = is_proven_unsent([original.job.id])
     known = {} if is_unsent else _find_known_answers(original)
     initial = {"request_id": request_id, "agreement": agreement}
     return ReplaceForm(data, original=original.job, is_unsent=is_unsent, known=known, initial=initial)
@@ -150,7 +150,7 @@ def build_bulk_form(data: QueryDict | None, action: BulkAction) -> ReplaceForm:
     partners = list(jobs.values("tenant_id", "destination_id").distinct()[:2])
     has_unknown = jobs.filter(status=Status.OUTCOME_UNKNOWN).exists()
     failed = jobs.filter(status=Status.FAILED).values_list(Coalesce("replaces_job_id", "id"), flat=True)
-    is_unsent = not has_unknown and is_proven_unsent(list(failed), jobs.db)
+    is_unsent = not has_unknown and is_proven_unsent(list(failed))
     stand_in = ExportJob(
         status=Status.OUTCOME_UNKNOWN if has_unknown else Status.FAILED, **partners[0] if len(partners) == 1 else {}
     )

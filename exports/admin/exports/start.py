@@ -132,7 +132,6 @@ class StartExportView(SelectionFormView):
             selection=form.selection,
             not_before=not_before,
             from_console=True,
-            using=ExportJob.objects.db,
         )
         match result:
             case creation.Created(job) | creation.Repeated(job):
@@ -149,7 +148,7 @@ class StartExportView(SelectionFormView):
 @require_safe
 def again_view(request: HttpRequest, job: ExportJob) -> HttpResponse:
     """Continue to a new export, after offering a replacement if the partner may lack this export's file."""
-    original = original_of(job.tenant_id, job.id, ExportJob.objects.db)
+    original = original_of(job.tenant_id, job.id)
     if original is None or not REPLACE.is_offered(original):
         return redirect(repeat_url(job))
     notes = [_("A new export is a separate delivery. If the original file arrived, the partner has both.")]

@@ -147,7 +147,7 @@ class IssueSecretView(BaseWebhookView):
 
     def form_valid(self, form: forms.Form) -> HttpResponse:  # noqa: ARG002 - the framework's signature
         """Issue the secret."""
-        secret = issue_secret(self.webhook, Subscription.objects.db)
+        secret = issue_secret(self.webhook)
         audit(self.request, "Issued signing secret", self.webhook)
         return render_page(
             self.request,
@@ -177,7 +177,7 @@ class RedeliverView(BaseWebhookView):
 
     def form_valid(self, form: forms.Form) -> HttpResponse:  # noqa: ARG002 - the framework's signature
         """Queue the event."""
-        send_again(self.webhook, self.event, Subscription.objects.db)
+        send_again(self.webhook, self.event)
         audit(self.request, "Redelivered event", self.webhook, f"Event {self.event.number}.")
         messages.success(self.request, _("The event is queued for delivery."))
         return redirect(self.get_cancel_url())

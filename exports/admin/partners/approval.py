@@ -194,7 +194,6 @@ class VersionView(PartnerMixin, ConsoleFormView):
             reason=form.cleaned_data["reason"],
             baseline=BaselineChoice(baseline) if baseline else None,
             allow_same_person=self.destination.tenant.allows_self_approval,
-            using=DestinationContract.objects.db,
         )
         if result is not ContractAnswer.RECORDED:
             return self._refuse(Notice("amber", _REFUSALS[result]))

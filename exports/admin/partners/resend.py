@@ -13,7 +13,6 @@ from exports.admin.partners.base import PartnerMixin, destination_url
 from exports.admin.views import ConsoleFormView
 from exports.contracts.versions import find_contract
 from exports.files.baseline import resend_all
-from exports.models import Destination
 
 
 class ResendForm(ActionForm):
@@ -47,9 +46,8 @@ class ResendView(PartnerMixin, ConsoleFormView):
         if contract is None or not contract.only_changes:
             form.add_error(None, "This partner does not receive deltas, so every export contains all contacts.")
             return self.form_invalid(form)
-        using = Destination.objects.db
-        with transaction.atomic(using=using):
-            resend_all(self.destination.id, using)
+        with transaction.atomic():
+            resend_all(self.destination.id)
             audit(self.request, "Requested resend of all contacts", self.destination, form.cleaned_data["reason"])
         messages.success(self.request, "The next export to this partner will contain all contacts.")
         return redirect(destination_url(self.destination))

@@ -43,7 +43,7 @@ class AddScheduleView(SelectionFormView):
 
     def form_valid(self, form: ScheduleForm) -> HttpResponse:
         """Save the schedule and show its upcoming runs."""
-        with transaction.atomic(using=Schedule.objects.db):
+        with transaction.atomic():
             if form.selection is not None:
                 save_selection(form.selection)
             schedule = self.save(form)

@@ -224,7 +224,7 @@ def _hold(request: HttpRequest, subject: _Subject) -> HttpResponseBase:
             reason=form.cleaned_data["reason"],
             **subject.scope,
         )
-        match open_hold(pause, using=Hold.objects.db):
+        match open_hold(pause):
             case HoldOpened():
                 messages.success(request, _("Done: {}.").format(subject.title))
                 return HttpResponseRedirect(subject.address)
@@ -298,7 +298,7 @@ def end_view(request: HttpRequest, hold_id: UUID) -> HttpResponseBase:
 
 def _end(request: HttpRequest, hold: Hold, form: EndForm, title: str) -> HttpResponseBase:
     ending = Ending(hold_id=hold.id, ended_by=actor_name(request.user), reason=form.cleaned_data["reason"])
-    match end_hold(ending, using=Hold.objects.db):
+    match end_hold(ending):
         case HoldEnded():
             messages.success(request, _("The hold has ended."))
             return HttpResponseRedirect(_held_page(hold))

@@ -105,7 +105,7 @@ class AddClientView(ConsoleFormView):
 
     def form_valid(self, form: ClientForm) -> HttpResponse:
         """Save the client."""
-        with transaction.atomic(using=Client.objects.db):
+        with transaction.atomic():
             client = form.save()
             audit_client(self.request, "Created API client", client, _describe(client))
         return redirect("admin:exports_client_issue", client.id)
@@ -152,7 +152,7 @@ class ClientView(BaseClientView):
     def form_valid(self, form: ClientForm) -> HttpResponse:
         """Save the client, effective from its next request."""
         tenants = form.cleaned_data["tenants"]
-        with transaction.atomic(using=Client.objects.db):
+        with transaction.atomic():
             for tenant in self.client.tenants.exclude(id__in=tenants):
                 audit(self.request, "Removed API client from tenant", self.client, tenant_id=tenant.id)
             if self._gains_access(form) and self.client.tokens.exists():
@@ -222,7 +222,7 @@ class IssueTokenView(BaseClientView):
             form.add_error("may_replace", _("You are not a replacement approver. An approver must issue this token."))
             return self.form_invalid(form)
         days = form.cleaned_data["days"]
-        with transaction.atomic(using=Client.objects.db):
+        with transaction.atomic():
             token = ClientToken.issue(self.client, timedelta(days=days), form.cleaned_data["request_id"], approver)
             if token is None:
                 return self._render_duplicate()
@@ -267,7 +267,7 @@ class RevokeTokenView(BaseClientView):
 
     def form_valid(self, form: forms.Form) -> HttpResponse:  # noqa: ARG002 - the framework's signature
         """Delete the token."""
-        with transaction.atomic(using=Client.objects.db):
+        with transaction.atomic():
             self.token.delete()
             audit_client(self.request, "Revoked token", self.client, str(self.token))
         messages.success(self.request, _("Revoked token {}").format(self.token))

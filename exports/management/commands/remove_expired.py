@@ -5,8 +5,6 @@ from __future__ import annotations
 import logging
 from typing import Any, Final
 
-from django.db import DEFAULT_DB_ALIAS
-
 from exports.operations.pruning import prune
 from exports.periodic import PeriodicCommand
 from exports.sql import execute
@@ -26,9 +24,9 @@ class Command(PeriodicCommand):
         self.repeat(lambda: remove_expired() | prune(), EVERY_SECONDS, once=once)
 
 
-def remove_expired(using: str = DEFAULT_DB_ALIAS) -> dict[str, int]:
+def remove_expired() -> dict[str, int]:
     """Delete what has expired; return how many lists of contacts and records of evidence that was."""
-    ((lists, evidence),) = execute("SELECT * FROM exports_remove_expired()", using, {}, prepare=False)
+    ((lists, evidence),) = execute("SELECT * FROM exports_remove_expired()", {}, prepare=False)
     removed = {"lists": lists, "evidence": evidence}
     logger.info("expired_removed", extra=removed)
     return removed

@@ -9,7 +9,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from django.db import connections, transaction
+from django.db import connection, transaction
 
 HEADER = re.compile(r"Promise:\s+(?P<promise>I\d+)\s+(?P<kind>Violation|Notice):\s+(?P<words>.+)")
 RULE_SECONDS = 600
@@ -57,11 +57,11 @@ RULES = sorted(
 """Every rule, in the order of the promises."""
 
 
-def audit(using: str = "default", rules: Sequence[Rule] = RULES) -> Iterator[Finding]:
+def audit(rules: Sequence[Rule] = RULES) -> Iterator[Finding]:
     """Yield what the rules find, each in a snapshot of its own; one that exceeds its bound is an OperationalError."""
     for rule in rules:
-        with transaction.atomic(using=using), connections[using].chunked_cursor() as cursor:
-            with connections[using].cursor() as settings:
+        with transaction.atomic(), connection.chunked_cursor() as cursor:
+            with connection.cursor() as settings:
                 # Every row is wanted: a plan made for the first few would look up the rest one by one.
                 settings.execute(
                     "SET TRANSACTION READ ONLY; SET LOCAL cursor_tuple_fraction = 1;"

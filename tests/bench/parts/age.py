@@ -20,7 +20,7 @@ from tests.bench.datasets import CONTRACT, DESTINATION, LARGE_TENANT, copy_of, j
 from tests.bench.places import BY
 from tests.bench.results import Figure, format_rounds
 from tests.support.people import a_person
-from tests.support.routing import RoleClient, role
+from tests.support.routing import RoleClient, role, run_as
 
 FEW = 10_000
 ROUNDS = 5
@@ -49,7 +49,7 @@ class Aged:
         click = Click(
             tenant_id=LARGE_TENANT, job_id=self.create(), request_id=uuid.uuid4(), requested_by=BY, reason=None
         )
-        assert isinstance(request_cancellation(click, using=self.api), Recorded)
+        assert isinstance(run_as(self.api, request_cancellation, click), Recorded)
 
     def create(self) -> uuid.UUID:
         """Create an export."""
@@ -67,7 +67,7 @@ class Aged:
 
 def run(bench: Bench) -> Iterator[Figure]:
     """Yield each act's time in the large table as a multiple of that in the small one."""
-    routed = override_settings(DATABASE_ROUTERS=["tests.support.routing.RoleRouter"], ALLOWED_HOSTS=["testserver"])
+    routed = override_settings(ALLOWED_HOSTS=["testserver"])
     admin.autodiscover()  # this process began as a worker, which has no console
     large_set, small_set = jobs(bench, bench.sizes.finished_jobs), jobs(bench, FEW)
     with copy_of(bench, small_set) as small, copy_of(bench, large_set) as large, routed:

@@ -25,6 +25,7 @@ from tests.bench.programs import Child, find_postgres_client, get_login, run_chi
 from tests.bench.programs import run as run_program
 from tests.bench.results import Figure, format_rounds
 from tests.support.contracts import make_contract
+from tests.support.routing import run_as
 
 ROUNDS = 5
 MUST = 0.9
@@ -85,7 +86,7 @@ def _copy(bench: Bench, program: str, url: str, copy: str) -> float:
 def compose_statements(orders: Iterator[str]) -> Iterator[object]:
     """Yield the COPY statement for each tenant's rows, on one line and without contact numbers."""
     for order in orders:
-        query = ContactQuery.load(uuid.UUID(order.strip()), make_contract(), using="worker")
+        query = run_as("worker", ContactQuery.load, uuid.UUID(order.strip()), make_contract())
         yield compose_copy(query.select_ordered(query.cells()), query.contract).as_string().replace("\n", " ")
 
 
@@ -93,8 +94,8 @@ def build_files(orders: Iterator[str]) -> Iterator[object]:
     """Build a file for each tenant told; yield seconds and peak memory (a measuring process)."""
     for order in orders:
         began = time.monotonic()
-        file = build(
-            uuid.uuid4(), uuid.uuid4(), uuid.UUID(order.strip()), make_contract(), StopSignal(), using="worker"
+        file = run_as(
+            "worker", build, uuid.uuid4(), uuid.uuid4(), uuid.UUID(order.strip()), make_contract(), StopSignal()
         )
         seconds = time.monotonic() - began
         file.delete()
@@ -112,7 +113,9 @@ def compare_formats(orders: Iterator[str]) -> Iterator[object]:
         for columns in (formatted, ["phone", "birthday"]):
             contract = make_contract(columns=[*common, *columns])
             began = time.monotonic()
-            build(uuid.uuid4(), uuid.uuid4(), uuid.UUID(order.strip()), contract, StopSignal(), using="worker").delete()
+            run_as(
+                "worker", build, uuid.uuid4(), uuid.uuid4(), uuid.UUID(order.strip()), contract, StopSignal()
+            ).delete()
             seconds.append(time.monotonic() - began)
         yield seconds[0] / seconds[1]
 
@@ -127,15 +130,15 @@ def list_contacts(orders: Iterator[str]) -> Iterator[object]:
     for order in orders:
         tenant, attempt = uuid.UUID(order.strip()), uuid.uuid4()
         began = time.monotonic()
-        file = build(uuid.uuid4(), attempt, tenant, make_contract(), StopSignal(), using="worker")
+        file = run_as("worker", build, uuid.uuid4(), attempt, tenant, make_contract(), StopSignal())
         noted = time.monotonic()
         file.delete()
         began_storing = time.monotonic()
         for piece in split(file.contacts):
-            record_recipients(tenant, attempt, 0, piece, "worker")
+            run_as("worker", record_recipients, tenant, attempt, 0, piece)
         stored = time.monotonic()
         with plainly[0], plainly[1]:
-            build(uuid.uuid4(), uuid.uuid4(), tenant, make_contract(), StopSignal(), using="worker").delete()
+            run_as("worker", build, uuid.uuid4(), uuid.uuid4(), tenant, make_contract(), StopSignal()).delete()
         plain = time.monotonic() - stored
         kept = ExportedContacts.objects.using("worker").filter(attempt_id=attempt)
         size = kept.aggregate(size=Sum(Func("members", function="pg_column_size", output_field=IntegerField())))["size"]

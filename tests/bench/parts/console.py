@@ -30,7 +30,7 @@ from tests.support.console.query_plans import Question, questions, read_whole
 from tests.support.contracts import make_contract
 from tests.support.factories import ContactFactory
 from tests.support.people import a_caller, a_person
-from tests.support.routing import RoleClient, role
+from tests.support.routing import RoleClient, role, run_as
 
 MUST_MS = 300.0
 CLOSED = 400
@@ -62,7 +62,7 @@ def run(bench: Bench) -> Iterator[Figure]:
     kept = datasets.kept(bench, f"bench_console_{jobs}", lambda _, owner: fill(owner, jobs))
     with datasets.copy_of(bench, kept) as database:
         alias = bench.alias("console", "api", database)
-        routed = override_settings(DATABASE_ROUTERS=["tests.support.routing.RoleRouter"], ALLOWED_HOSTS=["testserver"])
+        routed = override_settings(ALLOWED_HOSTS=["testserver"])
         with _lead_reconciliation_to(bench, database), routed:
             opened = [(who, each) for who, slug in PEOPLE.items() for each in _open_pages(alias, slug)]
             whole = read_whole([question for _, each in opened for question in each.queries])
@@ -101,7 +101,7 @@ def _open_pages(alias: str, slug: str | None) -> list[Opened]:
         ContactFactory.create(tenant=tenant, external_id=f"C-{tenant.slug}")
         destination = Destination.objects.filter(tenant=tenant).order_by("name")[0]
         values: dict[str, Any] = {"expected_version": 1, "reason": "agreed by mail", "proposed_by": "user:ann"}
-        propose_contract(destination, make_contract(folder="/new"), **values, using=alias)
+        run_as(alias, propose_contract, destination, make_contract(folder="/new"), **values)
         pages = pages_of(tenant)
         browser.force_login(person)
     startup.freeze_gc()  # as the web process does

@@ -18,6 +18,7 @@ from tests.bench.deliveries import claim
 from tests.bench.places import BenchDestination, make_place
 from tests.bench.results import Figure, format_rounds
 from tests.support.contracts import make_contract
+from tests.support.routing import run_as
 
 DELTAS = 100
 ROUNDS = 5
@@ -57,7 +58,7 @@ def run(bench: Bench) -> Iterator[Figure]:
 
 def _time_full_build(place: BenchDestination) -> float:
     began = time.monotonic()
-    file = build(uuid.uuid4(), uuid.uuid4(), place.tenant_id, make_contract(), StopSignal(), using="worker")
+    file = run_as("worker", build, uuid.uuid4(), uuid.uuid4(), place.tenant_id, make_contract(), StopSignal())
     seconds = time.monotonic() - began
     file.delete()
     return seconds
@@ -69,7 +70,7 @@ def _time_delta(place: BenchDestination, expected_rows: int) -> float:
     writes = claim(place, job)
     ExportJob.objects.db_manager("worker").renew_lease(job_id=job.id, attempt_id=writes.attempt_id, lease_seconds=3_600)
     began = time.monotonic()
-    file = build(job.id, writes.attempt_id, place.tenant_id, place.contract, StopSignal(), using="worker")
+    file = run_as("worker", build, job.id, writes.attempt_id, place.tenant_id, place.contract, StopSignal())
     seconds = time.monotonic() - began
     file.delete()
     assert file.rows == expected_rows

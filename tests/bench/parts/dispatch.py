@@ -15,6 +15,7 @@ from exports.conf import get_settings
 from exports.queue import broker, dispatcher
 from tests.bench.bench import Bench
 from tests.bench.results import Figure, format_rounds
+from tests.support.routing import run_as
 
 ROWS = 5_000
 ROUNDS = 5
@@ -45,7 +46,7 @@ def _measure_dispatcher(bench: Bench) -> float:
     with bench.session() as owner:
         owner.execute(FILL, [ROWS])
     began, published = time.monotonic(), 0
-    while (done := dispatcher.run_once(get_settings().dispatch_batch, "dispatcher").published) > 0:
+    while (done := run_as("dispatcher", dispatcher.run_once, get_settings().dispatch_batch).published) > 0:
         published += done
     assert published == ROWS
     return time.monotonic() - began

@@ -32,7 +32,6 @@ DAYS = 3
 SAMPLED_CONTACTS = 20
 SAMPLED_PHONES = 10_000
 COLUMNS = (*EXPORTED[:-2], {"field": "phone", "format": "e164"}, {"field": "birthday", "format": "dd.mm.yyyy"})
-ROUTERS = ["tests.support.routing.RoleRouter"]
 
 
 def run(bench: Bench) -> Iterator[Figure]:
@@ -98,7 +97,7 @@ def _upload(tenant_id: uuid.UUID, path: Path) -> None:
 def run_imports(orders: Iterator[str]) -> Iterator[object]:
     """Run the queued imports for each order, in a child process. Yield the seconds and the peak memory in MiB."""
     for _ in orders:
-        with override_settings(DATABASE_ROUTERS=ROUTERS), role("api"):
+        with role("api"):
             seconds = _time(run_queued_imports)
         status = Path("/proc/self/status").read_text(encoding="ascii")
         yield f"{seconds} {int(status.partition('VmHWM:')[2].split()[0]) / 1024}"
@@ -136,7 +135,7 @@ def _deliver_both_ways(bench: Bench, place: BenchDestination, partner: TestPartn
 def _measure_pages(tenant: Tenant, count: int) -> Iterator[Figure]:
     ids = [f"C-{number:08}" for number in range(0, count, count // SAMPLED_CONTACTS)]
     searches, pages = [], []
-    with override_settings(DATABASE_ROUTERS=ROUTERS, ALLOWED_HOSTS=["testserver"]):
+    with override_settings(ALLOWED_HOSTS=["testserver"]):
         browser = one_of("Contact managers", tenant)
         assert browser.get("/admin/contacts/").status_code == 200
 

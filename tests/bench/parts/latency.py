@@ -15,6 +15,7 @@ from tests.bench.flow import create_in_background, create_steadily, measure_wait
 from tests.bench.places import BenchDestination, make_place, run_partner
 from tests.bench.programs import run_child
 from tests.bench.results import Figure, percentile
+from tests.support.routing import run_as
 
 IDLE_A_SECOND, IDLE_SECONDS = 4.0, 25.0
 BUSY_A_SECOND, BUSY_SECONDS = 50.0, 20.0
@@ -80,5 +81,5 @@ def dispatch_when_notified(_orders: Iterator[str]) -> Iterator[object]:
     """Run the dispatcher, woken by NOTIFY before its poll is due, until SIGTERM (a measuring process)."""
     stopped = _Notified()
     signal.signal(signal.SIGTERM, lambda *_: stopped.set())
-    dispatcher.run(stopped, "dispatcher")
+    run_as("dispatcher", dispatcher.run, stopped)
     yield "stopped"

@@ -12,6 +12,7 @@ from tests.bench.deliveries import claim
 from tests.bench.places import BY, BenchDestination, make_place
 from tests.bench.programs import run_child
 from tests.bench.results import Figure, format_rounds, percentile
+from tests.support.routing import run_as
 
 CLAIMS = 300
 A_SECOND = 100.0
@@ -60,7 +61,7 @@ def cancel_exports(orders: Iterator[str], contract_id: str) -> Iterator[object]:
                 click = Click(
                     tenant_id=job.tenant_id, job_id=job.id, request_id=uuid.uuid4(), requested_by=BY, reason=None
                 )
-                assert isinstance(request_cancellation(click, using="api"), Recorded)
+                assert isinstance(run_as("api", request_cancellation, click), Recorded)
                 count[0] += 1
 
         thread = threading.Thread(target=cancel)

@@ -13,6 +13,7 @@ from reconciliation import recovery
 from tests.bench.bench import Bench
 from tests.bench.datasets import copy_of, jobs
 from tests.bench.results import Figure, format_rounds
+from tests.support.routing import run_as
 
 FEW = 10_000
 BATCH = 500
@@ -48,7 +49,7 @@ def _sweep(using: str, budget_seconds: float = 0) -> tuple[int, float]:
     """Sweep one batch, or for so long; return exports and seconds, the connection made before."""
     connections[using].ensure_connection()
     began = time.monotonic()
-    done = sweeper.run_once(get_settings().sweep_batch, time_budget_seconds=budget_seconds, using=using)
+    done = run_as(using, sweeper.run_once, get_settings().sweep_batch, time_budget_seconds=budget_seconds)
     return done.woken, time.monotonic() - began
 
 
@@ -57,5 +58,5 @@ def _recover(using: str, most: int = BATCH) -> tuple[int, float]:
     connections[using].ensure_connection()
     began = time.monotonic()
     with mock.patch.object(recovery, "MOST_ATTEMPTS", most):
-        done = recovery.recover(using)
+        done = run_as(using, recovery.recover)
     return done["requeued"], time.monotonic() - began

@@ -75,7 +75,7 @@ def others() -> list[str]:
     """Return the pages that are about no single table, and what is shown where nothing is."""
     user, jobs = User.objects.get(username="root"), list(ExportJob.objects.values_list("id", flat=True))
     planned, asked, done = (
-        bulk_action.plan(verb, user, jobs, requested_by="user:root", chosen_by=None, using="default")
+        bulk_action.plan(verb, user, jobs, requested_by="user:root", chosen_by=None)
         for verb in ("cancel", "replace", "cancel")
     )
     bulk_action.confirm(done, "the wrong list")

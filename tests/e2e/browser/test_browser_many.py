@@ -11,6 +11,7 @@ from exports.states import Status
 from tests.support import decisions, stages
 from tests.support.browser.window import Visitor
 from tests.support.people import a_person
+from tests.support.routing import run_as
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
 
@@ -62,7 +63,7 @@ def test_unknown_outcomes_are_settled_with_the_partners_list(
     page.get_by_label("that the partner names as delivered").check()
     page.get_by_role("button", name="Record it").click()
     page.get_by_text("2 of 3 exports are still to do.").wait_for()
-    while bulk_action.run_batch("api"):
+    while run_as("api", bulk_action.run_batch):
         pass
 
     page.reload()

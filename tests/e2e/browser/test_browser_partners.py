@@ -22,6 +22,7 @@ from tests.support.browser.contract_editor import set_up_partner
 from tests.support.browser.window import Visitor
 from tests.support.factories import ContactFactory, ContactFieldFactory
 from tests.support.people import a_person
+from tests.support.routing import run_as
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
 
@@ -79,7 +80,7 @@ def test_two_people_come_from_an_empty_console_to_the_first_delivered_export(
     page.get_by_text("The connection is being tested.").wait_for()
     ann.shoot("partner-testing")
     destination = Destination.objects.get()
-    work(partial(visit_destination, destination.id, "acknowledger"))
+    work(partial(run_as, "acknowledger", visit_destination, destination.id))
     page.get_by_text("Ask a second person to approve this version.").wait_for()
     ann.inspect("partner-tested")
 
@@ -103,7 +104,7 @@ def test_two_people_come_from_an_empty_console_to_the_first_delivered_export(
     page.get_by_role("button", name="Send now").click()
     page.get_by_text("It starts as soon as a worker is free.").wait_for()
     job = ExportJob.objects.get()
-    work(lambda: run_wake_up(job.id, lambda: None, WorkerProcess("worker")))
+    work(lambda: run_as("worker", run_wake_up, job.id, lambda: None, WorkerProcess()))
     page.get_by_text("Delivered.").first.wait_for()
     (file,) = partner.directory.iterdir()
     assert file.name == f"contacts-{job.delivery_key}.csv"

@@ -33,10 +33,10 @@ def answer_before_the_commit(patch: pytest.MonkeyPatch, _: Path) -> None:
     """Say what a click on cancel came to although its commit is still to come, and then fails."""
 
     @contextmanager
-    def atomic(using: str, **_: Any) -> Iterator[None]:
-        with transaction.atomic(using=using):
+    def atomic(**_: Any) -> Iterator[None]:
+        with transaction.atomic():
             yield
-            transaction.set_rollback(True, using=using)
+            transaction.set_rollback(True)
 
     patch.setattr(action, "transaction", SimpleNamespace(atomic=atomic))
 
@@ -49,9 +49,9 @@ def read_an_old_copy(patch: pytest.MonkeyPatch, _: Path) -> None:
 def publish_what_is_cancelled(patch: pytest.MonkeyPatch, inbox: Path) -> None:
     """Let the partner have the file of an export that somebody cancels at that moment."""
 
-    def publish(click: action.Click, using: str) -> Any:
+    def publish(click: action.Click) -> Any:
         (inbox / f"contacts-{now_of(click.job_id).delivery_key}.csv").touch()
-        return action.request_cancellation(click, using=using)
+        return action.request_cancellation(click)
 
     patch.setattr(exports, "request_cancellation", publish)
 

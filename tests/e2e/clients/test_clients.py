@@ -14,7 +14,7 @@ from django.db import connections
 from config.dev.partner import PartnerAccount
 from config.dev.stack import Stack
 from exports.models import ClientVerb
-from exports.operations.audit import audit
+from tests.support.audit import run_audit
 from tests.support.clients.checker import NO_ANSWER, find_contradictions
 from tests.support.clients.deployment import deployed
 from tests.support.clients.http import Client, Line, ask_api, ask_console
@@ -77,4 +77,4 @@ def test_no_answer_contradicts_another_the_database_or_the_partner(
     assert find_contradictions(answers, snapshot) == []
     assert sum(answer.said != NO_ANSWER for answer in answers) > count
     connections["auditor"].close()
-    assert [str(finding) for finding in audit("auditor") if finding.rule.is_violation] == []
+    assert [str(finding) for finding in run_audit() if finding.rule.is_violation] == []

@@ -24,6 +24,7 @@ from tests.support.docs.pages import block_with
 from tests.support.people import an_export, ask_policy
 from tests.support.plugins.fixtures import spool, waking, world
 from tests.support.processes import worker_environment
+from tests.support.routing import run_as
 from tests.support.world import now
 
 if TYPE_CHECKING:
@@ -81,7 +82,7 @@ print(propose(tenant, "agency", secret, "{ANN}", **{terms!r}).id)""",
     proposed = DestinationContract.objects.get(id=printed)
     job = an_export(proposed.destination)
 
-    visit_destination(proposed.destination_id, "acknowledger")
+    run_as("acknowledger", visit_destination, proposed.destination_id)
     assert confirm(proposed, ANN) is ContractAnswer.SAME_PERSON
     assert confirm(proposed, BOB) is ContractAnswer.RECORDED
     waking.run(job)

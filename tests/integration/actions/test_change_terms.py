@@ -29,6 +29,7 @@ from exports.states import Claim, Status
 from tests.support.cancellation import a_click, submit
 from tests.support.database.sessions import Background, run, session, wait_until_blocked_by
 from tests.support.people import replacement_of
+from tests.support.routing import run_as
 from tests.support.stages import (
     ALIASES,
     Place,
@@ -80,7 +81,7 @@ def an_edit(job: ExportJob, to: Place, **values: Any) -> TermsEdit:
 
 
 def submit_edit(edit: TermsEdit) -> TermsAnswer:
-    return change_terms(edit, using="api")
+    return run_as("api", change_terms, edit)
 
 
 def claim_version(job: ExportJob, place: Place, version: int) -> Claim:

@@ -234,8 +234,8 @@ def test_a_row_that_changed_under_its_lock_is_critical_and_nothing_is_recorded(
     job = queued(place) if status == "Queued" else running(place)
     lock = action._lock
 
-    def lock_that_does_not_hold(click: action.Click, using: str) -> ExportJob | None:
-        found = lock(click, using)
+    def lock_that_does_not_hold(click: action.Click) -> ExportJob | None:
+        found = lock(click)
         # Inside the same transaction, so that the lock is passed: what a lock that failed would let happen.
         other = "Rejected" if status == "Queued" else "Failed', failure_reason = 'BuildFailed"
         with connections["default"].cursor() as cursor:
@@ -244,7 +244,7 @@ def test_a_row_that_changed_under_its_lock_is_critical_and_nothing_is_recorded(
 
     monkeypatch.setattr(action, "_lock", lock_that_does_not_hold)
     with pytest.raises(ChangedUnderLock), caplog.at_level(logging.CRITICAL):
-        action.request_cancellation(a_click(job), using="default")
+        action.request_cancellation(a_click(job))
 
     assert CancellationRequest.objects.count() == 0
     assert now(job.id).status == status

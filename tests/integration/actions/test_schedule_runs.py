@@ -14,6 +14,7 @@ from exports.actions.run_schedules import decide, run
 from exports.models import ExportJob, FeedEvent, OutboxMessage, RunOutcome, Schedule, ScheduleRun
 from tests.support.attempts import cancel
 from tests.support.people import a_destination, a_schedule, a_tenant
+from tests.support.routing import run_as
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 
@@ -41,7 +42,7 @@ def test_many_workers_at_once_make_one_export() -> None:
 
     def work(_number: int) -> None:
         try:
-            run("api")
+            run_as("api", run)
         finally:
             connections.close_all()
 
@@ -58,11 +59,11 @@ def test_many_workers_at_once_make_one_export() -> None:
 
 def test_a_clock_that_was_set_back_makes_no_second_export() -> None:
     schedule = schedule_one()
-    run("api")
+    run_as("api", run)
     Schedule.objects.update(next_run_at=new_year())  # what somebody who changes it by that clock writes
     cancel(ExportJob.objects.get())
 
-    run("api")
+    run_as("api", run)
 
     assert ExportJob.objects.count() == 1
     assert outcomes(schedule) == [STARTED]
@@ -70,7 +71,7 @@ def test_a_clock_that_was_set_back_makes_no_second_export() -> None:
 
 def test_of_missed_runs_the_latest_is_made_up_and_the_others_are_listed() -> None:
     schedule = schedule_one(next_run_at=new_year(3))
-    run("api")
+    run_as("api", run)
     assert outcomes(schedule) == [MISSED, MISSED, MISSED, STARTED]
     told = FeedEvent.objects.filter(destination=schedule.destination)
     assert set(told.values_list("kind", "detail")) == {
@@ -81,29 +82,29 @@ def test_of_missed_runs_the_latest_is_made_up_and_the_others_are_listed() -> Non
 
 def test_a_missed_run_is_not_made_up_after_its_window() -> None:
     schedule = schedule_one(window_hours=0)
-    run("api")
+    run_as("api", run)
     assert outcomes(schedule) == [MISSED]
     assert not ExportJob.objects.exists()
 
 
 def test_a_run_is_skipped_while_the_export_before_it_has_not_ended() -> None:
     schedule = schedule_one()
-    run("api")
+    run_as("api", run)
     let_another_be_due()
-    run("api")
+    run_as("api", run)
     assert outcomes(schedule) == [STARTED, SKIPPED]
     assert ExportJob.objects.count() == 1
 
 
 def test_a_run_that_waits_starts_when_the_export_before_it_has_ended() -> None:
     schedule = schedule_one(waits=True)
-    run("api")
+    run_as("api", run)
     let_another_be_due()
-    run("api")
+    run_as("api", run)
     assert outcomes(schedule) == [STARTED]
 
     cancel(ExportJob.objects.get())
-    run("api")
+    run_as("api", run)
 
     assert outcomes(schedule) == [STARTED, STARTED]
 
@@ -130,12 +131,12 @@ def test_a_worker_lost_in_between_leaves_nothing_and_the_next_starts_it(monkeypa
 
     monkeypatch.setattr(run_schedules.logger, "info", die)
     with pytest.raises(KeyboardInterrupt):
-        run("api")
+        run_as("api", run)
     monkeypatch.undo()
     assert not ExportJob.objects.exists()
     assert outcomes(schedule) == []
 
-    run("api")
+    run_as("api", run)
 
     assert outcomes(schedule) == [STARTED]
 
@@ -144,7 +145,7 @@ def test_a_schedule_that_fails_holds_up_no_other_and_one_that_is_off_does_nothin
     schedule_one(next_run_at=new_year(1), time_zone="Atlantis/Capital")
     off, good = schedule_one(next_run_at=None), schedule_one()
 
-    run("api")
+    run_as("api", run)
 
     assert Counter(ScheduleRun.objects.values_list("schedule_id", flat=True)) == Counter([good.id])
     assert outcomes(off) == []

@@ -20,7 +20,7 @@ from tests.support import decisions, stages
 from tests.support.attempts import delivered, running, unknown
 from tests.support.console.pages import EXPORTS, fill, listed, text_of
 from tests.support.people import a_destination, a_tenant, an_export, replacement_of
-from tests.support.routing import RoleClient
+from tests.support.routing import RoleClient, run_as
 from tests.support.stages import Place
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
@@ -35,7 +35,7 @@ def failed(place: Place) -> ExportJob:
 
 def guarded(place: Place) -> ExportJob:
     job = an_export(place.destination)
-    hold_guarded(job, [Finding(check=Check.NO_CONTACTS)], "worker-1", "worker")
+    run_as("worker", hold_guarded, job, [Finding(check=Check.NO_CONTACTS)], "worker-1")
     return job
 
 

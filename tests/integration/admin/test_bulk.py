@@ -15,7 +15,7 @@ from tests.support.attempts import cancel, delivered, rejected, running, unknown
 from tests.support.console.pages import fields_of, listed, one_of, text_of
 from tests.support.database.sessions import session
 from tests.support.people import a_destination, a_tenant, an_export
-from tests.support.routing import RoleClient
+from tests.support.routing import RoleClient, run_as
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 
@@ -37,7 +37,7 @@ def plan(browser: RoleClient, verb: str, *jobs: ExportJob, **chosen: str) -> str
 
 def work() -> None:
     """Do what the worker does that has the console's login."""
-    while bulk_action.run_batch("api"):
+    while run_as("api", bulk_action.run_batch):
         pass
 
 
@@ -110,10 +110,10 @@ def test_a_worker_that_is_lost_is_followed_by_another_and_nothing_counts_twice(
 
     monkeypatch.setattr("exports.actions.bulk_action.failpoint", die)
     with pytest.raises(KeyboardInterrupt):
-        bulk_action.run_batch("api")
+        run_as("api", bulk_action.run_batch)
     monkeypatch.undo()
     assert outcomes() == Counter(CanceledWhileQueued=1)
-    assert not bulk_action.run_batch("api")  # the lost one's lease still holds
+    assert not run_as("api", bulk_action.run_batch)  # the lost one's lease still holds
     BulkAction.objects.update(lease_expires_at="2020-01-01T00:00Z")
 
     work()
@@ -124,7 +124,7 @@ def test_a_worker_that_is_lost_is_followed_by_another_and_nothing_counts_twice(
 
 def test_under_the_login_of_another_worker_nothing_is_done_and_it_is_said_aloud() -> None:
     with pytest.raises(ProgrammingError, match="permission denied"):
-        bulk_action.run_batch("worker")
+        run_as("worker", bulk_action.run_batch)
 
 
 def test_a_busy_export_is_named_and_can_be_tried_again(operator: RoleClient, destination: Destination) -> None:
@@ -211,10 +211,10 @@ def test_item_that_raises_fails_alone_and_can_be_retried(
     jobs = [an_export(destination) for _ in range(3)]
     cancel_item = bulk_action.VERBS["cancel"]
 
-    def fail_second(item: BulkActionItem, using: str) -> str:
+    def fail_second(item: BulkActionItem) -> str:
         if item.job_id == jobs[1].id:
             raise KeyError("answers")
-        return cancel_item(item, using)
+        return cancel_item(item)
 
     path = plan(operator, "cancel", *jobs)
     operator.post(path, fields_of(operator.get(path)) | REASON)

@@ -32,7 +32,7 @@ from tests.support import decisions, stages
 from tests.support.attempts import cancel
 from tests.support.console.pages import one_of, signed_in
 from tests.support.people import a_caller, a_person, a_schedule, a_tenant
-from tests.support.routing import RoleClient
+from tests.support.routing import RoleClient, run_as
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
 
@@ -95,7 +95,7 @@ class TenantPages:
 def a_world(tenant: Tenant | None = None) -> TenantPages:
     place = stages.a_place(tenant=tenant or a_tenant())
     job, waiting = decisions.unknown(place), stages.queued(place)
-    hold_guarded(waiting, [Finding(check=Check.NO_CONTACTS)], "worker-1", "worker")
+    run_as("worker", hold_guarded, waiting, [Finding(check=Check.NO_CONTACTS)], "worker-1")
     pause = Hold.objects.create(destination=place.destination, reason="A pause.", created_by="user:ann")
     return TenantPages(place.tenant, job, cancel(job).id, pause, Hold.objects.get(job_id=waiting.id))
 

@@ -10,7 +10,7 @@ from tests.support.attempts import cancel, claimed, running
 from tests.support.console.pages import fields_of, fill, offered, text_of
 from tests.support.database.sessions import session
 from tests.support.people import a_destination, a_tenant, an_export
-from tests.support.routing import RoleClient
+from tests.support.routing import RoleClient, run_as
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 
@@ -38,7 +38,7 @@ def move(job: ExportJob, there: Destination) -> None:
         changed_by="user:bob",
         reason="the other one is closed",
     )
-    assert isinstance(change_terms(edit, using="api"), Changed)
+    assert isinstance(run_as("api", change_terms, edit), Changed)
 
 
 def test_a_queued_export_is_sent_elsewhere_once_with_who_and_why(

@@ -219,15 +219,15 @@ def test_a_long_life_asks_the_database_no_more_questions_and_is_cut_with_a_word(
 class OnSundays(policy.BuiltInPolicy):
     """A company's own."""
 
-    def evaluate(self, job: ExportJob, using: str) -> policy.Decision:  # noqa: ARG002 - what it is like
+    def evaluate(self, job: ExportJob) -> policy.Decision:  # noqa: ARG002 - what it is like
         return policy.PolicyHold("Nothing goes out on a Sunday.", datetime(2999, 1, 7, tzinfo=UTC))
 
 
 class Unable(policy.BuiltInPolicy):
     """A company's own that needs something only its workers have."""
 
-    def evaluate(self, job: ExportJob, using: str) -> policy.Decision:  # noqa: ARG002 - what it is like
-        raise KeyError(using)
+    def evaluate(self, job: ExportJob) -> policy.Decision:
+        raise KeyError(job.id)
 
 
 @pytest.mark.parametrize(

@@ -11,7 +11,7 @@ from exports.states import HoldCause
 from tests.support import stages
 from tests.support.console.pages import fields_of, fill, one_of, signed_in, text_of
 from tests.support.people import a_destination, a_person, a_tenant, an_export, find_hold
-from tests.support.routing import RoleClient
+from tests.support.routing import RoleClient, run_as
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 
@@ -58,7 +58,7 @@ def test_a_paused_destination_or_tenant_keeps_its_exports_waiting_until_it_is_re
 
     hold.refresh_from_db()
     assert (hold.ended_by, hold.ended_reason) == ("user:ada", "It has moved.")
-    run_once("worker")
+    run_as("worker", run_once)
     assert OutboxMessage.objects.filter(job_id=job.id).count() == 2
 
 
@@ -115,7 +115,7 @@ def test_an_operator_lets_a_guarded_version_go_on_and_the_history_tells_who(
     operator: RoleClient, tenant: Tenant
 ) -> None:
     job = an_export(stages.a_place(tenant=tenant).destination)
-    hold_guarded(job, [Finding(check=Check.NO_CONTACTS)], "worker-1", "worker")
+    run_as("worker", hold_guarded, job, [Finding(check=Check.NO_CONTACTS)], "worker-1")
     hold = Hold.objects.get()
     for page in (page_of(job), "/admin/exports/exportjob/?attention=yes"):
         assert end_of(hold) in operator.get(page).content.decode()
@@ -135,7 +135,7 @@ def test_what_workers_found_full_only_they_end_and_an_unreachable_partner_can_be
     full = Hold.objects.create(destination=destination, cause=HoldCause.FULL, reason="Full.", created_by="worker-1")
     assert administrator.post(end_of(full), {"reason": "now"}).status_code == 403
     job = an_export(destination)
-    hold_destination(job.destination_id, HoldCause.UNREACHABLE, "no route to host", "worker-1", "worker")
+    run_as("worker", hold_destination, job.destination_id, HoldCause.UNREACHABLE, "no route to host", "worker-1")
 
     assert fill(administrator, end_of(Hold.objects.exclude(id=full.id).get()), reason="It is fixed.").status_code == 302
     assert find_hold(job) == NO_CONTRACT

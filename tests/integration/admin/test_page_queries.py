@@ -26,7 +26,7 @@ from tests.support.contracts import propose
 from tests.support.factories import ContactFactory, ImportFactory, SyncFactory
 from tests.support.people import a_caller, a_destination, a_person, a_schedule, a_tenant, a_token, an_export
 from tests.support.privacy import suppress
-from tests.support.routing import RoleClient
+from tests.support.routing import RoleClient, run_as
 from tests.support.subscriptions import a_subscription
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
@@ -55,9 +55,9 @@ class PageData:
             if job.status in {Status.COMPLETED, Status.FAILED, Status.OUTCOME_UNKNOWN}:
                 cancel(job)
                 stages.append(job)
-        number_events("worker")
+        run_as("worker", number_events)
         for event in FeedEvent.objects.filter(tenant=self.tenant):
-            send_again(Subscription.objects.earliest("id"), event, "api")
+            run_as("api", send_again, Subscription.objects.earliest("id"), event)
         with connections["default"].cursor() as cursor:
             cursor.execute("ANALYZE")
 
@@ -66,7 +66,7 @@ class PageData:
         Hold.objects.create(destination=a_destination(self.tenant), reason="A pause.", created_by="user:ann")
         a_caller(self.tenant), a_token(self.caller.client), a_person(self.tenant), a_tenant()
         a_schedule(self.destination)
-        run_schedules.run("api")
+        run_as("api", run_schedules.run)
         ContactFactory.create(tenant=self.tenant, external_id=uuid.uuid4().hex)
         suppress(self.tenant, external_id=uuid.uuid4().hex)
         ImportFactory.create(tenant=self.tenant, sync=SyncFactory.create(tenant=self.tenant))
@@ -78,7 +78,7 @@ class PageData:
         running(there).fail(FailureReason.FINAL_NAME_OCCUPIED if number % 2 else FailureReason.BUILD_FAILED)
         cancel(an_export(there))
         running(there).cancel()
-        hold_guarded(an_export(there), [Finding(check=Check.NO_CONTACTS)], "worker-1", "worker")
+        run_as("worker", hold_guarded, an_export(there), [Finding(check=Check.NO_CONTACTS)], "worker-1")
         make_older(an_export(there), seconds=600)
 
 

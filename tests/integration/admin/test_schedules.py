@@ -11,7 +11,7 @@ from exports.actions.run_schedules import run
 from exports.models import Destination, ExportJob, Schedule, Tenant
 from tests.support.console.pages import fields_of, offered, one_of, text_of
 from tests.support.people import a_destination, a_schedule, a_tenant
-from tests.support.routing import RoleClient
+from tests.support.routing import RoleClient, run_as
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 
@@ -94,7 +94,7 @@ def test_a_schedule_that_would_never_run_is_refused_with_a_sentence(
 def test_runs_are_listed_with_their_exports(operator: RoleClient, destination: Destination) -> None:
     now, last = (datetime(timezone.now().year - ago, 1, 1, tzinfo=UTC) for ago in (0, 1))
     schedule = a_schedule(destination, next_run_at=last)
-    run("api")
+    run_as("api", run)
     job = ExportJob.objects.get()
 
     page = operator.get(page_of(schedule))

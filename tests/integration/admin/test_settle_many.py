@@ -14,7 +14,7 @@ from reconciliation.partner_list import ListedFile, UnusableList, read_partner_l
 from tests.support import decisions, stages
 from tests.support.console.pages import fields_of, text_of
 from tests.support.many_exports import Kind, ManyExports, gather
-from tests.support.routing import RoleClient
+from tests.support.routing import RoleClient, run_as
 from tests.support.stages import Place
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
@@ -80,7 +80,7 @@ def answer(browser: RoleClient, path: str, lines: str) -> str:
 
 
 def work() -> None:
-    while bulk_action.run_batch("api"):
+    while run_as("api", bulk_action.run_batch):
         pass
 
 

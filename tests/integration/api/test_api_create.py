@@ -13,7 +13,7 @@ from exports.actions.request_cancellation import Click, request_cancellation
 from exports.models import CreationRequest, Delivery, ExportJob, OutboxMessage, TermsChange
 from tests.support import stages
 from tests.support.people import EXPORTS, a_caller, a_destination, a_tenant
-from tests.support.routing import RoleClient
+from tests.support.routing import RoleClient, run_as
 
 if TYPE_CHECKING:
     from exports.models import Destination, Tenant
@@ -125,8 +125,10 @@ def test_an_honest_retry_after_a_cancellation_shows_it(
 ) -> None:
     request_id = uuid.uuid4()
     caller.post(asked(destination, request_id))
-    request_cancellation(
-        Click(tenant_id=tenant.id, job_id=request_id, request_id=uuid.uuid4(), requested_by="user:ann"), using="api"
+    run_as(
+        "api",
+        request_cancellation,
+        Click(tenant_id=tenant.id, job_id=request_id, request_id=uuid.uuid4(), requested_by="user:ann"),
     )
 
     again = caller.post(asked(destination, request_id))

@@ -19,6 +19,7 @@ from tests.support import stages
 from tests.support.attempts import cancel, running
 from tests.support.console.query_plans import questions, read_whole
 from tests.support.people import a_caller, a_destination, a_tenant, an_export, replacement_of
+from tests.support.routing import run_as
 
 if TYPE_CHECKING:
     from exports.models import Destination, Tenant
@@ -164,8 +165,10 @@ def test_what_a_cancel_would_most_likely_find_follows_the_state(
     before = caller.get(f"{job.id}/").json()["cancellable"]
     claimed(job)
     running = caller.get(f"{job.id}/").json()["cancellable"]
-    request_cancellation(
-        Click(tenant_id=tenant.id, job_id=job.id, request_id=uuid.uuid4(), requested_by="user:ann"), using="api"
+    run_as(
+        "api",
+        request_cancellation,
+        Click(tenant_id=tenant.id, job_id=job.id, request_id=uuid.uuid4(), requested_by="user:ann"),
     )
 
     asked = caller.get(f"{job.id}/").json()["cancellable"]
@@ -237,7 +240,7 @@ def test_clicks_on_cancel_are_listed_oldest_first_with_their_outcomes(
     job = an_export(destination)
     for _ in range(2):
         click = Click(tenant_id=tenant.id, job_id=job.id, request_id=uuid.uuid4(), requested_by="user:ann")
-        request_cancellation(click, using="api")
+        run_as("api", request_cancellation, click)
 
     clicks = caller.get(f"{job.id}/cancellation-requests/").json()["results"]
 

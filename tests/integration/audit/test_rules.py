@@ -11,9 +11,10 @@ import pytest
 from django.db import connections, transaction
 
 from exports.models import ExportJob
-from exports.operations.audit import RULES, audit
+from exports.operations.audit import RULES
 from exports.states import Status
 from tests.support import valid_histories
+from tests.support.audit import run_audit
 from tests.support.stages import Place, a_place, delivering, queued, running
 
 History = Callable[[Place], ExportJob]
@@ -411,7 +412,7 @@ def exports(shared_rows: None) -> dict[str, ExportJob]:  # noqa: ARG001 - where 
 
 
 def find(using: str = "auditor") -> set[tuple[str, str]]:
-    return {(finding.rule.name, finding.subject) for finding in audit(using) if finding.rule.is_violation}
+    return {(finding.rule.name, finding.subject) for finding in run_audit(using) if finding.rule.is_violation}
 
 
 def test_histories_that_the_product_wrote_violate_no_rule(exports: dict[str, ExportJob]) -> None:
@@ -435,7 +436,7 @@ def test_each_part_of_a_rule_finds_its_own_violation(
     with transaction.atomic():
         with connections["default"].cursor() as cursor:
             cursor.execute(plant, {"job": job.id, "attempt": job.attempt_id})
-        found = {finding.subject for finding in audit("default", [asked])}
+        found = {finding.subject for finding in run_audit("default", [asked])}
         transaction.set_rollback(True)
     assert found
     assert found <= {str(job.id), str(job.replaces_job_id)}

@@ -14,6 +14,7 @@ from exports.sql import STATEMENTS
 from reconciliation.recovery import find_expired_attempts
 from tests.bench.bench import Sizes
 from tests.bench.datasets import fill_jobs
+from tests.support.routing import run_as
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "worker"])
 
@@ -71,7 +72,7 @@ def test_a_sweep_reads_the_index_of_queued_exports_only_as_far_as_its_bound() ->
 
 def test_recovery_reads_an_index_of_those_that_run() -> None:
     with CaptureQueriesContext(connections["worker"]) as asked:
-        assert find_expired_attempts("worker")
+        assert run_as("worker", find_expired_attempts)
     with connections["worker"].cursor() as cursor:
         cursor.execute(f"EXPLAIN {asked[-1]['sql']}")
         plan = "\n".join(row[0] for row in cursor.fetchall())

@@ -18,6 +18,7 @@ from tests.support.plugins.fixtures import (
     world,
 )
 from tests.support.processes import a_worker, worker_environment
+from tests.support.routing import run_as
 from tests.support.world import World, now
 
 __all__ = ["_no_session_outlives_its_test", "admin", "empty_broker", "pytest_configure", "spool", "world"]
@@ -45,7 +46,7 @@ def test_exports_one_after_the_other_share_their_slots_session(
     with a_worker(worker_environment(stack.broker.url(), spool), spool.parent / "worker.log", slots=1) as worker:
         for _ in range(EXPORTS):
             job = world.queued()
-            dispatcher.run_once(10, "dispatcher")
+            run_as("dispatcher", dispatcher.run_once, 10)
             worker.until(lambda job=job: now(job).status == "Completed")  # type: ignore[misc]
             worker.until(lambda: len(sessions_of_slots()) == 1)
             seen.update(sessions_of_slots())

@@ -19,6 +19,7 @@ from exports.states import Status
 from tests.support.installation import run_python, run_service, wait_for
 from tests.support.plugins.fixtures import _no_session_outlives_its_test, empty_broker, pytest_configure, spool, world
 from tests.support.processes import worker_environment
+from tests.support.routing import run_as
 from tests.support.world import now
 
 if TYPE_CHECKING:
@@ -54,8 +55,8 @@ def test_preload_reads_no_settings_and_starts_no_threads() -> None:
 def test_bulk_process_runs_confirmed_action_and_exits_with_parent(stack: Stack, spool: Path, world: World) -> None:
     jobs = [world.queued() for _ in range(20)]
     omar = User.objects.create(username="omar")
-    action = bulk_action.plan(
-        "cancel", omar, [job.id for job in jobs], requested_by="user:omar", chosen_by=None, using="api"
+    action = run_as(
+        "api", bulk_action.plan, "cancel", omar, [job.id for job in jobs], requested_by="user:omar", chosen_by=None
     )
     bulk_action.confirm(action, "the wrong list")
     command = [sys.executable, "manage.py", "serve", "bulk", "beat"]

@@ -34,6 +34,7 @@ from tests.support.contracts import (
 )
 from tests.support.database.sessions import Background, session, wait_until_blocked_by
 from tests.support.people import a_destination, a_tenant, an_export, ask_policy, find_hold
+from tests.support.routing import run_as
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 
@@ -78,7 +79,7 @@ def test_exports_that_waited_for_the_first_contract_are_woken(destination: Desti
     hold = Hold.objects.get()
     assert (hold.destination_id, hold.ended_by) == (destination.id, "contract approval")
     assert find_hold(job) is None
-    run_once("worker")
+    run_as("worker", run_once)
     assert OutboxMessage.objects.filter(job_id=job.id).count() == 2
     confirm(propose(destination))
     assert Hold.objects.count() == 1
@@ -198,14 +199,14 @@ def test_a_contract_is_read_once_a_process_and_missing_or_outdated_ones_are_none
         destination=destination, version=2, terms={"host": ""}, reason="old", created_by=ANN
     )
 
-    found = find_contract(str(version.id), "worker")
+    found = run_as("worker", find_contract, str(version.id))
 
     assert found == make_contract(folder="/in/0")
     with connections["worker"].execute_wrapper(lambda *_: pytest.fail("it was read before")):
-        assert find_contract(str(version.id), "worker") is found
-    assert find_contract(outdated.id, "worker") is None
-    assert find_contract("returned", "worker") is None
-    assert find_contract(None, "worker") is None
+        assert run_as("worker", find_contract, str(version.id)) is found
+    assert run_as("worker", find_contract, outdated.id) is None
+    assert run_as("worker", find_contract, "returned") is None
+    assert run_as("worker", find_contract, None) is None
 
 
 # Two people at once

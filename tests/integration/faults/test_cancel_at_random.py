@@ -16,11 +16,12 @@ from exports import failpoints
 from exports.actions.request_cancellation import Click, Recorded, request_cancellation
 from exports.contracts.delivery import ControlFile
 from exports.models import CancellationRequest, ExportJob
-from exports.operations.audit import audit
 from exports.states import CancellationOutcome, Status
 from exports.worker.process import WorkerProcess
 from exports.worker.runner import run_wake_up
+from tests.support.audit import run_audit
 from tests.support.faults.scenarios import AFTER_CUTOFF_2, BEFORE_CUTOFF_2
+from tests.support.routing import run_as
 from tests.support.world import BY, a_world, kinds
 
 if TYPE_CHECKING:
@@ -56,7 +57,7 @@ class Clicking:
         self._clicks: list[Future[None]] = []
         self._clickers = ThreadPoolExecutor(SLOTS, thread_name_prefix="click")
         self._workers = ThreadPoolExecutor(SLOTS, thread_name_prefix="slot")
-        self._worker = WorkerProcess("worker")
+        self._worker = WorkerProcess()
 
     def run(self, jobs: list[ExportJob]) -> None:
         """Take every export to its end."""
@@ -73,7 +74,7 @@ class Clicking:
     def _live(self, job: ExportJob) -> None:
         self._here.job = job
         self._at(BEFORE)
-        run_wake_up(job.id, lambda: None, self._worker)
+        run_as("worker", run_wake_up, job.id, lambda: None, self._worker)
         self._at(AFTERWARDS)
         connections["worker"].close()
 
@@ -87,7 +88,7 @@ class Clicking:
     def _click(self, job: ExportJob) -> None:
         click = Click(tenant_id=job.tenant_id, job_id=job.id, request_id=uuid.uuid4(), requested_by=BY)
         try:
-            assert isinstance(request_cancellation(click, using="api"), Recorded)
+            assert isinstance(run_as("api", request_cancellation, click), Recorded)
         finally:
             connections["api"].close()
 
@@ -110,7 +111,7 @@ def test_what_every_click_was_told_agrees_with_where_its_export_ended(count: int
     clicks = list(CancellationRequest.objects.all())
     assert len(clicks) == 2 * count
     assert [click for click in clicks if not agrees(click)] == []
-    assert [str(finding) for finding in audit("auditor") if finding.rule.is_violation] == []
+    assert [str(finding) for finding in run_audit() if finding.rule.is_violation] == []
     outcomes = Counter(click.outcome for click in clicks)
     print(dict(outcomes))  # noqa: T201 - which moments were met
     assert {CancellationOutcome.CANCELED_WHILE_QUEUED, CancellationOutcome.STOP_REQUESTED} <= set(outcomes)

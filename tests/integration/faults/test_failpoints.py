@@ -19,6 +19,7 @@ from tests.support.faults.convergence import assert_promises_hold, come_to_rest
 from tests.support.faults.failpoint_list import all_points
 from tests.support.faults.scenarios import ALIASES, BY_PEOPLE, SCENARIOS, Scenario
 from tests.support.faults.steps import stepping
+from tests.support.routing import run_as
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
@@ -138,4 +139,4 @@ def clean_up(spool: Path) -> None:
     long_ago = time.time() - 3600
     for file in spool.iterdir():
         os.utime(file, (long_ago, long_ago))
-    spool_clean_up.run_once(100, using="worker")
+    run_as("worker", spool_clean_up.run_once, 100)

@@ -17,6 +17,7 @@ from tests.support.decisions import reconcile
 from tests.support.faults.steps import stepping
 from tests.support.people import replacement_of
 from tests.support.recovery import recover
+from tests.support.routing import run_as
 from tests.support.stages import append
 from tests.support.world import a_world, evidence, expire, kinds, now
 
@@ -150,13 +151,13 @@ def test_killed_between_data_file_and_marker_its_outcome_is_unknown_until_somebo
     assert kinds(job) == TAKEN_OVER
     assert world.arrived_as_recorded(job)
     marker, sent = world.final(job).with_name(f"{world.final(job).name}.done"), world.final(job).stat()
-    visit_destination(job.destination_id, "acknowledger")
+    run_as("acknowledger", visit_destination, job.destination_id)
     assert not marker.exists()
 
     for _ in range(2):  # said twice, it is delivered once
         append(now(job), ONLY_DATA)
         Destination.objects.update(visited_at=None)
-        visit_destination(job.destination_id, "acknowledger")
+        run_as("acknowledger", visit_destination, job.destination_id)
         assert marker.read_text().endswith(f"  {world.final(job).name}\n" if content == "checksum" else "")
         assert (marker.stat().st_size > 0) is (content == "checksum")
     assert (world.final(job).stat(), "".join(evidence(job)).count('"kind":"published"')) == (sent, 1)

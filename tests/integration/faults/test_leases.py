@@ -22,6 +22,7 @@ from tests.support.faults.attempt_writes import running
 from tests.support.faults.scenarios import BY_NAME
 from tests.support.faults.wire_proxy import Fault
 from tests.support.recovery import recover
+from tests.support.routing import bind_role, run_as
 from tests.support.waiting import until
 from tests.support.worker import standing_at
 from tests.support.world import kinds, lease_is_over, now
@@ -165,10 +166,10 @@ def test_a_renewal_on_demand_waits_for_the_scheduled_one_under_way(
 ) -> None:
     job = running(world)
     laid = proxy.ambush("renew_lease", Fault.HOLD_REPLY)
-    lease = LeaseRenewer(lossy).hold(job.id, attempt_of(job), lambda: None, time.monotonic())
+    lease = bind_role(lossy, LeaseRenewer()).hold(job.id, attempt_of(job), lambda: None, time.monotonic())
     laid.wait()  # the scheduled one is under way
 
-    on_demand = waking.call(lambda: lease.renew_now("worker"))
+    on_demand = waking.call(lambda: run_as("worker", lease.renew_now))
     assert lease._one_at_a_time.locked()
     assert not on_demand.done()
     laid.release()
@@ -226,17 +227,19 @@ def noting(order: list[str], what: str, method: Callable[..., Any]) -> Callable[
 def test_a_lease_that_was_finished_is_never_renewed_nor_reported_lost(world: World) -> None:
     job = running(world)
     lost = threading.Event()
-    lease = LeaseRenewer("worker").hold(job.id, uuid.uuid4(), lost.set, time.monotonic())
+    lease = bind_role("worker", LeaseRenewer()).hold(job.id, uuid.uuid4(), lost.set, time.monotonic())
     lease.finish()
 
-    assert lease.renew("worker") is None
+    assert run_as("worker", lease.renew) is None
     assert not lost.is_set()
 
 
 def test_a_renewal_that_changes_no_row_reports_the_loss_once(world: World) -> None:
     job = running(world)
     losses: list[Any] = []
-    lease = LeaseRenewer("worker").hold(job.id, uuid.uuid4(), lambda: losses.append(None), time.monotonic() - 60)
+    lease = bind_role("worker", LeaseRenewer()).hold(
+        job.id, uuid.uuid4(), lambda: losses.append(None), time.monotonic() - 60
+    )
 
     until(lambda: lease.is_finished)
 

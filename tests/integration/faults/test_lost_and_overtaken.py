@@ -20,6 +20,7 @@ from tests.support.faults.attempt_writes import ATTEMPT_WRITES, FILE, Situation,
 from tests.support.faults.replacements import a_replacement, complete_original_of
 from tests.support.faults.wire_proxy import Fault
 from tests.support.recovery import recover
+from tests.support.routing import run_as
 from tests.support.world import BY, expire, now
 
 if TYPE_CHECKING:
@@ -39,7 +40,7 @@ WRITES = {write.name: write for write in ATTEMPT_WRITES}
 def is_stopped_by_a_click(at: Situation) -> None:
     job = now(at.job)
     click = Click(tenant_id=job.tenant_id, job_id=job.id, request_id=uuid.uuid4(), requested_by=BY)
-    request_cancellation(click, using="api")
+    run_as("api", request_cancellation, click)
 
 
 def is_taken_over(at: Situation) -> None:

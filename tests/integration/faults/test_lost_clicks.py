@@ -19,6 +19,7 @@ from tests.support.faults.attempt_writes import running
 from tests.support.faults.relay import Doors
 from tests.support.faults.wire_proxy import Fault, containing
 from tests.support.faults.wire_proxy import statement as registered
+from tests.support.routing import run_as
 from tests.support.world import BY, now
 
 if TYPE_CHECKING:
@@ -69,12 +70,12 @@ def test_a_click_lost_before_its_commit_is_not_known_and_has_done_nothing(
     click = a_click(job)
     laid = proxy.ambush(STEPS[step], loss)
 
-    assert request_cancellation(click, using=lossy_api) == Busy(click.request_id, BusyCause.UNKNOWN)
+    assert run_as(lossy_api, request_cancellation, click) == Busy(click.request_id, BusyCause.UNKNOWN)
 
     laid.wait()
     assert_nothing_happened(job)
     # It holds nothing either: the same click goes through, and nobody waits for the lost session.
-    assert outcome_of(request_cancellation(click, using=lossy_api)) == CancellationOutcome.CANCELED_WHILE_QUEUED
+    assert outcome_of(run_as(lossy_api, request_cancellation, click)) == CancellationOutcome.CANCELED_WHILE_QUEUED
     assert (now(job).status, now(job).cancellation_request_id) == (Status.CANCELED, click.request_id)
 
 
@@ -85,11 +86,11 @@ def test_a_click_whose_commit_never_arrived_is_not_known_and_counts_when_it_is_s
     click = a_click(job)
     laid = proxy.ambush(containing("COMMIT"), Fault.DROP_REQUEST)
 
-    assert request_cancellation(click, using=lossy_api) == Busy(click.request_id, BusyCause.UNKNOWN)
+    assert run_as(lossy_api, request_cancellation, click) == Busy(click.request_id, BusyCause.UNKNOWN)
 
     laid.wait()
     assert_nothing_happened(job)
-    assert outcome_of(request_cancellation(click, using=lossy_api)) == CancellationOutcome.CANCELED_WHILE_QUEUED
+    assert outcome_of(run_as(lossy_api, request_cancellation, click)) == CancellationOutcome.CANCELED_WHILE_QUEUED
     assert CancellationRequest.objects.count() == 1
 
 
@@ -112,11 +113,11 @@ def test_a_click_whose_committed_answer_was_lost_is_told_what_was_recorded(
     click = a_click(job)
     laid = proxy.ambush(containing("COMMIT"), Fault.CUT_REPLY)
 
-    answer = request_cancellation(click, using=lossy_api)
+    answer = run_as(lossy_api, request_cancellation, click)
 
     laid.wait()
     assert outcome_of(answer) == outcome
-    assert outcome_of(request_cancellation(click, using=lossy_api)) == outcome
+    assert outcome_of(run_as(lossy_api, request_cancellation, click)) == outcome
     assert CancellationRequest.objects.count() == 1
 
 
@@ -128,10 +129,10 @@ def test_a_committed_click_is_not_known_while_the_database_is_away_and_told_when
     click = a_click(job)
     laid = proxy.ambush(containing("COMMIT"), Fault.CUT_REPLY, then=lambda: proxy.set_doors(Doors.CLOSED))
 
-    assert request_cancellation(click, using=lossy_api) == Busy(click.request_id, BusyCause.UNKNOWN)
+    assert run_as(lossy_api, request_cancellation, click) == Busy(click.request_id, BusyCause.UNKNOWN)
 
     laid.wait()
     proxy.set_doors(Doors.OPEN)
     connections[lossy_api].close()
-    assert outcome_of(request_cancellation(click, using=lossy_api)) == CancellationOutcome.CANCELED_WHILE_QUEUED
+    assert outcome_of(run_as(lossy_api, request_cancellation, click)) == CancellationOutcome.CANCELED_WHILE_QUEUED
     assert CancellationRequest.objects.count() == 1

@@ -14,6 +14,7 @@ from reconciliation import recovery
 from reconciliation.managers import Takeovers
 from tests.support.faults.relay import Doors
 from tests.support.faults.wire_proxy import Fault
+from tests.support.routing import run_as
 from tests.support.world import evidence, expire, kinds, now
 
 if TYPE_CHECKING:
@@ -105,7 +106,7 @@ def test_a_claim_lost_after_it_committed_with_a_failed_reread_is_left_to_recover
 
     # Recovery takes the attempt over when its lease expires.
     expire(job)
-    assert recovery.recover("worker")["requeued"] == 1
+    assert run_as("worker", recovery.recover)["requeued"] == 1
     assert now(job).status == Status.QUEUED
     assert waking.run(job, lossy)
     assert now(job).status == Status.COMPLETED

@@ -13,6 +13,7 @@ from exports.queue import dispatcher
 from exports.states import FailureReason, Status
 from reconciliation import recovery
 from tests.support.processes import Process, a_worker, worker_environment
+from tests.support.routing import run_as
 from tests.support.waiting import until
 from tests.support.world import kinds, now
 
@@ -51,8 +52,8 @@ class Supervisor:
             # One export at a time: what else ran in a process that dies loses an attempt too.
             worker = a_worker(self._environment, log, app="tests.support.poisoned", slots=1)
             self._worker = self._stack.enter_context(worker)
-        recovery.recover("worker")
-        dispatcher.run_once(100, "dispatcher")
+        run_as("worker", recovery.recover)
+        run_as("dispatcher", dispatcher.run_once, 100)
 
 
 def told_about(poison: ExportJob) -> dict[str, str]:

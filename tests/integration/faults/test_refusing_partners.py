@@ -20,6 +20,7 @@ from exports.queue import holds
 from exports.states import FailureReason, HoldCause, Status
 from tests.support.faults.scenarios import BY_NAME
 from tests.support.recovery import recover
+from tests.support.routing import run_as
 from tests.support.sftp.servers import run_openssh
 from tests.support.worker import standing_at
 from tests.support.world import a_world, kinds, now
@@ -127,7 +128,7 @@ def test_twelve_exports_wait_for_a_folder_that_is_gone_and_arrive_within_a_minut
 
         away.rename(server.root)
         assert visit(jobs[0], after_seconds=50)
-        assert holds.run_once("worker").woken
+        assert run_as("worker", holds.run_once).woken
         for job in jobs:
             waking.run(job)
 
@@ -140,7 +141,7 @@ def test_a_partner_that_lets_nobody_remove_files_is_found_to_work_again(
 ) -> None:
     with run_openssh(tmp_path, "ForceCommand internal-sftp -P remove") as server:
         job = at(server, partner).queued()
-        holds.hold_destination(job.destination_id, HoldCause.UNREACHABLE, "No such file", "worker", "worker")
+        run_as("worker", holds.hold_destination, job.destination_id, HoldCause.UNREACHABLE, "No such file", "worker")
         assert visit(job)
         assert list(server.root.iterdir())
 

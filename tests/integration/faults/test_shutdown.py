@@ -16,6 +16,7 @@ from reconciliation import recovery
 from tests.support.broker.messages import held_by
 from tests.support.contacts import builds_blocked
 from tests.support.processes import a_dispatcher, a_worker, worker_environment
+from tests.support.routing import run_as
 from tests.support.waiting import held_contacts, until
 from tests.support.world import kinds, lease_is_over, lease_of, now
 
@@ -38,7 +39,7 @@ pytestmark = [
 
 
 def dispatch() -> None:
-    dispatcher.run_once(100, "dispatcher")
+    run_as("dispatcher", dispatcher.run_once, 100)
 
 
 def is_running(job: ExportJob) -> bool:
@@ -140,7 +141,7 @@ def test_three_workers_restarted_in_turn_during_a_build_of_a_minute_burn_no_atte
             builds_it.send(signal.SIGTERM)
             assert builds_it.wait() == 0
             workers[workers.index(builds_it)] = another(f"new{number}")
-            assert recovery.recover("worker")["returned"] == 1
+            assert run_as("worker", recovery.recover)["returned"] == 1
         dispatch()
         until(lambda: is_running(job))
         time.sleep(BUILD_SECONDS)

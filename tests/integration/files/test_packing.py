@@ -30,6 +30,7 @@ from tests.support.builds import RunningBuild, build_file, read
 from tests.support.contracts import confirm, in_force, make_contract, propose
 from tests.support.gnupg import GnuPG, run_gnupg
 from tests.support.people import an_export, ask_policy
+from tests.support.routing import run_as
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "worker", "api"])
 
@@ -159,10 +160,10 @@ def encrypting() -> list[int]:
 def test_exports_wait_for_a_new_key_when_the_last_one_has_expired(tenant: Tenant, key: str, old_key: str) -> None:
     place = Destination.objects.create(id=uuid.uuid4(), tenant=tenant, name="Partner")
     confirm(propose(place, contract=make_contract(pgp_keys=old_key)))
-    assert allow_under(in_force(place), "worker") == PolicyHold(EXPIRED_KEY)
+    assert run_as("worker", allow_under, in_force(place)) == PolicyHold(EXPIRED_KEY)
 
     confirm(propose(place, contract=make_contract(pgp_keys=old_key + key)))
-    assert isinstance(allow_under(in_force(place), "worker"), Allow)
+    assert isinstance(run_as("worker", allow_under, in_force(place)), Allow)
 
 
 def test_a_key_is_shown_with_owner_fingerprint_and_end(key: str, old_key: str) -> None:

@@ -34,6 +34,7 @@ from exports.worker import spool_clean_up
 from exports.worker.spool_clean_up import CleanUp
 from tests.support import stages
 from tests.support.builds import until
+from tests.support.routing import run_as
 
 JOB, ATTEMPT = uuid.UUID(int=1), uuid.UUID(int=2)
 NAME = file_name(JOB, ATTEMPT)
@@ -188,7 +189,7 @@ def age(file: Path, seconds: float) -> None:
 
 
 def clean_up(limit: int = 100) -> CleanUp:
-    return spool_clean_up.run_once(limit, using="worker")
+    return run_as("worker", spool_clean_up.run_once, limit)
 
 
 @in_database

@@ -14,6 +14,7 @@ from exports.states import Status
 from tests.support.contracts import make_contract
 from tests.support.factories import ContactFactory
 from tests.support.recovery import recover
+from tests.support.routing import run_as
 from tests.support.worker import Waking
 from tests.support.world import a_world, now
 
@@ -32,7 +33,7 @@ def run(waking: Waking, job: ExportJob) -> list[tuple[str, int, int]]:
 
 def release(job: ExportJob) -> None:
     hold = Hold.objects.get(job_id=job.id, ended_at=None)
-    end_hold(Ending(hold_id=hold.id, ended_by="user:omar", reason="Expected."), using="api")
+    run_as("api", end_hold, Ending(hold_id=hold.id, ended_by="user:omar", reason="Expected."))
 
 
 @pytest.mark.parametrize(

@@ -18,6 +18,7 @@ from tests.support.database.sessions import run, session
 from tests.support.holds import close
 from tests.support.many_held import queue_many
 from tests.support.people import ask_policy
+from tests.support.routing import run_as
 from tests.support.stages import Place
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
@@ -40,7 +41,7 @@ def old(place: Place) -> ExportJob:
 
 
 def wake() -> Woken:
-    return run_once("worker")
+    return run_as("worker", run_once)
 
 
 def woken(*jobs: ExportJob) -> list[bool]:
@@ -56,7 +57,7 @@ def test_policy_holds_what_its_destination_its_tenant_or_everything_holds_and_no
         assert isinstance(ask_policy(job), PolicyHold), scope
         end(hold)
     pause(elsewhere)
-    hold_guarded(stages.queued(place), [Finding(check=Check.NO_CONTACTS)], "worker:test", "worker")
+    run_as("worker", hold_guarded, stages.queued(place), [Finding(check=Check.NO_CONTACTS)], "worker:test")
     assert isinstance(ask_policy(job), Allow)
 
 
@@ -67,7 +68,7 @@ def test_while_a_hold_stands_nothing_wakes_what_it_keeps_and_the_rest_is_swept()
     pause(held)
 
     assert wake() == Woken()
-    assert sweeper.run_once(500, time_budget_seconds=20, using="worker").woken == 1
+    assert run_as("worker", sweeper.run_once, 500, time_budget_seconds=20).woken == 1
     assert [stages.now(job.id).sweep_count for job in (waiting, due)] == [0, 1]
 
 
@@ -95,14 +96,14 @@ def test_as_many_are_woken_as_may_run_and_each_attempt_that_ends_wakes_the_next(
             stages.claim(stages.now(job.id), place)
     assert wake() == Woken(), "there is no room, and others wait"
     for number in range(3, 6):
-        wake_next(place.destination.id, "worker")
+        run_as("worker", wake_next, place.destination.id)
         assert sum(woken(*jobs)) == number
 
 
 def test_where_nobody_waits_for_room_the_end_of_an_attempt_wakes_nobody() -> None:
     place = stages.a_place()
     job = old(place)
-    wake_next(place.destination.id, "worker")
+    run_as("worker", wake_next, place.destination.id)
     assert woken(job) == [False]
 
 
@@ -110,7 +111,7 @@ def test_who_found_the_destination_full_is_woken_after_half_a_minute_though_no_a
     place = stages.a_place(max_running=1)
     job = stages.queued(place)
     for _ in range(3):
-        hold_full(place.destination.id, "worker:test", "worker")
+        run_as("worker", hold_full, place.destination.id, "worker:test")
     assert Hold.objects.count() == 1, "however many find it full"
     assert wake() == Woken()
     stages.age(job, seconds=31)
@@ -124,7 +125,7 @@ def test_at_a_closed_destination_everybody_is_woken_to_be_refused() -> None:
     place = stages.a_place(max_running=1)
     stages.delivering(place)
     jobs = [old(place) for _ in range(3)]
-    hold_full(place.destination.id, "worker:test", "worker")
+    run_as("worker", hold_full, place.destination.id, "worker:test")
     close(place.destination)
     assert wake().woken == 3
     assert all(isinstance(ask_policy(job), Reject) for job in jobs)
@@ -144,7 +145,7 @@ def test_the_end_of_a_wide_hold_does_not_wake_what_a_narrow_one_still_keeps() ->
     jobs = [old(place) for place in (held, guarded, free)]
     everything = pause(held, destination=None)
     pause(held)
-    hold_guarded(jobs[1], [Finding(check=Check.NO_CONTACTS)], "worker:test", "worker")
+    run_as("worker", hold_guarded, jobs[1], [Finding(check=Check.NO_CONTACTS)], "worker:test")
     end(everything)
     wake()
     assert woken(*jobs) == [False, False, True]
@@ -153,7 +154,7 @@ def test_the_end_of_a_wide_hold_does_not_wake_what_a_narrow_one_still_keeps() ->
 def test_a_guarded_export_alone_is_woken_when_a_person_lets_it_go_on() -> None:
     place = stages.a_place()
     guarded, other = old(place), old(place)
-    hold_guarded(guarded, [Finding(check=Check.NO_CONTACTS)], "worker:test", "worker")
+    run_as("worker", hold_guarded, guarded, [Finding(check=Check.NO_CONTACTS)], "worker:test")
     end(Hold.objects.get())
     assert wake() == Woken(woken=1, released=1)
     assert woken(guarded, other) == [True, False]
@@ -173,7 +174,7 @@ def test_a_row_that_somebody_locks_is_woken_later() -> None:
 def test_what_an_outage_held_is_woken_when_its_time_is_over() -> None:
     place = stages.a_place()
     job = old(place)
-    hold_destination(place.destination.id, HoldCause.UNREACHABLE, "nobody answered", "worker:test", "worker")
+    run_as("worker", hold_destination, place.destination.id, HoldCause.UNREACHABLE, "nobody answered", "worker:test")
     assert (wake(), isinstance(ask_policy(job), PolicyHold)) == (Woken(), True)
     Hold.objects.update(until=ClockTimestamp() - timedelta(seconds=1))
     assert wake() == Woken(woken=1, released=1)

@@ -19,7 +19,7 @@ from exports.states import FailureReason, FeedKind, HoldCause, Status
 from tests.support import valid_histories
 from tests.support.attempts import a_contract, cancel, running
 from tests.support.people import a_caller, a_destination, a_tenant, an_export
-from tests.support.routing import RoleClient
+from tests.support.routing import RoleClient, run_as
 from tests.support.stages import ALIASES, a_place
 
 if TYPE_CHECKING:
@@ -56,10 +56,12 @@ def test_each_end_of_an_export_is_told_once_whoever_brought_it_about(history: An
 def test_what_holds_exports_up_is_told_with_the_reason_and_what_people_did_is_not(destination: Destination) -> None:
     job = an_export(destination)
     for words in ("no route to host", "no route to host, still"):
-        hold_destination(destination.id, HoldCause.UNREACHABLE, words, "worker:1", "worker")
-    hold_destination(destination.id, HoldCause.FULL, "full", "worker:1", "worker")
-    hold_guarded(job, [Finding(check=Check.NO_CONTACTS)], "worker:1", "worker")
-    open_hold(Pause(id=uuid.uuid4(), created_by="user:ann", reason="lunch", destination_id=destination.id), using="api")
+        run_as("worker", hold_destination, destination.id, HoldCause.UNREACHABLE, words, "worker:1")
+    run_as("worker", hold_destination, destination.id, HoldCause.FULL, "full", "worker:1")
+    run_as("worker", hold_guarded, job, [Finding(check=Check.NO_CONTACTS)], "worker:1")
+    run_as(
+        "api", open_hold, Pause(id=uuid.uuid4(), created_by="user:ann", reason="lunch", destination_id=destination.id)
+    )
     a_contract(destination)
 
     found = FeedEvent.objects.order_by("id").values_list("kind", "destination_id", "detail")
@@ -91,12 +93,12 @@ def test_of_two_transactions_that_commit_in_the_other_order_none_is_missed(desti
         )
         cancel(late)
         assert read(caller) == [], "what has no place in the feed yet is not seen"
-        number_events("worker")
+        run_as("worker", number_events)
         (first,) = read(caller)
         assert first["data"]["job_id"] == str(late.id)
         slow.commit()
 
-    number_events("worker")
+    run_as("worker", number_events)
     (second,) = read(caller, after=first["id"])
     assert second["data"]["job_id"] == str(early.id), "written earlier, committed later, and still found"
     assert FeedEvent.objects.get(job_id=early.id).id < FeedEvent.objects.get(job_id=late.id).id
@@ -106,19 +108,19 @@ def test_of_two_transactions_that_commit_in_the_other_order_none_is_missed(desti
 def test_while_one_process_numbers_another_leaves_it_alone(destination: Destination) -> None:
     cancel(an_export(destination))
     with transaction.atomic("worker"):
-        assert number_events("worker") == 1
-        assert number_events("default") == 0
-    assert number_events("default") == 0, "and nothing was left to do"
+        assert run_as("worker", number_events) == 1
+        assert number_events() == 0
+    assert number_events() == 0, "and nothing was left to do"
 
 
 def test_after_the_restore_of_a_backup_numbers_go_on_above_those_already_seen(destination: Destination) -> None:
     cancel(an_export(destination))
-    number_events("worker")
+    run_as("worker", number_events)
     (seen,) = FeedEvent.objects.values_list("number", flat=True)
     FeedEvent.objects.all().delete()  # the backup is older than the event
 
     cancel(an_export(destination))
-    number_events("worker")
+    run_as("worker", number_events)
 
     assert FeedEvent.objects.filter(number__gt=seen).exists()
 
@@ -128,7 +130,7 @@ def test_a_client_reads_its_own_tenants_events_in_the_form_of_standard_webhooks(
 ) -> None:
     job = running(destination).fail(FailureReason.BUILD_FAILED).job
     cancel(an_export(a_destination(a_tenant())))
-    number_events("worker")
+    run_as("worker", number_events)
 
     event = read(a_caller(tenant))[-1]
 
@@ -169,9 +171,9 @@ def test_an_export_that_waits_too_long_is_told_once_unless_something_is_known_to
     for job, minutes in ((late, 11), (fresh, 9), (held, 11), (guarded, 11)):
         wait_since(job, minutes)
     Hold.objects.create(tenant=tenant, destination=held.destination, reason="lunch", created_by="user:ann")
-    hold_guarded(guarded, [Finding(check=Check.NO_CONTACTS)], "worker:1", "worker")
+    run_as("worker", hold_guarded, guarded, [Finding(check=Check.NO_CONTACTS)], "worker:1")
 
-    assert [report_late_exports("worker"), report_late_exports("worker")] == [1, 0]
+    assert [run_as("worker", report_late_exports), run_as("worker", report_late_exports)] == [1, 0]
 
     assert kinds_of(late) == [FeedKind.WAITING]
     assert kinds_of(fresh) == kinds_of(held) == []

@@ -18,6 +18,7 @@ from tests.support.attempts import cancel
 from tests.support.browser.live_server import address
 from tests.support.docs.pages import block_with, blocks
 from tests.support.people import a_caller, an_export
+from tests.support.routing import run_as
 from tests.support.subscriptions import a_subscription, send_all
 
 __all__ = ["address"]
@@ -40,7 +41,7 @@ def test_the_python_of_the_guide_accepts_our_webhooks_and_no_others(
     exec(block_with("integrating.md", "def read_webhook"), guide)  # noqa: S102 - the guide's own example
     sent: list[Any] = []
     monkeypatch.setattr(sending, "post", lambda _url, body, headers: sent.append((headers, body)))
-    secret = issue_secret(a_subscription(tenant, url="https://crm.example.org/"), "api")
+    secret = run_as("api", issue_secret, a_subscription(tenant, url="https://crm.example.org/"))
     job = cancel(an_export(destination)).job_id
     send_all()
 
@@ -59,5 +60,5 @@ def test_the_webhook_that_the_guide_sends_with_curl_is_accepted() -> None:
 
 def test_the_feed_is_read_with_curl_as_the_guide_says(address: str, tenant: Any, destination: Any) -> None:
     job = cancel(an_export(destination)).job_id
-    number_events("worker")
+    run_as("worker", number_events)
     assert str(job) in run(READ_FEED, ADDRESS=address, TOKEN=a_caller(tenant).token, LAST_ID="0")

@@ -22,7 +22,7 @@ from exports.queue.holds import hold_destination
 from exports.states import FailureReason, FeedKind, HoldCause
 from tests.support.attempts import cancel, running, unknown
 from tests.support.people import a_person, an_export
-from tests.support.routing import role
+from tests.support.routing import role, run_as
 from tests.support.subscriptions import a_subscription, make_due, send_all
 
 if TYPE_CHECKING:
@@ -79,7 +79,7 @@ def test_an_outage_is_one_mail_an_hour_and_not_two_hundred(
     server: MailServer, tenant: Tenant, destination: Destination
 ) -> None:
     made = a_subscription(tenant, Channel.MAIL)
-    hold_destination(destination.id, HoldCause.UNREACHABLE, "no route to host\x1b[2J", "worker:1", "worker")
+    run_as("worker", hold_destination, destination.id, HoldCause.UNREACHABLE, "no route to host\x1b[2J", "worker:1")
     send_all()
     events = [FeedEvent(tenant=tenant, destination=destination, kind=FeedKind.CANCELED) for _ in range(200)]
     FeedEvent.objects.bulk_create(events)

@@ -21,14 +21,14 @@ from config.service_urls import mail_options
 from exports.models import Channel, ExportJob, FeedEvent, RefusedEvent, Subscription
 from exports.notifications.messages import TEXTS
 from exports.notifications.subscribe import issue_secret
-from exports.operations.audit import audit
 from exports.states import TERMINAL, FeedKind
+from tests.support.audit import run_audit
 from tests.support.faults.scenarios import ALIASES
 from tests.support.faults.steps import start
 from tests.support.lifecycles import begin, points_of, tell, work
 from tests.support.people import a_caller, a_destination
 from tests.support.plugins.fixtures import short
-from tests.support.routing import RoleClient
+from tests.support.routing import RoleClient, run_as
 from tests.support.subscriptions import a_subscription
 from tests.support.world import a_world, agree
 
@@ -121,7 +121,7 @@ def test_each_subscriber_hears_of_every_end_and_of_none_that_was_not(count: int,
     places = [place.id for place in (world.destination, closed, broken, closed)]
     caller, seen = a_caller(world.tenant), []  # type: ignore[var-annotated]
     with MailServer() as mails, WebhookReceiver(Moody) as receiver:
-        receiver.secret = issue_secret(a_subscription(world.tenant, url=receiver.url, kinds=ENDS), "api")
+        receiver.secret = run_as("api", issue_secret, a_subscription(world.tenant, url=receiver.url, kinds=ENDS))
         a_subscription(world.tenant, Channel.MAIL, kinds=ENDS, interval_seconds=0)
         ids = [uuid.uuid4() for _ in range(count)]
         deployment = Deployment({begin: (ids, places), work: (), tell: (mail_options(mails.url),)}, 3 + count // 50)
@@ -149,7 +149,7 @@ def test_each_subscriber_hears_of_every_end_and_of_none_that_was_not(count: int,
     }
     assert set(mailed) == {kind for _, kind in ended}
     connections["auditor"].close()
-    assert [str(finding) for finding in audit("auditor") if finding.rule.is_violation] == []
+    assert [str(finding) for finding in run_audit() if finding.rule.is_violation] == []
 
 
 def count_mailed(server: MailServer) -> Counter[str]:

@@ -27,6 +27,7 @@ from exports.states import FeedKind
 from tests.support.attempts import cancel
 from tests.support.people import a_destination, a_tenant, an_export
 from tests.support.processes import worker_environment
+from tests.support.routing import run_as
 from tests.support.subscriptions import USING, a_subscription, make_due, secure, send_all
 
 if TYPE_CHECKING:
@@ -49,7 +50,7 @@ def receiver() -> Iterator[WebhookReceiver]:
 @pytest.fixture
 def webhook(receiver: WebhookReceiver, tenant: Tenant) -> Subscription:
     made = a_subscription(tenant, url=receiver.url)
-    receiver.secret = issue_secret(made, "api")
+    receiver.secret = run_as("api", issue_secret, made)
     return made
 
 
@@ -80,7 +81,7 @@ def test_only_the_kinds_and_the_destination_that_were_chosen_are_sent(
     receiver: WebhookReceiver, tenant: Tenant, destination: Destination
 ) -> None:
     made = a_subscription(tenant, url=receiver.url, destination=destination, kinds=[FeedKind.CANCELED, FeedKind.FAILED])
-    receiver.secret = issue_secret(made, "api")
+    receiver.secret = run_as("api", issue_secret, made)
     wanted = an_export(destination)
     cancel(an_export(a_destination(tenant)))
     cancel(wanted)
@@ -93,7 +94,7 @@ def test_only_the_kinds_and_the_destination_that_were_chosen_are_sent(
 def test_for_a_day_after_a_new_secret_the_old_one_is_still_good(
     webhook: Subscription, receiver: WebhookReceiver, destination: Destination
 ) -> None:
-    old, new = receiver.secret, issue_secret(webhook, "api")
+    old, new = receiver.secret, run_as("api", issue_secret, webhook)
     for secret in (old, new):
         receiver.secret = secret
         cancel(an_export(destination))
@@ -182,7 +183,7 @@ def test_over_tls_only_a_receiver_with_a_trusted_certificate_gets_anything(
 ) -> None:
     certificate = secure(receiver, tmp_path)
     made = a_subscription(tenant, url=receiver.url)
-    receiver.secret = issue_secret(made, "api")
+    receiver.secret = run_as("api", issue_secret, made)
     job = cancel(an_export(destination)).job_id
     send_all()
     assert "certificate verify failed" in now(made).last_tries[0]["problem"]
@@ -227,7 +228,7 @@ def test_an_event_that_is_refused_for_two_days_holds_no_other_up_and_is_given_up
     RefusesSome.refused = {str(poison.id)}
     with WebhookReceiver(RefusesSome) as receiver:
         made = a_subscription(tenant, url=receiver.url, kinds=[FeedKind.CANCELED])
-        issue_secret(made, "api")
+        run_as("api", issue_secret, made)
         for job in (first, poison, last):
             cancel(job)
         send_all()
@@ -254,7 +255,7 @@ def test_an_event_that_is_refused_for_two_days_holds_no_other_up_and_is_given_up
         assert (notice.tenant_id, "The receiver returned 500" in str(notice.detail)) == (tenant.id, True)
 
         RefusesSome.refused = set()
-        send_again(made, refused.event, "api")
+        run_as("api", send_again, made, refused.event)
         send_all()
         assert receiver.events[-1] == (str(poison.id), False)
 
@@ -284,7 +285,7 @@ def test_a_slow_receiver_rests_while_others_are_served(
 ) -> None:
     slow, quick = (a_subscription(tenant, url=f"https://{name}.example.org/") for name in ("slow", "quick"))
     for each in (slow, quick):
-        issue_secret(each, "api")
+        run_as("api", issue_secret, each)
     clock, sent = [0.0], []
 
     def take(url: str, *_: Any) -> None:
@@ -357,7 +358,7 @@ def test_send_again_repeats_one_event(
         cancel(an_export(destination))
     send_all()
 
-    send_again(webhook, FeedEvent.objects.get(number=receiver.events[1]["id"]), "api")
+    run_as("api", send_again, webhook, FeedEvent.objects.get(number=receiver.events[1]["id"]))
     assert send_all() == 1
 
     ids = [event["id"] for event in receiver.events]
@@ -402,9 +403,9 @@ def test_two_senders_never_work_for_one_subscription_and_a_late_one_records_noth
     def send_meanwhile(*_: Any) -> None:
         if answered:
             return
-        answered.append(send_next(USING))
+        answered.append(run_as(USING, send_next))
         make_due(webhook, lease_expires_at=webhook.due_at)  # so slow that its lease is over
-        answered.append(send_next(USING))
+        answered.append(run_as(USING, send_next))
 
     monkeypatch.setattr("exports.notifications.sending.post", send_meanwhile)
     assert send_all() == 1

@@ -28,7 +28,7 @@ from tests.support.factories import DestinationFactory, ExportFactory
 from tests.support.heartbeats import EVERYBODY, seen
 from tests.support.people import a_tenant
 from tests.support.rewinds import rewind_database
-from tests.support.routing import RoleClient
+from tests.support.routing import RoleClient, run_as
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "acknowledger"])
 
@@ -188,7 +188,14 @@ def guarded() -> None:
 
 
 def refused() -> None:
-    hold_destination(DestinationFactory.create().id, HoldCause.REFUSED, "No space left on device", "worker", "worker")
+    run_as(
+        "worker",
+        hold_destination,
+        DestinationFactory.create().id,
+        HoldCause.REFUSED,
+        "No space left on device",
+        "worker",
+    )
 
 
 def test_partner_error_gauge_has_the_servers_message(scrape: Scrape) -> None:

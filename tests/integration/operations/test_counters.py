@@ -14,6 +14,7 @@ from exports.worker.lease_renewer import HeldLease
 from reconciliation import recovery
 from tests.support.attempts import running
 from tests.support.counters import Moved
+from tests.support.routing import run_as
 from tests.support.world import now
 
 if TYPE_CHECKING:
@@ -74,8 +75,8 @@ def test_a_takeover_is_counted_by_its_case_and_the_renewal_it_beat_as_lost(world
     attempted = running(world.destination)
     ExportJob.objects.filter(id=attempted.job.id).update(lease_expires_at=ClockTimestamp())
 
-    recovery.recover("worker")
-    HeldLease(attempted.job.id, attempted.attempt_id, lambda: None, 0.0).renew("worker")
+    run_as("worker", recovery.recover)
+    run_as("worker", HeldLease(attempted.job.id, attempted.attempt_id, lambda: None, 0.0).renew)
 
     assert moved.by("takeovers_total", case="requeued") == 1
     assert moved.by("renewals_failed_total", why="lost") == 1
@@ -84,11 +85,11 @@ def test_a_takeover_is_counted_by_its_case_and_the_renewal_it_beat_as_lost(world
 @pytest.mark.usefixtures("empty_broker")
 def test_what_was_swept_and_dispatched_is_counted(world: World, moved: Moved) -> None:
     job = world.queued()
-    dispatcher.run_once(10, "dispatcher")
+    run_as("dispatcher", dispatcher.run_once, 10)
     ExportJob.objects.filter(id=job.id).update(woken_at="2020-01-01T00:00:00Z", sweep_count=2)
 
-    sweeper.run_once(10, time_budget_seconds=10, using="worker")
-    dispatcher.run_once(10, "dispatcher")
+    run_as("worker", sweeper.run_once, 10, time_budget_seconds=10)
+    run_as("dispatcher", dispatcher.run_once, 10)
 
     assert (moved.by("sweeps_per_job_count"), moved.by("sweeps_per_job_sum")) == (1, 3)
     assert (moved.by("swept_total"), moved.by("swept_often_total"), moved.by("dispatched_total")) == (1, 1, 2)

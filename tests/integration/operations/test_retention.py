@@ -9,11 +9,12 @@ from django.db import DatabaseError, connections
 
 from exports.management.commands.remove_expired import remove_expired
 from exports.models import ExportAttemptEvent, ExportedContacts
-from exports.operations.audit import audit
 from exports.queries.evidence_text import describe_evidence
 from exports.queries.history import load_history
 from exports.states import EventKind
 from tests.support import decisions, valid_histories
+from tests.support.audit import run_audit
+from tests.support.routing import run_as
 from tests.support.stages import ALIASES, a_place, attempt_of
 
 if TYPE_CHECKING:
@@ -48,8 +49,8 @@ def test_evidence_and_lists_live_as_long_as_the_contract_says() -> None:
     for job, days in ((expired, 31), (successor, 31), (recent, 29), (agreed, 31), (unsettled, 31)):
         age(job, days)
 
-    assert remove_expired("retention") == {"lists": 1, "evidence": 4}
-    assert remove_expired("retention") == {"lists": 0, "evidence": 0}
+    assert run_as("retention", remove_expired) == {"lists": 1, "evidence": 4}
+    assert run_as("retention", remove_expired) == {"lists": 0, "evidence": 0}
 
     assert kept(expired) == (False, {False})
     assert kept(successor) == (True, {False})
@@ -63,14 +64,14 @@ def test_every_history_passes_the_audit_after_its_evidence_is_gone() -> None:
     jobs = [history(place) for history in valid_histories.HISTORIES]
     for job in jobs:
         age(job, 31)
-    assert remove_expired("retention")["evidence"] > 0
-    assert [str(finding) for finding in audit("auditor") if finding.rule.is_violation] == []
+    assert run_as("retention", remove_expired)["evidence"] > 0
+    assert [str(finding) for finding in run_audit() if finding.rule.is_violation] == []
 
 
 @pytest.mark.parametrize("alias", ["default", "worker", "api", "auditor"])
 def test_no_other_login_may_delete_what_has_expired(alias: str) -> None:
     with pytest.raises(DatabaseError, match="may not remove what has expired"):
-        remove_expired(alias)
+        run_as(alias, remove_expired)
 
 
 @pytest.mark.parametrize("statement", ["SELECT FROM contacts", "UPDATE export_attempt_events SET detail = NULL"])

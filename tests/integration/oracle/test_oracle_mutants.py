@@ -38,9 +38,7 @@ FAULTS: dict[str, tuple[AbstractContextManager[Any], str]] = {
     "a new server gets only the changes": (
         patch(
             "exports.actions.change_contract.apply_contract_change",
-            lambda destination_id, old, new, _choice, using: apply_contract_change(
-                destination_id, old, new, None, using
-            ),
+            lambda destination_id, old, new, _choice: apply_contract_change(destination_id, old, new, None),
         ),
         "I12: the partner lacks",
     ),

@@ -37,7 +37,7 @@ from tests.support.privacy import (
     process_requests,
     suppress,
 )
-from tests.support.routing import role
+from tests.support.routing import role, run_as
 from tests.support.worker import Waking, standing_at
 from tests.support.world import World, a_world, agree
 
@@ -93,11 +93,12 @@ def test_dump_contains_no_value_after_erasure(stack: Stack, partner: PartnerAcco
         deliver(full, waking)
     deliver(deltas, waking)
     condition = {"field": "phone", "operator": "is", "values": [PERSON["phone"]]}
-    create_export(
+    run_as(
+        "api",
+        create_export,
         full.destination,
         OFFICER,
         selection=Selection(id=uuid.uuid4(), tenant=full.tenant, conditions=[condition], unknown_count=0),
-        using="api",
     )
     submit_import(
         ContactImport(source=ImportSource.API, tenant=full.tenant, mode=ImportMode.MERGE, created_by=OFFICER),
@@ -168,7 +169,7 @@ def test_erasure_waits_for_a_running_build(stack: Stack, partner: PartnerAccount
         process_requests()
         assert PrivacyRequest.objects.get().erased_at is None
     attempt.result()
-    recover("worker")
+    run_as("worker", recover)
     assert collect_notices(world) == []
     assert find_in_dump(stack) == set()
 

@@ -27,6 +27,7 @@ from tests.support.privacy import (
     process_requests,
     suppress,
 )
+from tests.support.routing import run_as
 from tests.support.subscriptions import a_subscription
 from tests.support.worker import Waking, standing_at
 from tests.support.world import a_world, agree, now
@@ -112,7 +113,7 @@ def test_email_notice_is_encrypted_if_files_are(
 def test_webhook_notice_is_signed_and_encrypted(partner: PartnerAccount, waking: Waking) -> None:
     with WebhookReceiver() as receiver:
         world = a_world(partner, columns=["email"], notices_to=receiver.url, pgp_keys=PUBLIC_KEY)
-        receiver.secret = issue_secret(a_subscription(world.tenant, url=receiver.url), "api")
+        receiver.secret = run_as("api", issue_secret, a_subscription(world.tenant, url=receiver.url))
         deliver(world, waking)
         erase(world.tenant, external_id=ID)
         process_requests()

@@ -25,6 +25,7 @@ from tests.support.privacy import (
     erase,
     suppress,
 )
+from tests.support.routing import run_as
 from tests.support.worker import Waking, standing_at
 from tests.support.world import World, now
 
@@ -107,6 +108,6 @@ def test_suppression_during_build_refuses_authorization(
         stand.let_go()
         attempt.result()
     assert now(job).delivery_authorized_at is None
-    assert recover("worker")["returned"] == 1
+    assert run_as("worker", recover)["returned"] == 1
     assert waking.run(job)
     assert ADDRESS not in world.final(job).read_text()

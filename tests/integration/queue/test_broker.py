@@ -13,6 +13,7 @@ from exports.states import Status
 from tests.support.broker.messages import held_by, unsettled
 from tests.support.faults.relay import Doors, Relay
 from tests.support.processes import a_worker, behind, is_stopped, worker_environment
+from tests.support.routing import run_as
 from tests.support.waiting import held_contacts, until
 from tests.support.world import kinds, now
 
@@ -38,7 +39,7 @@ DELIVERED = ["Claimed", "DeliveryAuthorized", "Finished"]
 def woken(world: World) -> ExportJob:
     """Return an export whose wake-up is at the broker."""
     job = world.queued()
-    dispatcher.run_once(10, "dispatcher")
+    run_as("dispatcher", dispatcher.run_once, 10)
     return job
 
 

@@ -17,6 +17,7 @@ from tests.support.broker.apps import publishing_to
 from tests.support.broker.messages import queued
 from tests.support.faults.relay import Doors, Relay
 from tests.support.processes import behind
+from tests.support.routing import run_as
 from tests.support.worker import standing_at
 from tests.support.world import BY, now
 
@@ -41,7 +42,7 @@ def relay(stack: Stack) -> Iterator[Relay]:
 
 
 def dispatch(limit: int = 10) -> int:
-    return dispatcher.run_once(limit, "dispatcher").published
+    return run_as("dispatcher", dispatcher.run_once, limit).published
 
 
 def unpublished() -> set[uuid.UUID]:
@@ -138,7 +139,7 @@ def test_a_broker_that_accepts_and_forgets_is_made_good_by_the_sweeper(
 
     with connections["default"].cursor() as cursor:
         cursor.execute("UPDATE export_jobs SET woken_at = woken_at - interval '1 day'")
-    assert sweeper.run_once(10, time_budget_seconds=10, using="worker").woken == 1
+    assert run_as("worker", sweeper.run_once, 10, time_budget_seconds=10).woken == 1
     assert dispatch() == 1
     assert [message.job_id for message in queued(empty_broker)] == [job.id]
     waking.run(job)

@@ -14,6 +14,7 @@ from exports.models.exports import NO_TENANT
 from exports.queue import dispatcher
 from exports.sql import STATEMENTS
 from tests.support.broker.messages import queued
+from tests.support.routing import run_as
 from tests.support.worker import standing_at
 from tests.support.world import a_world
 
@@ -43,7 +44,7 @@ def add_wake_ups(tenant: uuid.UUID, count: int = MANY, published: str | None = N
 
 
 def dispatch(limit: int, after_tenant: uuid.UUID = NO_TENANT) -> dispatcher.Dispatched:
-    return dispatcher.run_once(limit, "dispatcher", after_tenant)
+    return run_as("dispatcher", dispatcher.run_once, limit, after_tenant)
 
 
 def unpublished() -> int:

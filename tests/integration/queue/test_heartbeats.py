@@ -18,6 +18,7 @@ from exports.queue.heartbeats import forget_old_heartbeats, name_process, read_h
 from exports.states import Status
 from tests.support.heartbeats import seen
 from tests.support.processes import Process, a_dispatcher, worker_environment
+from tests.support.routing import run_as
 from tests.support.waiting import held_contacts, until
 from tests.support.world import World, now
 
@@ -120,7 +121,7 @@ def test_a_queue_whose_exports_fill_every_slot_of_its_worker_is_not_missed(
 @pytest.mark.parametrize("alias", ["api", "worker", "dispatcher", "acknowledger"])
 def test_each_role_stamps_its_own_row(alias: str) -> None:
     for _ in range(2):
-        record_heartbeats([name_process("kind")], alias)
+        run_as(alias, record_heartbeats, [name_process("kind")])
 
     row = ProcessHeartbeat.objects.get()
     assert (row.process_id, row.role) == (name_process("kind"), f"exports_{alias}")
@@ -131,7 +132,7 @@ def test_a_process_that_was_not_seen_for_an_hour_is_forgotten() -> None:
     seen("worker:gone:1:aa", seconds_ago=3601)
     seen("worker:silent:2:bb", seconds_ago=3000)
 
-    assert forget_old_heartbeats("worker") == 1
+    assert run_as("worker", forget_old_heartbeats) == 1
     assert [process.host for process in read_heartbeats()[1]] == ["silent"]
 
 

@@ -16,6 +16,7 @@ from exports.states import Role, Status
 from exports.worker.writes import CLAIM_RETRY_SECONDS
 from tests.support.faults.relay import Doors, Relay
 from tests.support.processes import a_worker, behind, worker_environment
+from tests.support.routing import run_as
 from tests.support.waiting import held_contacts
 from tests.support.world import now
 
@@ -46,7 +47,7 @@ def test_a_worker_started_before_its_broker_begins_to_work_when_it_comes(
     relay.set_doors(Doors.RESET)
     environment = worker_environment(behind(relay, stack.broker.url()), spool)
     job = world.queued()
-    dispatcher.run_once(10, "dispatcher")
+    run_as("dispatcher", dispatcher.run_once, 10)
     with a_worker(environment, spool.parent / "worker.log", wait=False) as worker:
         worker.until(lambda: relay.accepted >= 2)
         assert now(job).status == Status.QUEUED
@@ -58,7 +59,7 @@ def test_a_worker_told_to_go_while_its_broker_is_away_finishes_its_build_and_end
     stack: Stack, spool: Path, world: World, relay: Relay
 ) -> None:
     job = world.queued()
-    dispatcher.run_once(10, "dispatcher")
+    run_as("dispatcher", dispatcher.run_once, 10)
     environment = worker_environment(behind(relay, stack.broker.url()), spool)
     with a_worker(environment, spool.parent / "worker.log") as worker:
         with held_contacts():

@@ -18,6 +18,7 @@ from exports.models import Destination, ExportJob, OutboxMessage
 from exports.queue import policy, sweeper
 from exports.states import Claim, Status
 from tests.support.database.sessions import Background, run, session
+from tests.support.routing import run_as
 from tests.support.stages import ALIASES, Place, a_claim, a_place, age, now, queued, wake_ups_of
 
 if TYPE_CHECKING:
@@ -40,7 +41,7 @@ def place() -> Place:
 
 
 def sweep(batch: int = 500, *, seconds: float = 30.0) -> sweeper.Swept:
-    return sweeper.run_once(batch, time_budget_seconds=seconds, using="worker")
+    return run_as("worker", sweeper.run_once, batch, time_budget_seconds=seconds)
 
 
 def publish(job: ExportJob) -> None:
@@ -153,15 +154,15 @@ def test_an_export_that_waits_in_the_outbox_all_the_while_has_lost_nothing_and_i
 class AtNight(policy.BuiltInPolicy):
     """A company's own."""
 
-    def evaluate(self, job: ExportJob, using: str) -> policy.Decision:  # noqa: ARG002 - what it is like
+    def evaluate(self, job: ExportJob) -> policy.Decision:  # noqa: ARG002 - what it is like
         return policy.PolicyHold("Nothing goes out at night.")
 
 
 class Broken(policy.BuiltInPolicy):
     """A company's own that no worker gets an answer from."""
 
-    def evaluate(self, job: ExportJob, using: str) -> policy.Decision:  # noqa: ARG002 - what it is like
-        raise KeyError(using)
+    def evaluate(self, job: ExportJob) -> policy.Decision:
+        raise KeyError(job.id)
 
 
 def swept_often(job: ExportJob) -> int:

@@ -16,6 +16,7 @@ from exports.states import Authorization, EventKind, Status
 from reconciliation.polling import visit_destination
 from tests.integration.reconciliation.conftest import MakePlace
 from tests.support.people import replacement_of
+from tests.support.routing import run_as
 from tests.support.stages import (
     ALIASES,
     CONTENT,
@@ -78,7 +79,7 @@ def completed(place: Place) -> ExportJob:
 def visit(*jobs: ExportJob) -> list[str]:
     """Visit the partner and return what these exports are then."""
     Destination.objects.update(visited_at=None)
-    visit_destination(jobs[0].destination_id, "acknowledger")
+    run_as("acknowledger", visit_destination, jobs[0].destination_id)
     return [now(job.id).status for job in jobs]
 
 

@@ -67,13 +67,12 @@ def test_a_record_is_corrected_once_with_who_and_why() -> None:
 
 
 @pytest.mark.parametrize("alias", ["worker", "api"])
-def test_the_workers_and_the_apis_roles_may_not_decide(alias: str) -> None:
+def test_the_workers_and_the_apis_roles_may_not_decide(alias: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("reconciliation.actions.ALIAS", alias)
     delivered, unknown = decisions.delivered(stages.a_place()), decisions.unknown(stages.a_place())
     for decide, job in ((correct_outcome, delivered), (reconcile_outcome, unknown)):
         with pytest.raises(DatabaseError, match=REFUSED):
-            decide(
-                decisions.decision(job, Status.FAILED), **({"why_against": "x"} if job is unknown else {}), using=alias
-            )
+            decide(decisions.decision(job, Status.FAILED), **({"why_against": "x"} if job is unknown else {}))
         with session(alias) as direct, pytest.raises(psycopg.Error, match=REFUSED):
             direct.execute("UPDATE export_jobs SET status = 'Completed' WHERE id = %s", [unknown.id])
 

@@ -8,8 +8,8 @@ import pytest
 
 from config.dev.partner import PartnerAccount
 from exports.models import ExportJob
-from exports.operations.audit import audit
 from reconciliation import recovery
+from tests.support.audit import run_audit
 from tests.support.many_exports import Kind, ManyExports, gather
 from tests.support.recovery import recover
 from tests.support.stages import ALIASES, CONTENT, Place, a_place
@@ -49,4 +49,4 @@ def test_expired_attempts_of_all_kinds_are_taken_over_in_one_run(
         "Completed": 2 * tenth,
         "OutcomeUnknown": 2 * tenth,
     }
-    assert [str(finding) for finding in audit("auditor")] == []
+    assert [str(finding) for finding in run_audit()] == []

@@ -23,6 +23,7 @@ from exports.states import Authorization, FailureReason, Status, Written
 from reconciliation.actions import DecisionResult, count_evidence
 from tests.support import decisions, stages
 from tests.support.database.sessions import Background, run, session, wait_until_blocked_by
+from tests.support.routing import run_as
 from tests.support.stages import Place
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
@@ -178,7 +179,7 @@ def _correction(job: ExportJob) -> dict[str, Any]:
         "recorded_status": job.status,
         "corrected_status": "Completed",
         "failure_reason": None,
-        "judged_evidence": count_evidence(job.id, job.attempt_id, "reconciliation"),
+        "judged_evidence": count_evidence(job.id, job.attempt_id),
         "corrected_by": decisions.RUDI,
         "evidence_ref": "ticket 8",
         "reason": "late evidence",
@@ -239,10 +240,10 @@ def test_an_agreement_that_is_not_recorded_for_the_destination_is_refused() -> N
 def test_the_same_request_answers_with_the_same_replacement_and_a_foreign_use_of_its_id_with_nothing() -> None:
     original = decisions.unknown(stages.a_place())
     asked = decisions.wish(original)
-    first = create_replacement(asked, using="api")
+    first = run_as("api", create_replacement, asked)
     assert isinstance(first, Created)
-    assert isinstance(create_replacement(asked, using="api"), Repeated)
-    assert create_replacement(replace(asked, decided_by="user:eve"), using="api") == IdReused()
+    assert isinstance(run_as("api", create_replacement, asked), Repeated)
+    assert run_as("api", create_replacement, replace(asked, decided_by="user:eve")) == IdReused()
 
 
 # Correction and replacement, in both orders
@@ -347,4 +348,4 @@ def test_correcting_a_replacement_to_completed_while_another_is_under_way_is_ref
 
 def _cancel(job: ExportJob) -> None:
     click = Click(tenant_id=job.tenant_id, job_id=job.id, request_id=uuid.uuid4(), requested_by=decisions.RUTH)
-    assert isinstance(request_cancellation(click, using="api"), Recorded)
+    assert isinstance(run_as("api", request_cancellation, click), Recorded)

@@ -21,6 +21,7 @@ from tests.integration.reconciliation.conftest import MakePlace
 from tests.support.contracts import confirm, propose
 from tests.support.database.sessions import Background
 from tests.support.recovery import recover
+from tests.support.routing import run_as
 from tests.support.sftp.silent_server import SilentPartner
 from tests.support.stages import (
     ALIASES,
@@ -38,11 +39,11 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
 def find_due() -> list[uuid.UUID]:
-    return find_due_destinations("acknowledger")
+    return run_as("acknowledger", find_due_destinations)
 
 
 def visit(place: Place) -> None:
-    visit_destination(place.destination.id, "acknowledger")
+    run_as("acknowledger", visit_destination, place.destination.id)
 
 
 def pass_time(*places: Place, **passed: float) -> None:
@@ -97,8 +98,13 @@ def test_while_people_hold_exports_back_nothing_goes_to_the_partner(key: str, sc
 
 
 def an_outage(place: Place) -> Hold:
-    hold_destination(
-        queued(place).destination_id, HoldCause.UNREACHABLE, "The folder is gone.", "worker:test", "worker"
+    run_as(
+        "worker",
+        hold_destination,
+        queued(place).destination_id,
+        HoldCause.UNREACHABLE,
+        "The folder is gone.",
+        "worker:test",
     )
     return Hold.objects.get(destination=place.destination)
 
@@ -269,6 +275,6 @@ def test_a_test_whose_process_was_killed_ends_and_can_be_requested_again(make_pl
     test = request_test(make_place())
     ConnectionTest.objects.update(started_at=ClockTimestamp() - timedelta(minutes=3))
 
-    end_interrupted_tests("acknowledger")
+    run_as("acknowledger", end_interrupted_tests)
     assert "interrupted" in read_problem(test)
     assert test.finished_at is not None

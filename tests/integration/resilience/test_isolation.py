@@ -20,7 +20,7 @@ from exports.states import HoldCause, Status
 from tests.support.console.pages import one_of, text_of
 from tests.support.factories import ExportFactory
 from tests.support.people import a_caller
-from tests.support.routing import role
+from tests.support.routing import role, run_as
 from tests.support.services import Services
 from tests.support.sftp.flaky_server import PASSWORD, Behaviour, Files, run_flaky_server
 from tests.support.waiting import until
@@ -44,7 +44,7 @@ class FullDisk:
     def stall_four_exports(self) -> list[ExportJob]:
         """Start one export for each thread of the worker, and reject their writes once all four are authorized."""
         jobs = [self.world.queued() for _ in range(4)]
-        dispatcher.run_once(10, "dispatcher")
+        run_as("dispatcher", dispatcher.run_once, 10)
         refused = ExportAttemptEvent.objects.filter(detail__contains=NO_SPACE).values("job_id").distinct()
         until(lambda: refused.count() == 4 and Hold.objects.filter(cause=HoldCause.REFUSED).exists())
         return jobs
@@ -74,7 +74,7 @@ def test_full_disk_is_reported_and_does_not_block_other_partners(
     stalled = full_disk.stall_four_exports()
 
     other = world.queued()
-    dispatcher.run_once(10, "dispatcher")
+    run_as("dispatcher", dispatcher.run_once, 10)
     until(world.final(other).exists, 10)
 
     crm = a_caller(full_disk.world.tenant)
@@ -110,10 +110,10 @@ def test_exports_resume_within_a_minute_after_a_worker_restart(full_disk: FullDi
 def test_refused_hold_lasts_only_while_a_worker_retries(renewed_seconds_ago: int, *, is_open: bool) -> None:
     lease = timezone.now() + timedelta(seconds=60 - renewed_seconds_ago)
     job = ExportFactory.create(status=Status.DELIVERING, lease_expires_at=lease)
-    holds.hold_destination(job.destination_id, HoldCause.REFUSED, NO_SPACE, "worker", "worker")
+    run_as("worker", holds.hold_destination, job.destination_id, HoldCause.REFUSED, NO_SPACE, "worker")
     Hold.objects.update(until=timezone.now())
 
-    holds.run_once("worker")
+    run_as("worker", holds.run_once)
 
     assert Hold.objects.filter(ended_at=None).exists() is is_open
 

@@ -23,10 +23,10 @@ from exports.models import (
     Subscription,
 )
 from exports.notifications.feed import number_events
-from exports.operations.audit import audit
 from exports.operations.pruning import prune
 from exports.states import Approval, EventKind, HoldCause
 from tests.support import decisions, stages
+from tests.support.audit import run_audit
 from tests.support.factories import ContractFactory, DestinationFactory
 from tests.support.people import a_person
 from tests.support.services import Services
@@ -116,7 +116,7 @@ def test_retention_command_prunes_only_unneeded_rows(services: Services) -> None
 
     assert status == 0, output
     assert {row: type(row)._base_manager.filter(pk=row.pk).exists() for row in expected} == expected
-    assert [str(finding) for finding in audit("auditor") if finding.rule.is_violation] == []
+    assert [str(finding) for finding in run_audit() if finding.rule.is_violation] == []
 
 
 def test_pruning_requires_the_retention_role() -> None:

@@ -22,7 +22,7 @@ from tests.support.heartbeats import EVERYBODY, seen
 from tests.support.people import a_schedule
 from tests.support.recovery import recover
 from tests.support.rewinds import lose_an_hour, rewind_database
-from tests.support.routing import RoleClient
+from tests.support.routing import RoleClient, run_as
 from tests.support.services import Services
 from tests.support.waiting import until
 from tests.support.worker import Waking, standing_at
@@ -34,11 +34,11 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
 @pytest.fixture(autouse=True)
 def _restore_identity(transactional_db: None) -> Iterator[None]:  # noqa: ARG001 - runs before the tables are emptied
     yield
-    check_for_rewind("worker")
+    run_as("worker", check_for_rewind)
 
 
 def detect() -> list[str]:
-    check_for_rewind("worker")
+    run_as("worker", check_for_rewind)
     return [signal for rewind in DatabaseRewind.objects.all() for signal in rewind.signals]
 
 
@@ -82,7 +82,7 @@ def test_rewind_during_a_redis_outage_is_detected_afterwards(empty_broker: redis
 def test_concurrent_checks_record_one_rewind() -> None:
     def check_repeatedly(_: int) -> None:
         for _round in range(10):
-            check_for_rewind("worker")
+            run_as("worker", check_for_rewind)
         connections.close_all()
 
     lose_an_hour()
@@ -149,15 +149,15 @@ def test_missing_publish_record_proves_nothing_after_a_rewind(
 def test_schedules_do_not_run_while_frozen(world: World) -> None:
     schedule = a_schedule(world.destination)
     rewind_database()
-    assert not run_schedules.run_next(schedule.id, "api")
+    assert not run_as("api", run_schedules.run_next, schedule.id)
     assert not ExportJob.objects.exists()
 
 
 def test_freeze_cannot_be_ended_like_other_holds() -> None:
     ending = Ending(hold_id=rewind_database().hold_id, ended_by="user:ann", reason="in a hurry")
-    assert end_hold(ending, using="api") == NotByPeople()
+    assert run_as("api", end_hold, ending) == NotByPeople()
 
 
 def test_read_only_role_cannot_freeze() -> None:
     with pytest.raises(DatabaseError, match="may not check for rewinds"):
-        check_for_rewind("auditor")
+        run_as("auditor", check_for_rewind)

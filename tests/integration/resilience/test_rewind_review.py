@@ -16,7 +16,7 @@ from tests.support.factories import ExportFactory, TenantFactory
 from tests.support.people import a_caller, a_person, a_schedule, an_export
 from tests.support.privacy import process_requests, suppress
 from tests.support.rewinds import REVIEW_URL, decide, finish, rewind_database
-from tests.support.routing import RoleClient
+from tests.support.routing import RoleClient, run_as
 from tests.support.worker import Waking
 from tests.support.world import CONTACTS, World, a_world, now
 
@@ -30,7 +30,7 @@ def administrator() -> RoleClient:
 
 def rewind_and_scan() -> None:
     rewind_database()
-    visit_due_destinations("acknowledger")
+    run_as("acknowledger", visit_due_destinations)
 
 
 def run_queued(waking: Waking) -> None:
@@ -87,7 +87,7 @@ def test_missed_runs_start_only_by_decision(world: World, waking: Waking, admini
     assert finish(administrator).status_code == 400
     decide(administrator, {skipped: "drop", sent: "drop", "others": "send"})
     assert finish(administrator).status_code == 302
-    run_schedules.run("api")
+    run_as("api", run_schedules.run)
     run_queued(waking)
 
     assert world.arrived() == [f"contacts-{derive_delivery_key(wanted)}.csv"]
@@ -120,7 +120,7 @@ def test_later_scan_overrides_a_release_and_keeps_collected_files(world: World, 
     for change in (world.final(job).touch, world.final(job).unlink):
         change()
         administrator.post(REVIEW_URL, fields_of(administrator.get(REVIEW_URL), "scan-form"))
-        visit_due_destinations("acknowledger")
+        run_as("acknowledger", visit_due_destinations)
         assert "File found" in text_of(finish(administrator))
 
 
@@ -184,7 +184,7 @@ def test_review_waits_for_scans_but_not_for_an_unreachable_partner(
     rewind_database()
     assert "servers have been checked" in text_of(finish(administrator))
 
-    visit_due_destinations("acknowledger")
+    run_as("acknowledger", visit_due_destinations)
 
     assert "Ask the partner" in text_of(administrator.get(REVIEW_URL))
     assert finish(administrator).status_code == 302

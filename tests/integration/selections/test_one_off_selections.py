@@ -22,7 +22,7 @@ from tests.support.docs.pages import blocks
 from tests.support.factories import ContactFactory
 from tests.support.people import a_destination, a_tenant
 from tests.support.privacy import erase
-from tests.support.routing import RoleClient
+from tests.support.routing import RoleClient, run_as
 from tests.support.stages import ALIASES
 from tests.support.terms import GermanList
 from tests.support.world import agree
@@ -36,7 +36,7 @@ BERLIN_ROW = {"filters-0-field": "city", "filters-0-operator": "is", "filters-0-
 
 def run_schedule() -> Any:
     Schedule.objects.update(next_run_at=timezone.now() - timedelta(seconds=1))
-    run_schedules.run("api")
+    run_as("api", run_schedules.run)
     return ExportJob.objects.latest("created_at")
 
 

@@ -21,7 +21,7 @@ from exports.queue.policy import Decision, allow_under
 from exports.states import HoldCause, Status
 from tests.support.console.pages import EXPORTS, fields_of, fill, make_older, text_of
 from tests.support.people import a_destination, a_schedule
-from tests.support.routing import RoleClient
+from tests.support.routing import RoleClient, run_as
 from tests.support.sequences import find_violations
 from tests.support.stages import ALIASES
 from tests.support.terms import GermanList
@@ -36,8 +36,8 @@ TOMORROW = (timezone.now() + timedelta(days=1)).replace(second=0, microsecond=0)
 class AllowEverything:
     """A custom policy that ignores holds."""
 
-    def evaluate(self, job: Any, using: str) -> Decision:
-        return allow_under(job.contract_id, using)
+    def evaluate(self, job: Any) -> Decision:
+        return allow_under(job.contract_id)
 
 
 def start(operator: RoleClient, **fields: str) -> ExportJob:
@@ -60,11 +60,11 @@ def test_export_waits_for_its_start_time_and_is_woken_once(german: GermanList) -
 
     assert (job.status, job.attempt_count, german.world.arrived()) == (Status.QUEUED, 0, [])
     assert datetime.fromisoformat(german.caller.get(f"{job.id}/").json()["held"]["until"]) == TOMORROW
-    assert (run_once("worker").woken, find_violations()) == (0, [])
+    assert (run_as("worker", run_once).woken, find_violations()) == (0, [])
 
     reach_start_time(job)
 
-    assert [run_once("worker").woken for _ in range(2)] == [1, 0]
+    assert [run_as("worker", run_once).woken for _ in range(2)] == [1, 0]
     assert OutboxMessage.objects.filter(job_id=job.id).count() == 2
     assert german.receive(job) == ["ann", "bob", "cy"]
 
@@ -72,7 +72,7 @@ def test_export_waits_for_its_start_time_and_is_woken_once(german: GermanList) -
 def test_windows_depend_on_the_origin_and_the_contract(german: GermanList, operator: RoleClient) -> None:
     def windows() -> list[float]:
         schedule = a_schedule(german.destination)
-        run_schedules.run("api")
+        run_as("api", run_schedules.run)
         scheduled = ExportJob.objects.get(created_by=schedule.actor)
         through_api = german.create(not_before="2020-01-01T00:00:00Z")
         return [wait_seconds(job) for job in (start(operator), through_api, scheduled)]
@@ -89,7 +89,7 @@ def test_cancel_within_the_window_sends_nothing(german: GermanList, operator: Ro
     fill(operator, f"{EXPORTS}{job.id}/cancel/")
 
     assert "no longer waiting" in text_of(operator.post(f"{EXPORTS}{job.id}/send_now/", follow=True))
-    assert run_once("worker").woken == 0
+    assert run_as("worker", run_once).woken == 0
     assert (german.run(job).status, german.world.arrived()) == (Status.CANCELED, [])
     assert not Hold.objects.filter(released_at=None).exists()
 
@@ -99,7 +99,7 @@ def test_send_now_wakes_the_export_and_is_recorded(german: GermanList, operator:
 
     operator.post(f"{EXPORTS}{job.id}/send_now/")
 
-    assert run_once("worker").woken == 1
+    assert run_as("worker", run_once).woken == 1
     assert german.receive(job) == ["ann", "bob", "cy"]
     assert Hold.objects.get(job_id=job.id).ended_by == "user:olga"
     assert operator.get(f"{EXPORTS}{job.id}/change/").status_code == 200
@@ -124,7 +124,7 @@ def test_start_time_survives_a_change_of_partner_and_a_custom_policy(german: Ger
     assert (edited["version"], edited["held"]["scope"]) == (2, "export")
     assert german.run(job).status == Status.QUEUED
     reach_start_time(job)
-    assert run_once("worker").woken == 1
+    assert run_as("worker", run_once).woken == 1
     german.deliver(job)
 
 
@@ -133,7 +133,7 @@ def test_waiting_exports_take_no_slot_at_the_partner(german: GermanList, operato
     reach_start_time(start(operator))
     start(operator)
 
-    assert run_once("worker").woken == 1
+    assert run_as("worker", run_once).woken == 1
 
 
 def test_file_is_dated_by_its_start_time(german: GermanList) -> None:
@@ -143,7 +143,7 @@ def test_file_is_dated_by_its_start_time(german: GermanList) -> None:
 
     assert german.path(german.deliver(job)).name.startswith("c_20200304_")
     contract = Contract.model_validate(german.world.contract.terms)
-    assert find_file_time(job, contract, "api").day == 4, "also for an export that no worker has read"
+    assert run_as("api", find_file_time, job, contract).day == 4, "also for an export that no worker has read"
 
 
 def test_retry_compares_the_start_time(german: GermanList) -> None:

@@ -22,6 +22,7 @@ from tests.support.contacts import delete
 from tests.support.factories import ContactFactory
 from tests.support.privacy import suppress
 from tests.support.recovery import recover
+from tests.support.routing import run_as
 from tests.support.sequences import Series, find_violations
 from tests.support.worker import Waking, standing_at
 from tests.support.world import now
@@ -222,7 +223,7 @@ def test_new_location_receives_all_contacts(series: Series, choice: BaselineChoi
 
 
 def test_resend_lasts_until_a_delta_arrives(series: Series) -> None:
-    resend_all(series.world.destination.id, "api")
+    run_as("api", resend_all, series.world.destination.id)
     assert decisions.reconcile(series.lose(), Status.FAILED) is DecisionResult.RECORDED
 
     assert len(export(series)) == 2
@@ -248,11 +249,11 @@ def test_baseline_is_compacted_and_kept_only_while_deltas_are_sent(series: Serie
         save(series, ONE, email=f"{number}@example.org")
         export(series)
     export(series)
-    remove_expired("retention")
+    run_as("retention", remove_expired)
     assert (DeltaRow.objects.count(), DeltaFile.objects.count()) == (2, 2)
 
     series.change_contract(only_changes=False, key_column="", columns=["email"])
-    remove_expired("retention")
+    run_as("retention", remove_expired)
 
     assert (DeltaRow.objects.count(), DeltaFile.objects.count()) == (0, 0)
 

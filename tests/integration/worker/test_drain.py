@@ -19,6 +19,7 @@ from exports.worker.process import Drain
 from reconciliation import recovery
 from tests.support.faults.convergence import spooled
 from tests.support.faults.scenarios import BY_NAME
+from tests.support.routing import run_as
 from tests.support.waiting import held_contacts, until
 from tests.support.worker import standing_at
 from tests.support.world import evidence, kinds, lease_is_over, now
@@ -42,7 +43,7 @@ def brief(spool: Path, settings: Any) -> Path:
 
 def requeued_as(job: ExportJob) -> str | None:
     """Run recovery and return what its event says of the requeued attempt."""
-    assert recovery.recover("worker")["returned"] == 1
+    assert run_as("worker", recovery.recover)["returned"] == 1
     event: ExportAttemptEvent = ExportAttemptEvent.objects.get(job_id=job.id, kind="RequeuedByRecovery")
     return event.detail
 

@@ -10,6 +10,7 @@ from config.dev.partner import PartnerAccount
 from exports.contracts.contract import Contract
 from exports.worker.fencing import begin_fencing
 from tests.support.faults.replacements import a_replacement
+from tests.support.routing import run_as
 from tests.support.stages import about_to_publish, append
 from tests.support.world import a_world, agree, now_of
 
@@ -27,7 +28,7 @@ def test_fencing_uses_folder_and_deadline_of_earlier_contract(
     append(original, about_to_publish(original))
     version = agree(world.destination, partner, deadline_seconds=10, **changes)
     attempt: Any = SimpleNamespace(
-        job=job, contract=Contract(**version.terms), worker=SimpleNamespace(using="worker"), read=lambda query: query()
+        job=job, contract=Contract(**version.terms), read=lambda query: run_as("worker", query)
     )
 
     [file] = begin_fencing(attempt)

@@ -23,6 +23,7 @@ from tests.support import decisions
 from tests.support.factories import DestinationFactory
 from tests.support.faults.attempt_writes import running
 from tests.support.recovery import recover
+from tests.support.routing import run_as
 from tests.support.sequences import Series, find_violations
 from tests.support.stages import ALIASES, attempt_of
 from tests.support.worker import Waking, standing_at
@@ -97,7 +98,7 @@ def test_scheduled_run_is_named_after_due_time(series: Series) -> None:
     schedule = Schedule.objects.create(
         destination=series.world.destination, cron_line="0 0 29 2 *", time_zone="UTC", next_run_at=due_at
     )
-    assert run_next(schedule.id, "api")
+    assert run_as("api", run_next, schedule.id)
 
     series.deliver(ExportJob.objects.get())
 
@@ -135,7 +136,7 @@ def test_database_refuses_to_release_or_reuse_consumed_name(series: Series) -> N
 
 def test_takeover_keeps_reserved_number(series: Series) -> None:
     job, contract = running(series.world), Contract.model_validate(series.world.contract.terms)
-    assert reserve_name(job, attempt_of(job), contract, job.created_at, "worker") == "c_01.csv"
+    assert run_as("worker", reserve_name, job, attempt_of(job), contract, job.created_at) == "c_01.csv"
     expire(job)
     assert recover().requeued == 1
 
@@ -151,7 +152,7 @@ def test_queued_export_follows_new_contract_or_destination(series: Series) -> No
     edit = TermsEdit(
         tenant_id=moves.tenant_id, job_id=moves.id, destination_id=other.id, expected_version=1, changed_by="user:ann"
     )
-    assert change_terms(edit, using="api") == Changed(2)
+    assert run_as("api", change_terms, edit) == Changed(2)
 
     series.deliver(stays)
     series.deliver(moves)

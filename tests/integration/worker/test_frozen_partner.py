@@ -13,6 +13,7 @@ from exports.states import Status
 from reconciliation import recovery
 from tests.support.faults.relay import Doors, Relay
 from tests.support.faults.scenarios import BY_NAME
+from tests.support.routing import run_as
 from tests.support.waiting import until
 from tests.support.worker import standing_at
 from tests.support.world import a_world, evidence, kinds, lease_is_over, now
@@ -74,7 +75,7 @@ def test_an_attempt_at_the_drain_bound_leaves_it_and_is_not_burnt(
     assert lease_is_over(job)
     assert evidence(job) == []
     assert not Hold.objects.exists()  # that we went says nothing of the partner
-    assert recovery.recover("worker")["returned"] == 1
+    assert run_as("worker", recovery.recover)["returned"] == 1
     assert ExportAttemptEvent.objects.get(job_id=job.id, kind="RequeuedByRecovery").detail == "returned"
 
 

@@ -13,6 +13,7 @@ from tests.support import stages
 from tests.support.console.pages import one_of, text_of
 from tests.support.plugins.web import web_process
 from tests.support.recovery import recover
+from tests.support.routing import run_as
 from tests.support.sequences import Series
 from tests.support.sftp.servers import make_key, public_line
 from tests.support.worker import Waking
@@ -49,7 +50,14 @@ def test_export_is_delivered_after_the_new_key_is_approved(
 
 
 def test_hold_reports_a_key_that_changed_during_an_outage(series: Series) -> None:
-    hold_destination(series.world.destination.id, HoldCause.UNREACHABLE, "Connection refused.", "worker:1", "worker")
+    run_as(
+        "worker",
+        hold_destination,
+        series.world.destination.id,
+        HoldCause.UNREACHABLE,
+        "Connection refused.",
+        "worker:1",
+    )
     Hold.objects.update(until=timezone.now())
 
     series.poll()

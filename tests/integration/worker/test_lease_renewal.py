@@ -18,6 +18,7 @@ from exports.worker.lease_renewer import HeldLease, LeaseRenewer
 from tests.support.faults.attempt_writes import delivering, running
 from tests.support.faults.relay import Doors
 from tests.support.faults.wire_proxy import Fault
+from tests.support.routing import bind_role, run_as
 from tests.support.waiting import held_row, other_sessions, until
 from tests.support.world import expire, lease_is_over, lease_of
 
@@ -37,7 +38,7 @@ class Keeping:
     """A renewer, and the leases a test let it hold."""
 
     def __init__(self, using: str = "worker") -> None:
-        self.renewer = LeaseRenewer(using)
+        self.renewer = bind_role(using, LeaseRenewer())
         self.lost: list[ExportJob] = []
         self.leases: list[HeldLease] = []
 
@@ -140,10 +141,10 @@ def test_the_own_deadline_is_counted_from_before_the_renewal_was_sent(
 def test_a_renewal_on_demand_answers_whether_the_attempt_still_owns_its_job(world: World) -> None:
     own, lost = running(world), running(world)
     ExportJob.objects.filter(id=lost.id).update(attempt_id=None, status="Queued")
-    renewer = LeaseRenewer("worker")
+    renewer = bind_role("worker", LeaseRenewer())
     for job, owned in ((own, True), (lost, False)):
         lease = renewer.hold(job.id, job.attempt_id, lambda: None, time.monotonic())  # type: ignore[arg-type] # claimed
-        assert lease.renew_now("worker") is owned
+        assert run_as("worker", lease.renew_now) is owned
         lease.finish()
 
 
@@ -154,11 +155,11 @@ def test_a_renewal_on_demand_tries_a_few_times_and_gives_up(
     job = running(world)
     lease = HeldLease(job.id, job.attempt_id, lambda: None, time.monotonic())  # type: ignore[arg-type] # claimed
     proxy.set_doors(Doors.RESET)
-    assert lease.renew_now(lossy) is False
+    assert run_as(lossy, lease.renew_now) is False
     assert proxy.accepted == keeping.ON_DEMAND_TRIES
 
     proxy.set_doors(Doors.OPEN)
-    assert lease.renew(lossy) is Written.APPLIED
+    assert run_as(lossy, lease.renew) is Written.APPLIED
 
 
 def test_finishing_waits_for_the_renewal_under_way(proxy: WireProxy, lossy: str, world: World) -> None:

@@ -16,6 +16,7 @@ from exports.database.sessions import end_session, get_session
 from exports.models import Tenant
 from tests.support.faults.relay import Doors
 from tests.support.faults.wire_proxy import Fault, containing
+from tests.support.routing import run_as
 from tests.support.waiting import held_row, is_alive, until
 
 if TYPE_CHECKING:
@@ -154,13 +155,13 @@ def test_an_idle_line_that_was_lost_is_found_out_by_asking_again(admin: psycopg.
     assert old is not None
     admin.execute("SELECT pg_terminate_backend(%s, 5000)", [old.pid])
 
-    assert retry_read(asked, give_up_at=time.monotonic() + 5, using="worker") == name
+    assert run_as("worker", retry_read, asked, give_up_at=time.monotonic() + 5) == name
 
 
 def test_a_question_is_given_up_at_its_bound(proxy: WireProxy, lossy: str) -> None:
     proxy.set_doors(Doors.CLOSED)
     with pytest.raises(DatabaseError):
-        retry_read(lambda: run("SELECT 1", lossy), give_up_at=time.monotonic() + 0.2, using=lossy)
+        run_as(lossy, retry_read, lambda: run("SELECT 1", lossy), give_up_at=time.monotonic() + 0.2)
 
 
 def test_a_question_the_database_refuses_for_good_is_not_asked_again() -> None:
@@ -171,7 +172,7 @@ def test_a_question_the_database_refuses_for_good_is_not_asked_again() -> None:
         run("SELECT * FROM no_such_table")
 
     with pytest.raises(DatabaseError):
-        retry_read(question, give_up_at=time.monotonic() + 5, using="worker")
+        run_as("worker", retry_read, question, give_up_at=time.monotonic() + 5)
     assert len(tries) == 1
 
 

@@ -13,6 +13,7 @@ from exports.credentials import new_key
 from exports.queue import dispatcher
 from exports.states import Status
 from tests.support.processes import a_worker, worker_environment
+from tests.support.routing import run_as
 from tests.support.world import now
 
 if TYPE_CHECKING:
@@ -36,7 +37,7 @@ def test_the_old_key_can_go_when_the_command_says_so(stack: Stack, spool: Path, 
         environment = worker_environment(stack.broker.url(), spool, CREDENTIAL_KEYS=keys)
         with a_worker(environment, spool.parent / f"{len(keys)}.log") as worker:
             jobs = [world.queued() for _ in range(10)]
-            dispatcher.run_once(100, "dispatcher")
+            run_as("dispatcher", dispatcher.run_once, 100)
             if keys != new:
                 call_command("reencrypt_credentials", stdout=output)
             worker.until(lambda jobs=jobs: {now(job).status for job in jobs} == {Status.COMPLETED})  # type: ignore[misc]

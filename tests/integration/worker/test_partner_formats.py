@@ -10,6 +10,7 @@ from exports.models import AuthorizedFile
 from exports.queries.delivery_case import load_case
 from tests.support import stages
 from tests.support.factories import ContactFactory, ContactFieldFactory
+from tests.support.routing import run_as
 from tests.support.worker import Waking
 from tests.support.world import a_world, now
 
@@ -98,6 +99,6 @@ def test_control_files_replace_the_extension_and_hold_the_row_count(waking: Waki
     assert (world.inbox / f"{stem}.csv.gz.cnt").read_bytes() == b"7\n"
     # Recovery and reconciliation must expect the same control file, without the original build.
     for role in ("api", "worker", "acknowledger", "reconciliation"):
-        case = load_case(now(job), role)
+        case = run_as(role, load_case, now(job))
         assert case is not None
         assert case.files[1].sha256 == sha256("7\n")

@@ -20,7 +20,7 @@ from exports.worker.stop_watcher import StopWatcher
 from tests.support.builds import build_file
 from tests.support.faults.attempt_writes import running
 from tests.support.people import a_person
-from tests.support.routing import RoleClient
+from tests.support.routing import RoleClient, bind_role, run_as
 from tests.support.waiting import until
 from tests.support.worker import standing_at
 from tests.support.world import now
@@ -78,7 +78,7 @@ def test_what_is_counted_while_building_is_what_stands_in_the_file(world: World,
 
 
 def test_build_and_upload_are_told_while_they_run_and_shown_on_the_exports_page(
-    world: World, spool: Path, waking: Waking, settings: Any
+    world: World, spool: Path, waking: Waking
 ) -> None:
     more_contacts(world, 500)
     job = world.queued()
@@ -88,11 +88,11 @@ def test_build_and_upload_are_told_while_they_run_and_shown_on_the_exports_page(
         (file,) = [each for each in spool.iterdir() if each.stat().st_size]
         content = file.read_bytes()
         until(lambda: has_told(job, phase="building", rows_done=content.count(b"\n") - 1, bytes_done=len(content)))
-        assert "520 rows so far" in shown(world, job, settings)
+        assert "520 rows so far" in shown(world, job)
         built.let_go()
         uploaded.wait()
         until(lambda: has_told(job, phase="uploading", bytes_done=len(content), bytes_total=len(content)))
-        page = shown(world, job, settings)
+        page = shown(world, job)
         assert f"100% of {len(content) / 1024:.1f} KB" in page
         uploaded.let_go()
         running.result()
@@ -100,15 +100,13 @@ def test_build_and_upload_are_told_while_they_run_and_shown_on_the_exports_page(
     assert now(job).status == Status.COMPLETED
     assert now(job).expected_file_bytes == len(content)
     until(lambda: read_progress(job) is None)
-    assert "100% of" not in shown(world, job, settings)
+    assert "100% of" not in shown(world, job)
 
 
-def shown(world: World, job: ExportJob, settings: Any) -> str:
-    settings.DATABASE_ROUTERS = ["tests.support.routing.RoleRouter"]
+def shown(world: World, job: ExportJob) -> str:
     viewer = RoleClient()
     viewer.force_login(a_person(world.tenant, group="Export viewers"))
     page = viewer.get(f"/admin/exports/exportjob/{job.id}/change/", headers={"X-Part": "head"}).content.decode()
-    settings.DATABASE_ROUTERS = []
     return " ".join(re.sub(r"<[^>]+>", " ", page).split())
 
 
@@ -133,13 +131,14 @@ def test_only_the_attempt_that_owns_its_export_is_told_of(world: World) -> None:
 
     assert job.attempt_id is not None
     assert ended.attempt_id is not None
-    note(
+    run_as(
+        "worker",
+        note,
         {
             (job.id, job.attempt_id): a_count(3),
             (job.id, overtaken): a_count(9),
             (ended.id, ended.attempt_id): a_count(9),
         },
-        "worker",
     )
 
     found = AttemptProgress.objects.values_list("attempt_id", "job_id", "rows_done", "bytes_done", "phase_seconds")
@@ -149,7 +148,7 @@ def test_only_the_attempt_that_owns_its_export_is_told_of(world: World) -> None:
 def test_nothing_is_told_again_that_has_not_moved_and_little_however_often_it_is_looked(world: World) -> None:
     job = running(world)
     assert job.attempt_id is not None
-    watcher, progress_tracker = StopWatcher("worker"), ProgressTracker()
+    watcher, progress_tracker = bind_role("worker", StopWatcher()), ProgressTracker()
     progress_tracker.built(1, 10)
     watcher.watch(job.id, job.attempt_id, lambda: None, progress_tracker)
     until(lambda: has_told(job, rows_done=1))
@@ -175,7 +174,7 @@ def test_counts_of_killed_workers_go_after_a_day(world: World, spool: Path) -> N
     old, young = running(world), running(world)
     for job in (old, young):
         assert job.attempt_id is not None
-        note({(job.id, job.attempt_id): a_count(1)}, "worker")
+        run_as("worker", note, {(job.id, job.attempt_id): a_count(1)})
     with connections["default"].cursor() as cursor:
         cursor.execute(
             "UPDATE attempt_progress SET updated_at = updated_at - interval '25 hours' WHERE job_id = %s", [old.id]
@@ -184,4 +183,4 @@ def test_counts_of_killed_workers_go_after_a_day(world: World, spool: Path) -> N
     spool_clean_up.run()
 
     assert list(AttemptProgress.objects.values_list("job_id", flat=True)) == [young.id]
-    assert forget_old("worker") == 0
+    assert run_as("worker", forget_old) == 0

@@ -186,9 +186,9 @@ def test_an_export_without_contacts_waits_for_a_person_and_burns_no_attempt(
 class Undecided:
     """A policy with a bug."""
 
-    def evaluate(self, job: ExportJob, using: str) -> Decision:
+    def evaluate(self, job: ExportJob) -> Decision:
         """Fail."""
-        del job, using
+        del job
         raise ZeroDivisionError
 
 

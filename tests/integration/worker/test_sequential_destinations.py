@@ -21,6 +21,7 @@ from tests.support import decisions, stages
 from tests.support.attempts import cancel
 from tests.support.factories import ContactFactory
 from tests.support.recovery import recover
+from tests.support.routing import run_as
 from tests.support.sequences import Series, find_violations
 from tests.support.worker import Waking, standing_at
 from tests.support.world import kinds, now
@@ -66,7 +67,7 @@ def test_taken_name_holds_exports_until_collected(series: Series) -> None:
     series.poll()
 
     assert list_waiting() == [second.id]
-    assert run_once("worker").woken == 1
+    assert run_as("worker", run_once).woken == 1
     assert "late@example.org" in series.path(series.deliver(first)).read_text()
     assert find_violations() == []
 
@@ -193,7 +194,7 @@ def test_export_waits_out_deadline_if_nothing_can_be_removed(series: Series, ter
 def test_later_identical_file_does_not_prove_earlier_delivery(series: Series) -> None:
     with series.freeze() as frozen:
         later = series.deliver()
-    remote_file_checks.look_at_partners([frozen], "test", "worker")
+    run_as("worker", remote_file_checks.look_at_partners, [frozen], "test")
     stages.append(frozen, decisions.proof(frozen))
 
     assert stages.hash_of(frozen) == stages.hash_of(later)
@@ -208,7 +209,7 @@ def test_marker_of_fenced_delivery_is_never_published(series: Series, monkeypatc
     series.poll()
     # A poll that read the evidence just before the fence was recorded must not publish either.
     monkeypatch.setattr(remote_file_checks, "are_control_files_missing", lambda _: True)
-    remote_file_checks.look_at_partners([frozen], "test", "acknowledger")
+    run_as("acknowledger", remote_file_checks.look_at_partners, [frozen], "test")
 
     assert sorted(file.name for file in series.world.inbox.glob("d_*")) == ["d_1.csv", "d_2.csv", "d_2.csv.ready"]
 

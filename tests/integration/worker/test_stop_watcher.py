@@ -16,6 +16,7 @@ from exports.worker.stop_watcher import StopWatcher
 from tests.support.faults.attempt_writes import running
 from tests.support.faults.relay import Doors
 from tests.support.faults.scenarios import BY_NAME
+from tests.support.routing import bind_role
 from tests.support.waiting import held_contacts, other_sessions, until
 from tests.support.world import kinds, now
 
@@ -45,7 +46,7 @@ def cancel(job: ExportJob) -> None:
 
 
 def test_a_stop_request_is_seen_by_the_attempt_it_is_for_and_by_no_other(world: World) -> None:
-    watcher = StopWatcher("worker")
+    watcher = bind_role("worker", StopWatcher())
     stopped, other = running(world), running(world)
     seen, not_seen = watch(watcher, stopped), watch(watcher, other)
     cancel(stopped)
@@ -56,7 +57,7 @@ def test_a_stop_request_is_seen_by_the_attempt_it_is_for_and_by_no_other(world: 
 
 
 def test_a_stop_request_for_a_later_attempt_is_not_an_earlier_ones(world: World) -> None:
-    watcher = StopWatcher("worker")
+    watcher = bind_role("worker", StopWatcher())
     job = running(world)
     earlier = threading.Event()
     earlier_id = uuid.uuid4()
@@ -69,7 +70,7 @@ def test_a_stop_request_for_a_later_attempt_is_not_an_earlier_ones(world: World)
 
 
 def test_an_attempt_that_was_forgotten_hears_nothing(world: World) -> None:
-    watcher = StopWatcher("worker")
+    watcher = bind_role("worker", StopWatcher())
     forgotten, other = running(world), running(world)
     not_heard, heard = watch(watcher, forgotten), watch(watcher, other)
     watcher.forget(forgotten.attempt_id)  # type: ignore[arg-type] # claimed
@@ -80,7 +81,7 @@ def test_an_attempt_that_was_forgotten_hears_nothing(world: World) -> None:
 
 
 def test_an_outage_of_the_database_is_outlived(proxy: WireProxy, lossy: str, world: World) -> None:
-    watcher = StopWatcher(lossy)
+    watcher = bind_role(lossy, StopWatcher())
     job = running(world)
     proxy.set_doors(Doors.RESET)
     seen = watch(watcher, job)
@@ -91,7 +92,7 @@ def test_an_outage_of_the_database_is_outlived(proxy: WireProxy, lossy: str, wor
 
 
 def test_with_nobody_to_watch_no_session_is_kept(world: World) -> None:
-    watcher = StopWatcher("worker")
+    watcher = bind_role("worker", StopWatcher())
     job = running(world)
     seen = watch(watcher, job)
     cancel(job)
@@ -103,7 +104,7 @@ def test_with_nobody_to_watch_no_session_is_kept(world: World) -> None:
 
 def test_an_attempt_over_before_it_was_seen_leaves_nothing_that_is_kept_for_attempts() -> None:
     idle = threading.Semaphore(0)
-    watcher = StopWatcher("worker", when_idle=idle.release)
+    watcher = bind_role("worker", StopWatcher(when_idle=idle.release))
     for _ in range(3):
         with watcher._changed:  # the watching thread sees both at once
             watcher.watch(uuid.uuid4(), attempt_id := uuid.uuid4(), lambda: None)

@@ -13,6 +13,7 @@ from exports.models import ExportAttemptEvent, ExportJob
 from exports.states import Authorization, Claim, FailureReason, Status
 from exports.worker.recipients import Recipients
 from exports.worker.writes import AttemptWrites, FinalWrite
+from tests.support.routing import bind_role
 from tests.support.world import now
 
 if TYPE_CHECKING:
@@ -65,7 +66,9 @@ class AttemptWrite:
         """Bring a job to the state before this write; the writes go over `using`."""
         job = self.arrange(world)
         attempt_id = now(job).attempt_id or uuid.uuid4()
-        writes = AttemptWrites(job.id, attempt_id, WORKER_ID, lambda: time.monotonic() + PATIENCE_SECONDS, using)
+        writes = bind_role(
+            using, AttemptWrites(job.id, attempt_id, WORKER_ID, lambda: time.monotonic() + PATIENCE_SECONDS)
+        )
         return Situation(world, job, writes)
 
     def tries_again(self) -> bool:

@@ -8,10 +8,11 @@ from django.conf import settings
 from django.db import connections
 
 from exports.models import ExportJob
-from exports.operations.audit import audit
 from exports.states import TERMINAL, Status
 from reconciliation import recovery
+from tests.support.audit import run_audit
 from tests.support.faults.scenarios import wake
+from tests.support.routing import run_as
 from tests.support.world import expire
 
 if TYPE_CHECKING:
@@ -52,7 +53,7 @@ def go_on(scenario: Scenario, job_id: uuid.UUID) -> None:
         wake(job_id, "worker")
     elif job is not None and job.status in LIVE:
         expire(job)
-        recovery.recover("worker")
+        run_as("worker", recovery.recover)
 
 
 def requires_reauthentication(scenario: Scenario) -> bool:
@@ -63,7 +64,7 @@ def requires_reauthentication(scenario: Scenario) -> bool:
 def assert_promises_hold(world: World, job: ExportJob) -> None:
     """Audit the whole database, and compare the partner's directory and the spool with the record."""
     connections["auditor"].close()
-    found = [str(finding) for finding in audit("auditor") if finding.rule.is_violation]
+    found = [str(finding) for finding in run_audit() if finding.rule.is_violation]
     assert found == [], found
     published = [name for name in world.arrived() if name.endswith(".csv")]
     assert published in ([], [world.final(job).name])

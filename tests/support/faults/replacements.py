@@ -46,7 +46,7 @@ def complete_original_of(job: ExportJob) -> None:
         job_id=original.id,
         attempt_id=original.attempt_id,
         resolution=Status.COMPLETED,
-        judged_evidence=count_evidence(original.id, original.attempt_id, "reconciliation"),
+        judged_evidence=count_evidence(original.id, original.attempt_id),
         reconciled_by=BY,
         evidence_ref="a letter",
         reason="it had arrived",

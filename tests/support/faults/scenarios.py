@@ -32,6 +32,7 @@ from exports.worker.runner import run_wake_up
 from reconciliation import recovery
 from reconciliation.polling import visit_destination
 from tests.support.faults.attempt_writes import delivering, running
+from tests.support.routing import run_as
 from tests.support.world import BY, a_world, expire
 
 if TYPE_CHECKING:
@@ -70,7 +71,7 @@ class Scenario:
 
 def wake(job_id: uuid.UUID, using: str, acknowledge: Callable[[], None] = lambda: None) -> None:
     """Take one wake-up as far as it goes."""
-    run_wake_up(job_id, acknowledge, WorkerProcess(using))
+    run_as(using, run_wake_up, job_id, acknowledge, WorkerProcess())
 
 
 def _queued(world: World) -> uuid.UUID:
@@ -79,14 +80,14 @@ def _queued(world: World) -> uuid.UUID:
 
 def _create(job_id: uuid.UUID, using: str) -> None:
     destination = Destination.objects.using(using).order_by("-id").latest("name")
-    create_export(destination, BY, job_id, using=using)
+    run_as(using, create_export, destination, BY, job_id)
 
 
 def _cancel(job_id: uuid.UUID, using: str) -> None:
     job = ExportJob.objects.using(using).get(id=job_id)
     request_id = uuid.uuid5(job_id, "click")  # a client that got no answer sends the same click again
     click = Click(tenant_id=job.tenant_id, job_id=job_id, request_id=request_id, requested_by=BY)
-    request_cancellation(click, using=using)
+    run_as(using, request_cancellation, click)
 
 
 def _wake_and_stop(job_id: uuid.UUID, using: str) -> None:
@@ -125,31 +126,31 @@ def _edit(job_id: uuid.UUID, using: str) -> None:
         expected_version=1,
         changed_by=BY,
     )
-    change_terms(edit, using=using)
+    run_as(using, change_terms, edit)
 
 
 def _dispatch(job_id: uuid.UUID, using: str) -> None:
     del job_id
-    dispatcher.run_once(10, using)
+    run_as(using, dispatcher.run_once, 10)
 
 
 def _recover(job_id: uuid.UUID, using: str) -> None:
     """Recover as beat has it done: whom one run waited for in vain, on a busy machine, the next one visits."""
     del job_id
     for _ in range(3):
-        done = recovery.recover(using)
+        done = run_as(using, recovery.recover)
         if not (done["waiting"] or done["skipped"] or done["unvisited"]):
             return
 
 
 def _sweep(job_id: uuid.UUID, using: str) -> None:
     del job_id
-    sweeper.run_once(10, time_budget_seconds=20, using=using)
+    run_as(using, sweeper.run_once, 10, time_budget_seconds=20)
 
 
 def _wake_held(job_id: uuid.UUID, using: str) -> None:
     del job_id
-    holds.run_once(using)
+    run_as(using, holds.run_once)
 
 
 def _refused_by_policy(world: World) -> uuid.UUID:
@@ -200,7 +201,7 @@ def _taken(world: World) -> uuid.UUID:
 def _visit(job_id: uuid.UUID, using: str) -> None:
     job = ExportJob.objects.using(using).get(id=job_id)
     Destination.objects.using(using).filter(id=job.destination_id).update(visited_at=None)
-    visit_destination(job.destination_id, using)
+    run_as(using, visit_destination, job.destination_id)
 
 
 def _announce(name: str) -> str:

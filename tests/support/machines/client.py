@@ -12,8 +12,8 @@ from urllib.error import URLError
 from urllib.request import Request, urlopen
 
 from exports.models import ExportJob, OutboxMessage
-from exports.operations.audit import audit
 from exports.states import FailureReason, Status
+from tests.support.audit import run_audit
 from tests.support.world import evidence
 
 if TYPE_CHECKING:
@@ -81,5 +81,5 @@ def nothing_lost_or_doubled(asked: set[uuid.UUID], world: World, *, interrupted_
     assert must <= delivered <= must | may
     assert all(world.arrived_as_recorded(job) for job in completed)
     assert not OutboxMessage.objects.filter(published_at=None).exists()
-    assert [str(finding) for finding in audit("auditor") if finding.rule.is_violation] == []
+    assert [str(finding) for finding in run_audit() if finding.rule.is_violation] == []
     return len(unknown)

@@ -15,6 +15,7 @@ from tests.support import decisions, stages
 from tests.support.factories import ContractFactory
 from tests.support.people import replacement_of
 from tests.support.recovery import requeue
+from tests.support.routing import run_as
 from tests.support.stages import Place, a_place
 
 FIXED, KEYED, NUMBERED = "people.csv", "contacts-{key}.csv", "c_{n}.csv"
@@ -30,7 +31,7 @@ def activate(place: Place, **changes: Any) -> Place:
 
 def reserve(place: Place) -> ExportJob:
     job = stages.running(place)
-    reserve_name(job, stages.attempt_of(job), place.contract, job.created_at, "worker")
+    run_as("worker", reserve_name, job, stages.attempt_of(job), place.contract, job.created_at)
     return job
 
 

@@ -51,7 +51,7 @@ from tests.support.database.cleanup import empty_tables
 from tests.support.factories import TenantFactory
 from tests.support.oracle.model import IDS, Terms, Values
 from tests.support.oracle.partner import PUBLIC_KEY
-from tests.support.routing import role
+from tests.support.routing import role, run_as
 from tests.support.worker import Waking
 from tests.support.world import now_of
 
@@ -240,7 +240,7 @@ class Product:
         """Create an export, optionally narrowed to some people, and return its ID."""
         selection = build_selection(self.tenant.id, uuid.uuid4(), (), only).selection if only else None
         self.destinations[index].refresh_from_db()
-        created = create_export(self.destinations[index], USER, selection=selection, using="api")
+        created = run_as("api", create_export, self.destinations[index], USER, selection=selection)
         assert isinstance(created, Created), created
         return created.job.id
 
@@ -267,8 +267,8 @@ class Product:
             self.servers.worker.run(job)
             if hold := Hold.objects.filter(job_id=job_id, ended_at=None).first():
                 result.was_held = True
-                recover("worker")
-                end_hold(Ending(hold_id=hold.id, ended_by=USER, reason="Checked"), using="api")
+                run_as("worker", recover)
+                run_as("api", end_hold, Ending(hold_id=hold.id, ended_by=USER, reason="Checked"))
                 self.servers.worker.run(job)
         finally:
             failpoints.disarm()
@@ -289,7 +289,7 @@ class Product:
         rejection = self._get_inbox(index) / f"{name}.rejected"
         rejection.write_bytes(content)
         Destination.objects.update(visited_at=None)
-        visit_destination(self.destinations[index].id, "acknowledger")
+        run_as("acknowledger", visit_destination, self.destinations[index].id)
         rejection.unlink()
 
     def reconcile(self, job_id: UUID, *, is_delivered: bool) -> str:

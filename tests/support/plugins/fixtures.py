@@ -14,7 +14,7 @@ from django.conf import settings as django_settings
 from django.db import connections
 
 from exports.database import sessions
-from exports.operations.audit import audit
+from tests.support.audit import run_audit
 from tests.support.faults.wire_proxy import WireProxy
 from tests.support.plugins.summary import TALLY
 from tests.support.waiting import other_sessions, until
@@ -101,7 +101,7 @@ def audited(transactional_db: None) -> Iterator[None]:  # noqa: ARG001 - asked b
     """Ask every promise of the whole database once the test is over."""
     yield
     connections["default"].close()
-    assert [str(finding) for finding in audit("default") if finding.rule.is_violation] == []
+    assert [str(finding) for finding in run_audit("default") if finding.rule.is_violation] == []
 
 
 @pytest.fixture

@@ -16,9 +16,8 @@ if TYPE_CHECKING:
 
 @pytest.fixture(autouse=True)
 def web_process(settings: Any) -> None:
-    """Route requests to the role's alias; find static files where they are written; count anew."""
+    """Serve static files from their source directories and reset the rate limits."""
     cache.clear()
-    settings.DATABASE_ROUTERS = ["tests.support.routing.RoleRouter"]
     settings.WHITENOISE_AUTOREFRESH = True
     settings.WHITENOISE_USE_FINDERS = True
 

@@ -1,0 +1,12 @@
+"""Run the audit rules against the test database."""
+
+from collections.abc import Sequence
+
+from exports.operations.audit import RULES, Finding, Rule, audit
+from tests.support.routing import role
+
+
+def run_audit(alias: str = "auditor", rules: Sequence[Rule] = RULES) -> list[Finding]:
+    """Return the findings of the audit rules, queried under the role of `alias`."""
+    with role(alias):
+        return list(audit(rules))
