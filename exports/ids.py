@@ -1,6 +1,6 @@
 """Deterministic IDs for records that the application creates, such as the export of a scheduled run.
 
-Clients choose the IDs of their own requests, and derived IDs are predictable. A client could therefore take an ID before
+Clients choose the IDs of their own requests, and derived IDs are predictable. A client could take an ID before
 the application needs it. To prevent that, derived IDs come from a reserved range that clients cannot use.
 """
 

@@ -164,6 +164,10 @@ SPECTACULAR_SETTINGS = {
     "TITLE": "Contact exports",
     "VERSION": "1",
     "ENUM_GENERATE_CHOICE_DESCRIPTION": False,
+    "POSTPROCESSING_HOOKS": [
+        "drf_spectacular.hooks.postprocess_schema_enums",
+        "exports.api.strict.close_strict_schemas",
+    ],
     "SERVE_PUBLIC": True,
     "SERVE_INCLUDE_SCHEMA": False,
 }

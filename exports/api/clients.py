@@ -8,6 +8,7 @@ from typing import IO, Any, ClassVar, Final, cast
 
 from django.contrib.auth.models import User
 from django.contrib.postgres.aggregates import ArrayAgg
+from django.db.models import QuerySet
 from django.utils import timezone
 from rest_framework.authentication import TokenAuthentication
 from rest_framework.exceptions import AuthenticationFailed, NotFound, ParseError, ValidationError
@@ -19,6 +20,7 @@ from rest_framework.viewsets import GenericViewSet
 
 from exports.access import TenantScope
 from exports.api.errors import TooLarge
+from exports.api.pagination import ModelT, Pagination
 from exports.api.strict import HeaderNegotiation, StrictSerializer, validate_query
 from exports.models import Client, ClientToken, ClientVerb, Tenant
 
@@ -123,6 +125,10 @@ class ClientViewSet(GenericViewSet[Any]):
         body = serializer(data=self.request.data, context=context)
         body.is_valid(raise_exception=True)
         return dict(body.validated_data)
+
+    def paginate(self, rows: QuerySet[ModelT], *ordering: str) -> list[ModelT]:
+        """Return the requested page of `rows`. The view's `pagination_class` must be Pagination."""
+        return cast("Pagination", self.paginator).get_page(rows, self.request, ordering)
 
     @property
     def throttle_scope(self) -> str:

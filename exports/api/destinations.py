@@ -7,7 +7,7 @@ from rest_framework.response import Response
 
 from exports.api import schema
 from exports.api.clients import ClientViewSet
-from exports.api.exports import Pages
+from exports.api.pagination import Pagination
 from exports.api.serializers import DestinationQuery, DestinationSerializer
 from exports.models import ClientVerb, Destination
 
@@ -17,7 +17,7 @@ class DestinationViewSet(ClientViewSet):
 
     verbs: ClassVar = {"list": ClientVerb.VIEW}
     queries: ClassVar = {"list": DestinationQuery}
-    pagination_class = Pages
+    pagination_class = Pagination
 
     @schema.LIST_DESTINATIONS
     def list(self, request: Request) -> Response:  # noqa: ARG002 - the framework's signature
@@ -25,5 +25,5 @@ class DestinationViewSet(ClientViewSet):
         rows = self.scope.narrow(Destination.objects.select_related("tenant", "active_contract"))
         if "tenant" in self.query:
             rows = rows.filter(tenant__slug=self.query["tenant"])
-        page = self.paginate_queryset(rows.order_by("name", "id"))
+        page = self.paginate(rows, "name", "id")
         return self.get_paginated_response(DestinationSerializer(page, many=True).data)

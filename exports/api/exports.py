@@ -4,9 +4,7 @@ import logging
 import uuid
 from typing import Any, ClassVar, assert_never
 
-from django.core.exceptions import ValidationError as ModelValidationError
 from rest_framework import exceptions
-from rest_framework.pagination import CursorPagination
 from rest_framework.request import Request
 from rest_framework.response import Response
 from rest_framework.reverse import reverse
@@ -27,6 +25,7 @@ from exports.actions.request_cancellation import (
 from exports.api import schema
 from exports.api.clients import ClientViewSet
 from exports.api.errors import RETRY_AFTER_SECONDS, refuse
+from exports.api.pagination import Pagination
 from exports.api.serializers import (
     CancellationBody,
     CancellationRequestSerializer,
@@ -61,24 +60,6 @@ COLUMN_OF = {
 }
 
 
-class Pages(CursorPagination):
-    """Cursor pagination that returns 400 for an invalid cursor."""
-
-    page_size = 50
-
-    def get_ordering(self, request: Request, queryset: Any, view: Any) -> tuple[str, ...]:  # noqa: ARG002 - the framework's signature
-        """Return the order that the view has given the rows."""
-        order: tuple[str, ...] = queryset.query.order_by
-        return order
-
-    def paginate_queryset(self, queryset: Any, request: Request, view: Any = None) -> list[Any] | None:
-        """Return the requested page."""
-        try:
-            return super().paginate_queryset(queryset, request, view)
-        except (exceptions.NotFound, ModelValidationError, ValueError) as error:
-            raise exceptions.ValidationError({"cursor": ["Invalid cursor."]}) from error
-
-
 class ExportViewSet(ClientViewSet):
     """Exports of the client's tenants; another tenant's export is indistinguishable from a missing one."""
 
@@ -96,7 +77,7 @@ class ExportViewSet(ClientViewSet):
     }
     scopes: ClassVar = {"cancel": "cancel"}
     queries: ClassVar = {"list": ListQuery, "list_events": PageQuery, "list_cancellation_requests": PageQuery}
-    pagination_class = Pages
+    pagination_class = Pagination
 
     def find(self, job_id: str) -> ExportJob:
         """Return an export. Raise NotFound for a malformed, unknown or another tenant's ID."""
@@ -118,8 +99,8 @@ class ExportViewSet(ClientViewSet):
         rows = visible_exports(self.scope).filter(**{COLUMN_OF[name]: value for name, value in wanted.items()})
         if key is not None:
             rows = filter_by_delivery_key(rows, key, self.scope)
-        page = self.paginate_queryset(rows.order_by("-created_at", "-id"))
-        return self.get_paginated_response(represent(page or ()))
+        page = self.paginate(rows, "-created_at", "-id")
+        return self.get_paginated_response(represent(page))
 
     @schema.READ
     def retrieve(self, request: Request, job_id: str) -> Response:  # noqa: ARG002 - the framework's signature
@@ -135,15 +116,17 @@ class ExportViewSet(ClientViewSet):
     @schema.LIST_EVENTS
     def list_events(self, request: Request, job_id: str) -> Response:  # noqa: ARG002 - the framework's signature
         """List an export's events, oldest first."""
-        rows = ExportAttemptEvent.objects.filter(job_id=self.find(job_id).id).order_by("id")
-        return self.get_paginated_response(EventSerializer(self.paginate_queryset(rows), many=True).data)
+        rows = ExportAttemptEvent.objects.filter(job_id=self.find(job_id).id)
+        page = self.paginate(rows, "id")
+        return self.get_paginated_response(EventSerializer(page, many=True).data)
 
     @schema.LIST_CANCELLATION_REQUESTS
     def list_cancellation_requests(self, request: Request, job_id: str) -> Response:  # noqa: ARG002 - the framework's signature
         """List an export's cancellation requests, oldest first."""
         job = self.find(job_id)
-        rows = CancellationRequest.objects.filter(tenant_id=job.tenant_id, job_id=job.id).order_by("recorded_at", "id")
-        return self.get_paginated_response(CancellationRequestSerializer(self.paginate_queryset(rows), many=True).data)
+        rows = CancellationRequest.objects.filter(tenant_id=job.tenant_id, job_id=job.id)
+        page = self.paginate(rows, "recorded_at", "id")
+        return self.get_paginated_response(CancellationRequestSerializer(page, many=True).data)
 
     @schema.CREATE
     def create(self, request: Request) -> Response:  # noqa: ARG002 - the framework's signature

@@ -19,7 +19,7 @@ from exports.api import schema
 from exports.api.clients import ClientViewSet
 from exports.api.contacts import ParseQuery
 from exports.api.errors import TooLarge, refuse
-from exports.api.exports import Pages
+from exports.api.pagination import Pagination
 from exports.api.strict import PageQuery, StrictSerializer
 from exports.contacts.import_settings import DELIMITERS, ENCODINGS, ImportSettings, UnknownColumns
 from exports.contacts.lifecycle import cancel_import, confirm_import, submit_import
@@ -111,13 +111,13 @@ class ImportViewSet(ClientViewSet):
     verbs: ClassVar = dict.fromkeys(("list", "retrieve", "create", "confirm", "cancel"), ClientVerb.IMPORT)
     scopes: ClassVar = {"cancel": "cancel"}
     queries: ClassVar = {"list": PageQuery, "create": ImportQuery}
-    pagination_class = Pages
+    pagination_class = Pagination
 
     @schema.operation("list_imports", {200: ImportSerializer(many=True), **schema.ALWAYS})
     def list(self, _request: Request) -> Response:
         """List imports, newest first."""
         imports = self.scope.narrow(ContactImport.objects.select_related("tenant").defer("sample"))
-        page = self.paginate_queryset(imports.order_by("-created_at", "-id"))
+        page = self.paginate(imports, "-created_at", "-id")
         return self.get_paginated_response(ImportSerializer(page, many=True).data)
 
     @schema.operation("read_import", {200: ImportSerializer, **schema.FOR_ONE}, IMPORT_ID)

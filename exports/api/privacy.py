@@ -12,7 +12,7 @@ from rest_framework.reverse import reverse
 from exports.api import schema
 from exports.api.clients import ClientViewSet
 from exports.api.errors import refuse
-from exports.api.exports import Pages
+from exports.api.pagination import Pagination
 from exports.api.privacy_serializers import (
     MatchSerializer,
     PersonSerializer,
@@ -47,7 +47,7 @@ class PrivacyRequestViewSet(ClientViewSet):
 
     verbs: ClassVar = dict.fromkeys(("list", "retrieve", "create", "search"), ClientVerb.PRIVACY)
     queries: ClassVar = {"list": PageQuery, "create": TenantQuery, "search": TenantQuery}
-    pagination_class = Pages
+    pagination_class = Pagination
 
     def handle_exception(self, exc: Exception) -> Response:
         """Translate the errors of privacy actions."""
@@ -58,8 +58,9 @@ class PrivacyRequestViewSet(ClientViewSet):
     @schema.operation("list_privacy_requests", {200: PrivacyRequestSerializer(many=True), **schema.ALWAYS})
     def list(self, _request: Request) -> Response:
         """List privacy requests, newest first."""
-        rows = self.scope.narrow(PrivacyRequest.objects.prefetch_related("notices")).order_by("-created_at", "-id")
-        return self.get_paginated_response(PrivacyRequestSerializer(self.paginate_queryset(rows), many=True).data)
+        rows = self.scope.narrow(PrivacyRequest.objects.prefetch_related("notices"))
+        page = self.paginate(rows, "-created_at", "-id")
+        return self.get_paginated_response(PrivacyRequestSerializer(page, many=True).data)
 
     @schema.operation("read_privacy_request", {200: PrivacyRequestDetailSerializer, **schema.FOR_ONE}, REQUEST_ID)
     def retrieve(self, _request: Request, request_id: str) -> Response:

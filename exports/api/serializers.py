@@ -6,6 +6,7 @@ from datetime import datetime
 from enum import StrEnum
 from typing import Any, ClassVar
 
+from django.utils.dateparse import parse_datetime
 from drf_spectacular.utils import OpenApiExample, extend_schema_field, extend_schema_serializer
 from rest_framework import serializers
 
@@ -41,11 +42,13 @@ def _example(name: str, **value: Any) -> Any:
 class AwareDateTimeField(serializers.DateTimeField):
     """A time with a UTC offset. The framework would silently read a local time as UTC."""
 
-    def enforce_timezone(self, value: datetime) -> datetime:
+    def to_internal_value(self, value: datetime | str) -> datetime:
         """Reject a time without an offset."""
-        if value.tzinfo is None:
+        aware = super().to_internal_value(value)
+        submitted = parse_datetime(str(value))
+        if submitted is None or submitted.tzinfo is None:
             raise serializers.ValidationError("Include a UTC offset, as in 2027-01-31T09:00:00+01:00.")
-        return super().enforce_timezone(value)
+        return aware
 
 
 class ReasonField(serializers.CharField):

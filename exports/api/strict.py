@@ -1,17 +1,21 @@
 """Strict request validation: input that an endpoint would ignore is an error (I13)."""
 
-from collections.abc import Mapping
-from typing import Any
+from collections.abc import Iterable, Mapping
+from typing import Any, cast
 from uuid import UUID
 
-from drf_spectacular.extensions import OpenApiSerializerExtension
+from drf_spectacular.utils import extend_schema_serializer
 from rest_framework import serializers
 from rest_framework.negotiation import DefaultContentNegotiation
+from rest_framework.renderers import BaseRenderer
 from rest_framework.request import Request
 
 from exports.ids import validate_request_id
 
+_STRICT_MARKER = "x-strict"
 
+
+@extend_schema_serializer(extensions={_STRICT_MARKER: True})
 class StrictSerializer(serializers.Serializer[Any]):
     """Base class for request bodies, their nested objects and query strings. Undeclared keys are rejected."""
 
@@ -23,7 +27,8 @@ class StrictSerializer(serializers.Serializer[Any]):
         try:
             values = super().to_internal_value(data)
         except serializers.ValidationError as error:
-            raise serializers.ValidationError({**serializers.as_serializer_error(error), **unknown}) from error
+            field_errors = cast("dict[str, Any]", error.detail)
+            raise serializers.ValidationError(field_errors | unknown) from error
         if unknown:
             raise serializers.ValidationError(unknown)
         return values
@@ -74,18 +79,16 @@ def validate_query(request: Request, serializer: type[StrictSerializer]) -> dict
 class HeaderNegotiation(DefaultContentNegotiation):
     """Negotiates by the Accept header only, so that `?format=` is validated like any other parameter."""
 
-    def filter_renderers(self, renderers: Any, format: str) -> Any:  # noqa: A002, ARG002 - the framework's signature
-        """Keep all renderers."""
-        return renderers
+    def select_renderer(
+        self, request: Request, renderers: Iterable[BaseRenderer], format_suffix: str | None = None
+    ) -> tuple[BaseRenderer, str]:
+        """Select the JSON renderer. A format suffix takes precedence over `?format=`."""
+        return super().select_renderer(request, renderers, format_suffix or "json")
 
 
-class StrictSerializerSchema(OpenApiSerializerExtension):  # type: ignore[no-untyped-call]
-    """Declares `additionalProperties: false` for strict serializers in the OpenAPI document."""
-
-    target_class: Any = StrictSerializer
-    match_subclasses = True
-
-    def map_serializer(self, auto_schema: Any, direction: Any) -> dict[str, Any]:
-        """Return the generated schema, closed to other properties."""
-        self.target_class = self.target  # the inherited method maps this attribute, not the matched subclass
-        return {**super().map_serializer(auto_schema, direction), "additionalProperties": False}
+def close_strict_schemas(result: dict[str, Any], **_: object) -> dict[str, Any]:
+    """Declare `additionalProperties: false` for strict serializers (a drf-spectacular postprocessing hook)."""
+    for schema in result["components"]["schemas"].values():
+        if schema.pop(_STRICT_MARKER, False):
+            schema["additionalProperties"] = False
+    return result

@@ -1,15 +1,17 @@
 """Webhook and SMTP clients with a total timeout, so that a slow receiver cannot block a worker."""
 
 import http.client
+import io
 import smtplib
+import socket
 import threading
 from contextlib import closing
 from typing import Any, Final
 from urllib.parse import unquote
 
+import h11
 from django.core.mail.backends.smtp import EmailBackend
-from urllib3.connection import HTTPConnection
-from urllib3.exceptions import HTTPError, LocationParseError
+from urllib3.exceptions import LocationParseError
 from urllib3.util import Url, make_headers, parse_url
 
 from exports.conf import get_settings
@@ -21,32 +23,32 @@ SECONDS: Final = 15.0
 DEFAULT_PORTS: Final = {"http": 80, "https": 443}
 
 
-class NotAccepted(ExportError):  # noqa: N818 - reads as what happened
+class NotificationError(ExportError):
     """A receiver did not accept a notification. The message is shown to users."""
 
 
-class _Bounded:
+class _TimeoutMixin:
     """Adds a total timeout to an smtplib client."""
 
-    sock: Any = None
+    sock: socket.socket | None = None
 
-    def __init__(self, *arguments: Any, **named: Any) -> None:
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
         self._timer = threading.Timer(SECONDS, lambda: shut_down(self.sock))
         self._timer.daemon = True
         self._timer.start()
-        super().__init__(*arguments, **named)
+        super().__init__(*args, **kwargs)
 
     def close(self) -> None:
         """Cancel the timeout and close the connection."""
         self._timer.cancel()
-        super().close()  # type: ignore[misc] # smtplib's
+        super().close()  # type: ignore[misc] # defined by the smtplib class
 
 
-class _SMTP(_Bounded, smtplib.SMTP):
+class _SMTP(_TimeoutMixin, smtplib.SMTP):
     pass
 
 
-class _SMTPOverTLS(_Bounded, smtplib.SMTP_SSL):
+class _SMTPOverTLS(_TimeoutMixin, smtplib.SMTP_SSL):
     pass
 
 
@@ -54,7 +56,7 @@ class BoundedEmailBackend(EmailBackend):
     """Django's SMTP backend with a total timeout for each connection."""
 
     @property
-    def connection_class(self) -> Any:
+    def connection_class(self) -> type[smtplib.SMTP]:
         """The smtplib class for the configured TLS mode."""
         return _SMTPOverTLS if self.use_ssl else _SMTP
 
@@ -64,14 +66,14 @@ def _parse_url(url: str) -> tuple[Url, str, int]:
     try:
         parts = parse_url(url)
     except LocationParseError:
-        raise NotAccepted("Enter a valid URL.") from None  # The original message may contain a password.
+        raise NotificationError("Enter a valid URL.") from None  # The original message may contain a password.
     if parts.scheme not in DEFAULT_PORTS or not parts.host:
-        raise NotAccepted("The URL must start with https://.")
+        raise NotificationError("The URL must start with https://.")
     return parts, parts.host.strip("[]"), parts.port or DEFAULT_PORTS[parts.scheme]
 
 
 def find_addresses(url: str) -> list[str]:
-    """Return the IP addresses to which a webhook may be sent, or raise NotAccepted.
+    """Return the IP addresses to which a webhook may be sent, or raise NotificationError.
 
     Unencrypted HTTP is accepted only within EXPORT_ALLOWED_NETWORKS.
     """
@@ -80,9 +82,9 @@ def find_addresses(url: str) -> list[str]:
     try:
         addresses = resolve(host, port, networks, SECONDS / 3)
     except AddressError as error:
-        raise NotAccepted(str(error)) from error
+        raise NotificationError(str(error)) from error
     if parts.scheme == "http" and not all(is_listed(address, networks) for address in addresses):
-        raise NotAccepted("The URL must start with https://.")
+        raise NotificationError("The URL must start with https://.")
     return addresses
 
 
@@ -90,34 +92,45 @@ def post(url: str, body: bytes, headers: dict[str, str]) -> None:
     """Send a webhook. Credentials in the URL are sent with HTTP Basic authentication.
 
     Raises:
-        NotAccepted: The request failed or the status was not 2xx. Redirects are not followed, to prevent SSRF.
+        NotificationError: The request failed or the status was not 2xx. Redirects are not followed, to prevent SSRF.
 
     """
     try:
         status, reason = _send_request(url, body, headers)
-    except (OSError, HTTPError, http.client.HTTPException) as error:
-        raise NotAccepted(f"No complete response was received ({error}).") from error
+    except (OSError, h11.ProtocolError) as error:
+        raise NotificationError(f"No complete response was received ({error}).") from error
     if http.client.MULTIPLE_CHOICES <= status < http.client.BAD_REQUEST:
-        raise NotAccepted(f"The receiver returned {status}, a redirect. Enter the URL that it redirects to.")
+        raise NotificationError(f"The receiver returned {status}, a redirect. Enter the URL that it redirects to.")
     if not http.client.OK <= status < http.client.MULTIPLE_CHOICES:
-        raise NotAccepted(f"The receiver returned {status} {reason}.")
+        raise NotificationError(f"The receiver returned {status} {reason}.")
 
 
-def _send_request(url: str, body: bytes, headers: dict[str, str]) -> tuple[int, str | None]:
+def _send_request(url: str, body: bytes, headers: dict[str, str]) -> tuple[int, str]:
+    """Return the response's status and reason. h11 does no I/O, so the request uses the SSRF-checked socket."""
     parts, host, port = _parse_url(url)
-    headers = {"Host": str(parts.netloc), "Content-Type": "application/json", **headers}
+    headers = {
+        "Host": str(parts.netloc),
+        "Content-Type": "application/json",
+        "Content-Length": str(len(body)),
+        "User-Agent": "contact-exports",
+        **headers,
+    }
     if parts.auth:
         username, _, password = parts.auth.partition(":")
         # urllib3 encodes credentials as Latin-1, so this passes the URL's bytes through unchanged.
         headers |= make_headers(basic_auth=unquote(f"{username}:{password}", encoding="latin-1"))
+    protocol = h11.Connection(h11.CLIENT)
+    request = h11.Request(method="POST", target=parts.request_uri, headers=list(headers.items()))
     with OutboundConnection(SECONDS) as connection, closing(connection):
-        client = HTTPConnection(host, port, timeout=SECONDS)
-        client.sock = connection.connect(
-            find_addresses(url), port, tls_hostname=host if parts.scheme == "https" else ""
-        )
-        # The response body is not needed, and could be endless.
-        client.request("POST", parts.request_uri, body, headers, preload_content=False)
-        with closing(client.getresponse()) as response:
-            if connection.is_aborted:  # Truncated headers parse as a complete response.
-                raise TimeoutError("timed out")
-            return response.status, response.reason
+        stream = connection.connect(find_addresses(url), port, tls_hostname=host if parts.scheme == "https" else "")
+        stream.sendall(protocol.send(request) + protocol.send(h11.Data(body)) + protocol.send(h11.EndOfMessage()))
+        # Stop after the headers: the response body is not needed, and could be endless.
+        while not isinstance(event := protocol.next_event(), h11.Response):
+            if event is h11.NEED_DATA:
+                data = stream.recv(io.DEFAULT_BUFFER_SIZE)
+                if connection.is_aborted:
+                    raise TimeoutError("timed out")
+                if not data:
+                    raise ConnectionError("the receiver closed the connection")
+                protocol.receive_data(data)
+        return event.status_code, event.reason.decode("latin-1")

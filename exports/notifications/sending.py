@@ -23,7 +23,7 @@ from exports.credentials import SecretError, decrypt
 from exports.failpoints import failpoint
 from exports.models import Channel, Destination, FeedEvent, RefusedEvent, Subscription
 from exports.models.base import ClockTimestamp
-from exports.notifications.connections import NotAccepted, post
+from exports.notifications.connections import NotificationError, post
 from exports.notifications.feed import number_events
 from exports.notifications.messages import as_chat, as_json, as_text, title_of, write_sentences
 from exports.notifications.retries import find_refused, go_on, try_later
@@ -71,7 +71,7 @@ def send_next() -> bool:
         if events:
             _send(subscription, events)
             failpoint("notification.before")
-    except (NotAccepted, SecretError, OSError) as error:  # smtplib's errors are OSErrors
+    except (NotificationError, SecretError, OSError) as error:  # smtplib's errors are OSErrors
         problem = make_printable(str(error))
         logger.info("notification_not_accepted", extra={"subscription_id": subscription.id, "words": problem})
     _record(subscription, events, problem, timedelta(seconds=time.monotonic() - began))
@@ -143,7 +143,7 @@ def sign(subscription: Any, event_id: str, body: bytes) -> dict[str, str]:
     secrets = subscription.secrets.filter(Q(ends_at=None) | Q(ends_at__gt=ClockTimestamp())).order_by("-id")
     keys = [decrypt(bytes(each.ciphertext), get_settings().credential_keys).password for each in secrets]
     if not keys:
-        raise NotAccepted("It has no secret yet. Issue one.")
+        raise NotificationError("It has no secret yet. Issue one.")
     signatures = " ".join(Webhook(key).sign(event_id, now, body) for key in keys)
     return {"webhook-id": event_id, "webhook-timestamp": str(int(now.timestamp())), "webhook-signature": signatures}
 

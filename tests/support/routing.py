@@ -9,21 +9,15 @@ from __future__ import annotations
 
 import inspect
 import threading
-import time
 from contextlib import contextmanager
 from functools import partial
 from types import GeneratorType
 from typing import TYPE_CHECKING, Any, ParamSpec, TypeVar
 
-from allauth.account.internal.flows.login import (
-    _AUTHENTICATION_METHODS_USER_SESSION_KEY as USER_KEY,
-)
-from allauth.account.internal.flows.login import (
-    AUTHENTICATION_METHODS_SESSION_KEY,
-)
+from allauth.account.views import ReauthenticateView
 from django.db import DEFAULT_DB_ALIAS, connections
 from django.db.models import QuerySet
-from django.test import Client
+from django.test import Client, RequestFactory
 
 from exports import failpoints
 
@@ -101,9 +95,13 @@ failpoints.arm = _arm_failpoint_as_owner
 
 
 def confirm_identity(session: Any, user: Any) -> None:
-    """Note in somebody's session that they have just confirmed that it is them."""
-    proof = {"method": "password", "at": time.time(), "reauthenticated": True}
-    session.update({AUTHENTICATION_METHODS_SESSION_KEY: [proof], USER_KEY: str(user.pk)})
+    """Mark a session as recently reauthenticated, as if the user had entered their password."""
+    request = RequestFactory().post("/")
+    request.session = session
+    request.user = user
+    view = ReauthenticateView()
+    view.setup(request)
+    view.form_valid(view.get_form())
     session.save()
 
 

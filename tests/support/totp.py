@@ -1,18 +1,26 @@
-"""A person's authenticator app, and the codes that it shows."""
+"""Simulates a user's authenticator app."""
 
+import secrets
 import time
+from base64 import b32decode, b32encode
 
-from allauth.mfa.totp.internal import auth
+from allauth.mfa.adapter import get_adapter
+from allauth.mfa.models import Authenticator
+from cryptography.hazmat.primitives.hashes import SHA1
+from cryptography.hazmat.primitives.twofactor.totp import TOTP
 from django.contrib.auth.models import User
 
 
-def an_app(person: User) -> str:
-    """Give a person an authenticator app; return its key."""
-    key = auth.generate_totp_secret()
-    auth.TOTP.activate(person, key)
-    return key
+def enable_totp(user: User) -> str:
+    """Register an authenticator app for a user, and return the shared secret."""
+    secret = b32encode(secrets.token_bytes(20)).decode()
+    Authenticator.objects.create(
+        user=user, type=Authenticator.Type.TOTP, data={"secret": get_adapter().encrypt(secret)}
+    )
+    return secret
 
 
-def code_of(key: str) -> str:
-    """Return the code that the app shows now."""
-    return auth.format_hotp_value(auth.hotp_value(key, int(time.time()) // 30))
+def generate_totp_code(secret: str) -> str:
+    """Return the current one-time code for a shared secret."""
+    totp = TOTP(b32decode(secret), length=6, algorithm=SHA1(), time_step=30)  # noqa: S303 - authenticator apps use SHA-1
+    return totp.generate(time.time()).decode()

@@ -11,7 +11,7 @@ from exports.admin.access import current_user, tenant_scope
 from exports.admin.forms import conditional
 from exports.admin.selections import PartnerField
 from exports.models import Channel, Destination, Interval, Subscription, Tenant
-from exports.notifications.connections import NotAccepted, find_addresses
+from exports.notifications.connections import NotificationError, find_addresses
 from exports.notifications.messages import TEXTS
 from exports.states import FeedKind
 
@@ -82,7 +82,7 @@ class SubscriptionForm(forms.ModelForm):  # type: ignore[type-arg] # generic to 
             return
         try:
             find_addresses(values["url"])
-        except NotAccepted as error:
+        except NotificationError as error:
             self.add_error("url", str(error))
 
     def _clean_email_recipient(self) -> None:

@@ -1,17 +1,19 @@
-"""How people sign in to the console: what this project asks of django-allauth beyond its settings."""
+"""Console authentication: the django-allauth adapter, session limits and the second factor requirement."""
 
 import logging
 import time
 from collections.abc import Callable
+from ipaddress import IPv6Address, ip_address, ip_network
 from typing import Any, Final
 
 from allauth.account.adapter import DefaultAccountAdapter
-from allauth.core.internal.ratelimit import get_ip
 from allauth.mfa.models import Authenticator
 from allauth.mfa.utils import is_mfa_enabled
 from django.conf import settings
 from django.contrib import admin
 from django.contrib.auth import SESSION_KEY, logout
+from django.contrib.auth.base_user import AbstractBaseUser
+from django.contrib.auth.models import AnonymousUser
 from django.http import HttpRequest, HttpResponse
 
 from exports.admin.views import REFRESH_HEADER
@@ -21,55 +23,65 @@ logger = logging.getLogger(__name__)
 
 SIGNED_IN_AT: Final = "signed_in_at"
 USED_AT: Final = "used_at"
-"""Keys of a session, in seconds since 1970."""
-USE_NOTED_EVERY_SECONDS: Final = 60
-"""Every note is a write of the session, so one request a minute makes it."""
+"""Session keys whose values are Unix timestamps."""
+ACTIVITY_INTERVAL_SECONDS: Final = 60
+"""Limits how often activity is recorded, because each update writes the session."""
 
 
-def has_second_factor(user: Any) -> bool:
-    """Tell whether this person has an authenticator app or a passkey, or needs none.
+def has_second_factor(user: AbstractBaseUser | AnonymousUser) -> bool:
+    """Return whether the user has an authenticator app or a passkey, or the installation requires neither.
 
-    Nobody who has one signs in without it, so a session of such a person has given it.
+    Sign-in always requires a configured second factor, so the session needs no further check.
     """
     if not get_settings().second_factor:
         return True
     return bool(is_mfa_enabled(user, [Authenticator.Type.TOTP, Authenticator.Type.WEBAUTHN]))
 
 
+def _get_network(client_ip: str) -> str:
+    """Return an IPv4 address unchanged, or the /64 network of an IPv6 address, which one client usually controls."""
+    address = ip_address(client_ip)
+    if isinstance(address, IPv6Address):
+        return str(address.ipv4_mapped or ip_network((address, 64), strict=False))
+    return client_ip
+
+
 class AccountAdapter(DefaultAccountAdapter):
-    """Administrators create people; wrong passwords never lock out anybody but the one who sends them."""
+    """Disables public sign-up, and throttles failed sign-ins without locking out other clients."""
 
     def is_open_for_signup(self, request: HttpRequest) -> bool:  # noqa: ARG002 - the library's signature
-        """Refuse: people are created by administrators."""
+        """Return False: users join by invitation."""
         return False
 
-    def _get_login_attempts_cache_key(self, request: HttpRequest, **credentials: Any) -> str:
-        """Count wrong passwords by name and address; counted by name alone, anybody could lock others out."""
-        return f"{super()._get_login_attempts_cache_key(request, **credentials)}:{get_ip(request)}"
+    def pre_authenticate(self, request: HttpRequest, **credentials: Any) -> None:
+        """Limit failed sign-ins per username and network. A limit per username would let anyone lock a user out."""
+        network = _get_network(self.get_client_ip(request))
+        super().pre_authenticate(request, username=f"{credentials.get('username', '')} from {network}")
 
     def authentication_failed(self, request: HttpRequest, **credentials: Any) -> None:  # noqa: ARG002 - the library's signature
-        """Log that a password was wrong; without the name, which may be a password typed into the wrong field."""
+        """Log a failed sign-in. The username is omitted, because it may be a mistyped password."""
         logger.warning("sign_in_failed", extra={"address": self.get_client_ip(request)})
 
-    def get_reauthentication_methods(self, user: Any) -> list[dict[str, Any]]:
-        """Ask for the second factor where there is one: a browser may fill in the password by itself."""
+    def get_reauthentication_methods(self, user: AbstractBaseUser) -> list[dict[str, Any]]:
+        """Require the second factor if the user has one, because a browser may autofill the password."""
         methods = super().get_reauthentication_methods(user)
         return [method for method in methods if method["id"] != "reauthenticate"] or methods
 
 
 def limit_sessions(get_response: Callable[[HttpRequest], HttpResponse]) -> Callable[[HttpRequest], HttpResponse]:
-    """End a session EXPORT_SESSION_SECONDS after the sign-in (middleware).
+    """Return middleware that ends a session EXPORT_SESSION_SECONDS after sign-in.
 
-    It also ends EXPORT_IDLE_SECONDS after it was saved last, which is Django's own rule (SESSION_COOKIE_AGE). So use is
-    noted here; what a page asks for to stay fresh is no use.
+    Django also expires a session EXPORT_IDLE_SECONDS after it was last saved (SESSION_COOKIE_AGE), so the middleware
+    saves the session on user activity. Automatic page refreshes do not count as activity.
     """
 
     def middleware(request: HttpRequest) -> HttpResponse:
-        session, now = request.session, int(time.time())
+        session = request.session
+        now = int(time.time())
         if SESSION_KEY in session:
             if now - session.setdefault(SIGNED_IN_AT, now) > get_settings().session_seconds:
                 logout(request)
-            elif REFRESH_HEADER not in request.headers and now - session.get(USED_AT, 0) >= USE_NOTED_EVERY_SECONDS:
+            elif REFRESH_HEADER not in request.headers and now - session.get(USED_AT, 0) >= ACTIVITY_INTERVAL_SECONDS:
                 session[USED_AT] = now
         return get_response(request)
 
@@ -77,7 +89,7 @@ def limit_sessions(get_response: Callable[[HttpRequest], HttpResponse]) -> Calla
 
 
 def console_header(request: HttpRequest) -> dict[str, Any]:
-    """Give the library's pages the header and navigation of the console (context processor)."""
+    """Add the console's header and navigation to the context of django-allauth's pages."""
     if not request.path_info.startswith("/admin/account/"):
         return {}
     return {

@@ -15,7 +15,7 @@ from tests.support import stages
 from tests.support.attempts import delivered, unknown
 from tests.support.browser.window import Visitor
 from tests.support.people import PASSWORD, a_person
-from tests.support.totp import an_app, code_of
+from tests.support.totp import enable_totp, generate_totp_code
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
 
@@ -68,7 +68,7 @@ def test_an_authenticator_app_is_set_up_once_and_asked_for_at_every_sign_in(
     prove_by_password(somebody)
     somebody.inspect("add-authenticator-app")
     key = page.locator("code.id").inner_text()
-    give_code(somebody, code_of(key), "Add it")
+    give_code(somebody, generate_totp_code(key), "Add it")
     page.get_by_role("heading", name="Recovery Codes").wait_for()
     somebody.inspect("recovery-codes")
     press(somebody, "Sign out")
@@ -76,7 +76,7 @@ def test_an_authenticator_app_is_set_up_once_and_asked_for_at_every_sign_in(
     again = visit(None)
     again.give_password("rita")
     again.inspect("second-factor")
-    give_code(again, code_of(key))
+    give_code(again, generate_totp_code(key))
     again.page.wait_for_url(f"**{LIST}")
 
 
@@ -119,7 +119,7 @@ def provider(settings: Any) -> Iterator[None]:
 
 @pytest.mark.usefixtures("provider")
 def test_the_companys_provider_signs_in_whom_it_knows_by_their_address(somebody: Visitor, rita: User) -> None:
-    key = an_app(rita)
+    key = enable_totp(rita)
     page = somebody.open("/admin/account/login/")
     somebody.inspect("sign-in-with-provider")
     page.get_by_role("link", name="Sign in with your company account").click()
@@ -131,7 +131,7 @@ def test_the_companys_provider_signs_in_whom_it_knows_by_their_address(somebody:
     give_code(somebody, "000000")
     page.get_by_text("Incorrect code.").wait_for()
     somebody.inspect("second-factor-wrong")
-    give_code(somebody, code_of(key))
+    give_code(somebody, generate_totp_code(key))
     page.wait_for_url("**/admin/")
     assert page.get_by_text("rita").count()
 
@@ -152,29 +152,29 @@ def test_reconciling_and_correcting_ask_who_it_is_and_lose_nothing_that_was_type
     somebody: Visitor, rita: User, destination: Destination, settings: Any, verb: str
 ) -> None:
     end, button = VERBS[verb]
-    key, job = an_app(rita), end(destination).job
+    key, job = enable_totp(rita), end(destination).job
     somebody.give_password("rita")
-    give_code(somebody, code_of(key))
+    give_code(somebody, generate_totp_code(key))
     somebody.page.wait_for_url(f"**{LIST}")
     somebody.open(f"{LIST}{job.id}/{verb}/")
     somebody.inspect(f"prove-before-{verb}")
-    give_code(somebody, code_of(key), "Confirm")
+    give_code(somebody, generate_totp_code(key), "Confirm")
     fill_in(somebody, f"{LIST}{job.id}/{verb}/", verb)
     settings.ACCOUNT_REAUTHENTICATION_TIMEOUT = 0  # five minutes have passed
     press(somebody, button)
     settings.ACCOUNT_REAUTHENTICATION_TIMEOUT = 300
-    give_code(somebody, code_of(key), "Confirm")
+    give_code(somebody, generate_totp_code(key), "Confirm")
 
     somebody.page.wait_for_url("**/change/")
     assert stages.now(job.id).status == Status.FAILED
 
 
 def test_people_see_where_they_are_signed_in_and_end_it(visit: Callable[..., Visitor], rita: User) -> None:
-    key = an_app(rita)
+    key = enable_totp(rita)
     windows = [visit(None), visit(None)]
     for window in windows:
         window.give_password("rita")
-        give_code(window, code_of(key))
+        give_code(window, generate_totp_code(key))
         window.page.wait_for_url(f"**{LIST}")
     here, elsewhere = windows
     here.open("/admin/account/sessions/")

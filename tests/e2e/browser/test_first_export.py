@@ -17,7 +17,7 @@ from tests.support.processes import Process
 from tests.support.servers.stack_process import find_processes
 from tests.support.sftp.partner import TestPartner
 from tests.support.sftp.servers import run_openssh
-from tests.support.totp import code_of
+from tests.support.totp import generate_totp_code
 
 pytestmark = [pytest.mark.processes, pytest.mark.soak]
 
@@ -76,7 +76,7 @@ def create_first_user(page: Page) -> None:
     page.get_by_role("link", name="Activate").click()
     page.get_by_label("Password").fill(PASSWORD)
     press(page, "Confirm")
-    page.get_by_role("textbox", name="Code").fill(code_of(page.locator("code.id").inner_text()))
+    page.get_by_role("textbox", name="Code").fill(generate_totp_code(page.locator("code.id").inner_text()))
     press(page, "Add it")
     page.get_by_role("heading", name="Recovery Codes").wait_for()
 

@@ -13,7 +13,7 @@ from exports.models import AuditEntry
 from tests.support.console.pages import fill, signed_in, text_of
 from tests.support.people import PASSWORD
 from tests.support.routing import RoleClient
-from tests.support.totp import an_app
+from tests.support.totp import enable_totp
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
 
@@ -33,7 +33,7 @@ def sign_in(password: str) -> Any:
 
 def test_emailed_link_resets_the_password_once(administrator: User, mail_server: MailServer, settings: Any) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, console_url="https://exports.example.org")
-    an_app(administrator)
+    enable_totp(administrator)
     old_session = signed_in(administrator)
     assert RESET in RoleClient().get("/admin/account/login/").content.decode()
     fill(RoleClient(), RESET, email="ADA@example.com")
@@ -63,7 +63,7 @@ def test_reset_requests_are_throttled(browser: RoleClient) -> None:
 
 def test_owner_recovers_an_account_without_mail(administrator: User, owner: User) -> None:
     lost_device = sign_in(PASSWORD).client
-    an_app(administrator)
+    enable_totp(administrator)
     credentials = {"credentials": ["password", "two-factor"]}
 
     page = signed_in(owner).post(f"/admin/team/{administrator.id}/recover/", credentials)

@@ -14,7 +14,7 @@ from exports.models import Tenant
 from tests.support.console.pages import signed_in, text_of
 from tests.support.people import PASSWORD, a_person
 from tests.support.routing import RoleClient
-from tests.support.totp import an_app, code_of
+from tests.support.totp import enable_totp, generate_totp_code
 
 pytestmark = pytest.mark.django_db(databases=["default", "api"], transaction=True)
 
@@ -84,14 +84,14 @@ def test_no_page_opens_before_a_second_factor_is_set_up(tenant: Tenant) -> None:
 
 @pytest.mark.usefixtures("_second_factor_required")
 def test_whoever_has_a_second_factor_is_signed_in_only_with_it(tenant: Tenant) -> None:
-    key = an_app(a_person(tenant, group="Export viewers", username="vera"))
+    key = enable_totp(a_person(tenant, group="Export viewers", username="vera"))
     browser, page = RoleClient(), "/admin/account/second-factor/authenticate/"
     assert sign_in("vera", browser=browser).headers["Location"] == page
     assert browser.get(LIST).status_code == 302
     assert browser.post(page, {"code": "000000"}).status_code == 200
     assert browser.get(LIST).status_code == 302
 
-    code = code_of(key)
+    code = generate_totp_code(key)
     assert browser.post(page, {"code": code}).headers["Location"] == LIST
     assert browser.get(LIST).status_code == 200
 
@@ -102,7 +102,7 @@ def test_whoever_has_a_second_factor_is_signed_in_only_with_it(tenant: Tenant) -
 
 def test_a_password_does_not_prove_who_it_is_where_there_is_a_second_factor(tenant: Tenant) -> None:
     rita = a_person(tenant, group="Reconciliation staff")
-    an_app(rita)
+    enable_totp(rita)
     answer = signed_in(rita).post("/admin/account/reauthenticate/", {"password": PASSWORD})
     assert answer.headers["Location"] == "/admin/account/second-factor/reauthenticate/"
 

@@ -14,7 +14,7 @@ import pytest
 
 from config.dev.demo.receivers import WebhookReceiver
 from exports.delivery.connections import ConnectError
-from exports.notifications.connections import NotAccepted, post
+from exports.notifications.connections import NotificationError, post
 from exports.proxy import parse_proxy
 from tests.support.sftp.partner import Export, TestPartner
 from tests.support.sftp.servers import free_port, require_program, run_openssh
@@ -85,7 +85,7 @@ def test_proxy_failure_never_falls_back_to_a_direct_connection(
 @pytest.mark.usefixtures("proxy_url")
 def test_proxy_does_not_bypass_the_address_check(settings: Any) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, allowed_networks=())
-    with WebhookReceiver(RecordingHandler) as receiver, pytest.raises(NotAccepted, match="not allowed"):
+    with WebhookReceiver(RecordingHandler) as receiver, pytest.raises(NotificationError, match="not allowed"):
         post(receiver.url, b"{}", {})
 
 
