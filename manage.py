@@ -1,6 +1,8 @@
 #!/usr/bin/env python
 """Django's command-line utility. Runs each command under the database role that it needs."""
 
+import atexit
+import gc
 import os
 import sys
 
@@ -54,6 +56,7 @@ def load_application(command: str) -> None:
 
 def main() -> None:
     """Run the command. Configuration errors are reported without a traceback."""
+    atexit.register(gc.freeze)  # Skips the final garbage collection, which takes longer than most commands.
     command = sys.argv[1] if len(sys.argv) > 1 else "help"
     try:
         if command in LAUNCHERS:

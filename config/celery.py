@@ -3,6 +3,8 @@
 import logging.config
 import os
 import sys
+from collections.abc import Collection
+from importlib import import_module
 from typing import Any
 
 os.environ.setdefault("DJANGO_SETTINGS_MODULE", "config.settings.base")
@@ -14,19 +16,23 @@ from celery import Celery, signals
 from celery.beat import Scheduler, SchedulingError
 from django.conf import settings
 from django.db import close_old_connections
-from django.utils.module_loading import import_string
 from kombu import Queue
 from redis.exceptions import RedisError
 
-from config.periodic_jobs import BeatJob, ThreadJob, get_periodic_jobs
+from config import startup
 from exports.conf import get_settings
-from exports.periodic import PeriodicThread
+from exports.periodic import PeriodicJob, start_periodic_threads
 
-MOST_WAITING = 100
+MAX_QUEUE_LENGTH = 100
 """The queue length at which beat stops publishing. The tasks already queued will do the same work."""
 
 QUEUES = {"worker": ("exports", "maintenance"), "acknowledger": ("acknowledgments",), "api": ("bulk", "imports")}
 """The default queues of a worker, by database role."""
+TASK_MODULES = {"worker": "exports.tasks", "acknowledger": "reconciliation.tasks"}
+"""The module with the non-periodic tasks of each role. Autodiscovery would import all of them in every process."""
+
+MAX_CLOCK_SKEW_SECONDS = 900.0
+"""Added to each periodic task's expiry time, which is set by beat's clock but compared with the worker's."""
 
 logger = logging.getLogger(__name__)
 app = Celery("contact-exports")
@@ -59,7 +65,7 @@ def configure() -> dict[str, Any]:
         "task_routes": {"exports.run_export": {"queue": "exports"}},
         "task_ignore_result": True,
         "task_serializer": "json",
-        "accept_content": ["json"],  # a forged message can carry an id and nothing else
+        "accept_content": ["json"],  # unpickling a forged message would execute code
         "task_publish_retry": False,  # the dispatcher and beat retry on their own
         # Acknowledging right after the confirmed claim needs the request object in the thread that runs the task.
         "worker_pool": "threads",
@@ -69,18 +75,29 @@ def configure() -> dict[str, Any]:
         # close_old_sessions() closes only expired or broken connections, as Django does for requests.
         "CELERY_DB_REUSE_MAX": sys.maxsize,
         "beat_scheduler": "config.celery:BoundedScheduler",
-        "beat_schedule": {job.name: job.as_beat_entry() for job in get_periodic_jobs() if isinstance(job, BeatJob)},
+        "beat_schedule": {job.name: _make_beat_entry(job) for job in settings.PERIODIC_JOBS if job.queue},
         "timezone": "UTC",
     }
+
+
+def _make_beat_entry(job: PeriodicJob) -> dict[str, Any]:
+    options = {"queue": job.queue, "expires": job.seconds + MAX_CLOCK_SKEW_SECONDS}
+    return {"task": job.name, "schedule": job.seconds, "options": options}
+
+
+def _register_task(job: PeriodicJob) -> None:
+    @app.task(name=job.name)
+    def run() -> None:
+        job.load()()
 
 
 class BoundedScheduler(Scheduler):
     """A scheduler that limits queue length, because Redis never removes expired messages from a queue."""
 
-    def apply_async(self, entry: Any, producer: Any = None, advance: bool = True, **options: Any) -> Any:  # noqa: FBT001, FBT002 - Celery's
-        """Send one periodic task, unless MOST_WAITING messages wait in its queue or the broker is unavailable."""
+    def apply_async(self, entry: Any, producer: Any = None, advance: bool = True, **options: Any) -> Any:  # noqa: FBT001, FBT002 - inherited signature
+        """Send one periodic task, unless MAX_QUEUE_LENGTH messages wait in its queue or the broker is unavailable."""
         try:
-            if producer.channel.client.llen(entry.options["queue"]) < MOST_WAITING:
+            if producer.channel.client.llen(entry.options["queue"]) < MAX_QUEUE_LENGTH:
                 return super().apply_async(entry, producer=producer, advance=advance, **options)
         except (RedisError, SchedulingError) as error:  # omit the traceback; beat retries at the next interval
             logger.warning("periodic_task_not_sent", extra={"task": entry.task, "error": type(error).__name__})
@@ -88,11 +105,10 @@ class BoundedScheduler(Scheduler):
 
 
 app.add_defaults(configure)
-app.autodiscover_tasks()
 
 
 @signals.setup_logging.connect
-def keep_logging(**_: object) -> None:
+def configure_logging(**_: object) -> None:
     """Apply Django's LOGGING. Without this receiver, Celery would set the root logger's level to WARNING."""
     logging.config.dictConfig(settings.LOGGING)
 
@@ -104,55 +120,44 @@ def close_old_sessions(**_: object) -> None:
     close_old_connections()
 
 
-# These receivers import project code lazily, because Django must be set up first.
-
-
 @signals.beat_init.connect
 def start_beat(**_: object) -> None:
     """Run the startup checks for beat, and exit if they fail."""
-    from config import startup  # noqa: PLC0415
-
     startup.check("beat")
+    startup.freeze_gc()
     logger.info("beat_started")
 
 
 @signals.worker_init.connect
-def check_worker(**_: object) -> None:
-    """Run the startup checks for a worker, and exit if they fail."""
-    from config import startup  # noqa: PLC0415
+def prepare_worker(sender: Any, **_: object) -> None:
+    """Run the startup checks, and load the code for this worker's role and queues. Exit if either step fails."""
+    from exports.queue.heartbeats import worker_activity  # noqa: PLC0415 - requires loaded apps
 
     startup.check("worker")
+    queues = sender.app.amqp.queues.consume_from
+    try:
+        _load_tasks(queues)
+    except Exception:  # Celery would ignore the error, and start a worker that discards its messages.
+        logger.exception("task_import_failed")
+        sys.exit(1)
+    worker_activity.start(queues, sender.concurrency)
+
+
+def _load_tasks(queues: Collection[str]) -> None:
+    if module := TASK_MODULES.get(settings.EXPORT_ROLE):
+        import_module(module)
+    for job in settings.PERIODIC_JOBS:
+        if job.queue:
+            _register_task(job)
+        if job.queue in queues or settings.EXPORT_ROLE in job.threads_in:
+            job.load()
 
 
 @signals.worker_ready.connect
-def start_periodic_work(sender: Any, **_: object) -> None:
-    """Start the heartbeat and the periodic threads of this worker's role."""
-    from config import startup  # noqa: PLC0415
-    from exports.operations.prometheus import serve_counters  # noqa: PLC0415
-    from exports.queue.heartbeats import EVERY_SECONDS, make_worker_heartbeat  # noqa: PLC0415
+def start_background_threads(**_: object) -> None:
+    """Start this worker's periodic threads and metrics server."""
+    from exports.operations.prometheus import serve_counters  # noqa: PLC0415 - requires loaded apps
 
-    # The heartbeat is not in the list of periodic jobs because it reports on this worker's own pool.
-    record = make_worker_heartbeat(settings.EXPORT_ROLE, sender.app.amqp.queues.consume_from, sender.pool.limit)
-    PeriodicThread("heartbeat", record, EVERY_SECONDS).start()
-    for job in get_periodic_jobs():
-        if isinstance(job, ThreadJob) and job.role == settings.EXPORT_ROLE:
-            PeriodicThread(job.name, import_string(job.function), job.seconds).start()
+    start_periodic_threads(settings.EXPORT_ROLE)
     serve_counters()
     startup.freeze_gc()
-
-
-@signals.worker_shutting_down.connect
-def begin_drain(**_: object) -> None:
-    """Stop claiming exports, and give running exports EXPORT_DRAIN_SECONDS to finish."""
-    from exports.worker.process import get_worker_process  # noqa: PLC0415
-
-    get_worker_process().drain.begin()
-
-
-@signals.worker_shutdown.connect
-def wait_for_retries(**_: object) -> None:
-    """Keep the process alive until the deliveries outside Celery's pool have recorded their outcomes."""
-    from exports.worker.process import get_worker_process  # noqa: PLC0415
-
-    get_worker_process().drain.begin()
-    get_worker_process().retries.join()

@@ -50,7 +50,6 @@ def check(process: str) -> None:
 
 def freeze_gc() -> None:
     """Exclude all existing objects from garbage collection; scanning them pauses every thread for up to 100 ms."""
-    gc.collect()
     gc.freeze()
 
 

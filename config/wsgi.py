@@ -10,9 +10,8 @@ from django.core.wsgi import get_wsgi_application
 application = get_wsgi_application()
 
 from config import startup, urls  # noqa: E402, F401 - requires loaded apps; urls preloads every view
-from exports.periodic import PeriodicThread  # noqa: E402 - requires loaded apps
-from exports.queue.heartbeats import EVERY_SECONDS, name_process, record_heartbeats  # noqa: E402 - requires loaded apps
+from exports.periodic import start_periodic_threads  # noqa: E402 - requires loaded apps
 
 startup.check("web")
-PeriodicThread("heartbeat", lambda: record_heartbeats([name_process("web")]), EVERY_SECONDS).start()
+start_periodic_threads("web")
 startup.freeze_gc()

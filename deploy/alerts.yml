@@ -22,7 +22,7 @@ groups:
         labels: {severity: page}
         annotations: {summary: "The broker does not answer, or refuses the login.", runbook: docs/runbook.md#exportsbrokerdown}
       - alert: ExportsPartMissing
-        expr: exports_seen_seconds{part=~"worker|dispatcher|beat|exports|maintenance|bulk"} > 45 unless on() exports_broker_up == 0
+        expr: exports_seen_seconds{part=~"worker|dispatcher|beat|exports|maintenance|bulk|imports"} > 45 unless on() exports_broker_up == 0
         for: 30s
         labels: {severity: page}
         annotations: {summary: "Not seen any more: {{ $labels.part }}.", runbook: docs/runbook.md#exportspartmissing}

@@ -1,24 +1,49 @@
-"""Repeats one piece of work: in a thread of a running process, or as a command of its own."""
+"""Runs the jobs in `settings.PERIODIC_JOBS` in threads or as management commands."""
 
 import json
 import logging
 import signal
 import threading
 from collections.abc import Callable
-from dataclasses import asdict
-from typing import Any
+from dataclasses import asdict, dataclass
+from typing import Any, Self
 
-from django.core.management.base import BaseCommand, CommandParser
+from django.conf import settings
+from django.core.management.base import BaseCommand, CommandError, CommandParser
 from django.db import close_old_connections, connections
+from django.utils.module_loading import import_string
+
+from exports.errors import ExportError
 
 logger = logging.getLogger(__name__)
 
 
-class PeriodicThread:
-    """Does `work` at once and then every so many seconds, in a daemon thread with database connections of its own.
+@dataclass(frozen=True, slots=True)
+class PeriodicJob:
+    """A function that runs at a fixed interval. It must be safe to run concurrently with itself.
 
-    For what each process or host must do for itself: what beat sends reaches one worker among many.
+    Attributes:
+        name: The name in logs. For a job with a queue, this is also the name of its Celery task.
+        function: The dotted path of the function, so that only the processes that run it import it.
+        seconds: The interval between runs.
+        queue: If set, beat sends the job to this queue, and one worker runs it.
+        threads_in: The kinds of process that each run the job in a thread: "web", or the role of a Celery worker.
     """
+
+    name: str
+    function: str
+    seconds: float
+    queue: str = ""
+    threads_in: tuple[str, ...] = ()
+
+    def load(self) -> Callable[[], object]:
+        """Import and return the job's function."""
+        function: Callable[[], object] = import_string(self.function)
+        return function
+
+
+class PeriodicThread:
+    """A daemon thread that calls `work` immediately and then at an interval, even after an exception."""
 
     def __init__(self, name: str, work: Callable[[], object], every_seconds: float) -> None:
         self._name = name
@@ -27,13 +52,13 @@ class PeriodicThread:
         self._stopped = threading.Event()
         self._thread = threading.Thread(target=self._run, name=name, daemon=True)
 
-    def start(self) -> "PeriodicThread":
-        """Begin, and go on until the process ends."""
+    def start(self) -> Self:
+        """Start the thread."""
         self._thread.start()
         return self
 
     def stop(self) -> None:
-        """Do no more; returns when the work in hand is done."""
+        """Stop the thread, and wait for its current run to finish."""
         self._stopped.set()
         self._thread.join()
 
@@ -42,39 +67,57 @@ class PeriodicThread:
             close_old_connections()
             try:
                 self._work()
-            except Exception as error:  # noqa: BLE001 - the next run tries again; the process must not end for it
-                facts = {"work": self._name, "error": type(error).__name__, "words": str(error)}
-                logger.warning("periodic_work_failed", extra=facts)
+            except Exception as error:  # noqa: BLE001 - the next run retries
+                context = {"job": self._name, "error": type(error).__name__, "detail": str(error)}
+                logger.warning("periodic_job_failed", extra=context)
                 connections.close_all()
             self._stopped.wait(self._every_seconds)
         connections.close_all()
 
 
-def stop_on_signal() -> threading.Event:
-    """Return an event that SIGTERM or SIGINT sets.
+def start_periodic_threads(process_kind: str) -> None:
+    """Start a thread for each periodic job that lists `process_kind` in `threads_in`."""
+    threads = [
+        PeriodicThread(job.name, job.load(), job.seconds)
+        for job in settings.PERIODIC_JOBS
+        if process_kind in job.threads_in
+    ]
+    for thread in threads:
+        thread.start()
 
-    A thread sets it: the signal may interrupt the main thread while that holds the event's lock.
-    """
+
+def stop_on_signal() -> threading.Event:
+    """Return an event that is set when the process receives SIGTERM or SIGINT."""
     stopped = threading.Event()
     for signum in (signal.SIGTERM, signal.SIGINT):
+        # Setting the event in the handler would deadlock if the interrupted thread holds the event's lock.
         signal.signal(signum, lambda *_: threading.Thread(target=stopped.set).start())
     return stopped
 
 
 class PeriodicCommand(BaseCommand):
-    """What beat has workers do, by hand or without beat."""
+    """Base class for commands that run the periodic job `job_name` in the foreground."""
 
-    requires_system_checks: list[str] = []  # they load every page of the console; config.startup has checked
+    job_name: str
+    requires_system_checks = ()  # They would import the whole console; manage.py runs the startup checks instead.
 
     def add_arguments(self, parser: CommandParser) -> None:
-        """Take --once: one run, its counts as JSON."""
-        parser.add_argument("--once", action="store_true", help="one run, then end")
+        """Add --once."""
+        parser.add_argument("--once", action="store_true", help="run once and exit")
 
-    def repeat(self, run_once: Callable[[], Any], every_seconds: float, *, once: bool) -> None:
-        """Run once, or every so many seconds until SIGTERM or SIGINT; print each run's counts as a line of JSON."""
+    def run_job(self, job: PeriodicJob, /) -> object:
+        """Run the job once, and return its counters as a dictionary or dataclass."""
+        return job.load()()
+
+    def handle(self, *_: Any, once: bool, **__: Any) -> None:
+        """Repeat the job until SIGTERM or SIGINT, and print the counters of each run as a line of JSON."""
+        job = next(job for job in settings.PERIODIC_JOBS if job.name == self.job_name)
         stopped = threading.Event() if once else stop_on_signal()
         while True:
             close_old_connections()
-            self.stdout.write(json.dumps(run_once(), default=asdict))
-            if once or stopped.wait(every_seconds):
+            try:
+                self.stdout.write(json.dumps(self.run_job(job), default=asdict))
+            except ExportError as error:
+                raise CommandError(str(error)) from error
+            if once or stopped.wait(job.seconds):
                 return

@@ -5,16 +5,10 @@ from uuid import UUID
 from celery import shared_task
 
 from exports.queue.heartbeats import record_heartbeats
-from reconciliation import polling, recovery, rewind_scans
+from reconciliation import polling, rewind_scans
 
 VISIT_WITHIN_SECONDS = 10.0
 """A visit that no worker has begun by then is dropped; its destination is still due."""
-
-
-@shared_task(name="reconciliation.recover", ignore_result=True)
-def recover() -> None:
-    """Take over attempts whose lease has expired."""
-    recovery.recover()
 
 
 @shared_task(name="reconciliation.visit_due_destinations", ignore_result=True)

@@ -93,7 +93,7 @@ class Stack:
         """Create any missing roles, tables and grants."""
         self.report("creating roles and tables")
         self.manage(environment, "provision_roles")
-        self.manage(environment, "migrate", "--no-input")
+        self.manage(environment, "migrate", "--no-input", "--skip-checks")
 
     def prepare(self) -> dict[str, str]:
         """Provision the database, write the environment variables to DIR/env and return them."""

@@ -1,4 +1,4 @@
-"""Settings of a production process; local and test relax what they name and nothing else."""
+"""Production settings. The local and test settings inherit from them."""
 
 from __future__ import annotations
 
@@ -6,6 +6,7 @@ from typing import Any
 
 from config.env import BASE_DIR, URL_VARIABLE, read_environment
 from config.logs import configure_structlog, logging_config
+from config.periodic_jobs import get_periodic_jobs
 from config.service_urls import database_options, get_host, mail_options
 
 ENVIRONMENT, EXPORTS = read_environment()
@@ -56,7 +57,7 @@ MIDDLEWARE = [
     "exports.admin.team.authentication.limit_sessions",
     "django.contrib.messages.middleware.MessageMiddleware",
     "django.middleware.clickjacking.XFrameOptionsMiddleware",
-    # Its request id stands on every line of the request.
+    # Adds the request ID to every log record.
     "django_structlog.middlewares.RequestMiddleware",
     "allauth.account.middleware.AccountMiddleware",
 ]
@@ -109,14 +110,12 @@ SECURE_PROXY_SSL_HEADER = ("HTTP_X_FORWARDED_PROTO", "https")
 SECURE_REFERRER_POLICY = "same-origin"
 SECURE_REDIRECT_EXEMPT = [r"^healthz/", r"^metrics$"]
 SESSION_COOKIE_SECURE = _uses_https
-SESSION_COOKIE_AGE = int(
-    EXPORTS.idle_seconds
-)  # since it was saved last; see exports.admin.team.authentication.limit_sessions
+SESSION_COOKIE_AGE = int(EXPORTS.idle_seconds)  # Counted from the last time the session was saved.
 CSRF_COOKIE_SECURE = _uses_https
-CSRF_COOKIE_HTTPONLY = True  # the pages carry it in their forms; no script reads it
+CSRF_COOKIE_HTTPONLY = True  # Forms contain the token, so scripts do not need the cookie.
 X_FRAME_OPTIONS = "DENY"
 
-# Signing in: django-allauth, with what this project changes in exports.admin.team.authentication.
+# Authentication uses django-allauth, customized in exports.admin.team.authentication.
 LOGIN_URL = "account_login"
 LOGIN_REDIRECT_URL = "admin:index"
 LOGOUT_REDIRECT_URL = "account_login"
@@ -130,8 +129,8 @@ PASSWORD_RESET_TIMEOUT = 3600
 MFA_SUPPORTED_TYPES = ["totp", "webauthn", "recovery_codes"]
 MFA_PASSKEY_LOGIN_ENABLED = True
 MFA_TOTP_ISSUER = "Contact exports"
-MFA_TOTP_TOLERANCE = 1  # a code is taken 30 seconds early or late: phones' clocks differ, and people type slowly
-SOCIALACCOUNT_LOGIN_ON_GET = True  # by a link: our policy lets no form lead to another site
+MFA_TOTP_TOLERANCE = 1  # Accept a code 30 seconds early or late, to allow for clock skew.
+SOCIALACCOUNT_LOGIN_ON_GET = True  # The Content Security Policy blocks forms that redirect to another site.
 SOCIALACCOUNT_ADAPTER = "exports.admin.team.sso.SingleSignOnAdapter"
 SOCIALACCOUNT_PROVIDERS = {"openid_connect": {"APPS": ENVIRONMENT.identity_providers}}
 
@@ -179,9 +178,10 @@ DEFAULT_FROM_EMAIL = ENVIRONMENT.mail_from
 
 CELERY_BROKER_URL = ENVIRONMENT.broker_url
 BROKER_MASTER = ENVIRONMENT.broker_master
-# Who is signed in is a question to the database, and a line must be written while it is away too.
+PERIODIC_JOBS = get_periodic_jobs(EXPORTS)
+
+# Logging the user would query the database, and logging must work during a database outage.
 DJANGO_STRUCTLOG_USER_ID_FIELD = None
-SILENCED_SYSTEM_CHECKS: list[str] = []
 
 configure_structlog()
 LOGGING = logging_config(as_json=ENVIRONMENT.log_json)

@@ -1,4 +1,4 @@
-"""The embedded stack on one machine: plain HTTP on loopback, partners on loopback."""
+"""Development settings: allow plain HTTP and partners on loopback."""
 
 from dataclasses import replace
 
@@ -10,7 +10,7 @@ from exports.network import LOOPBACK_NETWORKS
 WHITENOISE_AUTOREFRESH = True
 SECURE_SSL_REDIRECT = False
 SECURE_HSTS_SECONDS = 0
-SECURE_PROXY_SSL_HEADER = None  # type: ignore[assignment] # the base sets one
+SECURE_PROXY_SSL_HEADER = None  # type: ignore[assignment] # a tuple in the base settings
 SESSION_COOKIE_SECURE = False
 CSRF_COOKIE_SECURE = False
 MFA_WEBAUTHN_ALLOW_INSECURE_ORIGIN = True

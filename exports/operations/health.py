@@ -13,7 +13,7 @@ from kombu.exceptions import KombuError
 from redis.exceptions import RedisError
 
 from exports.queries.rewinds import find_open_rewind
-from exports.queue.heartbeats import BOUNDS, SystemPart, read_heartbeats
+from exports.queue.heartbeats import MAX_AGE_SECONDS, SystemPart, read_heartbeats
 
 logger = logging.getLogger(__name__)
 
@@ -53,7 +53,7 @@ def _read_parts() -> tuple[bool, bool, list[SystemPart]]:
     except (DatabaseError, InterfaceError) as error:
         logger.warning("not_ready_database", extra={"error": type(error).__name__})
         connections[DEFAULT_DB_ALIAS].close()
-        return False, False, [SystemPart(name, None, bound) for name, bound in BOUNDS.items()]
+        return False, False, [SystemPart(name, None, bound) for name, bound in MAX_AGE_SECONDS.items()]
 
 
 def _word(is_well: bool) -> str:  # noqa: FBT001 - one private helper

@@ -19,7 +19,7 @@ from prometheus_client.registry import Collector
 from exports import metrics
 from exports.conf import get_settings
 from exports.operations.health import is_broker_ready
-from exports.queue.heartbeats import BOUNDS
+from exports.queue.heartbeats import MAX_AGE_SECONDS
 
 logger = logging.getLogger(__name__)
 
@@ -31,7 +31,7 @@ STATEMENT_MS = 2_000
 _OPEN = ("Queued", "Running", "Delivering", "OutcomeUnknown")
 _AGE = "coalesce(extract(epoch FROM clock_timestamp() - {}), 0)::float8"
 _COUNT = f"(SELECT count(*) FROM (SELECT FROM export_jobs WHERE {{}} LIMIT {CAP}) AS counted)"
-_NEEDED = ", ".join(f"'{part}'" for part in BOUNDS)
+_NEEDED = ", ".join(f"'{part}'" for part in MAX_AGE_SECONDS)
 
 GAUGES: dict[str, tuple[str, str, str]] = {
     "jobs": (

@@ -1,4 +1,4 @@
-"""Deletes working data that would otherwise grow forever. The database function `exports_prune` defines the rules."""
+"""Deletes expired data. Database functions define the rules, and only the retention role may call them."""
 
 import logging
 
@@ -7,8 +7,23 @@ from django.db import connection
 logger = logging.getLogger(__name__)
 
 
+def apply_retention() -> dict[str, int]:
+    """Delete all expired data, and return the number of deleted rows by kind."""
+    return remove_expired() | prune()
+
+
+def remove_expired() -> dict[str, int]:
+    """Delete the disclosure lists and evidence whose retention period has ended, and return their numbers."""
+    with connection.cursor() as cursor:
+        cursor.execute("SELECT * FROM exports_remove_expired()")
+        lists, evidence = cursor.fetchone()
+    removed = {"lists": lists, "evidence": evidence}
+    logger.info("expired_records_removed", extra=removed)
+    return removed
+
+
 def prune() -> dict[str, int]:
-    """Return the number of rows deleted from each table. Requires the retention role."""
+    """Delete working data that would otherwise grow forever, and return the number of rows deleted by table."""
     with connection.cursor() as cursor:
         cursor.execute("SELECT table_name, deleted FROM exports_prune()")
         deleted = dict(cursor.fetchall())

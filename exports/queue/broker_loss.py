@@ -19,7 +19,7 @@ RUN_ID_KEY = "exports:broker-run-id"
 def wake_after_broker_loss() -> None:
     """Wake queued exports if the broker was flushed, restarted or replaced since the last call."""
     with broker.open_producer() as producer:
-        client = producer.channel.client
+        client = broker.get_redis_client(producer)
         run_id = _get_run_id(client)
         if client.get(RUN_ID_KEY) == run_id.encode():
             return

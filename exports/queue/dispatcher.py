@@ -22,7 +22,7 @@ from exports.failpoints import failpoint
 from exports.models import OutboxMessage
 from exports.models.exports import NO_TENANT
 from exports.queue import broker
-from exports.queue.heartbeats import EVERY_SECONDS, name_process, record_heartbeats
+from exports.queue.heartbeats import HEARTBEAT_SECONDS, name_process, record_heartbeats
 
 logger = logging.getLogger(__name__)
 
@@ -81,7 +81,7 @@ def run(stopped: threading.Event) -> None:
     while not stopped.is_set():
         try:
             done = run_once(get_settings().dispatch_batch, last_tenant)
-            if time.monotonic() - seen_at >= EVERY_SECONDS:
+            if time.monotonic() - seen_at >= HEARTBEAT_SECONDS:
                 close_old_connections()  # not at each look: it asks the session whether it is well
                 record_heartbeats([name])
                 seen_at = time.monotonic()

@@ -1,50 +1,51 @@
-"""Which processes and queues are alive: a row for each, stamped by the database's clock.
+"""Heartbeats of processes and queues, timestamped by the database's clock.
 
-A worker stamps itself and the queues it took a task from. Beat sends each queue a task that does nothing, so that one
-always comes: a consumer that lost its place at the broker takes none, though its process is alive.
+A worker records a heartbeat for itself and for each queue from which it received a task. Beat sends tasks to every
+queue, so a stale queue heartbeat reveals a consumer that is alive but no longer receives messages.
 """
 
 import os
 import secrets
 import socket
-from collections.abc import Callable, Collection, Iterable
+import threading
+from collections.abc import Iterable
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from functools import cache
 
+from celery import Task, signals
 from django.db import connection
 
 from exports import metrics
 from exports.models import ProcessHeartbeat
 from exports.models.base import ClockTimestamp
-from exports.queue.broker import BEAT, find_served
 
-EVERY_SECONDS = 5.0
-"""A write this small costs nothing, and is missed within a quarter of a minute."""
-PROCESS_SECONDS = 20.0
-"""A process is missing when three heartbeats failed to come and the fourth is due."""
-QUEUE_SECONDS = 45.0
-"""The same for what beat sends, which waits behind other messages; a lost consumer is noticed within a minute."""
-KEPT = timedelta(hours=1)
-"""How long the row of a process that has ended stays, for whoever looks into an incident."""
+HEARTBEAT_SECONDS = 5.0
+MAX_PROCESS_AGE_SECONDS = 20.0
+"""A process counts as down after three missed heartbeats."""
+MAX_QUEUE_AGE_SECONDS = 45.0
+"""Longer than the limit for processes, because beat's tasks wait behind other messages."""
+RETENTION = timedelta(hours=1)
+"""How long the row of a stopped process is kept for incident analysis."""
 
-QUEUES = ("exports", "maintenance", "bulk")
-"""The queues without whose consumer no export goes out, or none starts by its schedule."""
-BOUNDS = {"worker": PROCESS_SECONDS, "dispatcher": PROCESS_SECONDS, **dict.fromkeys((BEAT, *QUEUES), QUEUE_SECONDS)}
-"""What exports need in order to go out, and how many seconds ago each may have been seen last."""
+BEAT = "beat"
+QUEUES = ("exports", "maintenance", "bulk", "imports")
+MAX_AGE_SECONDS = {
+    "worker": MAX_PROCESS_AGE_SECONDS,
+    "dispatcher": MAX_PROCESS_AGE_SECONDS,
+    **dict.fromkeys((BEAT, *QUEUES), MAX_QUEUE_AGE_SECONDS),
+}
+"""The components that readiness depends on, with the maximum age of each one's heartbeat."""
 
 
 @cache
 def name_process(kind: str) -> str:
-    """Return this process's name: kind, host and pid, and a few digits because pids are used again."""
+    """Return this process's unique name: kind, host, PID, and a random suffix because PIDs are reused."""
     return f"{kind}:{socket.gethostname()}:{os.getpid()}:{secrets.token_hex(3)}"
 
 
 def record_heartbeats(names: Iterable[str]) -> None:
-    """Record that these are alive now; database errors pass through.
-
-    Sorted, so that two processes that stamp the same rows never wait for each other in a circle.
-    """
+    """Record that the named processes or queues are alive. Rows are written in sorted order to avoid deadlocks."""
     role = connection.settings_dict["USER"]
     rows = [ProcessHeartbeat(process_id=name, role=role) for name in sorted(set(names))]
     ProcessHeartbeat.objects.bulk_create(
@@ -52,28 +53,80 @@ def record_heartbeats(names: Iterable[str]) -> None:
     )
 
 
-def make_worker_heartbeat(role: str, queues: Collection[str], slots: int) -> Callable[[], None]:
-    """Return what a worker of so many slots on these queues does every few seconds."""
-    for queue in queues:
-        metrics.last_task.labels(queue).set_to_current_time()
+class WorkerActivity:
+    """Tracks the queues from which this Celery worker receives tasks. Thread-safe."""
 
-    def record() -> None:
-        served = find_served(slots)
-        for queue in served.intersection(queues):
+    def __init__(self) -> None:
+        self._lock = threading.Lock()
+        self._concurrency = 1
+        self._seen: set[str] = set()
+        self._queue_by_thread: dict[int, str] = {}
+
+    def start(self, queues: Iterable[str], concurrency: int) -> None:
+        """Start tracking a worker that consumes `queues` with `concurrency` threads."""
+        self._concurrency = concurrency
+        for queue in queues:
             metrics.last_task.labels(queue).set_to_current_time()
-        record_heartbeats({name_process(role)} | served & BOUNDS.keys())
+        signals.task_prerun.connect(self._on_task_started)
+        signals.task_postrun.connect(self._on_task_finished)
 
-    return record
+    def mark_seen(self, component: str) -> None:
+        """Include a component in the next heartbeat."""
+        with self._lock:
+            self._seen.add(component)
+
+    def collect(self) -> set[str]:
+        """Return the components that were active since the last call.
+
+        If every thread is busy, no new task can start, so the queues of the running tasks count as active.
+        """
+        with self._lock:
+            active = self._seen
+            self._seen = set()
+            if len(self._queue_by_thread) >= self._concurrency:
+                active.update(self._queue_by_thread.values())
+        return active
+
+    def _on_task_started(self, task: "Task[..., object]", **_: object) -> None:
+        queue = (task.request.delivery_info or {})["routing_key"]
+        with self._lock:
+            self._seen.add(queue)
+            self._queue_by_thread[threading.get_ident()] = queue
+
+    def _on_task_finished(self, **_: object) -> None:
+        with self._lock:
+            self._queue_by_thread.pop(threading.get_ident(), None)
+
+
+worker_activity = WorkerActivity()
+
+
+def receive_ping() -> None:
+    """Record that beat is running. Only beat sends the task that calls this function."""
+    worker_activity.mark_seen(BEAT)
+
+
+def record_worker_heartbeat() -> None:
+    """Record a heartbeat for this Celery worker, and for each component that it has seen active."""
+    active = worker_activity.collect()
+    for queue in active - {BEAT}:
+        metrics.last_task.labels(queue).set_to_current_time()
+    record_heartbeats([name_process(settings.EXPORT_ROLE), *active.intersection(MAX_AGE_SECONDS)])
+
+
+def record_web_heartbeat() -> None:
+    """Record a heartbeat for this web process."""
+    record_heartbeats([name_process("web")])
 
 
 def forget_old_heartbeats() -> int:
-    """Remove the rows of processes that ended more than an hour ago; return how many."""
-    return ProcessHeartbeat.objects.filter(seen_at__lt=ClockTimestamp() - KEPT).delete()[0]
+    """Delete heartbeats older than RETENTION, and return their number."""
+    return ProcessHeartbeat.objects.filter(seen_at__lt=ClockTimestamp() - RETENTION).delete()[0]
 
 
 @dataclass(frozen=True, slots=True)
 class SystemPart:
-    """Something that exports need: when it was last seen (None: never, or not known), and how old that may be."""
+    """A monitored process type or queue. `age_seconds` is the age of its last heartbeat, or None if unknown."""
 
     name: str
     age_seconds: float | None
@@ -81,13 +134,13 @@ class SystemPart:
 
     @property
     def is_well(self) -> bool:
-        """Whether it was seen recently enough."""
+        """Whether the last heartbeat is recent enough."""
         return self.age_seconds is not None and self.age_seconds <= self.bound_seconds
 
 
 @dataclass(frozen=True, slots=True)
 class SeenProcess:
-    """One process that has a row, alive or not."""
+    """A running or recently stopped process, as recorded by its heartbeat."""
 
     kind: str
     host: str
@@ -97,14 +150,14 @@ class SeenProcess:
 
 
 def read_heartbeats() -> tuple[list[SystemPart], list[SeenProcess]]:
-    """Return the state of each part, and every process seen within the hour, the latest first; database errors pass."""
+    """Return the status of each monitored component, and all recorded processes, most recently seen first."""
     rows = ProcessHeartbeat.objects.annotate(now=ClockTimestamp()).order_by("-seen_at", "process_id")
     ages: dict[str, float] = {}
     processes = []
     for name, seen_at, now in rows.values_list("process_id", "seen_at", "now"):
-        kind, *place = name.split(":")
+        kind, *address = name.split(":")
         age = (now - seen_at).total_seconds()
-        ages.setdefault(kind, age)  # the latest of a kind comes first
-        if place:
-            processes.append(SeenProcess(kind, place[0], place[1], seen_at, age <= PROCESS_SECONDS))
-    return [SystemPart(name, ages.get(name), bound) for name, bound in BOUNDS.items()], processes
+        ages.setdefault(kind, age)  # The first row of each kind is the newest.
+        if address:
+            processes.append(SeenProcess(kind, address[0], address[1], seen_at, age <= MAX_PROCESS_AGE_SECONDS))
+    return [SystemPart(name, ages.get(name), max_age) for name, max_age in MAX_AGE_SECONDS.items()], processes

@@ -10,7 +10,7 @@ import psycopg
 from django.core.management import call_command
 from django.db import connection
 
-from exports import tasks
+from exports.contacts import background
 from exports.contacts.fields import get_fields
 from exports.contacts.store import delete_contacts
 from exports.models import Contact, Tenant
@@ -44,8 +44,8 @@ def read_values(tenant: Tenant, key: str, *, normalized: bool = False) -> dict[s
 def run_imports() -> None:
     """Run the periodic import tasks once, under the database role that they have in production."""
     with role("api"):
-        tasks.schedule_imports()
-        tasks.run_imports()
+        background.schedule_imports()
+        background.run_queued_imports()
 
 
 def import_text(tenant: Tenant, content: str | bytes, *arguments: str, name: str = "contacts.csv") -> str:

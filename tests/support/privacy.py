@@ -9,9 +9,9 @@ from django.db import connection
 from exports import failpoints
 from exports.delivery.delivery_connection import DeliveryAbortedError
 from exports.delivery.verdicts.evidence import NotPublishedReason
-from exports.management.commands.remove_expired import remove_expired
 from exports.models import ExportJob, PrivacyRequest, RequestKind, Tenant
 from exports.models.base import ClockTimestamp
+from exports.operations.pruning import remove_expired
 from exports.privacy import processing
 from exports.privacy.requests import record_request
 from exports.privacy.suppressions import Subject, find_matches

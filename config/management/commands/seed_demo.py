@@ -22,6 +22,7 @@ class Command(BaseCommand):
     """
 
     help = __doc__ or ""
+    requires_system_checks = ()
 
     def add_arguments(self, parser: ArgumentParser) -> None:
         """Take the two files."""

@@ -23,6 +23,7 @@ COMPONENTS: Final[Mapping[str, tuple[Promise, Promise]]] = {
     "exports": (_("Export queue"), _("No worker consumes the export queue. Check the message broker.")),
     "maintenance": (_("Maintenance queue"), _("No maintenance worker is running. Holds and leases do not expire.")),
     "bulk": (_("Bulk queue"), _("No bulk worker is running. Schedules and bulk actions do not run.")),
+    "imports": (_("Import queue"), _("No import worker is running. Uploads and database syncs are not imported.")),
 }
 """The name of each monitored component, and the impact of its outage."""
 PROCESSES: Final = {"worker", "dispatcher", "beat"}

@@ -1,21 +1,28 @@
-"""Publish wake-ups from the outbox until told to stop."""
+"""The `dispatch_outbox` management command."""
 
 import json
 from typing import Any
 
+from django.core.management.base import BaseCommand, CommandParser
+
 from exports.conf import get_settings
 from exports.operations.prometheus import serve_counters
-from exports.periodic import PeriodicCommand, stop_on_signal
+from exports.periodic import stop_on_signal
 from exports.queue import dispatcher
 
 
-class Command(PeriodicCommand):
-    """The dispatcher process; SIGTERM and SIGINT end it after the batch in hand."""
+class Command(BaseCommand):
+    """Publish wake-ups from the outbox to the broker. On SIGTERM or SIGINT, finish the current batch and exit."""
 
     help = __doc__ or ""
+    requires_system_checks = ()
+
+    def add_arguments(self, parser: CommandParser) -> None:
+        """Add --once."""
+        parser.add_argument("--once", action="store_true", help="publish one batch and exit")
 
     def handle(self, *_: Any, once: bool, **__: Any) -> None:
-        """Dispatch one batch, or until told to stop."""
+        """Run the dispatcher."""
         if once:
             self.stdout.write(json.dumps({"published": dispatcher.run_once(get_settings().dispatch_batch).published}))
             return

@@ -15,6 +15,7 @@ class Command(BaseCommand):
     """May run beside everything else: each credential stays readable to whoever has both keys."""
 
     help = __doc__ or ""
+    requires_system_checks = ()
 
     def handle(self, *_: Any, **__: Any) -> None:
         """Go through the credentials of partners and webhooks; exit 1 when one cannot be read with any key."""

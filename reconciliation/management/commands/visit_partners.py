@@ -1,16 +1,15 @@
-"""Visit partners where something is to be done."""
+"""The `visit_partners` management command."""
 
-from typing import Any
-
-from exports.periodic import PeriodicCommand
+from exports.periodic import PeriodicCommand, PeriodicJob
 from reconciliation import polling
 
 
 class Command(PeriodicCommand):
-    """The visits by hand or without a worker; a second one beside it is harmless."""
+    """Poll every partner that is due, without a Celery worker."""
 
     help = __doc__ or ""
+    job_name = "poll_partners"
 
-    def handle(self, *_: Any, once: bool, **__: Any) -> None:
-        """Visit once or until told to stop."""
-        self.repeat(polling.visit_due_destinations, polling.LOOKED_FOR_EVERY_SECONDS, once=once)
+    def run_job(self, _job: PeriodicJob) -> object:
+        """Poll the partners one after another instead of queuing a task for each."""
+        return polling.visit_due_destinations()

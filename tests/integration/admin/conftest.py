@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from exports.models import ProcessHeartbeat
-from exports.queue.heartbeats import BOUNDS
+from exports.queue.heartbeats import MAX_AGE_SECONDS
 from tests.support import stages
 from tests.support.console.pages import one_of
 from tests.support.people import a_person
@@ -48,4 +48,4 @@ def staff(tenant: Tenant) -> RoleClient:
 @pytest.fixture
 def healthy_processes() -> None:
     """Record a current heartbeat for every component."""
-    ProcessHeartbeat.objects.bulk_create(ProcessHeartbeat(process_id=name, role="worker") for name in BOUNDS)
+    ProcessHeartbeat.objects.bulk_create(ProcessHeartbeat(process_id=name, role="worker") for name in MAX_AGE_SECONDS)

@@ -9,7 +9,7 @@ import pytest
 from django.conf import settings as django_settings
 from django.db import connections
 
-from exports.queue.heartbeats import BOUNDS
+from exports.queue.heartbeats import MAX_AGE_SECONDS
 from tests.support.heartbeats import EVERYBODY, seen
 from tests.support.routing import RoleClient
 
@@ -41,11 +41,11 @@ def test_it_is_ready_when_every_part_was_seen_and_says_how_long_ago(browser: Rol
     ages = browser.get("/healthz/ready").json()["ages"]
 
     assert unready(browser) == (200, set())
-    assert {name: age["bound_seconds"] for name, age in ages.items()} == BOUNDS
+    assert {name: age["bound_seconds"] for name, age in ages.items()} == MAX_AGE_SECONDS
     assert all(7 <= age["age_seconds"] < 17 for age in ages.values())
 
 
-@pytest.mark.parametrize(("part", "row"), list(zip(BOUNDS, EVERYBODY, strict=True)))
+@pytest.mark.parametrize(("part", "row"), list(zip(MAX_AGE_SECONDS, EVERYBODY, strict=True)))
 def test_a_part_that_was_not_seen_for_too_long_is_not_ready(browser: RoleClient, part: str, row: str) -> None:
     seen(*EVERYBODY)
     seen(row, seconds_ago=46)
@@ -57,7 +57,7 @@ def test_a_part_that_was_not_seen_for_too_long_is_not_ready(browser: RoleClient,
 
 def test_without_its_database_it_is_alive_and_knows_of_nobody(browser: RoleClient) -> None:
     with database_away():
-        assert unready(browser) == (503, {"database", *BOUNDS})
+        assert unready(browser) == (503, {"database", *MAX_AGE_SECONDS})
 
 
 def test_a_broker_that_is_away_or_refuses_the_login_is_not_ready(browser: RoleClient, settings: Any) -> None:

@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING
 import pytest
 from django.db import DatabaseError, connections
 
-from exports.management.commands.remove_expired import remove_expired
 from exports.models import ExportAttemptEvent, ExportedContacts
+from exports.operations.pruning import remove_expired
 from exports.queries.evidence_text import describe_evidence
 from exports.queries.history import load_history
 from exports.states import EventKind

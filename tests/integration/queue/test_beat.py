@@ -62,11 +62,11 @@ def test_two_beats_and_three_restarts_across_a_due_time_make_one_export(stack: S
 def test_beat_adds_nothing_to_a_queue_that_nobody_empties(
     empty_broker: redis.Redis, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(celery, "MOST_WAITING", 3)
+    monkeypatch.setattr(celery, "MAX_QUEUE_LENGTH", 3)
     beat = BoundedScheduler(app)
     for _ in range(10):
-        beat.apply_async(beat.schedule["heartbeat_exports"], producer=beat.producer, advance=False)
-        beat.apply_async(beat.schedule["sweep"], producer=beat.producer, advance=False)
+        beat.apply_async(beat.schedule["exports.ping_exports"], producer=beat.producer, advance=False)
+        beat.apply_async(beat.schedule["exports.sweep"], producer=beat.producer, advance=False)
     beat.close()
 
     assert [empty_broker.llen(queue) for queue in ("exports", "maintenance")] == [3, 3]

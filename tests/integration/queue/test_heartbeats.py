@@ -62,13 +62,13 @@ def everything(stack: Stack, spool: Path, slots: int) -> Iterator[str]:
 
 
 def missing() -> set[str]:
-    return {part.name for part in read_heartbeats()[0] if not part.is_well} - {"bulk"}  # its worker has another login
+    return {part.name for part in read_heartbeats()[0] if not part.is_well} - {"bulk", "imports"}
 
 
 @pytest.fixture
 def impatient(monkeypatch: pytest.MonkeyPatch) -> None:
     """Judge by the rhythm of the heartbeats, not by production's patience: the test need not wait a minute."""
-    monkeypatch.setattr(heartbeats, "BOUNDS", dict.fromkeys(heartbeats.BOUNDS, 12.0))
+    monkeypatch.setattr(heartbeats, "MAX_AGE_SECONDS", dict.fromkeys(heartbeats.MAX_AGE_SECONDS, 12.0))
 
 
 @pytest.mark.processes
@@ -112,7 +112,7 @@ def test_a_queue_whose_exports_fill_every_slot_of_its_worker_is_not_missed(
         until(lambda: now(job).status == Status.RUNNING, 40)
         # Nothing that beat sends can start in the one slot; a worker of `maintenance` alone would take the other queue.
         until(lambda: missing() == {"beat", "maintenance"}, 40)
-        time.sleep(heartbeats.EVERY_SECONDS)  # one more heartbeat must not change it
+        time.sleep(heartbeats.HEARTBEAT_SECONDS)  # one more heartbeat must not change it
         assert missing() == {"beat", "maintenance"}
         holder.commit()
         until(lambda: now(job).status == Status.COMPLETED, 40)
@@ -137,5 +137,5 @@ def test_a_process_that_was_not_seen_for_an_hour_is_forgotten() -> None:
 
 
 def test_a_lost_consumer_is_noticed_within_a_minute_by_a_monitor_that_asks_every_ten_seconds() -> None:
-    assert 5 * heartbeats.EVERY_SECONDS < heartbeats.QUEUE_SECONDS < 50
-    assert dispatcher.BACKOFF_SECONDS[1] + heartbeats.EVERY_SECONDS < heartbeats.PROCESS_SECONDS
+    assert 5 * heartbeats.HEARTBEAT_SECONDS < heartbeats.MAX_QUEUE_AGE_SECONDS < 50
+    assert dispatcher.BACKOFF_SECONDS[1] + heartbeats.HEARTBEAT_SECONDS < heartbeats.MAX_PROCESS_AGE_SECONDS

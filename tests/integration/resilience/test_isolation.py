@@ -13,7 +13,6 @@ import redis
 from django.utils import timezone
 
 from config.dev.partner import PartnerAccount
-from exports import tasks
 from exports.models import ExportAttemptEvent, ExportJob, Hold, OutboxMessage
 from exports.queue import broker_loss, dispatcher, holds
 from exports.states import HoldCause, Status
@@ -122,7 +121,7 @@ def test_refused_hold_lasts_only_while_a_worker_retries(renewed_seconds_ago: int
 def test_broker_loss_wakes_queued_exports_once(loss: tuple[str, ...], world: World, empty_broker: redis.Redis) -> None:
     def count_wake_ups() -> int:
         with role("worker"):
-            tasks.wake_after_broker_loss()
+            broker_loss.wake_after_broker_loss()
         return OutboxMessage.objects.count()
 
     assert count_wake_ups() == 0

@@ -12,8 +12,8 @@ from django.db import connection
 
 from config.dev.partner import PartnerAccount
 from exports.files.baseline import resend_all
-from exports.management.commands.remove_expired import remove_expired
 from exports.models import AuthorizedFile, Contact, DeltaFile, DeltaRow, ExportJob, Hold
+from exports.operations.pruning import remove_expired
 from exports.states import BaselineChoice, Status
 from reconciliation.actions import DecisionResult
 from tests.support import decisions, stages
