@@ -206,7 +206,7 @@ class Environment(_Settings):
 class _PrefixedSettings(_Settings):
     model_config = SettingsConfigDict(alias_generator=lambda name: f"EXPORT_{name.upper()}")
 
-    @field_validator("console_url", check_fields=False)
+    @field_validator("public_url", check_fields=False)
     @classmethod
     def _validate_public_url(cls, url: str) -> str:
         return parse_public_url(url)

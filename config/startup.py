@@ -82,7 +82,7 @@ def _find_web_problems(*, is_public: bool) -> Iterator[str]:
     oidc = (environment.oidc_url, environment.oidc_client_id, environment.oidc_client_secret)
     if any(oidc) and not all(oidc):
         yield "OIDC_URL, OIDC_CLIENT_ID and OIDC_CLIENT_SECRET must be set together."
-    if is_public and get_settings().console_url.startswith("http://"):
+    if is_public and get_settings().public_url.startswith("http://"):
         yield "PUBLIC_URL must use https:// unless ALLOWED_HOSTS contains only loopback addresses."
     if is_public and not get_settings().second_factor:
         yield "EXPORT_SECOND_FACTOR may only be off while PUBLIC_URL and ALLOWED_HOSTS are loopback addresses."
@@ -99,7 +99,7 @@ def _check_connection(process: str, alias: str, role: str) -> list[str]:
     try:
         return _find_database_problems(connections[alias])
     except psycopg.OperationalError as error:
-        logger.warning("database_away", extra={"error": str(error)})
+        logger.warning("database_unavailable", extra={"error": str(error)})
         _check_on_first_connection(process, alias)
         return []
 

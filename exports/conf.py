@@ -34,7 +34,7 @@ class ExportSettings:
     """How long running exports may continue after SIGTERM. Give your service manager a longer stop timeout."""
     spool_dir: Path = Path("spool")
     """Private directory in which files are built. A relative path starts at the project directory."""
-    spool_floor_bytes: NonNegativeInt = 256 * 1024 * 1024
+    spool_min_free_bytes: NonNegativeInt = 256 * 1024 * 1024
     """Minimum free space in the spool directory for a build to start."""
     policy: str = "exports.queue.policy.BuiltInPolicy"
     """Dotted path of the class that decides whether an export may start."""
@@ -80,7 +80,7 @@ class ExportSettings:
     """Proxy for SFTP and webhooks: `socks5://[user:password@]host:port` or `http://…`. Names are resolved locally."""
 
     # Console and API
-    console_url: Annotated[str, Field(alias="PUBLIC_URL")] = ""
+    public_url: Annotated[str, Field(alias="PUBLIC_URL")] = ""
     """The console's address, such as `https://exports.example.org`. Plain HTTP is accepted only on loopback."""
     allow_same_person_correction: bool = False
     """Allow users to correct outcomes that they reconciled themselves. Each use is recorded."""

@@ -1,10 +1,8 @@
-"""What this process has done, counted where it happens: one line at the one place of each fact.
+"""Per-process Prometheus metrics.
 
-Labels are members of closed sets, never a tenant, a partner, a name or a person's words: their number is bounded
-and nothing of an export leaks. Imports nothing of the project, so that any layer may count.
+Label values come from fixed sets, never from tenants, partners or user input. This bounds their cardinality and keeps
+personal data out of monitoring. The module imports no project code, so that every layer can use it.
 """
-
-from __future__ import annotations
 
 from typing import Final
 
@@ -13,56 +11,53 @@ from prometheus_client import CollectorRegistry, Counter, Gauge, Histogram, Proc
 REGISTRY: Final = CollectorRegistry()
 ProcessCollector(registry=REGISTRY)
 
-SECONDS: Final = (0.01, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 300, 900, 3600, 14_400)
-"""From a database's answer to the longest build there may be."""
+DURATION_BUCKETS: Final = (0.01, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 300, 900, 3600, 14_400)
+"""Histogram buckets, from a single query to the longest permitted build."""
 
 
-def _counter(name: str, what: str, *labels: str) -> Counter:
-    return Counter(f"exports_{name}", what, labels, registry=REGISTRY)
+def _counter(name: str, description: str, *labels: str) -> Counter:
+    return Counter(f"exports_{name}", description, labels, registry=REGISTRY)
 
 
-policy_decisions = _counter("policy_decisions", "Wake-ups by what policy said.", "decision")
-rejections = _counter("rejections", "Exports that policy refused for good, by reason.", "reason")
-claims = _counter("claims", "Cutoff 1 by its answer.", "answer")
-authorizations = _counter("authorizations", "Cutoff 2 by its word.", "word")
+policy_decisions = _counter("policy_decisions", "Policy evaluations, by decision.", "decision")
+rejections = _counter("rejections", "Exports rejected by policy, by reason.", "reason")
+claims = _counter("claims", "Attempts to claim an export, by result.", "result")
+authorizations = _counter("authorizations", "Requests for delivery authorization, by result.", "result")
 terminal_writes = _counter(
-    "terminal_writes", "Last writes of attempts: what was written, and what came of it.", "to", "reason", "answer"
+    "terminal_writes", "Writes that end an attempt, by new status, reason and result.", "status", "reason", "result"
 )
-verdicts = _counter("verdicts", "Deliveries by conclusion and proof.", "conclusion", "proof")
-renewals_failed = _counter("renewals_failed", "Lease renewals that did not succeed.", "why")
-takeovers = _counter("takeovers", "Expired attempts by what came of them in a recovery run.", "case")
-recovery_unfinished = _counter("recovery_unfinished", "Recovery runs that left expired attempts unvisited.")
-dispatched = _counter("dispatched", "Wake-ups published and marked.")
+verdicts = _counter("verdicts", "Deliveries, by conclusion and proof.", "conclusion", "proof")
+renewals_failed = _counter("renewals_failed", "Failed lease renewals, by reason.", "reason")
+takeovers = _counter("takeovers", "Expired attempts processed by recovery, by result.", "result")
+recovery_unfinished = _counter("recovery_unfinished", "Recovery runs that left expired attempts unprocessed.")
+dispatched = _counter("dispatched", "Wake-ups published from the outbox.")
 swept = _counter("swept", "Queued exports woken by the sweeper.")
-swept_often = _counter(
-    "swept_often",
-    "Of these, exports swept three times or more that policy does not hold, with no wake-up waiting in the outbox.",
-)
+swept_repeatedly = _counter("swept_repeatedly", "Exports swept three or more times without a hold or outbox backlog.")
 woken = _counter("woken_after_hold", "Queued exports woken because a hold ended or a slot was freed.")
-removed_files = _counter("removed_files", "Files of dead attempts removed from the spool.")
-removed_partner_files = _counter("removed_partner_files", "Temporary names of dead attempts removed at partners.")
-sftp_errors = _counter("sftp_errors", "What went wrong with a partner, by step and kind.", "step", "kind")
-redelivered = _counter("redelivered", "Wake-ups given back to the broker, to be delivered again.")
-spool_refused = _counter("spool_refused", "Of these, those that a worker gave back because it could keep no file.")
-built_rows = _counter("built_rows", "Contacts in finished files.")
-built_bytes = _counter("built_bytes", "Bytes of finished files.")
-delivered_bytes = _counter("delivered_bytes", "Bytes of files whose delivery was proven by their own attempt.")
+removed_files = _counter("removed_files", "Abandoned files deleted from the spool.")
+removed_partner_files = _counter("removed_partner_files", "Abandoned temporary files deleted from partners' servers.")
+sftp_errors = _counter("sftp_errors", "SFTP errors, by step and kind.", "step", "kind")
+redelivered = _counter("redelivered", "Wake-ups requeued at the broker.")
+spool_unavailable = _counter("spool_unavailable", "Wake-ups requeued because the spool was full or unusable.")
+built_rows = _counter("built_rows", "Contacts written to completed files.")
+built_bytes = _counter("built_bytes", "Bytes written to completed files.")
+delivered_bytes = _counter("delivered_bytes", "Bytes delivered, excluding deliveries that were confirmed later.")
 sweeps_per_job = Histogram(
     "exports_sweeps_per_job",
-    "How often an export had been swept when it was swept now.",
+    "An export's total number of sweeps, observed at each sweep.",
     buckets=(1, 2, 3, 5, 10, 20),
     registry=REGISTRY,
 )
 phase_seconds = Histogram(
     "exports_phase_seconds",
-    "How long a phase of an attempt took, however it ended.",
+    "Duration of each phase of an attempt, including failed phases.",
     ["phase"],
-    buckets=SECONDS,
+    buckets=DURATION_BUCKETS,
     registry=REGISTRY,
 )
 last_task = Gauge(
     "exports_last_task_timestamp_seconds",
-    "When this worker last took a task from a queue, or had no room for one.",
+    "When this worker last received a task from a queue, or was fully busy with its tasks.",
     ["queue"],
     registry=REGISTRY,
 )

@@ -28,7 +28,7 @@ def content_security_policy(get_response: GetResponse) -> GetResponse:
     return middleware
 
 
-def monitoring_first(get_response: GetResponse) -> GetResponse:
+def serve_monitoring_early(get_response: GetResponse) -> GetResponse:
     """Answer scrapes and probes before anything asks for their host, session or user.
 
     Prometheus and load balancers ask each process by its address, which is no host of ours: Django would answer 400.

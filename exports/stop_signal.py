@@ -18,7 +18,7 @@ logger = logging.getLogger(__name__)
 
 
 @unique
-class StopWhy(StrEnum):
+class StopReason(StrEnum):
     """Why an attempt has to stop before cutoff 2."""
 
     STOP_REQUESTED = "stop_requested"
@@ -32,25 +32,25 @@ class StopSignal:
     def __init__(self) -> None:
         self._lock: Final = threading.Lock()
         self._set: Final = threading.Event()
-        self._why: StopWhy | None = None
+        self._reason: StopReason | None = None
         self._callbacks: list[Callable[[], object]] = []
 
     @property
-    def why(self) -> StopWhy | None:
+    def reason(self) -> StopReason | None:
         """The first reason given, or None while nobody wants a stop."""
-        return self._why
+        return self._reason
 
     @property
     def is_set(self) -> bool:
         """Whether the attempt has to stop."""
         return self._set.is_set()
 
-    def set(self, why: StopWhy) -> None:
+    def set(self, reason: StopReason) -> None:
         """Ask for the stop and run what was registered, in this thread; later reasons change nothing."""
         with self._lock:
-            if self._why is not None:
+            if self._reason is not None:
                 return
-            self._why = why
+            self._reason = reason
             self._set.set()
             callbacks, self._callbacks = self._callbacks, []
         for callback in callbacks:
@@ -67,7 +67,7 @@ class StopSignal:
         Taking it back does not wait for one that is already running.
         """
         with self._lock:
-            if self._why is None:
+            if self._reason is None:
                 self._callbacks.append(callback)
                 return lambda: self._forget(callback)
         _run(callback)

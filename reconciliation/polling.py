@@ -62,7 +62,7 @@ MOST_REMOVED: Final = 200
 
 def visit_due_destinations() -> dict[str, int]:
     """Visit every destination that is due, one after the other; return how many."""
-    record_heartbeats({"visits"})
+    record_heartbeats({"partner_poll"})
     end_interrupted_tests()
     create_scans()
     due = find_due_destinations()

@@ -14,7 +14,7 @@ VISIT_WITHIN_SECONDS = 10.0
 @shared_task(name="reconciliation.visit_due_destinations", ignore_result=True)
 def visit_due_destinations() -> None:
     """Have every destination visited where something is to be done."""
-    record_heartbeats({"visits"})
+    record_heartbeats({"partner_poll"})
     polling.end_interrupted_tests()
     rewind_scans.create_scans()
     for destination_id in polling.find_due_destinations():

@@ -19,9 +19,9 @@ DEBUG = ENVIRONMENT.debug
 SECRET_KEY = ENVIRONMENT.get_secret_key()
 ALLOWED_HOSTS = list(ENVIRONMENT.allowed_hosts)
 CSRF_TRUSTED_ORIGINS = list(ENVIRONMENT.csrf_trusted_origins)
-if EXPORTS.console_url:
-    ALLOWED_HOSTS.append(get_host(EXPORTS.console_url))
-    CSRF_TRUSTED_ORIGINS.append(EXPORTS.console_url)
+if EXPORTS.public_url:
+    ALLOWED_HOSTS.append(get_host(EXPORTS.public_url))
+    CSRF_TRUSTED_ORIGINS.append(EXPORTS.public_url)
 
 INSTALLED_APPS = [
     "config",
@@ -48,7 +48,7 @@ INSTALLED_APPS = [
 MIDDLEWARE = [
     "django.middleware.security.SecurityMiddleware",
     "exports.middleware.content_security_policy",
-    "exports.middleware.monitoring_first",
+    "exports.middleware.serve_monitoring_early",
     "whitenoise.middleware.WhiteNoiseMiddleware",
     "django.contrib.sessions.middleware.SessionMiddleware",
     "django.middleware.common.CommonMiddleware",
@@ -101,7 +101,7 @@ USE_TZ = True
 STATIC_URL = "static/"
 WHITENOISE_USE_FINDERS = True  # Indexes the files once at startup, so that no collectstatic step is needed.
 
-_uses_https = not EXPORTS.console_url.startswith("http://")  # PUBLIC_URL accepts plain HTTP only on loopback.
+_uses_https = not EXPORTS.public_url.startswith("http://")  # PUBLIC_URL accepts plain HTTP only on loopback.
 SECURE_SSL_REDIRECT = _uses_https and not DEBUG
 SECURE_HSTS_SECONDS = 31_536_000
 SECURE_HSTS_INCLUDE_SUBDOMAINS = True

@@ -46,7 +46,7 @@ def current_user(request: HttpRequest) -> User:
 
 def public_url(request: HttpRequest, path: str) -> str:
     """Return an absolute URL for an email or a link to copy. PUBLIC_URL takes precedence over the Host header."""
-    return (get_settings().console_url or request.build_absolute_uri("/")).rstrip("/") + path
+    return (get_settings().public_url or request.build_absolute_uri("/")).rstrip("/") + path
 
 
 @per_request

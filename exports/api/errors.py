@@ -53,7 +53,7 @@ def handle(error: Exception, context: dict[str, Any]) -> Response | None:
     A database connection error or timeout returns 503, and the request can be retried.
     """
     if isinstance(error, (OperationalError, InterfaceError)):
-        logger.warning("database_away", extra={"error": type(error).__name__})
+        logger.warning("database_unavailable", extra={"error": type(error).__name__})
         return refuse(503, "Unavailable", UNAVAILABLE, retry_after=RETRY_AFTER_SECONDS)
     response = exception_handler(error, context)
     if response is None:

@@ -94,12 +94,12 @@ def _refuse_if_shared(found: os.stat_result, directory: Path) -> None:
 
 
 def require_space() -> None:
-    """Refuse to begin when the disk has less free space than EXPORT_SPOOL_FLOOR_BYTES.
+    """Refuse to begin when the disk has less free space than EXPORT_SPOOL_MIN_FREE_BYTES.
 
     Its default is what other processes on the disk (logs, the database of a small installation) need to go on,
     and about the size of an export of two million contacts.
     """
-    floor = get_settings().spool_floor_bytes
+    floor = get_settings().spool_min_free_bytes
     with open_spool() as directory:
         found = os.fstatvfs(directory)
     if found.f_bavail * found.f_frsize < floor:

@@ -126,13 +126,13 @@ def _find_page(kind: FeedKind, events: Sequence[FeedEvent]) -> str:
 
     Written out, because a worker that asked for it by name would load every page of the console.
     """
-    event, console = events[0], f"{get_settings().console_url}/admin/exports"
+    event, console = events[0], f"{get_settings().public_url}/admin/exports"
     if kind in {FeedKind.SWITCHED_OFF, FeedKind.GIVEN_UP}:
         return f"{console}/subscription/"
     if kind in {FeedKind.MISSED, FeedKind.SKIPPED}:
         return f"{console}/schedule/"
     if kind.startswith("import."):
-        return f"{get_settings().console_url}/admin/imports/"
+        return f"{get_settings().public_url}/admin/imports/"
     if not kind.startswith("export."):
         return f"{console}/destination/{event.destination_id}/change/"
     if len(events) == 1:

@@ -127,7 +127,7 @@ def _send(subscription: Any, events: Sequence[FeedEvent]) -> None:
     if channel is not Channel.MAIL:
         post(subscription.url, json.dumps(as_chat(channel, sentences)).encode(), {})
         return
-    leave = f"{get_settings().console_url}/unsubscribe/{subscription.unsubscribe_key}/"
+    leave = f"{get_settings().public_url}/unsubscribe/{subscription.unsubscribe_key}/"
     EmailMessage(
         subject=make_printable(title_of(sentences)),
         body=f"{as_text(sentences)}\n\n-- \nNo more of these mails: {leave}\n",

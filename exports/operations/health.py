@@ -13,7 +13,7 @@ from kombu.exceptions import KombuError
 from redis.exceptions import RedisError
 
 from exports.queries.rewinds import find_open_rewind
-from exports.queue.heartbeats import MAX_AGE_SECONDS, SystemPart, read_heartbeats
+from exports.queue.heartbeats import MAX_AGE_SECONDS, ComponentStatus, read_heartbeats
 
 logger = logging.getLogger(__name__)
 
@@ -37,32 +37,32 @@ def ready(_request: HttpRequest) -> JsonResponse:
     """
     has_database, is_rewound, parts = _read_parts()
     checks = {"database": has_database, "database_history": not is_rewound, "broker": is_broker_ready()}
-    checks |= {part.name: part.is_well for part in parts}
+    checks |= {part.name: part.is_healthy for part in parts}
     body = {
         "status": _word(all(checks.values())),
-        "checks": {name: _word(is_well) for name, is_well in checks.items()},
+        "checks": {name: _word(is_healthy) for name, is_healthy in checks.items()},
         "ages": {part.name: _age(part) for part in parts},
     }
     return JsonResponse(body, status=200 if all(checks.values()) else 503)
 
 
-def _read_parts() -> tuple[bool, bool, list[SystemPart]]:
+def _read_parts() -> tuple[bool, bool, list[ComponentStatus]]:
     """Return whether the database responds, whether a rewind awaits review, and the state of each part."""
     try:
         return True, find_open_rewind() is not None, read_heartbeats()[0]
     except (DatabaseError, InterfaceError) as error:
-        logger.warning("not_ready_database", extra={"error": type(error).__name__})
+        logger.warning("database_unavailable", extra={"error": type(error).__name__})
         connections[DEFAULT_DB_ALIAS].close()
-        return False, False, [SystemPart(name, None, bound) for name, bound in MAX_AGE_SECONDS.items()]
+        return False, False, [ComponentStatus(name, None, bound) for name, bound in MAX_AGE_SECONDS.items()]
 
 
-def _word(is_well: bool) -> str:  # noqa: FBT001 - one private helper
-    return "ok" if is_well else "unavailable"
+def _word(is_healthy: bool) -> str:  # noqa: FBT001 - one private helper
+    return "ok" if is_healthy else "unavailable"
 
 
-def _age(part: SystemPart) -> dict[str, Any]:
+def _age(part: ComponentStatus) -> dict[str, Any]:
     seconds = None if part.age_seconds is None else round(part.age_seconds, 1)
-    return {"age_seconds": seconds, "bound_seconds": part.bound_seconds}
+    return {"age_seconds": seconds, "max_age_seconds": part.max_age_seconds}
 
 
 def is_broker_ready() -> bool:
@@ -73,5 +73,5 @@ def is_broker_ready() -> bool:
             channel: Any = connection.default_channel
             return bool(channel.client.ping())
     except (KombuError, RedisError, OSError) as error:
-        logger.warning("not_ready_broker", extra={"error": type(error).__name__})
+        logger.warning("broker_unavailable", extra={"error": type(error).__name__})
         return False

@@ -39,7 +39,7 @@ GAUGES: dict[str, tuple[str, str, str]] = {
         "status",
         " UNION ALL ".join(f"SELECT '{status}', " + _COUNT.format(f"status = '{status}'") for status in _OPEN),
     ),
-    "oldest_seconds": (
+    "oldest_age_seconds": (
         "Age of the oldest export in this status, counted from its start time; 0: none.",
         "status",
         f"""
@@ -74,9 +74,9 @@ GAUGES: dict[str, tuple[str, str, str]] = {
         SELECT destination_id::text, cause, left(reason, 300), 1 FROM holds
         WHERE ended_at IS NULL AND cause IN ('Refused', 'Unreachable') ORDER BY created_at LIMIT 100""",
     ),
-    "seen_seconds": (
+    "heartbeat_age_seconds": (
         "Since a process of this kind, beat or a queue's consumer was last seen; +Inf: not within the hour.",
-        "part",
+        "component",
         f"""
         SELECT part, coalesce(extract(epoch FROM clock_timestamp() - max(seen_at))::float8, 'Infinity')
         FROM (SELECT split_part(process_id, ':', 1) AS part, seen_at FROM process_heartbeats
@@ -95,7 +95,7 @@ class Gauges(Collector):
         try:
             found = list(_read())
         except (OperationalError, InterfaceError) as error:
-            logger.warning("gauges_without_database", extra={"error": type(error).__name__})
+            logger.warning("database_unavailable", extra={"error": type(error).__name__})
             connections[DEFAULT_DB_ALIAS].close()
             found = []
         yield GaugeMetricFamily("exports_database_up", "Whether the gauges could be read.", value=bool(found))
@@ -141,5 +141,5 @@ def serve_counters() -> None:
         start_http_server(get_settings().metrics_port, get_settings().metrics_address, registry=metrics.REGISTRY)
     except OSError as error:
         logger.error(  # noqa: TRY400 - the words say all; a traceback says nothing more
-            "metrics_not_served", extra={"port": get_settings().metrics_port, "error": str(error)}
+            "metrics_server_failed", extra={"port": get_settings().metrics_port, "error": str(error)}
         )

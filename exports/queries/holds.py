@@ -100,7 +100,7 @@ def _as_held(hold: Hold) -> ActiveHold:
 
 def _find_missing_contracts(jobs: list[ExportJob]) -> dict[UUID, ActiveHold]:
     """Return what policy answers for destinations whose contract lets nothing go: no hold is on record for that."""
-    answered = ((job.id, policy.allow_under(job.destination.active_contract_id)) for job in jobs)
+    answered = ((job.id, policy.evaluate_contract(job.destination.active_contract_id)) for job in jobs)
     return {
         job_id: _by_policy(Scope.DESTINATION, each) for job_id, each in answered if isinstance(each, policy.PolicyHold)
     }
@@ -123,11 +123,11 @@ def find_hold(job: ExportJob) -> tuple[ActiveHold | None, tuple[str, ...]]:
 def _ask_policy(job: ExportJob) -> policy.Decision | None:
     """Return what a company's own policy says; the built-in one refuses by what has been read already."""
     try:
-        own = policy.policy()
+        own = policy.get_policy()
         if type(own) is not policy.BuiltInPolicy:
             return own.evaluate(ExportJob.objects.woken(job.id))
         tenant, destination = job.tenant, job.destination
-        reasons = tuple(policy.objections(is_active=tenant.is_active, is_enabled=destination.is_enabled))
+        reasons = tuple(policy.find_rejection_reasons(is_active=tenant.is_active, is_enabled=destination.is_enabled))
         return policy.Reject(reasons) if reasons else None
     except Exception:  # a policy of one's own may need what only workers have; the page about the export opens
         logger.exception("policy_evaluation_failed")

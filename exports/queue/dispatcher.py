@@ -22,29 +22,29 @@ from exports.failpoints import failpoint
 from exports.models import OutboxMessage
 from exports.models.exports import NO_TENANT
 from exports.queue import broker
-from exports.queue.heartbeats import HEARTBEAT_SECONDS, name_process, record_heartbeats
+from exports.queue.heartbeats import HEARTBEAT_SECONDS, get_process_name, record_heartbeats
 
 logger = logging.getLogger(__name__)
 
 BACKOFF_SECONDS = (0.2, 10.0)
 """First and longest pause while the database or the broker does not answer."""
-MOST_TAKEN_A_SECOND = 2_500
+MAX_CONSUMED_PER_SECOND = 2_500
 """No workers take more. While the broker's queue is deep enough, nobody looks before they could have taken half."""
 UNREACHABLE = (DatabaseError, InterfaceError, KombuError, OperationalError, RedisError, OSError)
 """What a database or a broker that is down, slow or lying shows; anything else is a bug and ends the process."""
 
 
 @dataclass(frozen=True, slots=True)
-class Dispatched:
-    """What one batch did. `held_back`: the broker's queue was deep enough, and nothing was taken."""
+class DispatchResult:
+    """What one batch did. `is_throttled`: the broker's queue was deep enough, and nothing was taken."""
 
     published: int
-    held_back: bool = False
+    is_throttled: bool = False
     last_tenant: UUID = NO_TENANT
     """Whose turn it was last; the next batch begins with the tenant after it."""
 
 
-def run_once(limit: int, after_tenant: UUID = NO_TENANT) -> Dispatched:
+def run_once(limit: int, after_tenant: UUID = NO_TENANT) -> DispatchResult:
     """Publish and mark up to `limit` wake-ups; database and broker errors pass through and mark nothing.
 
     Never deeper than EXPORT_DISPATCH_DEPTH: what the broker holds is served first come, first served, so whoever
@@ -53,11 +53,11 @@ def run_once(limit: int, after_tenant: UUID = NO_TENANT) -> Dispatched:
     """
     outbox = OutboxMessage.objects
     if not outbox.waits():
-        return Dispatched(0, last_tenant=after_tenant)
+        return DispatchResult(0, last_tenant=after_tenant)
     with broker.open_producer() as producer:
         depth, waiting = get_settings().dispatch_depth, broker.count_waiting(producer)
         if waiting > depth / 2:
-            return Dispatched(0, held_back=True, last_tenant=after_tenant)
+            return DispatchResult(0, is_throttled=True, last_tenant=after_tenant)
         with transaction.atomic():
             wake_ups = outbox.take(batch=min(limit, depth - waiting), after_tenant=after_tenant)
             if wake_ups:
@@ -68,7 +68,7 @@ def run_once(limit: int, after_tenant: UUID = NO_TENANT) -> Dispatched:
             failpoint("dispatch.commit.before")
     failpoint("dispatch.commit.after")
     metrics.dispatched.inc(len(wake_ups))
-    return Dispatched(len(wake_ups), last_tenant=wake_ups[-1].tenant_id if wake_ups else after_tenant)
+    return DispatchResult(len(wake_ups), last_tenant=wake_ups[-1].tenant_id if wake_ups else after_tenant)
 
 
 def run(stopped: threading.Event) -> None:
@@ -76,7 +76,7 @@ def run(stopped: threading.Event) -> None:
 
     The heartbeat is written by the loop itself: a dispatcher that gets nothing through soon counts as missing.
     """
-    name, seen_at = name_process("dispatcher"), 0.0
+    name, seen_at = get_process_name("dispatcher"), 0.0
     pause, last_tenant = BACKOFF_SECONDS[0], NO_TENANT
     while not stopped.is_set():
         try:
@@ -86,14 +86,14 @@ def run(stopped: threading.Event) -> None:
                 record_heartbeats([name])
                 seen_at = time.monotonic()
         except UNREACHABLE as error:
-            logger.warning("dispatching_waits", extra={"error": type(error).__name__, "words": str(error)})
+            logger.warning("dispatch_failed", extra={"error": type(error).__name__, "words": str(error)})
             connection.close()
             broker.close_connections()
             stopped.wait(pause)
             pause = min(pause * 2, BACKOFF_SECONDS[1])
             continue
         pause, last_tenant = BACKOFF_SECONDS[0], done.last_tenant
-        if done.held_back:
-            stopped.wait(get_settings().dispatch_depth / 2 / MOST_TAKEN_A_SECOND)
+        if done.is_throttled:
+            stopped.wait(get_settings().dispatch_depth / 2 / MAX_CONSUMED_PER_SECOND)
         elif done.published < get_settings().dispatch_batch:  # what is left of a backlog then, the next look takes
             stopped.wait(get_settings().dispatch_poll_ms / 1000)

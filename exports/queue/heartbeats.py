@@ -39,7 +39,7 @@ MAX_AGE_SECONDS = {
 
 
 @cache
-def name_process(kind: str) -> str:
+def get_process_name(kind: str) -> str:
     """Return this process's unique name: kind, host, PID, and a random suffix because PIDs are reused."""
     return f"{kind}:{socket.gethostname()}:{os.getpid()}:{secrets.token_hex(3)}"
 
@@ -111,35 +111,35 @@ def record_worker_heartbeat() -> None:
     active = worker_activity.collect()
     for queue in active - {BEAT}:
         metrics.last_task.labels(queue).set_to_current_time()
-    record_heartbeats([name_process(settings.EXPORT_ROLE), *active.intersection(MAX_AGE_SECONDS)])
+    record_heartbeats([get_process_name(settings.EXPORT_ROLE), *active.intersection(MAX_AGE_SECONDS)])
 
 
 def record_web_heartbeat() -> None:
     """Record a heartbeat for this web process."""
-    record_heartbeats([name_process("web")])
+    record_heartbeats([get_process_name("web")])
 
 
-def forget_old_heartbeats() -> int:
+def delete_old_heartbeats() -> int:
     """Delete heartbeats older than RETENTION, and return their number."""
     return ProcessHeartbeat.objects.filter(seen_at__lt=ClockTimestamp() - RETENTION).delete()[0]
 
 
 @dataclass(frozen=True, slots=True)
-class SystemPart:
+class ComponentStatus:
     """A monitored process type or queue. `age_seconds` is the age of its last heartbeat, or None if unknown."""
 
     name: str
     age_seconds: float | None
-    bound_seconds: float
+    max_age_seconds: float
 
     @property
-    def is_well(self) -> bool:
+    def is_healthy(self) -> bool:
         """Whether the last heartbeat is recent enough."""
-        return self.age_seconds is not None and self.age_seconds <= self.bound_seconds
+        return self.age_seconds is not None and self.age_seconds <= self.max_age_seconds
 
 
 @dataclass(frozen=True, slots=True)
-class SeenProcess:
+class ProcessStatus:
     """A running or recently stopped process, as recorded by its heartbeat."""
 
     kind: str
@@ -149,7 +149,7 @@ class SeenProcess:
     is_alive: bool
 
 
-def read_heartbeats() -> tuple[list[SystemPart], list[SeenProcess]]:
+def read_heartbeats() -> tuple[list[ComponentStatus], list[ProcessStatus]]:
     """Return the status of each monitored component, and all recorded processes, most recently seen first."""
     rows = ProcessHeartbeat.objects.annotate(now=ClockTimestamp()).order_by("-seen_at", "process_id")
     ages: dict[str, float] = {}
@@ -159,5 +159,5 @@ def read_heartbeats() -> tuple[list[SystemPart], list[SeenProcess]]:
         age = (now - seen_at).total_seconds()
         ages.setdefault(kind, age)  # The first row of each kind is the newest.
         if address:
-            processes.append(SeenProcess(kind, address[0], address[1], seen_at, age <= MAX_PROCESS_AGE_SECONDS))
-    return [SystemPart(name, ages.get(name), max_age) for name, max_age in MAX_AGE_SECONDS.items()], processes
+            processes.append(ProcessStatus(kind, address[0], address[1], seen_at, age <= MAX_PROCESS_AGE_SECONDS))
+    return [ComponentStatus(name, ages.get(name), max_age) for name, max_age in MAX_AGE_SECONDS.items()], processes

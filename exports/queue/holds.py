@@ -35,7 +35,7 @@ The partner poll extends an Unreachable hold. A Refused hold is extended while a
 it expires within a minute after that worker has stopped.
 """
 REFUSED_EXTENSION: Final = timedelta(seconds=15)
-ON_ITS_WAY: Final = timedelta(seconds=30)
+IN_FLIGHT_WINDOW: Final = timedelta(seconds=30)
 """A wake-up written this recently may still reach a worker, and counts as an export that runs."""
 BATCH: Final = 500
 """How many exports are woken at once where nothing may run: policy refuses or holds each of them."""
@@ -81,7 +81,7 @@ def hold_full(destination_id: UUID, created_by: str) -> None:
     hold_destination(destination_id, HoldCause.FULL, reason, created_by)
 
 
-def hold_guarded(job: ExportJob, findings: Sequence[Finding], created_by: str) -> None:
+def hold_for_review(job: ExportJob, findings: Sequence[Finding], created_by: str) -> None:
     """Hold this version of an export until a user releases the findings of its safety checks."""
     Hold.objects.create(
         job_id=job.id,
@@ -106,7 +106,7 @@ def hold_uncollected(job: ExportJob, name: str, created_by: str) -> None:
     )
 
 
-def end_refused(destination_id: UUID, ended_by: str) -> None:
+def end_refused_hold(destination_id: UUID, ended_by: str) -> None:
     """Let the exports to a destination go on, because the one that was refused there is through."""
     held = Hold.objects.filter(destination_id=destination_id, cause=HoldCause.REFUSED, ended_at=None)
     held.update(ended_at=ClockTimestamp(), ended_by=ended_by, ended_reason="The partner takes files again.")
@@ -119,22 +119,22 @@ def wake_next(destination_id: UUID) -> None:
 
 
 @dataclass(frozen=True, slots=True)
-class Woken:
+class WakeResult:
     """What one run did: exports woken, and holds that no export waits behind any more."""
 
     woken: int = 0
     released: int = 0
 
 
-def run() -> Woken:
+def run() -> WakeResult:
     """Wake what may go on now, and log it; a maintenance worker does so every second. Two at once are harmless."""
     done = run_once()
-    if done != Woken():
+    if done != WakeResult():
         logger.info("woken_after_hold", extra=asdict(done))
     return done
 
 
-def run_once() -> Woken:
+def run_once() -> WakeResult:
     """End holds whose time is over, and wake the exports that ended holds and full destinations kept waiting.
 
     At each destination as many are woken as may run there. Where others are left it counts as full, and each attempt
@@ -150,12 +150,12 @@ def run_once() -> Woken:
     woken = released = 0
     unreleased = holds.filter(Q(cause=HoldCause.FULL) | Q(ended_at__isnull=False), released_at=None)
     for hold in unreleased.annotate(now=ClockTimestamp()).order_by("ended_at"):
-        before = hold.ended_at or hold.now - ON_ITS_WAY
+        before = hold.ended_at or hold.now - IN_FLIGHT_WINDOW
         for destination in _find_waiting(hold, before):
             room = _count_room(destination, before)
             woken += _wake(destination.id, room, before, hold.job_id)
         released += _release(hold)
-    return Woken(woken, released)
+    return WakeResult(woken, released)
 
 
 def wake_all() -> int:

@@ -59,7 +59,7 @@ NO_CONTRACT = "The contract is not approved yet."
 OUTDATED_CONTRACT = "The destination's contract breaks a rule that was added since. Change it."
 EXPIRED_KEY = "The partner's PGP key has expired. Enter a new one in the contract."
 NO_SIGNING_KEY = "This partner gets signed files, and the workers' PGP_SIGNING_KEY is missing or has expired."
-KINDS = {
+REJECTION_LABELS = {
     TENANT_NOT_ACTIVE: "tenant_not_active",
     NO_DESTINATION: "no_destination",
     DESTINATION_DISABLED: "destination_disabled",
@@ -79,18 +79,20 @@ class BuiltInPolicy:
 
     def evaluate(self, job: Any) -> Decision:
         """Reject what can never go out, hold what may not go now, allow the rest."""
-        if reasons := tuple(objections(is_active=job.tenant_is_active, is_enabled=job.destination_is_enabled)):
+        if reasons := tuple(
+            find_rejection_reasons(is_active=job.tenant_is_active, is_enabled=job.destination_is_enabled)
+        ):
             return Reject(reasons)
         if job.held_because is not None:
             return PolicyHold(job.held_because)
-        answer = allow_under(job.contract_id)
+        answer = evaluate_contract(job.contract_id)
         # Asked here and not there, because only workers have the key: the console would see a hold where there is none.
         if isinstance(answer, Allow) and answer.contract.signed and not can_sign(get_settings().signing_key):
             return PolicyHold(NO_SIGNING_KEY)
         return answer
 
 
-def objections(*, is_active: bool | None, is_enabled: bool | None) -> Iterator[str]:
+def find_rejection_reasons(*, is_active: bool | None, is_enabled: bool | None) -> Iterator[str]:
     """Yield why an export may never go out; None stands for a tenant or destination that does not exist."""
     if not is_active:
         yield TENANT_NOT_ACTIVE
@@ -100,7 +102,7 @@ def objections(*, is_active: bool | None, is_enabled: bool | None) -> Iterator[s
         yield DESTINATION_DISABLED
 
 
-def allow_under(contract_id: UUID | None) -> Allow | PolicyHold:
+def evaluate_contract(contract_id: UUID | None) -> Allow | PolicyHold:
     """Allow under a destination's contract in force; hold without one, and under one that breaks a newer rule."""
     if contract_id is None:
         return PolicyHold(NO_CONTRACT)
@@ -116,7 +118,7 @@ def decide(job: Any, selection: Selection | None) -> Decision:
     """Evaluate the configured policy for a woken export, within the rules that no policy can override."""
     if job.is_delayed:
         return PolicyHold("Waiting for its start time.", job.delayed_until)
-    decision = policy().evaluate(job)
+    decision = get_policy().evaluate(job)
     if isinstance(decision, Allow) and (conflict := _find_conflict(job, selection, decision.contract)):
         return Reject((conflict,))
     return decision
@@ -134,6 +136,6 @@ def _find_conflict(job: ExportJob, selection: Selection | None, contract: Contra
     return ""
 
 
-def policy() -> Policy:
+def get_policy() -> Policy:
     """Return the policy this deployment is set to."""
     return cast("Policy", import_string(get_settings().policy)())

@@ -19,7 +19,7 @@ from exports import metrics
 from exports.conf import get_settings
 from exports.failpoints import failpoint
 from exports.models import ExportJob, OutboxMessage
-from exports.queue.policy import PolicyHold, policy
+from exports.queue.policy import PolicyHold, get_policy
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -27,25 +27,25 @@ if TYPE_CHECKING:
 
 logger = logging.getLogger(__name__)
 
-SWEPT_OFTEN = 3
+MIN_SWEEPS_TO_WARN = 3
 """One lost wake-up is bad luck; three in a row say that something between the outbox and the workers is broken. Where
 an earlier one still waits in the outbox none is lost: that is a backlog, or a dispatcher that is away. Nor is it where
 policy holds the export without a hold on record: workers have looked at it each time, and left it."""
-MOST_ASKED = 100
+MAX_POLICY_CHECKS = 100
 """Exports of a batch that policy is asked about, those swept least often first: what was lost lately is among them."""
 
 
 @dataclass(frozen=True, slots=True)
-class Swept:
+class SweepResult:
     """What one run did; `finished` is False when its time ran out or the database gave no answer."""
 
     woken: int = 0
     batches: int = 0
-    swept_often: int = 0
+    swept_repeatedly: int = 0
     finished: bool = True
 
 
-def run() -> Swept:
+def run() -> SweepResult:
     """Sweep within one interval's time, and log what was found."""
     swept = run_once(get_settings().sweep_batch, time_budget_seconds=get_settings().sweep_every_seconds)
     if swept.woken or not swept.finished:
@@ -53,10 +53,10 @@ def run() -> Swept:
     return swept
 
 
-def run_once(limit: int, *, time_budget_seconds: float) -> Swept:
+def run_once(limit: int, *, time_budget_seconds: float) -> SweepResult:
     """Wake every export that is due, up to `limit` a statement, until none is left or the time is over."""
     stop_at = time.monotonic() + time_budget_seconds
-    swept = Swept()
+    swept = SweepResult()
     try:
         while True:
             woken = _sweep(limit)
@@ -64,12 +64,12 @@ def run_once(limit: int, *, time_budget_seconds: float) -> Swept:
             if len(woken) < limit:
                 return swept
             if time.monotonic() >= stop_at:
-                return Swept(swept.woken, swept.batches, swept.swept_often, finished=False)
+                return SweepResult(swept.woken, swept.batches, swept.swept_repeatedly, finished=False)
     except (DatabaseError, InterfaceError) as error:
         # Applied or not, the row says so: what was woken is no longer due, the rest still is.
-        logger.warning("sweep_stopped", extra={"error": type(error).__name__, "words": str(error)})
+        logger.warning("sweep_failed", extra={"error": type(error).__name__, "words": str(error)})
         connection.close()
-        return Swept(swept.woken, swept.batches, swept.swept_often, finished=False)
+        return SweepResult(swept.woken, swept.batches, swept.swept_repeatedly, finished=False)
 
 
 def _sweep(limit: int) -> list[UUID]:
@@ -79,18 +79,18 @@ def _sweep(limit: int) -> list[UUID]:
     return woken
 
 
-def _add(swept: Swept, woken: Sequence[UUID]) -> Swept:
+def _add(swept: SweepResult, woken: Sequence[UUID]) -> SweepResult:
     often = _warn_of_rising_counts(woken)
     metrics.swept.inc(len(woken))
-    metrics.swept_often.inc(often)
-    return Swept(swept.woken + len(woken), swept.batches + bool(woken), swept.swept_often + often)
+    metrics.swept_repeatedly.inc(often)
+    return SweepResult(swept.woken + len(woken), swept.batches + bool(woken), swept.swept_repeatedly + often)
 
 
 def _warn_of_rising_counts(woken: Sequence[UUID]) -> int:
-    lost = [job for job in _swept_often(woken)[:MOST_ASKED] if not _is_held(job)]
+    lost = [job for job in _swept_often(woken)[:MAX_POLICY_CHECKS] if not _is_held(job)]
     for job in lost:
         ids = {"job_id": str(job.id), "tenant_id": str(job.tenant_id)}
-        logger.warning("swept_often", extra=ids | {"sweep_count": job.sweep_count})
+        logger.warning("swept_repeatedly", extra=ids | {"sweep_count": job.sweep_count})
     return len(lost)
 
 
@@ -104,7 +104,7 @@ def _swept_often(woken: Sequence[UUID]) -> list[ExportJob]:
     often = []
     for job in swept.order_by("sweep_count"):
         metrics.sweeps_per_job.observe(job.sweep_count)
-        if job.sweep_count >= SWEPT_OFTEN and not job.waits and job.under is not None:
+        if job.sweep_count >= MIN_SWEEPS_TO_WARN and not job.waits and job.under is not None:
             often.append(job)
     return often
 
@@ -113,7 +113,7 @@ def _is_held(job: ExportJob) -> bool:
     """Ask policy as the woken worker will; one that fails holds nothing back, and no worker gets past it either."""
     try:
         woken = ExportJob.objects.woken(job.id)
-        return isinstance(policy().evaluate(woken), PolicyHold)
+        return isinstance(get_policy().evaluate(woken), PolicyHold)
     except (DatabaseError, InterfaceError):
         raise
     except Exception:  # a policy of one's own must not end the sweep of everybody's exports

@@ -16,9 +16,9 @@ from exports.database.lost_response import retry_read
 from exports.delivery.verdicts.evidence import AboutToPublish, Evidence, Interrupted, encode
 from exports.files.names import find_file_time, reserve_name
 from exports.models import ExportJob, Selection
-from exports.queue.holds import end_refused, hold_destination, record_connection_error, wake_next
+from exports.queue.holds import end_refused_hold, hold_destination, record_connection_error, wake_next
 from exports.states import HoldCause
-from exports.stop_signal import StopSignal, StopWhy
+from exports.stop_signal import StopReason, StopSignal
 from exports.worker.lease_renewer import HeldLease
 from exports.worker.process import WorkerProcess
 from exports.worker.progress import ProgressTracker
@@ -71,10 +71,12 @@ class Attempt:
         `claimed_at` is monotonic, from before the claim was sent.
         """
         job_id, attempt_id, worker = self.job.id, self.writes.attempt_id, self.worker
-        self.lease = worker.renewer.hold(job_id, attempt_id, partial(self.stop.set, StopWhy.LEASE_LOST), claimed_at)
+        self.lease = worker.renewer.hold(job_id, attempt_id, partial(self.stop.set, StopReason.LEASE_LOST), claimed_at)
         self.writes.before_last_write = self.lease.expect_end
-        worker.watcher.watch(job_id, attempt_id, partial(self.stop.set, StopWhy.STOP_REQUESTED), self.progress_tracker)
-        forget_drain = worker.drain.on_drain_timeout(partial(self.stop.set, StopWhy.DRAINING))
+        worker.watcher.watch(
+            job_id, attempt_id, partial(self.stop.set, StopReason.STOP_REQUESTED), self.progress_tracker
+        )
+        forget_drain = worker.drain.on_drain_timeout(partial(self.stop.set, StopReason.DRAINING))
         try:
             yield
         finally:
@@ -113,7 +115,7 @@ class Attempt:
 
     def end_hold(self) -> None:
         """Let them go on, because this export is through."""
-        self._write_hold(lambda: end_refused(self.job.destination_id, self.worker.worker_id))
+        self._write_hold(lambda: end_refused_hold(self.job.destination_id, self.worker.worker_id))
 
     def wake_next(self) -> None:
         """Let the next export begin that waits until fewer run at this partner."""

@@ -21,9 +21,9 @@ from exports.files.builder import build
 from exports.files.selections import get_conditions
 from exports.files.spool import ExportFile
 from exports.queries.delivery_case import build_case
-from exports.queue.holds import hold_guarded, hold_uncollected
+from exports.queue.holds import hold_for_review, hold_uncollected
 from exports.states import Authorization, FailureReason
-from exports.stop_signal import StopWhy
+from exports.stop_signal import StopReason
 from exports.worker.attempt import Attempt
 from exports.worker.fencing import begin_fencing
 from exports.worker.file_checks import find_unreleased
@@ -126,7 +126,7 @@ def _hold_doubtful_file(attempt: Attempt, file: ExportFile) -> bool:
     findings = attempt.read(lambda: find_unreleased(attempt.job, attempt.contract, file))
     if not findings:
         return False
-    attempt.read(lambda: hold_guarded(attempt.job, findings, attempt.worker.worker_id))
+    attempt.read(lambda: hold_for_review(attempt.job, findings, attempt.worker.worker_id))
     _give_back(attempt)
     return True
 
@@ -196,13 +196,13 @@ def _authorize_once(attempt: Attempt, file: ExportFile) -> Authorization:
 
 def _end_stopped(attempt: Attempt) -> None:
     """Record the end that the signal's reason allows; a lost lease allows none."""
-    match attempt.stop.why:
-        case StopWhy.STOP_REQUESTED:
+    match attempt.stop.reason:
+        case StopReason.STOP_REQUESTED:
             attempt.writes.finish_stopped("while preparing")
-        case StopWhy.DRAINING:
+        case StopReason.DRAINING:
             _give_back(attempt)
-        case StopWhy.LEASE_LOST | None:
-            logger.info("attempt_stopped_without_write", extra={"why": attempt.stop.why})
+        case StopReason.LEASE_LOST | None:
+            logger.info("attempt_stopped_without_write", extra={"why": attempt.stop.reason})
         case never:
             assert_never(never)
 

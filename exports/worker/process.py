@@ -6,7 +6,7 @@ from collections.abc import Callable
 from functools import cache
 
 from exports.conf import get_settings
-from exports.queue.heartbeats import name_process
+from exports.queue.heartbeats import get_process_name
 from exports.worker.lease_renewer import LeaseRenewer
 from exports.worker.retries import MAX_RETRY_THREADS, RetryThreads
 from exports.worker.stop_watcher import StopWatcher
@@ -80,7 +80,7 @@ class WorkerProcess:
     """One process of role exports_worker. `worker_id` is what claimed_by and observed_by record."""
 
     def __init__(self, max_retry_threads: int = 0) -> None:
-        self.worker_id = name_process("worker")
+        self.worker_id = get_process_name("worker")
         self.drain = Drain()
         self.retries = RetryThreads(max_retry_threads)
         self.renewer = LeaseRenewer()

@@ -17,7 +17,7 @@ from exports.failpoints import failpoint
 from exports.files.spool import SpoolRefused, require_space
 from exports.models import ExportJob, Selection
 from exports.queue.holds import hold_full
-from exports.queue.policy import KINDS, Allow, PolicyHold, Reject, decide
+from exports.queue.policy import REJECTION_LABELS, Allow, PolicyHold, Reject, decide
 from exports.states import Claim, Status
 from exports.worker.attempt import Attempt
 from exports.worker.delivering import run_attempt
@@ -91,7 +91,7 @@ def _reject(job: ExportJob, refused: Reject) -> None:
     jobs.reject(job_id=job.id, checked_version=job.version, reasons=refused.reasons)
     failpoint("reject.after")
     for reason in refused.reasons:
-        metrics.rejections.labels(KINDS.get(reason, "own_policy")).inc()
+        metrics.rejections.labels(REJECTION_LABELS.get(reason, "own_policy")).inc()
     logger.info("export_rejected", extra={"reasons": refused.reasons})
 
 
@@ -100,8 +100,8 @@ def _has_spool_space() -> bool:
     try:
         require_space()
     except SpoolRefused as error:
-        metrics.spool_refused.inc()
-        logger.warning("spool_refused", extra={"why": str(error)})
+        metrics.spool_unavailable.inc()
+        logger.warning("spool_unavailable", extra={"why": str(error)})
         return False
     return True
 

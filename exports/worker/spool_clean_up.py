@@ -20,7 +20,7 @@ from exports import metrics
 from exports.conf import get_settings
 from exports.files.spool import open_spool, parse_file_name, remove_file
 from exports.models import ExportJob
-from exports.queue.heartbeats import forget_old_heartbeats
+from exports.queue.heartbeats import delete_old_heartbeats
 from exports.states import Status
 from exports.worker.progress import forget_old
 
@@ -45,7 +45,7 @@ class CleanUp:
 
 def run() -> CleanUp:
     """Clean this host's spool, and forget in the database which processes and counts are gone."""
-    forget_old_heartbeats()
+    delete_old_heartbeats()
     forget_old()
     return run_here()
 

@@ -12,7 +12,7 @@ from django.db import connections
 from exports.files.builder import build
 from exports.files.spool import ExportFile
 from exports.models import Tenant
-from exports.stop_signal import StopSignal, StopWhy
+from exports.stop_signal import StopReason, StopSignal
 from tests.support import samples
 from tests.support.contracts import make_contract
 from tests.support.routing import run_as
@@ -80,7 +80,7 @@ class RunningBuild:
 
     def seconds_to_stop(self) -> float:
         began = time.monotonic()
-        self.stop.set(StopWhy.STOP_REQUESTED)
+        self.stop.set(StopReason.STOP_REQUESTED)
         self.end()
         return time.monotonic() - began
 

@@ -5,7 +5,7 @@ from datetime import timedelta
 from exports.models import ProcessHeartbeat
 from exports.models.base import ClockTimestamp
 
-EVERYBODY = ("worker:host:1:aa", "dispatcher:host:2:bb", "beat", "exports", "maintenance", "bulk", "imports")
+ALL_COMPONENTS = ("worker:host:1:aa", "dispatcher:host:2:bb", "beat", "exports", "maintenance", "bulk", "imports")
 
 
 def seen(*names: str, seconds_ago: float = 0.0) -> None:

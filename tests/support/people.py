@@ -14,7 +14,7 @@ from django.utils import timezone
 
 from exports.actions.create_export import Created, create_export
 from exports.models import Client, ClientToken, Destination, ExportJob, Membership, Schedule, Tenant
-from exports.queue.policy import Decision, PolicyHold, policy
+from exports.queue.policy import Decision, PolicyHold, get_policy
 from exports.states import Written
 from tests.support.routing import RoleClient, run_as
 
@@ -95,7 +95,7 @@ def an_export(destination: Destination, *, job_id: UUID | None = None, created_b
 
 def ask_policy(job: ExportJob) -> Decision:
     """Return what a worker that is woken for this export is told."""
-    return run_as("worker", policy().evaluate, ExportJob.objects.db_manager("worker").woken(job.id))
+    return run_as("worker", get_policy().evaluate, ExportJob.objects.db_manager("worker").woken(job.id))
 
 
 def find_hold(job: ExportJob) -> str | None:

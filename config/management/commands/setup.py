@@ -27,7 +27,7 @@ class Command(BaseCommand):
             "DATABASE_URL": settings.ADMIN_DATABASE_URL,
             "BROKER_URL": settings.CELERY_BROKER_URL,
             "MASTER_SECRET": get_settings().credential_keys,
-            "PUBLIC_URL": get_settings().console_url,
+            "PUBLIC_URL": get_settings().public_url,
         }
         if missing := [name for name, value in required.items() if not value]:
             raise CommandError(f"Set {', '.join(missing)}. See docs/running.md.")

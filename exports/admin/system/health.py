@@ -14,7 +14,7 @@ from django.utils.translation import gettext_lazy as _
 from exports.access import TenantScope
 from exports.admin.navigation import Entry
 from exports.admin.views import AttentionItem, ConsoleView
-from exports.queue.heartbeats import SystemPart, read_heartbeats
+from exports.queue.heartbeats import ComponentStatus, read_heartbeats
 
 COMPONENTS: Final[Mapping[str, tuple[Promise, Promise]]] = {
     "worker": (_("Workers"), _("No worker is running. Exports do not start.")),
@@ -40,14 +40,14 @@ def find_outages(request: HttpRequest, _scope: TenantScope) -> Iterator[Attentio
     if not request.user.has_perm("exports.view_exportjob"):
         return
     parts, _processes = read_heartbeats()
-    down = [part for part in parts if not part.is_well]
+    down = [part for part in parts if not part.is_healthy]
     for part in [each for each in down if each.name in PROCESSES] or down:
         name, impact = map(str, COMPONENTS[part.name])
         url = reverse("admin:health")
         yield AttentionItem("red", gettext("Down"), name, impact, _get_last_seen(part), gettext("Check health"), url)
 
 
-def _get_last_seen(part: SystemPart) -> datetime | None:
+def _get_last_seen(part: ComponentStatus) -> datetime | None:
     return None if part.age_seconds is None else timezone.now() - timedelta(seconds=part.age_seconds)
 
 
@@ -62,7 +62,7 @@ class HealthView(ConsoleView):
         """Add components, processes and links to the raw records."""
         parts, processes = read_heartbeats()
         return super().get_context_data(
-            components=[(*COMPONENTS[part.name], part.is_well, _get_last_seen(part)) for part in parts],
+            components=[(*COMPONENTS[part.name], part.is_healthy, _get_last_seen(part)) for part in parts],
             processes=sorted(processes, key=lambda each: (not each.is_alive, each.kind, each.host, each.pid)),
             records=[entry for entry in RAW_RECORDS if self.request.user.has_perm(entry.permission)],
             **kwargs,

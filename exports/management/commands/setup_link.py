@@ -20,4 +20,4 @@ class Command(BaseCommand):
         if token is None:
             self.stderr.write("This installation is already set up. Invite more users on the Team page.")
         else:
-            self.stdout.write(get_settings().console_url.rstrip("/") + reverse("setup", args=[token]))
+            self.stdout.write(get_settings().public_url.rstrip("/") + reverse("setup", args=[token]))

@@ -71,7 +71,7 @@ def test_on_three_machines_with_clocks_ten_minutes_apart_one_is_cut_off_for_two_
             with machine.cut_off():
                 asked |= ask_for(exports - exports // 2, world, caller, running.web)
                 time.sleep(TWO_LEASES_SECONDS)  # itself what is tested
-                worker.wait_for("periodic_work_failed")
+                worker.wait_for("periodic_job_failed")
             until(lambda: running.still_runs() and at_rest(), seconds)
             before = claimed_by(worker.pid)
             until(lambda: works_again(ask_for(1, world, caller, running.web), asked, worker.pid, before), seconds)

@@ -32,7 +32,7 @@ def sign_in(password: str) -> Any:
 
 
 def test_emailed_link_resets_the_password_once(administrator: User, mail_server: MailServer, settings: Any) -> None:
-    settings.EXPORTS = replace(settings.EXPORTS, console_url="https://exports.example.org")
+    settings.EXPORTS = replace(settings.EXPORTS, public_url="https://exports.example.org")
     enable_totp(administrator)
     old_session = signed_in(administrator)
     assert RESET in RoleClient().get("/admin/account/login/").content.decode()

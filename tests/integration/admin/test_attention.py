@@ -13,7 +13,7 @@ from exports.files.safety import Check, Finding
 from exports.models import ExportJob, Hold
 from exports.queries.attention import WRITTEN_ON_THE_WAY
 from exports.queries.evidence_text import Side, classify_evidence
-from exports.queue.holds import hold_guarded
+from exports.queue.holds import hold_for_review
 from exports.states import FailureReason, Status
 from reconciliation.actions import add_evidence
 from tests.support import decisions, stages
@@ -35,7 +35,7 @@ def failed(place: Place) -> ExportJob:
 
 def guarded(place: Place) -> ExportJob:
     job = an_export(place.destination)
-    run_as("worker", hold_guarded, job, [Finding(check=Check.NO_CONTACTS)], "worker-1")
+    run_as("worker", hold_for_review, job, [Finding(check=Check.NO_CONTACTS)], "worker-1")
     return job
 
 

@@ -27,7 +27,7 @@ from exports.models import (
     Subscription,
     Tenant,
 )
-from exports.queue.holds import hold_guarded
+from exports.queue.holds import hold_for_review
 from tests.support import decisions, stages
 from tests.support.attempts import cancel
 from tests.support.console.pages import one_of, signed_in
@@ -95,7 +95,7 @@ class TenantPages:
 def a_world(tenant: Tenant | None = None) -> TenantPages:
     place = stages.a_place(tenant=tenant or a_tenant())
     job, waiting = decisions.unknown(place), stages.queued(place)
-    run_as("worker", hold_guarded, waiting, [Finding(check=Check.NO_CONTACTS)], "worker-1")
+    run_as("worker", hold_for_review, waiting, [Finding(check=Check.NO_CONTACTS)], "worker-1")
     pause = Hold.objects.create(destination=place.destination, reason="A pause.", created_by="user:ann")
     return TenantPages(place.tenant, job, cancel(job).id, pause, Hold.objects.get(job_id=waiting.id))
 

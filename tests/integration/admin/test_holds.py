@@ -5,7 +5,7 @@ from django.contrib.auth.models import User
 
 from exports.files.safety import Check, Finding
 from exports.models import Destination, ExportJob, Hold, Membership, OutboxMessage, Tenant
-from exports.queue.holds import hold_destination, hold_guarded, run_once
+from exports.queue.holds import hold_destination, hold_for_review, run_once
 from exports.queue.policy import NO_CONTRACT
 from exports.states import HoldCause
 from tests.support import stages
@@ -115,7 +115,7 @@ def test_an_operator_lets_a_guarded_version_go_on_and_the_history_tells_who(
     operator: RoleClient, tenant: Tenant
 ) -> None:
     job = an_export(stages.a_place(tenant=tenant).destination)
-    run_as("worker", hold_guarded, job, [Finding(check=Check.NO_CONTACTS)], "worker-1")
+    run_as("worker", hold_for_review, job, [Finding(check=Check.NO_CONTACTS)], "worker-1")
     hold = Hold.objects.get()
     for page in (page_of(job), "/admin/exports/exportjob/?attention=yes"):
         assert end_of(hold) in operator.get(page).content.decode()

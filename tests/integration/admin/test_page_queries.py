@@ -15,7 +15,7 @@ from exports.files.safety import Check, Finding
 from exports.models import ExportJob, FeedEvent, Hold, Subscription, Tenant
 from exports.notifications.feed import number_events
 from exports.notifications.subscribe import send_again
-from exports.queue.holds import hold_guarded
+from exports.queue.holds import hold_for_review
 from exports.states import FailureReason, Status
 from tests.support import stages
 from tests.support.attempts import cancel, delivered, rejected, running, unknown
@@ -78,7 +78,7 @@ class PageData:
         running(there).fail(FailureReason.FINAL_NAME_OCCUPIED if number % 2 else FailureReason.BUILD_FAILED)
         cancel(an_export(there))
         running(there).cancel()
-        run_as("worker", hold_guarded, an_export(there), [Finding(check=Check.NO_CONTACTS)], "worker-1")
+        run_as("worker", hold_for_review, an_export(there), [Finding(check=Check.NO_CONTACTS)], "worker-1")
         make_older(an_export(there), seconds=600)
 
 

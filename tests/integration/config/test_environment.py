@@ -64,7 +64,7 @@ def _empty_environment() -> Iterator[None]:
         ("EXPORT_SWEEP_AFTER_SECONDS", "70"),
         ("EXPORT_RESOLVE_AFTER_SECONDS", "1"),
         ("EXPORT_MAX_ATTEMPTS", "0"),
-        ("EXPORT_SPOOL_FLOOR_BYTES", "-1"),
+        ("EXPORT_SPOOL_MIN_FREE_BYTES", "-1"),
         ("EXPORT_IDLE_SECONDS", "28801"),
         ("EXPORT_PROXY_COUNT", "-1"),
         ("EXPORT_API_CANCELS_PER_MINUTE", "0"),

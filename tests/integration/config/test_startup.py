@@ -63,7 +63,7 @@ def test_checks_run_when_database_becomes_reachable(admin: psycopg.Connection[An
     admin.execute("ALTER ROLE exports_dispatcher NOLOGIN SUPERUSER")
     command = [sys.executable, "manage.py", "serve", "dispatcher"]
     with run_service(command, os.environ | PRODUCTION, tmp_path / "log") as dispatcher:
-        dispatcher.wait_for("database_away")
+        dispatcher.wait_for("database_unavailable")
         admin.execute("ALTER ROLE exports_dispatcher LOGIN")
 
         assert dispatcher.wait() == EXIT_MISCONFIGURED
@@ -76,7 +76,7 @@ def test_checks_run_when_database_becomes_reachable(admin: psycopg.Connection[An
         ("beat", {}, "DEBUG may only be on"),
         ("worker", {"spool_dir": Path(__file__) / "spool"}, "EXPORT_SPOOL_DIR"),
         ("web", {"second_factor": False}, "EXPORT_SECOND_FACTOR may only be off"),
-        ("web", {"console_url": "http://localhost"}, "PUBLIC_URL must use https"),
+        ("web", {"public_url": "http://localhost"}, "PUBLIC_URL must use https"),
     ],
 )
 def test_unsafe_setting_is_refused_on_public_host(

@@ -19,7 +19,7 @@ from exports.conf import get_settings
 from exports.credentials import Secret
 from exports.delivery import connections
 from exports.delivery.connections import ConnectError, ConnectFailure, fetch_host_key
-from exports.stop_signal import StopSignal, StopWhy
+from exports.stop_signal import StopReason, StopSignal
 from tests.support.sftp.flaky_server import PASSWORD, Behaviour, Login, run_asyncssh, run_flaky_server
 from tests.support.sftp.partner import TestPartner
 from tests.support.sftp.servers import make_contract, make_key, private_text, public_line, run_openssh, write_private
@@ -193,7 +193,7 @@ def test_a_server_that_stops_answering_is_given_up_in_time(partner: TestPartner,
 
 def test_a_stop_ends_connecting_at_once(partner: TestPartner) -> None:
     stop, began = StopSignal(), time.monotonic()
-    threading.Timer(0.2, stop.set, (StopWhy.STOP_REQUESTED,)).start()
+    threading.Timer(0.2, stop.set, (StopReason.STOP_REQUESTED,)).start()
     with run_stuck_server("sign-in") as server, pytest.raises(ConnectError):
         connections.connect(partner.agree(timeout_seconds=60, **server).contract, partner.secret, stop)
     assert time.monotonic() - began < 5

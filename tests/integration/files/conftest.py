@@ -49,6 +49,6 @@ def small_disk(tmp_path: Path, settings: Any) -> Iterator[Path]:
         if os.environ.get("REQUIRE_SERVERS") == "1":
             pytest.fail("REQUIRE_SERVERS=1, but nobody may mount a disk here that can be filled")
         pytest.skip("only root may mount a disk that can be filled")
-    settings.EXPORTS = replace(get_settings(), spool_dir=place / "spool", spool_floor_bytes=0)
+    settings.EXPORTS = replace(get_settings(), spool_dir=place / "spool", spool_min_free_bytes=0)
     yield place / "spool"
     subprocess.run(["umount", place], check=False)  # noqa: S607 - where the system has it

@@ -14,7 +14,7 @@ from django.db import connections
 from exports.errors import BuildInterrupted, BuildStopped, ExportBuildException
 from exports.files.spool import ExportFile
 from exports.models import Tenant
-from exports.stop_signal import StopSignal, StopWhy
+from exports.stop_signal import StopReason, StopSignal
 from tests.support import samples
 from tests.support.builds import RunningBuild, build_file, load_large_contacts, until, wait_until_blocked
 
@@ -160,7 +160,7 @@ def test_a_stop_ends_a_build_that_waits_for_a_lock(
 
 def test_a_stop_before_the_build_began_leaves_nothing_behind(tenant: Tenant, spool: Path) -> None:
     stop = StopSignal()
-    stop.set(StopWhy.DRAINING)
+    stop.set(StopReason.DRAINING)
 
     with pytest.raises(BuildStopped):
         build_file(tenant, stop=stop)
@@ -172,7 +172,7 @@ def test_a_stop_after_the_last_row_is_obeyed(tenant: Tenant, spool: Path) -> Non
     stop = StopSignal()
 
     with pytest.raises(BuildStopped):
-        build_file(tenant, stop=stop, progress=lambda *_: stop.set(StopWhy.LEASE_LOST))
+        build_file(tenant, stop=stop, progress=lambda *_: stop.set(StopReason.LEASE_LOST))
 
     assert list(spool.iterdir()) == []
 

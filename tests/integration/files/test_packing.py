@@ -24,7 +24,7 @@ from exports.contracts.pgp import describe_keys, find_expiry
 from exports.errors import BuildInterrupted, BuildStopped, ExportBuildException
 from exports.models import Destination, Tenant
 from exports.queries.holds import find_holds
-from exports.queue.policy import EXPIRED_KEY, NO_SIGNING_KEY, Allow, PolicyHold, allow_under
+from exports.queue.policy import EXPIRED_KEY, NO_SIGNING_KEY, Allow, PolicyHold, evaluate_contract
 from tests.support import samples
 from tests.support.builds import RunningBuild, build_file, read
 from tests.support.contracts import confirm, in_force, make_contract, propose
@@ -160,10 +160,10 @@ def encrypting() -> list[int]:
 def test_exports_wait_for_a_new_key_when_the_last_one_has_expired(tenant: Tenant, key: str, old_key: str) -> None:
     place = Destination.objects.create(id=uuid.uuid4(), tenant=tenant, name="Partner")
     confirm(propose(place, contract=make_contract(pgp_keys=old_key)))
-    assert run_as("worker", allow_under, in_force(place)) == PolicyHold(EXPIRED_KEY)
+    assert run_as("worker", evaluate_contract, in_force(place)) == PolicyHold(EXPIRED_KEY)
 
     confirm(propose(place, contract=make_contract(pgp_keys=old_key + key)))
-    assert isinstance(run_as("worker", allow_under, in_force(place)), Allow)
+    assert isinstance(run_as("worker", evaluate_contract, in_force(place)), Allow)
 
 
 def test_a_key_is_shown_with_owner_fingerprint_and_end(key: str, old_key: str) -> None:

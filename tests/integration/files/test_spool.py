@@ -160,10 +160,10 @@ def test_other_names_are_nobody_s(name: str) -> None:
 
 @pytest.mark.usefixtures("spool")
 def test_too_little_free_space_is_refused_before_anything_is_written(settings: Any) -> None:
-    settings.EXPORTS = replace(get_settings(), spool_floor_bytes=1)
+    settings.EXPORTS = replace(get_settings(), spool_min_free_bytes=1)
     require_space()
 
-    settings.EXPORTS = replace(get_settings(), spool_floor_bytes=2**62)
+    settings.EXPORTS = replace(get_settings(), spool_min_free_bytes=2**62)
     with pytest.raises(SpoolRefused, match="bytes free"):
         require_space()
 

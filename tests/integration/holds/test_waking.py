@@ -10,7 +10,15 @@ from exports.files.safety import Check, Finding
 from exports.models import DestinationContract, ExportJob, Hold
 from exports.models.base import ClockTimestamp
 from exports.queue import sweeper
-from exports.queue.holds import MAINTENANCE, Woken, hold_destination, hold_full, hold_guarded, run_once, wake_next
+from exports.queue.holds import (
+    MAINTENANCE,
+    WakeResult,
+    hold_destination,
+    hold_for_review,
+    hold_full,
+    run_once,
+    wake_next,
+)
 from exports.queue.policy import Allow, PolicyHold, Reject
 from exports.states import HoldCause
 from tests.support import stages
@@ -40,7 +48,7 @@ def old(place: Place) -> ExportJob:
     return job
 
 
-def wake() -> Woken:
+def wake() -> WakeResult:
     return run_as("worker", run_once)
 
 
@@ -57,7 +65,7 @@ def test_policy_holds_what_its_destination_its_tenant_or_everything_holds_and_no
         assert isinstance(ask_policy(job), PolicyHold), scope
         end(hold)
     pause(elsewhere)
-    run_as("worker", hold_guarded, stages.queued(place), [Finding(check=Check.NO_CONTACTS)], "worker:test")
+    run_as("worker", hold_for_review, stages.queued(place), [Finding(check=Check.NO_CONTACTS)], "worker:test")
     assert isinstance(ask_policy(job), Allow)
 
 
@@ -67,7 +75,7 @@ def test_while_a_hold_stands_nothing_wakes_what_it_keeps_and_the_rest_is_swept()
     waiting, due = old(held), old(free)
     pause(held)
 
-    assert wake() == Woken()
+    assert wake() == WakeResult()
     assert run_as("worker", sweeper.run_once, 500, time_budget_seconds=20).woken == 1
     assert [stages.now(job.id).sweep_count for job in (waiting, due)] == [0, 1]
 
@@ -77,10 +85,10 @@ def test_the_end_of_a_hold_wakes_what_it_kept_once_and_raises_no_sweep_count() -
     jobs = [old(place) for _ in range(3)]
     end(pause(place))
 
-    assert wake() == Woken(woken=3, released=1)
+    assert wake() == WakeResult(woken=3, released=1)
     assert woken(*jobs) == [True] * 3
     assert [stages.now(job.id).sweep_count for job in jobs] == [0] * 3
-    assert wake() == Woken()
+    assert wake() == WakeResult()
 
 
 def test_as_many_are_woken_as_may_run_and_each_attempt_that_ends_wakes_the_next() -> None:
@@ -89,12 +97,12 @@ def test_as_many_are_woken_as_may_run_and_each_attempt_that_ends_wakes_the_next(
     for hold in (pause(place), pause(place, tenant=place.tenant), pause(place, destination=None)):
         end(hold)
     assert wake().woken == 2, "though they waited behind three holds"
-    assert wake() == Woken(), "the two are on their way"
+    assert wake() == WakeResult(), "the two are on their way"
 
     for job in jobs:
         if woken(job) == [True]:
             stages.claim(stages.now(job.id), place)
-    assert wake() == Woken(), "there is no room, and others wait"
+    assert wake() == WakeResult(), "there is no room, and others wait"
     for number in range(3, 6):
         run_as("worker", wake_next, place.destination.id)
         assert sum(woken(*jobs)) == number
@@ -113,11 +121,11 @@ def test_who_found_the_destination_full_is_woken_after_half_a_minute_though_no_a
     for _ in range(3):
         run_as("worker", hold_full, place.destination.id, "worker:test")
     assert Hold.objects.count() == 1, "however many find it full"
-    assert wake() == Woken()
+    assert wake() == WakeResult()
     stages.age(job, seconds=31)
-    assert wake() == Woken(woken=1)
+    assert wake() == WakeResult(woken=1)
     stages.claim(stages.now(job.id), place)
-    assert wake() == Woken(released=1), "nobody else waits there"
+    assert wake() == WakeResult(released=1), "nobody else waits there"
     assert Hold.objects.get().ended_by == MAINTENANCE
 
 
@@ -136,7 +144,7 @@ def test_many_exports_that_resume_keeps_nobody_else_waiting() -> None:
     queue_many(busy.destination, 1_000)
     alone = old(stages.a_place())
     end(pause(busy, destination=None))
-    assert wake() == Woken(woken=Contract.model_fields["max_running"].default + 1, released=1)
+    assert wake() == WakeResult(woken=Contract.model_fields["max_running"].default + 1, released=1)
     assert woken(alone) == [True]
 
 
@@ -145,7 +153,7 @@ def test_the_end_of_a_wide_hold_does_not_wake_what_a_narrow_one_still_keeps() ->
     jobs = [old(place) for place in (held, guarded, free)]
     everything = pause(held, destination=None)
     pause(held)
-    run_as("worker", hold_guarded, jobs[1], [Finding(check=Check.NO_CONTACTS)], "worker:test")
+    run_as("worker", hold_for_review, jobs[1], [Finding(check=Check.NO_CONTACTS)], "worker:test")
     end(everything)
     wake()
     assert woken(*jobs) == [False, False, True]
@@ -154,9 +162,9 @@ def test_the_end_of_a_wide_hold_does_not_wake_what_a_narrow_one_still_keeps() ->
 def test_a_guarded_export_alone_is_woken_when_a_person_lets_it_go_on() -> None:
     place = stages.a_place()
     guarded, other = old(place), old(place)
-    run_as("worker", hold_guarded, guarded, [Finding(check=Check.NO_CONTACTS)], "worker:test")
+    run_as("worker", hold_for_review, guarded, [Finding(check=Check.NO_CONTACTS)], "worker:test")
     end(Hold.objects.get())
-    assert wake() == Woken(woken=1, released=1)
+    assert wake() == WakeResult(woken=1, released=1)
     assert woken(guarded, other) == [True, False]
 
 
@@ -175,9 +183,9 @@ def test_what_an_outage_held_is_woken_when_its_time_is_over() -> None:
     place = stages.a_place()
     job = old(place)
     run_as("worker", hold_destination, place.destination.id, HoldCause.UNREACHABLE, "nobody answered", "worker:test")
-    assert (wake(), isinstance(ask_policy(job), PolicyHold)) == (Woken(), True)
+    assert (wake(), isinstance(ask_policy(job), PolicyHold)) == (WakeResult(), True)
     Hold.objects.update(until=ClockTimestamp() - timedelta(seconds=1))
-    assert wake() == Woken(woken=1, released=1)
+    assert wake() == WakeResult(woken=1, released=1)
 
 
 def test_a_contract_that_cannot_be_read_holds_its_exports_and_stops_no_others() -> None:

@@ -14,7 +14,7 @@ from exports.actions.holds import Pause, open_hold
 from exports.files.safety import Check, Finding
 from exports.models import ExportJob, FeedEvent, Hold
 from exports.notifications.feed import number_events, report_late_exports
-from exports.queue.holds import hold_destination, hold_guarded
+from exports.queue.holds import hold_destination, hold_for_review
 from exports.states import FailureReason, FeedKind, HoldCause, Status
 from tests.support import valid_histories
 from tests.support.attempts import a_contract, cancel, running
@@ -58,7 +58,7 @@ def test_what_holds_exports_up_is_told_with_the_reason_and_what_people_did_is_no
     for words in ("no route to host", "no route to host, still"):
         run_as("worker", hold_destination, destination.id, HoldCause.UNREACHABLE, words, "worker:1")
     run_as("worker", hold_destination, destination.id, HoldCause.FULL, "full", "worker:1")
-    run_as("worker", hold_guarded, job, [Finding(check=Check.NO_CONTACTS)], "worker:1")
+    run_as("worker", hold_for_review, job, [Finding(check=Check.NO_CONTACTS)], "worker:1")
     run_as(
         "api", open_hold, Pause(id=uuid.uuid4(), created_by="user:ann", reason="lunch", destination_id=destination.id)
     )
@@ -171,7 +171,7 @@ def test_an_export_that_waits_too_long_is_told_once_unless_something_is_known_to
     for job, minutes in ((late, 11), (fresh, 9), (held, 11), (guarded, 11)):
         wait_since(job, minutes)
     Hold.objects.create(tenant=tenant, destination=held.destination, reason="lunch", created_by="user:ann")
-    run_as("worker", hold_guarded, guarded, [Finding(check=Check.NO_CONTACTS)], "worker:1")
+    run_as("worker", hold_for_review, guarded, [Finding(check=Check.NO_CONTACTS)], "worker:1")
 
     assert [run_as("worker", report_late_exports), run_as("worker", report_late_exports)] == [1, 0]
 

@@ -39,7 +39,7 @@ CONSOLE = "https://exports.example.org"
 def use_server(settings: Any) -> Callable[[str], None]:
     """Return a function that has mails sent to a server, as MAIL_URL does."""
     settings.EMAIL_BACKEND = "exports.notifications.connections.BoundedEmailBackend"
-    settings.EXPORTS = type(settings.EXPORTS)(console_url=CONSOLE)
+    settings.EXPORTS = type(settings.EXPORTS)(public_url=CONSOLE)
 
     def use(url: str) -> None:
         for name, value in mail_options(url).items():

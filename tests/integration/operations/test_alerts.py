@@ -23,9 +23,9 @@ from exports.worker.lease_renewer import RenewalFailure
 from exports.worker.writes import FinalWrite
 from reconciliation.recovery import Result
 from reconciliation.tasks import visit_due_destinations
-from tests.integration.operations.test_health import database_away
+from tests.integration.operations.test_health import database_unavailable
 from tests.support.factories import DestinationFactory, ExportFactory
-from tests.support.heartbeats import EVERYBODY, seen
+from tests.support.heartbeats import ALL_COMPONENTS, seen
 from tests.support.people import a_tenant
 from tests.support.rewinds import rewind_database
 from tests.support.routing import RoleClient, run_as
@@ -39,7 +39,7 @@ Scrape = Callable[[], str]
 @pytest.fixture
 def scrape(browser: RoleClient) -> Scrape:
     """Return what all processes show, when every part was seen just now; this process's counters are everybody's."""
-    seen(*EVERYBODY, "visits")
+    seen(*ALL_COMPONENTS, "partner_poll")
 
     def scraped() -> str:
         answer: Any = browser.get("/metrics", headers={"Authorization": "Bearer scraper"})
@@ -98,7 +98,7 @@ def test_where_all_is_well_no_alert_fires(scrape: Scrape, tmp_path: Path) -> Non
 
 
 def test_a_database_that_is_away_is_one_alert_and_not_all_of_them(scrape: Scrape, tmp_path: Path) -> None:
-    with database_away():
+    with database_unavailable():
         text = scrape()
     check_firing(tmp_path, [(text, 5)], {"ExportsDatabaseDown"})
 
@@ -107,7 +107,7 @@ def test_a_broker_that_is_away_is_one_alert_and_not_all_that_follow_from_it(
     scrape: Scrape, tmp_path: Path, settings: Any
 ) -> None:
     settings.CELERY_BROKER_URL = "redis://127.0.0.1:1/0"
-    seen(*EVERYBODY, seconds_ago=200)
+    seen(*ALL_COMPONENTS, seconds_ago=200)
     check_firing(tmp_path, [(scrape(), 5)], {"ExportsBrokerDown"})
 
 
@@ -117,10 +117,10 @@ def test_a_process_that_answers_no_scrape_is_told(scrape: Scrape, tmp_path: Path
     check_firing(tmp_path, [(down + scrape(), 10)], {"ExportsNotScraped"})
 
 
-@pytest.mark.parametrize("row", EVERYBODY)
+@pytest.mark.parametrize("row", ALL_COMPONENTS)
 def test_a_part_that_is_not_seen_any_more_is_told(row: str, scrape: Scrape, tmp_path: Path) -> None:
     seen(row, seconds_ago=200)
-    check_firing(tmp_path, [(scrape(), 5)], {"ExportsPartMissing"})
+    check_firing(tmp_path, [(scrape(), 5)], {"ExportsComponentDown"})
 
 
 def test_one_worker_that_takes_nothing_is_told_unless_beat_sends_nothing(scrape: Scrape, tmp_path: Path) -> None:
@@ -128,12 +128,12 @@ def test_one_worker_that_takes_nothing_is_told_unless_beat_sends_nothing(scrape:
     idle += 'exports_last_task_timestamp_seconds{queue="exports",instance="127.0.0.1:9101"} 0\n'  # the test's clock
     check_firing(tmp_path, [(idle + scrape(), 70)], {"ExportsWorkerIdle"})
     seen("beat", seconds_ago=200)
-    check_firing(tmp_path, [(idle + scrape(), 70)], {"ExportsPartMissing"})
+    check_firing(tmp_path, [(idle + scrape(), 70)], {"ExportsComponentDown"})
 
 
 def test_it_is_told_when_no_worker_visits_partners(scrape: Scrape, tmp_path: Path) -> None:
-    seen("visits", seconds_ago=100)
-    check_firing(tmp_path, [(scrape(), 10)], {"ExportsPartnersNotVisited"})
+    seen("partner_poll", seconds_ago=100)
+    check_firing(tmp_path, [(scrape(), 10)], {"ExportsPartnerPollStopped"})
     visit_due_destinations()
     check_firing(tmp_path, [(scrape(), 10)], set())
 
@@ -149,15 +149,15 @@ def test_a_partner_that_is_not_reached_for_half_an_hour_is_told_though_a_hold_en
 
 
 COUNTED: dict[str, Callable[[], None]] = {
-    "ExportsSweptOften": metrics.swept_often.inc,
-    "ExportsSpoolRefused": metrics.spool_refused.inc,
-    "ExportsBuildsFail": metrics.terminal_writes.labels(
+    "ExportsWakeUpsLost": metrics.swept_repeatedly.inc,
+    "ExportsSpoolUnavailable": metrics.spool_unavailable.inc,
+    "ExportsBuildsFailing": metrics.terminal_writes.labels(
         Status.FAILED, FailureReason.BUILD_FAILED, FinalWrite.APPLIED
     ).inc,
     "ExportsTakeovers": lambda: metrics.takeovers.labels(Result.REQUEUED).inc(20),
     "ExportsTakeovers of which one is refused": metrics.takeovers.labels(Result.FAILED).inc,
-    "ExportsRenewalsFail": lambda: metrics.renewals_failed.labels(RenewalFailure.NO_RESPONSE).inc(10),
-    "ExportsRenewalsFail for one lost lease": metrics.renewals_failed.labels(RenewalFailure.LOST).inc,
+    "ExportsLeaseRenewalsFailing": lambda: metrics.renewals_failed.labels(RenewalFailure.NO_RESPONSE).inc(10),
+    "ExportsLeaseRenewalsFailing for one lost lease": metrics.renewals_failed.labels(RenewalFailure.LOST).inc,
     " when a deploy gives many attempts back": lambda: metrics.takeovers.labels(Result.RETURNED).inc(100),
 }
 
@@ -206,10 +206,10 @@ def test_partner_error_gauge_has_the_servers_message(scrape: Scrape) -> None:
 SHOWN: dict[str, Callable[[], object]] = {
     "ExportsDatabaseRewound": rewind_database,
     "ExportsPartnerRefusesFiles": refused,
-    "ExportsNeedPerson": unknown,
-    "ExportsNeedPerson for a held file": guarded,
+    "ExportsNeedReview": unknown,
+    "ExportsNeedReview for a held file": guarded,
     "ExportsExpiredLeases": expired,
-    "ExportsWaitingLong": waiting,
+    "ExportsQueuedTooLong": waiting,
 }
 
 

@@ -40,9 +40,9 @@ def test_a_delivered_export_is_counted_at_every_step(world: World, waking: Wakin
     size = len(world.final(job).read_bytes())
     assert now(job).status == Status.COMPLETED
     assert moved.by("policy_decisions_total", decision="Allow") == 1
-    assert moved.by("claims_total", answer="Claimed") == 1
-    assert moved.by("authorizations_total", word="Authorized") == 1
-    assert moved.by("terminal_writes_total", to="Completed", reason="", answer="Applied") == 1
+    assert moved.by("claims_total", result="Claimed") == 1
+    assert moved.by("authorizations_total", result="Authorized") == 1
+    assert moved.by("terminal_writes_total", status="Completed", reason="", result="Applied") == 1
     assert moved.by("verdicts_total", conclusion="Completed", proof="size") == 1
     assert [moved.by("phase_seconds_count", phase=phase) for phase in ("build", "connect", "deliver")] == [1, 1, 1]
     assert (moved.by("built_rows_total"), moved.by("built_bytes_total")) == (20, size)
@@ -58,7 +58,7 @@ def test_an_export_that_policy_refuses_is_counted_as_refused(world: World, wakin
     assert now(job).status == Status.REJECTED
     assert moved.by("policy_decisions_total", decision="Reject") == 1
     assert moved.by("rejections_total", reason="destination_disabled") == 1
-    assert moved.by("claims_total", answer="Claimed") == 0
+    assert moved.by("claims_total", result="Claimed") == 0
 
 
 def test_a_partner_that_cannot_be_reached_is_counted_by_its_kind(world: World, waking: Waking, moved: Moved) -> None:
@@ -68,7 +68,7 @@ def test_a_partner_that_cannot_be_reached_is_counted_by_its_kind(world: World, w
     waking.run(world.queued())
 
     assert moved.by("sftp_errors_total", step="connect", kind="no_answer") == 1
-    assert moved.by("terminal_writes_total", to="Running", reason="", answer="Applied") == 1
+    assert moved.by("terminal_writes_total", status="Running", reason="", result="Applied") == 1
 
 
 def test_a_takeover_is_counted_by_its_case_and_the_renewal_it_beat_as_lost(world: World, moved: Moved) -> None:
@@ -78,8 +78,8 @@ def test_a_takeover_is_counted_by_its_case_and_the_renewal_it_beat_as_lost(world
     run_as("worker", recovery.recover)
     run_as("worker", HeldLease(attempted.job.id, attempted.attempt_id, lambda: None, 0.0).renew)
 
-    assert moved.by("takeovers_total", case="requeued") == 1
-    assert moved.by("renewals_failed_total", why="lost") == 1
+    assert moved.by("takeovers_total", result="requeued") == 1
+    assert moved.by("renewals_failed_total", reason="lost") == 1
 
 
 @pytest.mark.usefixtures("empty_broker")
@@ -92,4 +92,4 @@ def test_what_was_swept_and_dispatched_is_counted(world: World, moved: Moved) ->
     run_as("dispatcher", dispatcher.run_once, 10)
 
     assert (moved.by("sweeps_per_job_count"), moved.by("sweeps_per_job_sum")) == (1, 3)
-    assert (moved.by("swept_total"), moved.by("swept_often_total"), moved.by("dispatched_total")) == (1, 1, 2)
+    assert (moved.by("swept_total"), moved.by("swept_repeatedly_total"), moved.by("dispatched_total")) == (1, 1, 2)

@@ -10,7 +10,7 @@ from django.conf import settings as django_settings
 from django.db import connections
 
 from exports.queue.heartbeats import MAX_AGE_SECONDS
-from tests.support.heartbeats import EVERYBODY, seen
+from tests.support.heartbeats import ALL_COMPONENTS, seen
 from tests.support.routing import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
@@ -24,7 +24,7 @@ def unready(browser: RoleClient) -> tuple[int, set[str]]:
 
 
 @contextmanager
-def database_away() -> Iterator[None]:
+def database_unavailable() -> Iterator[None]:
     """Let the process find no server at the database's port."""
     database = connections["default"].settings_dict
     port, database["PORT"] = database["PORT"], "1"
@@ -36,18 +36,18 @@ def database_away() -> Iterator[None]:
 
 
 def test_it_is_ready_when_every_part_was_seen_and_says_how_long_ago(browser: RoleClient) -> None:
-    seen(*EVERYBODY, seconds_ago=7)
+    seen(*ALL_COMPONENTS, seconds_ago=7)
 
     ages = browser.get("/healthz/ready").json()["ages"]
 
     assert unready(browser) == (200, set())
-    assert {name: age["bound_seconds"] for name, age in ages.items()} == MAX_AGE_SECONDS
+    assert {name: age["max_age_seconds"] for name, age in ages.items()} == MAX_AGE_SECONDS
     assert all(7 <= age["age_seconds"] < 17 for age in ages.values())
 
 
-@pytest.mark.parametrize(("part", "row"), list(zip(MAX_AGE_SECONDS, EVERYBODY, strict=True)))
+@pytest.mark.parametrize(("part", "row"), list(zip(MAX_AGE_SECONDS, ALL_COMPONENTS, strict=True)))
 def test_a_part_that_was_not_seen_for_too_long_is_not_ready(browser: RoleClient, part: str, row: str) -> None:
-    seen(*EVERYBODY)
+    seen(*ALL_COMPONENTS)
     seen(row, seconds_ago=46)
     assert unready(browser) == (503, {part})
 
@@ -56,12 +56,12 @@ def test_a_part_that_was_not_seen_for_too_long_is_not_ready(browser: RoleClient,
 
 
 def test_without_its_database_it_is_alive_and_knows_of_nobody(browser: RoleClient) -> None:
-    with database_away():
+    with database_unavailable():
         assert unready(browser) == (503, {"database", *MAX_AGE_SECONDS})
 
 
 def test_a_broker_that_is_away_or_refuses_the_login_is_not_ready(browser: RoleClient, settings: Any) -> None:
-    seen(*EVERYBODY)
+    seen(*ALL_COMPONENTS)
     login, _, place = django_settings.CELERY_BROKER_URL.rpartition("@")
     settings.CELERY_BROKER_URL = f"{login}wrong@{place}"
     assert unready(browser) == (503, {"broker"})

@@ -20,7 +20,7 @@ from exports.operations.prometheus import GAUGES
 from exports.states import Status
 from exports.worker.lease_renewer import RenewalFailure
 from reconciliation.recovery import Result
-from tests.integration.operations.test_health import database_away
+from tests.integration.operations.test_health import database_unavailable
 from tests.support.factories import ExportFactory
 from tests.support.heartbeats import seen
 from tests.support.processes import a_dispatcher, a_worker, worker_environment
@@ -59,19 +59,19 @@ def test_exports_holds_outbox_and_processes_are_shown_as_they_are(browser: RoleC
     counts = {"Queued": 2, "Running": 1, "Delivering": 0, "OutcomeUnknown": 1}
     assert {status: value for (name, status), value in found.items() if name == "jobs"} == counts
     assert 0 < found["outbox_lag_seconds", ""] < 60
-    assert 0 < found["oldest_seconds", "Queued"] < 60
+    assert 0 < found["oldest_age_seconds", "Queued"] < 60
     assert (found["holds", "Paused"], found["expired_leases", ""]) == (1, 0)
-    assert found["seen_seconds", "worker"] < 20
-    assert found["seen_seconds", "maintenance"] == float("inf"), "what was never started is not left out"
+    assert found["heartbeat_age_seconds", "worker"] < 20
+    assert found["heartbeat_age_seconds", "maintenance"] == float("inf"), "what was never started is not left out"
     assert found["database_up", ""] == found["broker_up", ""] == 1
 
 
 def test_while_the_database_is_away_only_that_is_shown(browser: RoleClient) -> None:
-    with database_away():
+    with database_unavailable():
         assert gauges(browser) == {("database_up", ""): 0, ("broker_up", ""): 1}
 
 
-@pytest.mark.parametrize("name", ["jobs", "oldest_seconds", "expired_leases", "outbox_lag_seconds"])
+@pytest.mark.parametrize("name", ["jobs", "oldest_age_seconds", "expired_leases", "outbox_lag_seconds"])
 def test_no_gauge_reads_a_table_that_grows_for_ever(name: str) -> None:
     with transaction.atomic(), connection.cursor() as cursor:
         cursor.execute("SET LOCAL enable_seqscan = off")  # what a full table would make it choose
@@ -103,12 +103,12 @@ def test_workers_and_dispatchers_show_what_they_counted_and_work_when_their_port
         a_worker(worker, spool.parent / "worker.log"),
         a_dispatcher(dispatcher, spool.parent / "dispatcher.log") as blocked,
     ):
-        blocked.wait_for("metrics_not_served")
+        blocked.wait_for("metrics_server_failed")
         # No rate sees the first of a series that begins above zero.
-        first = [f'renewals_failed_total{{why="{why}"}}' for why in RenewalFailure]
-        first += [f'takeovers_total{{case="{result}"}}' for result in Result]
+        first = [f'renewals_failed_total{{reason="{why}"}}' for why in RenewalFailure]
+        first += [f'takeovers_total{{result="{result}"}}' for result in Result]
         until(lambda: scrape(port) != "", 40)
         assert [each for each in first if f"exports_{each} 0.0" not in scrape(port)] == []
 
         world.queued()
-        until(lambda: 'exports_claims_total{answer="Claimed"} 1.0' in scrape(port), 40)
+        until(lambda: 'exports_claims_total{result="Claimed"} 1.0' in scrape(port), 40)

@@ -43,7 +43,7 @@ def add_wake_ups(tenant: uuid.UUID, count: int = MANY, published: str | None = N
         cursor.execute(_WAKE_UPS, {"tenant": tenant, "count": count, "published": published})
 
 
-def dispatch(limit: int, after_tenant: uuid.UUID = NO_TENANT) -> dispatcher.Dispatched:
+def dispatch(limit: int, after_tenant: uuid.UUID = NO_TENANT) -> dispatcher.DispatchResult:
     return run_as("dispatcher", dispatcher.run_once, limit, after_tenant)
 
 
@@ -117,11 +117,11 @@ def test_a_queue_as_deep_as_allowed_is_added_to_only_as_it_is_emptied(
     for _ in range(depth + 3):
         world.queued()
     assert dispatch(100).published == depth
-    assert dispatch(100).held_back
+    assert dispatch(100).is_throttled
     assert unpublished() == 3
 
     work_off(empty_broker, 3)
-    assert dispatch(100).held_back, "it is filled again when half is taken"
+    assert dispatch(100).is_throttled, "it is filled again when half is taken"
     work_off(empty_broker, 1)
     assert dispatch(100).published == 3
     assert (len(ids(empty_broker)), unpublished()) == (6, 0)
@@ -133,7 +133,7 @@ def test_while_the_broker_is_deep_another_tenant_is_next_and_waits_for_its_depth
     add_wake_ups(uuid.uuid4(), 500)
     dispatch(100)
     job = world.queued()
-    assert dispatch(100).held_back
+    assert dispatch(100).is_throttled
 
     work_off(empty_broker, 4)
     dispatch(100)

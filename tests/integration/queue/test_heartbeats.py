@@ -14,7 +14,7 @@ from config.celery import app
 from config.dev.stack import Stack
 from exports.models import ProcessHeartbeat
 from exports.queue import dispatcher, heartbeats
-from exports.queue.heartbeats import forget_old_heartbeats, name_process, read_heartbeats, record_heartbeats
+from exports.queue.heartbeats import delete_old_heartbeats, get_process_name, read_heartbeats, record_heartbeats
 from exports.states import Status
 from tests.support.heartbeats import seen
 from tests.support.processes import Process, a_dispatcher, worker_environment
@@ -62,7 +62,7 @@ def everything(stack: Stack, spool: Path, slots: int) -> Iterator[str]:
 
 
 def missing() -> set[str]:
-    return {part.name for part in read_heartbeats()[0] if not part.is_well} - {"bulk", "imports"}
+    return {part.name for part in read_heartbeats()[0] if not part.is_healthy} - {"bulk", "imports"}
 
 
 @pytest.fixture
@@ -121,10 +121,10 @@ def test_a_queue_whose_exports_fill_every_slot_of_its_worker_is_not_missed(
 @pytest.mark.parametrize("alias", ["api", "worker", "dispatcher", "acknowledger"])
 def test_each_role_stamps_its_own_row(alias: str) -> None:
     for _ in range(2):
-        run_as(alias, record_heartbeats, [name_process("kind")])
+        run_as(alias, record_heartbeats, [get_process_name("kind")])
 
     row = ProcessHeartbeat.objects.get()
-    assert (row.process_id, row.role) == (name_process("kind"), f"exports_{alias}")
+    assert (row.process_id, row.role) == (get_process_name("kind"), f"exports_{alias}")
     assert row.seen_at > row.started_at
 
 
@@ -132,7 +132,7 @@ def test_a_process_that_was_not_seen_for_an_hour_is_forgotten() -> None:
     seen("worker:gone:1:aa", seconds_ago=3601)
     seen("worker:silent:2:bb", seconds_ago=3000)
 
-    assert run_as("worker", forget_old_heartbeats) == 1
+    assert run_as("worker", delete_old_heartbeats) == 1
     assert [process.host for process in read_heartbeats()[1]] == ["silent"]
 
 

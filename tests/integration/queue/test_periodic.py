@@ -33,7 +33,7 @@ def test_work_that_fails_is_logged_and_done_again(caplog: pytest.LogCaptureFixtu
 
     logged = caplog.records[0].__dict__
     assert (caplog.messages[0], logged["work"], logged["words"]) == (
-        "periodic_work_failed",
+        "periodic_job_failed",
         "clean",
         "the disk is gone",
     )

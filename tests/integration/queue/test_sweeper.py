@@ -40,7 +40,7 @@ def place() -> Place:
     return a_place()
 
 
-def sweep(batch: int = 500, *, seconds: float = 30.0) -> sweeper.Swept:
+def sweep(batch: int = 500, *, seconds: float = 30.0) -> sweeper.SweepResult:
     return run_as("worker", sweeper.run_once, batch, time_budget_seconds=seconds)
 
 
@@ -55,7 +55,7 @@ def test_a_job_woken_31_minutes_ago_is_republished_and_one_of_29_minutes_is_not(
     age(lost, seconds=31 * MINUTE)
     age(control, seconds=29 * MINUTE)
 
-    assert sweep() == sweeper.Swept(woken=1, batches=1)
+    assert sweep() == sweeper.SweepResult(woken=1, batches=1)
     assert [len(wake_ups_of(lost)), len(wake_ups_of(control))] == [2, 1]
     assert now(lost.id).woken_at > lost.woken_at
     assert [now(lost.id).sweep_count, now(control.id).sweep_count] == [1, 0]
@@ -127,12 +127,12 @@ def test_a_count_that_keeps_rising_is_a_warning_that_names_the_job(
     job = queued(place)
     with caplog.at_level(logging.WARNING, "exports.queue.sweeper"):
         often = []
-        for _ in range(sweeper.SWEPT_OFTEN):
+        for _ in range(sweeper.MIN_SWEEPS_TO_WARN):
             publish(job)
             age(job, seconds=31 * MINUTE)
-            often.append(sweep().swept_often)
+            often.append(sweep().swept_repeatedly)
 
-    assert often == [0] * (sweeper.SWEPT_OFTEN - 1) + [1]
+    assert often == [0] * (sweeper.MIN_SWEEPS_TO_WARN - 1) + [1]
     assert [record.__dict__["job_id"] for record in caplog.records] == [str(job.id)]
 
 
@@ -142,13 +142,13 @@ def test_an_export_that_waits_in_the_outbox_all_the_while_has_lost_nothing_and_i
     """A long backlog, or a dispatcher that is away: woken again for safety's sake, counted, and not called lost."""
     job = queued(place)
     with caplog.at_level(logging.WARNING, "exports.queue.sweeper"):
-        for _ in range(sweeper.SWEPT_OFTEN + 1):
+        for _ in range(sweeper.MIN_SWEEPS_TO_WARN + 1):
             age(job, seconds=31 * MINUTE)
-            assert sweep() == sweeper.Swept(woken=1, batches=1)
+            assert sweep() == sweeper.SweepResult(woken=1, batches=1)
         publish(job)
         age(job, seconds=31 * MINUTE)
         assert caplog.records == []
-        assert sweep().swept_often == 1
+        assert sweep().swept_repeatedly == 1
 
 
 class AtNight(policy.BuiltInPolicy):
@@ -165,13 +165,13 @@ class Broken(policy.BuiltInPolicy):
         raise KeyError(job.id)
 
 
-def swept_often(job: ExportJob) -> int:
+def swept_repeatedly(job: ExportJob) -> int:
     """Lose each wake-up of an export until it has been swept often, and once more; return how often that was told."""
     reports = 0
-    for _ in range(sweeper.SWEPT_OFTEN + 1):
+    for _ in range(sweeper.MIN_SWEEPS_TO_WARN + 1):
         publish(job)
         age(job, seconds=31 * MINUTE)
-        reports += sweep().swept_often
+        reports += sweep().swept_repeatedly
     return reports
 
 
@@ -182,32 +182,32 @@ def test_what_policy_holds_is_woken_again_and_again_and_called_lost_only_once_it
     job, before = queued(place), settings.EXPORTS
     settings.EXPORTS = replace(before, policy=f"{__name__}.{AtNight.__name__}")
     with caplog.at_level(logging.WARNING, "exports.queue.sweeper"):
-        assert swept_often(job) == 0
+        assert swept_repeatedly(job) == 0
     assert caplog.records == []
 
     settings.EXPORTS = before
-    assert swept_often(job) == sweeper.SWEPT_OFTEN + 1
+    assert swept_repeatedly(job) == sweeper.MIN_SWEEPS_TO_WARN + 1
 
 
 def test_what_waits_for_a_contract_is_not_called_lost(place: Place) -> None:
     Destination.objects.filter(id=place.destination.id).update(active_contract=None)
 
-    assert swept_often(queued(place)) == 0
+    assert swept_repeatedly(queued(place)) == 0
 
 
 def test_a_policy_that_fails_ends_no_sweep_and_what_it_leaves_is_told(place: Place, settings: Any) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, policy=f"{__name__}.{Broken.__name__}")
 
-    assert swept_often(queued(place)) == 2
+    assert swept_repeatedly(queued(place)) == 2
 
 
 def test_policy_is_asked_about_so_many_of_a_batch_and_first_about_those_lost_lately(
     place: Place, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
 ) -> None:
-    monkeypatch.setattr(sweeper, "MOST_ASKED", 1)
+    monkeypatch.setattr(sweeper, "MAX_POLICY_CHECKS", 1)
     older, newer = queued(place), queued(place)
-    swept_often(older)
-    for _ in range(sweeper.SWEPT_OFTEN):
+    swept_repeatedly(older)
+    for _ in range(sweeper.MIN_SWEEPS_TO_WARN):
         caplog.clear()
         publish(older)
         publish(newer)
@@ -221,7 +221,7 @@ def test_a_sweep_goes_on_batch_after_batch_until_nothing_is_due(place: Place) ->
     jobs = [queued(place) for _ in range(7)]
     age(*jobs, seconds=31 * MINUTE)
 
-    assert sweep(batch=3) == sweeper.Swept(woken=7, batches=3)
+    assert sweep(batch=3) == sweeper.SweepResult(woken=7, batches=3)
     assert {len(wake_ups_of(job)) for job in jobs} == {2}
 
 
@@ -229,7 +229,7 @@ def test_a_sweep_out_of_time_ends_after_the_batch_in_hand_and_says_so(place: Pla
     jobs = [queued(place) for _ in range(5)]
     age(*jobs, seconds=31 * MINUTE)
 
-    assert sweep(batch=2, seconds=0) == sweeper.Swept(woken=2, batches=1, finished=False)
+    assert sweep(batch=2, seconds=0) == sweeper.SweepResult(woken=2, batches=1, finished=False)
     assert sweep(batch=2).woken == 3
 
 
@@ -279,4 +279,4 @@ def test_sweep_once_prints_its_counts(place: Place, settings: Any) -> None:
 
     call_command("sweep", "--once", stdout=out)
 
-    assert json.loads(out.getvalue()) == {"woken": 1, "batches": 1, "swept_often": 0, "finished": True}
+    assert json.loads(out.getvalue()) == {"woken": 1, "batches": 1, "swept_repeatedly": 0, "finished": True}

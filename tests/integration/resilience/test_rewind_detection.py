@@ -18,7 +18,7 @@ from exports.database.rewinds import MARK_KEY, check_for_rewind
 from exports.models import DatabaseIdentity, DatabaseRewind, ExportJob
 from exports.states import Authorization, Status
 from tests.support import stages
-from tests.support.heartbeats import EVERYBODY, seen
+from tests.support.heartbeats import ALL_COMPONENTS, seen
 from tests.support.people import a_schedule
 from tests.support.recovery import recover
 from tests.support.rewinds import lose_an_hour, rewind_database
@@ -106,7 +106,7 @@ def test_frozen_installation_counts_as_started_although_it_is_not_ready(services
     services.start("web", GUNICORN_CMD_ARGS=f"--bind {LOOPBACK}:{port}")
     until(lambda: not is_ready(LOOPBACK, port) and DatabaseRewind.objects.exists())
 
-    seen(*EVERYBODY)
+    seen(*ALL_COMPONENTS)
 
     until(lambda: is_ready(LOOPBACK, port))
     assert RoleClient().get("/healthz/ready").status_code == 503

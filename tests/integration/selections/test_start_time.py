@@ -17,7 +17,7 @@ from exports.models.base import ClockTimestamp
 from exports.operations.prometheus import Gauges
 from exports.queries.attention import find_waiting
 from exports.queue.holds import run_once
-from exports.queue.policy import Decision, allow_under
+from exports.queue.policy import Decision, evaluate_contract
 from exports.states import HoldCause, Status
 from tests.support.console.pages import EXPORTS, fields_of, fill, make_older, text_of
 from tests.support.people import a_destination, a_schedule
@@ -37,7 +37,7 @@ class AllowEverything:
     """A custom policy that ignores holds."""
 
     def evaluate(self, job: Any) -> Decision:
-        return allow_under(job.contract_id)
+        return evaluate_contract(job.contract_id)
 
 
 def start(operator: RoleClient, **fields: str) -> ExportJob:
@@ -174,5 +174,5 @@ def test_waiting_for_the_start_time_is_not_reported_as_late(german: GermanList) 
     make_older(job, 86_400)
 
     assert find_waiting(TenantScope(None)) == []
-    (oldest,) = (gauge for gauge in Gauges().collect() if gauge.name == "exports_oldest_seconds")
+    (oldest,) = (gauge for gauge in Gauges().collect() if gauge.name == "exports_oldest_age_seconds")
     assert {sample.value for sample in oldest.samples} == {0}

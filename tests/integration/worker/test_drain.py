@@ -60,7 +60,7 @@ def test_a_process_on_its_way_out_claims_nothing(world: World, waking: Waking) -
 
 def test_a_worker_that_can_keep_no_file_claims_nothing(world: World, waking: Waking, settings: Any) -> None:
     job = world.queued()
-    with_space, settings.EXPORTS = settings.EXPORTS, replace(settings.EXPORTS, spool_floor_bytes=2**62)
+    with_space, settings.EXPORTS = settings.EXPORTS, replace(settings.EXPORTS, spool_min_free_bytes=2**62)
 
     assert not waking.run(job)
     assert (now(job).status, now(job).attempt_count, waking.message.acknowledged) == (Status.QUEUED, 0, 0)

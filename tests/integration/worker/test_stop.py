@@ -5,7 +5,7 @@ from __future__ import annotations
 import threading
 from typing import TYPE_CHECKING
 
-from exports.stop_signal import StopSignal, StopWhy
+from exports.stop_signal import StopReason, StopSignal
 
 if TYPE_CHECKING:
     import pytest
@@ -13,12 +13,12 @@ if TYPE_CHECKING:
 
 def test_the_first_reason_stays() -> None:
     stop = StopSignal()
-    assert (stop.is_set, stop.why) == (False, None)
+    assert (stop.is_set, stop.reason) == (False, None)
 
-    stop.set(StopWhy.LEASE_LOST)
-    stop.set(StopWhy.STOP_REQUESTED)
+    stop.set(StopReason.LEASE_LOST)
+    stop.set(StopReason.STOP_REQUESTED)
 
-    assert (stop.is_set, stop.why) == (True, StopWhy.LEASE_LOST)
+    assert (stop.is_set, stop.reason) == (True, StopReason.LEASE_LOST)
 
 
 def test_what_is_registered_runs_once_when_the_signal_is_set() -> None:
@@ -27,15 +27,15 @@ def test_what_is_registered_runs_once_when_the_signal_is_set() -> None:
     stop.on_set(lambda: calls.append("second"))
     assert calls == []
 
-    stop.set(StopWhy.DRAINING)
-    stop.set(StopWhy.DRAINING)
+    stop.set(StopReason.DRAINING)
+    stop.set(StopReason.DRAINING)
 
     assert calls == ["first", "second"]
 
 
 def test_what_comes_after_the_signal_runs_at_once() -> None:
     stop, calls = StopSignal(), list[bool]()
-    stop.set(StopWhy.DRAINING)
+    stop.set(StopReason.DRAINING)
 
     take_back = stop.on_set(lambda: calls.append(stop.is_set))
     take_back()
@@ -50,7 +50,7 @@ def test_what_was_taken_back_does_not_run() -> None:
 
     take_back()
     take_back()
-    stop.set(StopWhy.DRAINING)
+    stop.set(StopReason.DRAINING)
 
     assert calls == ["kept"]
 
@@ -63,26 +63,26 @@ def test_a_callback_that_fails_keeps_no_other_from_running(caplog: pytest.LogCap
 
     stop.on_set(fail)
     stop.on_set(lambda: calls.append("ran"))
-    stop.set(StopWhy.STOP_REQUESTED)
+    stop.set(StopReason.STOP_REQUESTED)
 
     assert calls == ["ran"]
     assert [record.message for record in caplog.records] == ["stop_callback_failed"]
 
 
 def test_a_callback_may_ask_and_register_again_without_a_deadlock() -> None:
-    stop, calls = StopSignal(), list[StopWhy | None]()
-    stop.on_set(lambda: stop.on_set(lambda: calls.append(stop.why)))
+    stop, calls = StopSignal(), list[StopReason | None]()
+    stop.on_set(lambda: stop.on_set(lambda: calls.append(stop.reason)))
 
-    stop.set(StopWhy.STOP_REQUESTED)
+    stop.set(StopReason.STOP_REQUESTED)
 
-    assert calls == [StopWhy.STOP_REQUESTED]
+    assert calls == [StopReason.STOP_REQUESTED]
 
 
 def test_waiting_ends_with_the_signal_or_with_its_bound() -> None:
     stop = StopSignal()
     assert stop.wait(0.01) is False
 
-    thread = threading.Timer(0.01, stop.set, [StopWhy.DRAINING])
+    thread = threading.Timer(0.01, stop.set, [StopReason.DRAINING])
     thread.start()
 
     assert stop.wait(20) is True
@@ -93,7 +93,7 @@ def race(stop: StopSignal, calls: list[int]) -> None:
     """Set the signal for every reason and register three callbacks, all in the same instant."""
     start = threading.Barrier(6)
 
-    def setting(why: StopWhy) -> None:
+    def setting(why: StopReason) -> None:
         start.wait(20)
         stop.set(why)
 
@@ -101,7 +101,7 @@ def race(stop: StopSignal, calls: list[int]) -> None:
         start.wait(20)
         stop.on_set(lambda: calls.append(number))
 
-    threads = [threading.Thread(target=setting, args=[why]) for why in StopWhy]
+    threads = [threading.Thread(target=setting, args=[why]) for why in StopReason]
     threads += [threading.Thread(target=registering, args=[number]) for number in range(3)]
     for thread in threads:
         thread.start()
@@ -115,5 +115,5 @@ def test_of_many_threads_one_gives_the_reason_and_each_callback_runs_once() -> N
 
         race(stop, calls)
 
-        assert stop.why is not None
+        assert stop.reason is not None
         assert sorted(calls) == [0, 1, 2]
