@@ -1,7 +1,7 @@
 """Messages about an export's status, its next step, its holds and the outcome of a cancellation request."""
 
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import assert_never
 
@@ -15,7 +15,7 @@ from django.utils.translation import gettext_lazy
 
 from exports.admin.formats import moment_tag
 from exports.admin.views import Notice
-from exports.models import AttemptProgress, CancellationRequest, ExportJob, Hold
+from exports.models import AttemptProgress, CancellationRequest, DatabaseRewind, ExportJob, Hold, RewindScan
 from exports.queries.evidence_text import (
     describe_contradiction,
     describe_proof,
@@ -101,6 +101,30 @@ def describe_status(history: History, held: ActiveHold | None = None) -> StatusT
             text = StatusText(badge, headline, failure_detail(history.job, history), summarize_failure(history))
             return _add_contradiction(text, history)
     assert_never(status)
+
+
+def describe_page_status(history: History, held: HoldInForce | None) -> StatusText:
+    """Describe the status on an export's own pages, which also warn of a delivery lost in a database rewind."""
+    status = describe_status(history, held)
+    if warning := _describe_lost_delivery(history):
+        return replace(status, detail=f"{held.reason} {warning}" if held else warning)
+    return status
+
+
+def _describe_lost_delivery(history: History) -> str:
+    """Return a warning if an export is recorded as not sent, but may have been sent before a database rewind."""
+    job = history.job
+    if job.status not in (Status.QUEUED, Status.RUNNING, Status.CANCELED, Status.STOPPED):
+        return ""
+    rewinds = list(DatabaseRewind.objects.all())
+    scans = RewindScan.objects.filter(rewind__in=rewinds, destination_id=job.destination_id)
+    if any(scan.find_file(job.delivery_key) for scan in scans):
+        return _("A file with its delivery key was found at the partner after a database rewind.")
+    if cancellation := history.cancellation or history.stop_request:
+        rewinds = [rewind for rewind in rewinds if rewind.detected_at < cancellation.recorded_at]
+    if any(rewind.detected_at >= job.created_at for rewind in rewinds):
+        return _("It may have been sent in the period that a database rewind lost.")
+    return ""
 
 
 def _describe_queued(held: ActiveHold | None) -> StatusText:
@@ -222,7 +246,7 @@ LIKELY: Mapping[CancellationOutcome, tuple[Promise, Promise]] = {
 """The message and button label of the cancel page, by the outcome that a request would have now."""
 
 OUTCOMES: Mapping[str, Promise] = {
-    CancellationOutcome.CANCELED_WHILE_QUEUED: gettext_lazy("Cancelled while waiting; nothing was sent"),
+    CancellationOutcome.CANCELED_WHILE_QUEUED: gettext_lazy("Cancelled while waiting"),
     CancellationOutcome.STOP_REQUESTED: gettext_lazy("Stop requested in time; nothing is sent"),
     CancellationOutcome.STOP_ALREADY_REQUESTED: gettext_lazy("Was already stopping"),
     CancellationOutcome.ALREADY_CANCELED: gettext_lazy("Had already been cancelled"),
@@ -241,7 +265,10 @@ REUSED = gettext_lazy("This request id was already used for another request. Not
 
 def describe_cancellation(request: CancellationRequest, history: History) -> Notice:
     """Describe the recorded outcome of a cancellation request to its author (I9)."""
+    warning = _describe_lost_delivery(history)
     match CancellationOutcome(request.outcome):
+        case CancellationOutcome.CANCELED_WHILE_QUEUED | CancellationOutcome.STOP_REQUESTED if warning:
+            return Notice("amber", _("Your request was recorded. The export will not be sent now."), (warning,))
         case CancellationOutcome.CANCELED_WHILE_QUEUED if history.events:
             return Notice("green", _("Cancelled. Nothing was sent."))
         case CancellationOutcome.CANCELED_WHILE_QUEUED:
@@ -256,7 +283,7 @@ def describe_cancellation(request: CancellationRequest, history: History) -> Not
             template = _("{} had already cancelled it at {}.")
             return Notice("grey", _name_requester(template, history.cancellation, _("It had already been cancelled.")))
         case CancellationOutcome.ALREADY_ENDED:
-            return Notice("grey", format_html(_("It had already ended: {}"), describe_status(history).text))
+            return Notice("grey", format_html(_("It had already ended: {}"), describe_page_status(history, None).text))
         case CancellationOutcome.TOO_LATE:
             at = request.found_delivery_authorized_at
             when = format_html(_(": it was released for sending at {}"), moment_tag(at)) if at else ""

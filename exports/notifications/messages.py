@@ -78,8 +78,8 @@ TEXTS: Mapping[FeedKind, tuple[Promise, Promise]] = {
         gettext_lazy("Not allowed"),
         gettext_lazy("Nothing was sent. The export's page shows the reason."),
     ),
-    FeedKind.STOPPED: (gettext_lazy("Stopped before delivery"), gettext_lazy("Nothing was sent.")),
-    FeedKind.CANCELED: (gettext_lazy("Cancelled before it started"), gettext_lazy("Nothing was sent.")),
+    FeedKind.STOPPED: (gettext_lazy("Stopped before delivery"), gettext_lazy("It will not be sent.")),
+    FeedKind.CANCELED: (gettext_lazy("Cancelled before it started"), gettext_lazy("It will not be sent.")),
     FeedKind.COMPLETED: (gettext_lazy("Delivered"), gettext_lazy("The partner has the file.")),
 }
 """What each kind is called, and what it means for whoever hears of it; what needs a person first."""

@@ -35,9 +35,9 @@ class Services:
             process.wait_for(_SERVICES[name][2])
         return processes[names[0]]
 
-    def manage(self, role: str, *arguments: str) -> tuple[int, str]:
-        """Run a management command, and return its exit status and output."""
-        process = self._spawn(role, ("manage.py", *arguments), {})
+    def manage(self, role: str, *arguments: str, **variables: str) -> tuple[int, str]:
+        """Run a management command with extra environment variables, and return its exit status and output."""
+        process = self._spawn(role, ("manage.py", *arguments), variables)
         return process.wait(60), process.read_output()
 
     def stop(self) -> None:

@@ -21,7 +21,7 @@ from django.utils.translation import gettext as _
 from exports.access import actor_name
 from exports.admin.access import require_permission, tenant_scope
 from exports.admin.forms import ActionForm
-from exports.admin.status_text import describe_status
+from exports.admin.status_text import describe_page_status
 from exports.admin.views import Breadcrumbs, Notice, render_page
 from exports.models import CreationRequest, ExportJob
 from exports.queries.exports import as_uuid, find_export
@@ -142,7 +142,7 @@ def render_export_page(
     held, _refused = find_hold(job)
     defaults = {
         "job": job,
-        "state": describe_status(context.get("history") or load_history(job), held),
+        "state": describe_page_status(context.get("history") or load_history(job), held),
         "is_live": job.status not in TERMINAL and "form" not in context,
         "back": export_url(job.id),
     }

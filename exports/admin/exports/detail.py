@@ -2,7 +2,6 @@
 
 import json
 from collections.abc import Iterator
-from dataclasses import replace
 from typing import Any
 
 from django.core.exceptions import BadRequest
@@ -29,9 +28,8 @@ from exports.admin.exports.action_page import (
 from exports.admin.exports.timeline import build_stages, build_timeline
 from exports.admin.lists import CURSOR_VAR, PAGE_SIZE
 from exports.admin.selections import describe_selection
-from exports.admin.status_text import DISPUTED, StatusText, describe_next, describe_status
+from exports.admin.status_text import DISPUTED, StatusText, describe_next, describe_page_status
 from exports.admin.system.holds import end_links
-from exports.admin.system.rewinds import describe_lost_delivery
 from exports.admin.views import Notice, render_page
 from exports.contacts.fields import get_fields
 from exports.contracts.versions import find_contract
@@ -55,9 +53,7 @@ def export_view(request: HttpRequest, job_id: str) -> TemplateResponse:
     job = get_export_or_404(request, job_id)
     history = load_history(job)
     held, refused = find_hold(job)
-    state = describe_status(history, held)
-    if warning := describe_lost_delivery(history):
-        state = replace(state, detail=f"{held.reason} {warning}" if held else warning)
+    state = describe_page_status(history, held)
     context: dict[str, Any] = {
         "job": job,
         "history": history,

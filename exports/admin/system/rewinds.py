@@ -17,8 +17,7 @@ from exports.actions.review_rewind import ReviewError, drop_item, find_blockers,
 from exports.admin.access import audit, tenant_scope
 from exports.admin.system.rewind_forms import Decision, DecisionsForm, FinishForm
 from exports.admin.views import AttentionItem, ConsoleView
-from exports.models import DatabaseRewind, RewindScan, RewindSignal, Tenant
-from exports.queries.history import History
+from exports.models import RewindSignal, Tenant
 from exports.queries.rewind_review import Review
 from exports.queries.rewinds import find_open_rewind
 from exports.states import Status
@@ -41,20 +40,6 @@ def list_open_rewind(request: HttpRequest, _scope: TenantScope) -> Iterator[Atte
         yield AttentionItem(
             "red", _("Frozen"), _("Database"), summary, rewind.detected_at, _("Review"), reverse("admin:rewind")
         )
-
-
-def describe_lost_delivery(history: History) -> str:
-    """Return a warning if an export is recorded as not sent, but may have been sent before a rewind; otherwise ""."""
-    job = history.job
-    if job.status not in (Status.QUEUED, Status.CANCELED, Status.STOPPED):
-        return ""
-    scans = RewindScan.objects.filter(destination_id=job.destination_id)
-    if any(scan.find_file(job.delivery_key) for scan in scans):
-        return _("A file with its delivery key was found at the partner after a database rewind.")
-    rewinds = DatabaseRewind.objects.filter(detected_at__gte=job.created_at)
-    if cancellation := history.cancellation or history.stop_request:
-        rewinds = rewinds.filter(detected_at__lt=cancellation.recorded_at)
-    return _("It may have been sent in the period that a database rewind lost.") if rewinds.exists() else ""
 
 
 class RewindReviewView(ConsoleView):

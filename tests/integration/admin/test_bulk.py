@@ -80,7 +80,7 @@ def test_all_that_match_are_cancelled_by_the_server_and_each_keeps_its_answer(
     assert "Done: all 6 exports." in text
     assert "1 Too late to stop; it had been released for sending" in text
     rows = table(operator, path)
-    assert [row["outcome"] for row in rows][-1] == "Cancelled while waiting; nothing was sent"
+    assert [row["outcome"] for row in rows][-1] == "Cancelled while waiting"
     assert {row["reason"] for row in rows} == {"the wrong list"}
 
 

@@ -45,7 +45,7 @@ def test_requests_to_cancel_say_who_why_and_what_came_of_them(viewer: RoleClient
     assert listed(viewer, REQUESTS) == [str(second.id), str(first.id)]
     text = text_of(viewer.get(REQUESTS))
     assert "Stop requested in time; nothing is sent bob —" in text
-    assert "Cancelled while waiting; nothing was sent ann wrong list" in text
+    assert "Cancelled while waiting ann wrong list" in text
 
 
 @pytest.mark.parametrize("path", [REQUESTS, DELIVERIES])

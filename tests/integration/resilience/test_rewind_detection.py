@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
+from pathlib import Path
 from typing import Any
 from uuid import uuid4
 
@@ -12,6 +13,7 @@ from django.db import DatabaseError, connections
 from django.db.models import F
 
 from config.dev.directory import LOOPBACK, find_free_port, is_ready
+from config.dev.stack import Stack
 from exports.actions import run_schedules
 from exports.actions.holds import Ending, NotByPeople, end_hold
 from exports.database.rewinds import MARK_KEY, check_for_rewind
@@ -23,6 +25,8 @@ from tests.support.people import a_schedule
 from tests.support.recovery import recover
 from tests.support.rewinds import lose_an_hour, rewind_database
 from tests.support.routing import RoleClient, run_as
+from tests.support.servers.sentinel import MASTER_NAME, run_sentinel
+from tests.support.servers.tls import make_certificate, terminate_tls
 from tests.support.services import Services
 from tests.support.waiting import until
 from tests.support.worker import Waking, standing_at
@@ -91,11 +95,35 @@ def test_concurrent_checks_record_one_rewind() -> None:
     assert detect() == ["high_water_mark"]
 
 
+@pytest.fixture
+def tls_url(stack: Stack, tmp_path: Path) -> Iterator[str]:
+    """Provide a URL that reaches the broker over verified TLS."""
+    certificate = make_certificate(tmp_path)
+    with terminate_tls(certificate, stack.broker.port) as (port, _):
+        yield f"rediss://:{stack.directory.get_password('broker')}@{LOOPBACK}:{port}/0?ssl_ca_certs={certificate}"
+
+
+@pytest.fixture
+def sentinel_url(stack: Stack, tmp_path: Path) -> Iterator[str]:
+    """Provide a URL that reaches the broker through the second of two Sentinels. The first is down."""
+    with run_sentinel(stack, tmp_path) as url:
+        yield url
+
+
 @pytest.mark.processes
-def test_first_connection_of_a_process_detects_the_rewind(services: Services) -> None:
+@pytest.mark.parametrize("url_fixture", ["tls_url", "sentinel_url"])
+def test_first_connection_of_a_process_reads_and_advances_the_mark(
+    request: pytest.FixtureRequest, url_fixture: str, services: Services, empty_broker: redis.Redis
+) -> None:
+    broker = {"BROKER_URL": request.getfixturevalue(url_fixture), "BROKER_MASTER": MASTER_NAME}
     lose_an_hour()
-    assert services.manage("worker", "sweep", "--once")[0] == 0
-    assert DatabaseRewind.objects.exists()
+    mark = empty_broker.get(MARK_KEY)
+
+    status, output = services.manage("worker", "sweep", "--once", **broker)
+
+    assert status == 0, output
+    assert DatabaseRewind.objects.get().signals == ["high_water_mark"]
+    assert empty_broker.get(MARK_KEY) != mark
 
 
 @pytest.mark.soak

@@ -72,6 +72,21 @@ def test_only_released_and_new_exports_are_sent(world: World, waking: Waking, ad
     assert administrator.get("/healthz/ready").json()["checks"]["database_history"] == "ok"
 
 
+@pytest.mark.parametrize("predates_rewind", [True, False])
+def test_cancellation_warns_if_the_export_predates_a_rewind(
+    world: World, administrator: RoleClient, *, predates_rewind: bool
+) -> None:
+    older = an_export(world.destination)
+    rewind_database()
+    job = older if predates_rewind else an_export(world.destination)
+
+    response = administrator.post(f"/admin/exports/exportjob/{job.id}/cancel/", {"request_id": uuid4()}, follow=True)
+
+    page = text_of(response).lower()
+    assert ("may have been sent in the period" in page) is predates_rewind
+    assert ("nothing was sent" in page) is not predates_rewind
+
+
 def test_missed_runs_start_only_by_decision(world: World, waking: Waking, administrator: RoleClient) -> None:
     schedule = a_schedule(world.destination)
     assert schedule.next_run_at is not None
