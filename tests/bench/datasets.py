@@ -48,17 +48,19 @@ def _fill_contacts(bench: Bench, owner: psycopg.Connection) -> None:
 
 def kept(bench: Bench, name: str, fill: Filling) -> str:
     """Return a database of this name: that of an earlier run, or a new one, filled. Half-filled ones are not kept."""
-    with bench.session(database="postgres") as admin:
-        if admin.execute("SELECT 1 FROM pg_database WHERE datname = %s", [name]).fetchone():
+    with bench.session(database="postgres") as superuser_connection:
+        if superuser_connection.execute("SELECT 1 FROM pg_database WHERE datname = %s", [name]).fetchone():
             return name
         draft = f"{name}_draft"
-        _copy(admin, DATABASE, draft)
+        _copy(superuser_connection, DATABASE, draft)
         began = time.monotonic()
         with _as_owner_without_triggers(bench, draft) as owner:
             fill(bench, owner)
             owner.execute("RESET ROLE")
             owner.execute("VACUUM ANALYZE")
-        admin.execute(sql.SQL("ALTER DATABASE {} RENAME TO {}").format(sql.Identifier(draft), sql.Identifier(name)))
+        superuser_connection.execute(
+            sql.SQL("ALTER DATABASE {} RENAME TO {}").format(sql.Identifier(draft), sql.Identifier(name))
+        )
     bench.report(f"built {name} in {time.monotonic() - began:.0f} s; it is kept")
     return name
 
@@ -67,21 +69,23 @@ def kept(bench: Bench, name: str, fill: Filling) -> str:
 def copy_of(bench: Bench, template: str) -> Iterator[str]:
     """Lend a copy of a data set, which may be written to, and drop it afterwards."""
     name = f"{template}_copy"
-    with bench.session(database="postgres") as admin:
-        _copy(admin, template, name)
+    with bench.session(database="postgres") as superuser_connection:
+        _copy(superuser_connection, template, name)
         try:
             yield name
         finally:
-            admin.execute(sql.SQL("DROP DATABASE {} WITH (FORCE)").format(sql.Identifier(name)))
+            superuser_connection.execute(sql.SQL("DROP DATABASE {} WITH (FORCE)").format(sql.Identifier(name)))
 
 
-def _copy(admin: psycopg.Connection, template: str, name: str) -> None:
+def _copy(superuser_connection: psycopg.Connection, template: str, name: str) -> None:
     """Copy a database; nobody may have a session on it then, this process's own included."""
     connections.close_all()
-    admin.execute(sql.SQL("DROP DATABASE IF EXISTS {} WITH (FORCE)").format(sql.Identifier(name)))
-    admin.execute("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = %s", [template])
+    superuser_connection.execute(sql.SQL("DROP DATABASE IF EXISTS {} WITH (FORCE)").format(sql.Identifier(name)))
+    superuser_connection.execute(
+        "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = %s", [template]
+    )
     copy = sql.SQL("CREATE DATABASE {} TEMPLATE {} STRATEGY file_copy OWNER exports_owner")
-    admin.execute(copy.format(sql.Identifier(name), sql.Identifier(template)))
+    superuser_connection.execute(copy.format(sql.Identifier(name), sql.Identifier(template)))
 
 
 @contextmanager

@@ -6,15 +6,15 @@ from django.contrib.auth.models import AnonymousUser, Group, Permission
 
 from exports.access import find_tenant_scope, make_groups
 from exports.models import Destination
-from tests.support.people import a_destination, a_person, a_tenant
+from tests.support.factories import DestinationFactory, TenantFactory, UserFactory
 
 pytestmark = pytest.mark.django_db
 
 
 def test_a_member_sees_the_tenants_of_their_memberships_and_no_other() -> None:
-    mine, theirs = a_tenant(), a_tenant()
-    destination, _ = a_destination(mine), a_destination(theirs)
-    scope = find_tenant_scope(a_person(mine))
+    mine, theirs = TenantFactory.create(), TenantFactory.create()
+    destination, _ = DestinationFactory.create(tenant=mine), DestinationFactory.create(tenant=theirs)
+    scope = find_tenant_scope(UserFactory.create(tenants=[mine]))
 
     assert scope.covers(mine.id)
     assert not scope.covers(theirs.id)
@@ -22,8 +22,8 @@ def test_a_member_sees_the_tenants_of_their_memberships_and_no_other() -> None:
 
 
 def test_a_superuser_sees_every_tenant() -> None:
-    destination = a_destination(a_tenant())
-    scope = find_tenant_scope(a_person(is_superuser=True))
+    destination = DestinationFactory.create()
+    scope = find_tenant_scope(UserFactory.create(is_superuser=True))
 
     assert scope.covers(destination.tenant_id)
     assert list(scope.narrow(Destination.objects.all())) == [destination]
@@ -31,16 +31,16 @@ def test_a_superuser_sees_every_tenant() -> None:
 
 @pytest.mark.parametrize("is_superuser", [False, True])
 def test_a_deactivated_person_sees_nothing(*, is_superuser: bool) -> None:
-    tenant = a_tenant()
-    a_destination(tenant)
-    scope = find_tenant_scope(a_person(tenant, is_active=False, is_superuser=is_superuser))
+    tenant = TenantFactory.create()
+    DestinationFactory.create(tenant=tenant)
+    scope = find_tenant_scope(UserFactory.create(tenants=[tenant], is_active=False, is_superuser=is_superuser))
 
     assert not scope.covers(tenant.id)
     assert not scope.narrow(Destination.objects.all()).exists()
 
 
 def test_nobody_sees_nothing() -> None:
-    a_destination(a_tenant())
+    DestinationFactory.create()
 
     assert not find_tenant_scope(AnonymousUser()).narrow(Destination.objects.all()).exists()
 

@@ -1,49 +1,43 @@
-"""The factories make what they say, by the ways that are allowed."""
-
-from __future__ import annotations
+"""The factories create valid data in the requested state."""
 
 import pytest
-from django.db import connection
 
-from exports.models import CreationRequest, Delivery, ExportAttemptEvent, OutboxMessage
 from exports.states import FailureReason, Status
-from tests.support.factories import ContactFactory, ContractFactory, ExportFactory
+from tests.support.constants import ALIASES
+from tests.support.factories import BatchState, DestinationFactory, ExportBatchFactory, ExportFactory
+from tests.support.queries import get_terms, get_transitions
 
-pytestmark = pytest.mark.django_db
-
-
-def constraints_hold() -> None:
-    with connection.cursor() as cursor:
-        cursor.execute("SET CONSTRAINTS ALL IMMEDIATE")
+pytestmark = [pytest.mark.django_db(transaction=True, databases=ALIASES), pytest.mark.usefixtures("audited")]
 
 
-@pytest.mark.parametrize("status", Status)
-def test_an_export_is_made_in_every_status_with_everything_of_its_birth(status: Status) -> None:
-    made = ExportFactory.create(status=status)
-    constraints_hold()
-    assert made.status == status
-    assert (made.failure_reason is not None) is (status is Status.FAILED)
-    assert Delivery.objects.get(original_job_id=made.id).delivery_key == made.delivery_key
-    assert CreationRequest.objects.filter(job_id=made.id, destination_id=made.destination_id).exists()
-    assert OutboxMessage.objects.filter(job_id=made.id).count() == 1
-    claimed = ExportAttemptEvent.objects.filter(job_id=made.id, kind="Claimed")
-    assert [event.attempt_id for event in claimed] == ([made.attempt_id] if made.attempt_id else [])
+def test_exports_in_every_status_pass_the_audit() -> None:
+    assert [ExportFactory.create(status=status).status for status in Status] == list(Status)
 
 
-def test_columns_of_a_state_can_be_given() -> None:
-    made = ExportFactory.create(status=Status.FAILED, failure_reason=FailureReason.BUILD_FAILED, attempt_count=3)
-    assert (made.failure_reason, made.attempt_count, made.delivery_authorized_at) == ("BuildFailed", 3, None)
+def test_failed_delivery_has_a_complete_history() -> None:
+    job = ExportFactory.create(failed=True, failure_reason=FailureReason.NOT_DELIVERED)
+
+    assert job.failure_reason == FailureReason.NOT_DELIVERED
+    assert get_transitions(job) == ["Claimed", "DeliveryAuthorized", "Finished"]
 
 
-def test_a_replacement_carries_the_key_of_its_original() -> None:
-    original = ExportFactory.create(status=Status.OUTCOME_UNKNOWN)
-    replacement = ExportFactory.create(original=original, status=Status.RUNNING)
-    constraints_hold()
+def test_replacement_inherits_the_delivery_key() -> None:
+    original = ExportFactory.create(unknown=True)
+
+    replacement = ExportFactory.create(original=original, running=True)
+
     assert replacement.replaces_job_id == original.id
     assert replacement.delivery_key == original.delivery_key
-    assert replacement.tenant_id == original.tenant_id
 
 
-def test_contacts_and_contracts_belong_to_somebody() -> None:
-    assert ContactFactory.create().tenant.contacts.count() == 1
-    assert ContractFactory.create().destination.contracts.count() == 1
+def test_approved_trait_activates_a_contract_with_the_given_terms() -> None:
+    destination = DestinationFactory.create(approved=True, terms={"max_running": 7})
+    destination.refresh_from_db()
+
+    assert destination.active_contract_id is not None
+    assert get_terms(destination).max_running == 7
+
+
+def test_batches_of_claimed_exports_pass_the_audit() -> None:
+    for state in set(BatchState) - {BatchState.QUEUED}:
+        assert len(ExportBatchFactory.create(state=state, count=2)) == 2

@@ -11,7 +11,7 @@ from django.core.management import CommandError, call_command
 
 from exports.credentials import Secret, SecretError, decrypt, encrypt, new_key, rotate
 from exports.models import DestinationSecret, Subscription, SubscriptionSecret
-from tests.support.people import a_destination, a_tenant
+from tests.support.factories import DestinationFactory
 
 OLD, NEW = new_key(), new_key()
 SECRET = Secret(password="correct horse", private_key="-----BEGIN", passphrase="sesame", certificate="ssh-cert")
@@ -72,7 +72,7 @@ def test_encrypting_and_decrypting_log_nothing(caplog: pytest.LogCaptureFixture)
 @pytest.mark.django_db
 def test_all_stored_credentials_come_under_the_newest_key(settings: Any) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, credential_keys=(NEW, OLD))
-    destination = a_destination(a_tenant())
+    destination = DestinationFactory.create()
     rows: list[Any] = [
         DestinationSecret.objects.create(destination=destination, ciphertext=encrypt(SECRET, [key]))
         for key in (OLD, NEW)

@@ -8,16 +8,21 @@ from exports.contracts.versions import load_versions
 from exports.models import ConnectionTest, Destination, DestinationContract
 from exports.models.base import ClockTimestamp
 from exports.states import Approval
+from tests.support.constants import COLUMNS, UNUSED_HOST_KEY
 from tests.support.routing import run_as
-from tests.support.samples import COLUMNS
-from tests.support.stages import NOBODYS_KEY
 
 ANN, BOB, CID = "user:ann", "user:bob", "user:cid"
 
 
 def make_contract(**fields: Any) -> Contract:
     return Contract(
-        **{"host": "sftp.example.org", "user": "us", "columns": COLUMNS, "host_keys": (NOBODYS_KEY,), "folder": "/in"}
+        **{
+            "host": "sftp.example.org",
+            "user": "us",
+            "columns": COLUMNS,
+            "host_keys": (UNUSED_HOST_KEY,),
+            "folder": "/in",
+        }
         | fields
     )
 

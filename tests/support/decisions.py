@@ -16,9 +16,8 @@ from reconciliation.actions import (
     count_evidence,
     reconcile_outcome,
 )
-from tests.support import stages
+from tests.support.queries import get_attempt_id, get_file_hash
 from tests.support.routing import run_as
-from tests.support.stages import Place
 
 ROSA, RUDI, RUTH = "user:rosa", "user:rudi", "user:ruth"
 FOR_IT = Answers(
@@ -26,20 +25,6 @@ FOR_IT = Answers(
     reconciliation_was_tried=Judged(yes=True, source="ticket 7"),
     partner_deduplicates=Judged(yes=True, source="contract, section 4"),
 )
-
-
-def unknown(place: Place) -> ExportJob:
-    """Return an export that was announced and whose outcome its worker left unknown."""
-    job = stages.delivering(place)
-    stages.append(job, stages.about_to_publish(job))
-    return stages.finish(job, Status.OUTCOME_UNKNOWN)
-
-
-def delivered(place: Place) -> ExportJob:
-    """Return an export that is recorded as delivered."""
-    job = stages.delivering(place)
-    stages.append(job, stages.about_to_publish(job))
-    return stages.finish(job)
 
 
 def proof(job: ExportJob) -> PartnerStatement:
@@ -50,7 +35,7 @@ def proof(job: ExportJob) -> PartnerStatement:
         observed_by=RUDI,
         observed_at=job.created_at,
         size=job.expected_file_bytes,
-        sha256=stages.hash_of(job),
+        sha256=get_file_hash(job),
     )
 
 
@@ -59,7 +44,7 @@ def decision(job: ExportJob, status: Status = Status.COMPLETED, **changes: Any) 
     made = Decision(
         tenant_id=job.tenant_id,
         job_id=job.id,
-        attempt_id=stages.attempt_of(job),
+        attempt_id=get_attempt_id(job),
         found_status=Status(job.status),
         status=status,
         failure_reason=FailureReason.NOT_DELIVERED if status is Status.FAILED else None,
@@ -88,7 +73,7 @@ def correct(job: ExportJob, status: Status = Status.FAILED, **changes: Any) -> D
 
 def correct_to_delivered(job: ExportJob) -> DecisionResult:
     """Record the partner's confirmation of a failed export, and correct the export on that evidence."""
-    assert add_evidence(job.tenant_id, job.id, stages.attempt_of(job), proof(job))
+    assert add_evidence(job.tenant_id, job.id, get_attempt_id(job), proof(job))
     return correct(job, Status.COMPLETED)
 
 

@@ -17,10 +17,10 @@ from exports.notifications import sending
 from exports.queue import holds
 from exports.states import Status
 from reconciliation import recovery
+from tests.support.constants import ACTOR
 from tests.support.faults.failpoint_list import all_points
 from tests.support.faults.scenarios import wake
 from tests.support.routing import run_as
-from tests.support.world import BY
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -37,9 +37,11 @@ def begin(ids: list[uuid.UUID], places: list[uuid.UUID]) -> None:
     for number, job_id in enumerate(ids):
         place = destinations[places[number % len(places)]]
         if job_id not in created:
-            run_as("api", create_export, place, BY, job_id)
+            run_as("api", create_export, place, ACTOR, job_id)
         if number % CLICKED_EVERY == 0 and job_id not in clicked:
-            click = Click(tenant_id=place.tenant_id, job_id=job_id, request_id=uuid.uuid5(job_id, ""), requested_by=BY)
+            click = Click(
+                tenant_id=place.tenant_id, job_id=job_id, request_id=uuid.uuid5(job_id, ""), requested_by=ACTOR
+            )
             run_as("api", request_cancellation, click)
 
 

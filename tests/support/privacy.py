@@ -16,9 +16,10 @@ from exports.privacy import processing
 from exports.privacy.requests import record_request
 from exports.privacy.suppressions import Subject, find_matches
 from exports.states import Status
+from tests.support.factories import ExportFactory, Recipient
+from tests.support.queries import reload
 from tests.support.routing import role, run_as
-from tests.support.worker import Waking
-from tests.support.world import World, now
+from tests.support.worker import LocalWorker
 
 ALIASES = ["default", "api", "worker", "reconciliation", "retention"]
 OFFICER = "user:dora"
@@ -45,17 +46,17 @@ def process_requests() -> None:
         processing.run()
 
 
-def deliver(world: World, waking: Waking) -> ExportJob:
+def deliver(recipient: Recipient, local_worker: LocalWorker) -> ExportJob:
     """Run an export and return it, completed."""
-    job = world.queued()
-    assert waking.run(job)
-    assert now(job).status == Status.COMPLETED
-    return now(job)
+    job = ExportFactory.create(destination=recipient.destination)
+    assert local_worker.run(job)
+    assert reload(job).status == Status.COMPLETED
+    return reload(job)
 
 
-def collect_notices(world: World) -> list[dict[str, Any]]:
+def collect_notices(recipient: Recipient) -> list[dict[str, Any]]:
     """Process requests, then remove the notices in the partner's folder /privacy and return their data."""
-    folder = world.inbox / "privacy"
+    folder = recipient.inbox / "privacy"
     folder.mkdir(exist_ok=True)
     process_requests()
     notices = {path: json.loads(path.read_text())["data"] for path in folder.iterdir()}
@@ -64,18 +65,18 @@ def collect_notices(world: World) -> list[dict[str, Any]]:
     return list(notices.values())
 
 
-def deliver_unknown(world: World, waking: Waking) -> ExportJob:
+def deliver_unknown(recipient: Recipient, local_worker: LocalWorker) -> ExportJob:
     """Run an export whose connection is lost right after its file arrived, and return it with its unknown outcome."""
 
     def interrupt() -> None:
         failpoints.disarm()
         raise DeliveryAbortedError(NotPublishedReason.NO_CONNECTION)
 
-    job = world.queued()
+    job = ExportFactory.create(destination=recipient.destination)
     failpoints.arm("delivery.after_publish", interrupt)
-    assert waking.run(job)
-    assert now(job).status == Status.OUTCOME_UNKNOWN
-    return now(job)
+    assert local_worker.run(job)
+    assert reload(job).status == Status.OUTCOME_UNKNOWN
+    return reload(job)
 
 
 def pass_retention_period() -> None:

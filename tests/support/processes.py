@@ -13,7 +13,7 @@ from urllib.parse import urlsplit, urlunsplit
 from django.db import connections
 
 from config.dev.processes import PROJECT
-from tests.support.waiting import until
+from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
     import signal
@@ -93,13 +93,13 @@ class Process:
 
     def wait_for(self, words: str, seconds: float = START_SECONDS) -> None:
         """Wait until it has said these words."""
-        until(lambda: words in self.read_output() or not self.is_running, seconds)
+        wait_until(lambda: words in self.read_output() or not self.is_running, seconds)
         assert words in self.read_output(), f"it ended with {self._child.returncode} and said:\n{self.read_output()}"
 
     def until(self, holds: Callable[[], bool]) -> None:
         """Wait for something this process brings about; show what it said when that does not come."""
         try:
-            until(holds)
+            wait_until(holds)
         except AssertionError as error:
             state = Path(f"/proc/{self.pid}/status").read_text(encoding="ascii").splitlines()[2:3]
             raise AssertionError(f"{error}; {state}; it said:\n{self.read_output()}") from None
@@ -123,7 +123,7 @@ class Process:
 
 
 @contextmanager
-def a_worker(
+def running_worker(
     environment: Mapping[str, str], log: Path, *, app: str = "config", slots: int = 4, wait: bool = True
 ) -> Iterator[Process]:
     """Run a worker on the exports queue until the block ends; unless told otherwise it is ready when that begins."""
@@ -139,7 +139,7 @@ def a_worker(
 
 
 @contextmanager
-def a_dispatcher(environment: Mapping[str, str], log: Path) -> Iterator[Process]:
+def running_dispatcher(environment: Mapping[str, str], log: Path) -> Iterator[Process]:
     """Run `manage.py dispatch_outbox` until the block ends."""
     process = Process([sys.executable, "manage.py", "dispatch_outbox"], environment, log)
     try:

@@ -7,9 +7,8 @@ from django.db import connection
 
 from exports.contacts.hashing import get_hasher
 from exports.models import Contact, Tenant
+from tests.support.constants import COLUMNS
 from tests.support.factories import ContactFactory
-
-COLUMNS = ("external_id", "email", "given_name", "family_name", "phone", "company", "country", "notes")
 
 Row = tuple[str, ...]
 
@@ -21,10 +20,6 @@ NOTES = (
     "", "two\nlines", "carriage\r\nreturn", "\r", "\n\n", '"', '""', '","', "\\.", "\\N", "NULL", "=1+1", "@SUM(A1)",
     "\ufeffmark", "\u2028separator", "a" * 3000, "back\\slash", "'apostrophe", "café ☕, “quoted”\n", ";|\t,",
 )  # fmt: skip
-
-
-def a_tenant(slug: str = "acme") -> Tenant:
-    return Tenant.objects.create(slug=slug, name=slug.capitalize())
 
 
 def awkward_rows(number: int) -> Iterator[Row]:

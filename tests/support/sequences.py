@@ -11,32 +11,39 @@ from exports.states import BaselineChoice, Status, Written
 from reconciliation.managers import Takeovers
 from reconciliation.polling import visit_destination
 from tests.support.audit import run_audit
+from tests.support.factories import ContractFactory, ExportFactory, RecipientFactory
+from tests.support.queries import get_attempt_id, reload
 from tests.support.routing import run_as
-from tests.support.stages import attempt_of
-from tests.support.waiting import PATIENCE_SECONDS
-from tests.support.worker import Waking, standing_at
-from tests.support.world import a_world, agree, expire, now
+from tests.support.transitions import expire_lease
+from tests.support.waiting import WAIT_TIMEOUT_SECONDS
+from tests.support.worker import LocalWorker, paused_at
 
 
 class Series:
     """A tenant with two contacts and one destination, whose contract has `terms`."""
 
-    def __init__(self, account: PartnerAccount, waking: Waking, **terms: Any) -> None:
-        self.account, self.waking, self.terms = account, waking, terms
-        self.world = a_world(account, contacts=2, **terms)
+    def __init__(self, account: PartnerAccount, local_worker: LocalWorker, **terms: Any) -> None:
+        self.account, self.local_worker, self.terms = account, local_worker, terms
+        self.recipient = RecipientFactory.create(account=account, contacts=2, terms=terms)
 
     def change_contract(
         self, account: PartnerAccount | None = None, baseline: BaselineChoice | None = None, **changes: Any
     ) -> None:
         """Activate a new version of the contract."""
         self.account, self.terms = account or self.account, self.terms | changes
-        agree(self.world.destination, self.account, baseline, **self.terms)
+        ContractFactory.create(
+            destination=self.recipient.destination,
+            account=self.account,
+            baseline=baseline,
+            active=True,
+            terms=self.terms,
+        )
 
     def run(self, job: ExportJob | None = None) -> ExportJob:
         """Process one wake-up of an export, by default a new one, and return its updated row."""
-        job = job or self.world.queued()
-        assert self.waking.run(job)
-        return now(job)
+        job = job or ExportFactory.create(destination=self.recipient.destination)
+        assert self.local_worker.run(job)
+        return reload(job)
 
     def deliver(self, job: ExportJob | None = None) -> ExportJob:
         """Run an export and assert that it completes."""
@@ -47,21 +54,21 @@ class Series:
     @contextmanager
     def freeze(self, point: str = "delivery.before_publish", job: ExportJob | None = None) -> Iterator[ExportJob]:
         """Yield an export that became unknown while its worker is frozen at a failpoint; then resume the worker."""
-        job = job or self.world.queued()
-        with standing_at(point) as stand:
-            worker = self.waking.start(job)
+        job = job or ExportFactory.create(destination=self.recipient.destination)
+        with paused_at(point) as stand:
+            worker = self.local_worker.start(job)
             stand.wait()
-            expire(job)
+            expire_lease(job)
             written = Takeovers("worker").resolve(
                 job_id=job.id,
-                expired_attempt_id=attempt_of(now(job)),
+                expired_attempt_id=get_attempt_id(reload(job)),
                 resolution=Status.OUTCOME_UNKNOWN,
                 evidence_summary="The worker is frozen.",
                 recovery_run_id="recovery:test",
             )
             assert written is Written.APPLIED
-            yield now(job)
-        assert worker.result(PATIENCE_SECONDS)
+            yield reload(job)
+        assert worker.result(WAIT_TIMEOUT_SECONDS)
 
     def lose(self, queued: ExportJob | None = None) -> ExportJob:
         """Return an export whose outcome is unknown and whose file never arrived."""
@@ -72,12 +79,12 @@ class Series:
 
     def path(self, job: ExportJob, suffix: str = "") -> Path:
         """Return the path of an export's file at the partner."""
-        return self.account.directory / f"{now(job).expected_file_name}{suffix}"
+        return self.account.directory / f"{reload(job).expected_file_name}{suffix}"
 
     def poll(self) -> None:
         """Run the partner poll."""
         Destination.objects.update(visited_at=None)
-        run_as("acknowledger", visit_destination, self.world.destination.id)
+        run_as("acknowledger", visit_destination, self.recipient.destination.id)
 
 
 def find_violations() -> list[str]:

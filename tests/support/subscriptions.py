@@ -10,7 +10,7 @@ from exports.notifications.feed import number_events
 from exports.notifications.sending import send_next
 from exports.notifications.subscribe import subscribe
 from exports.states import FeedKind
-from tests.support.people import a_person
+from tests.support.factories import UserFactory
 from tests.support.routing import role, run_as
 from tests.support.servers.tls import make_certificate
 
@@ -20,7 +20,7 @@ USING = "worker"
 def a_subscription(tenant: Tenant, channel: Channel = Channel.WEBHOOK, **values: Any) -> Subscription:
     """Subscribe to everything of a tenant: a viewer by mail, or a webhook."""
     if channel is Channel.MAIL:
-        values.setdefault("user", a_person(tenant, group="Export viewers", email="vera@example.org"))
+        values.setdefault("user", UserFactory.create(tenants=[tenant], role="Export viewers", email="vera@example.org"))
     values = {"kinds": [kind.value for kind in FeedKind], "interval_seconds": Interval.HOUR.value, **values}
     made = Subscription(tenant=tenant, channel=channel.value, **values)
     with role("api"):

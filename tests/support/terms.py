@@ -6,9 +6,9 @@ from typing import Any
 from config.dev.partner import PartnerAccount
 from exports.contacts.store import save_contacts
 from exports.models import ClientVerb, ExportJob
-from tests.support.people import a_caller
+from tests.support.factories import CallerFactory
 from tests.support.sequences import Series
-from tests.support.worker import Waking
+from tests.support.worker import LocalWorker
 
 CONTACTS = {
     "ann": {"email": "ann@example.org", "country": "Germany", "city": "Berlin"},
@@ -21,10 +21,12 @@ CONTACTS = {
 class GermanList(Series):
     """A contract that allows the German contacts: ann, bob and cy, but not dee."""
 
-    def __init__(self, account: PartnerAccount, waking: Waking) -> None:
-        super().__init__(account, waking, columns=["external_id"], filters=[{"field": "country", "values": ["DE"]}])
-        self.tenant, self.destination = self.world.tenant, self.world.destination
-        self.caller = a_caller(self.tenant, verbs=ClientVerb.values)
+    def __init__(self, account: PartnerAccount, local_worker: LocalWorker) -> None:
+        super().__init__(
+            account, local_worker, columns=["external_id"], filters=[{"field": "country", "values": ["DE"]}]
+        )
+        self.tenant, self.destination = self.recipient.tenant, self.recipient.destination
+        self.caller = CallerFactory.create(tenants=[self.tenant], verbs=ClientVerb.values)
         save_contacts(self.tenant.id, CONTACTS)
 
     def post(self, **body: Any) -> Any:

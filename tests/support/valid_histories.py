@@ -2,130 +2,133 @@
 
 from collections.abc import Callable
 
-from exports.models import ExportJob
+from exports.models import Destination, ExportJob
 from exports.states import Authorization, FailureReason, Status, Written
 from reconciliation.actions import count_evidence
 from reconciliation.managers import Settlements
 from tests.support.cancellation import a_click, submit
-from tests.support.people import replacement_of
+from tests.support.factories import ExportFactory
+from tests.support.queries import get_attempt_id, reload
 from tests.support.recovery import recover
-from tests.support.stages import (
-    Place,
-    about_to_publish,
-    append,
-    attempt_of,
-    authorize,
-    claim,
-    delivering,
-    expire,
-    finish,
-    now,
-    queued,
-    running,
-)
+from tests.support.transitions import about_to_publish, append_evidence, authorize, claim, expire_lease, finish
 
 
-def cancelled(place: Place) -> ExportJob:
+def queued(destination: Destination) -> ExportJob:
+    """Create a queued export."""
+    return ExportFactory.create(destination=destination)
+
+
+def running(destination: Destination) -> ExportJob:
+    """Create a running export."""
+    return ExportFactory.create(destination=destination, running=True)
+
+
+def delivering(destination: Destination) -> ExportJob:
+    """Create a delivering export."""
+    return ExportFactory.create(destination=destination, delivering=True)
+
+
+def cancelled(destination: Destination) -> ExportJob:
     """Cancel while queued, and click on once more."""
-    job = queued(place)
+    job = ExportFactory.create(destination=destination)
     submit(a_click(job))
     submit(a_click(job))
-    return now(job.id)
+    return reload(job)
 
 
-def rejected(place: Place) -> ExportJob:
+def rejected(destination: Destination) -> ExportJob:
     """Refuse by policy, with reasons."""
-    job = queued(place)
+    job = ExportFactory.create(destination=destination)
     ExportJob.objects.db_manager("worker").reject(job_id=job.id, checked_version=1, reasons=["test"])
-    return now(job.id)
+    return reload(job)
 
 
-def stop_requested(place: Place) -> ExportJob:
+def stop_requested(destination: Destination) -> ExportJob:
     """Ask a running export to stop, twice."""
-    job = running(place)
+    job = ExportFactory.create(destination=destination, running=True)
     submit(a_click(job))
     submit(a_click(job))
-    return now(job.id)
+    return reload(job)
 
 
-def stopped(place: Place) -> ExportJob:
+def stopped(destination: Destination) -> ExportJob:
     """Stop by its own worker."""
-    job = stop_requested(place)
+    job = stop_requested(destination)
     ExportJob.objects.db_manager("worker").finish_stopped(
-        job_id=job.id, attempt_id=attempt_of(job), worker_id="worker:test", stop_point="while building"
+        job_id=job.id, attempt_id=get_attempt_id(job), worker_id="worker:test", stop_point="while building"
     )
     submit(a_click(job))
-    return now(job.id)
+    return reload(job)
 
 
-def build_failed(place: Place) -> ExportJob:
+def build_failed(destination: Destination) -> ExportJob:
     """Fail before anything leaves the process."""
-    job = running(place)
+    job = ExportFactory.create(destination=destination, running=True)
     ExportJob.objects.db_manager("worker").finish_failed(
         job_id=job.id,
-        attempt_id=attempt_of(job),
+        attempt_id=get_attempt_id(job),
         worker_id="worker:test",
         reason=FailureReason.BUILD_FAILED,
         detail=None,
     )
-    return now(job.id)
+    return reload(job)
 
 
-def requeued(place: Place) -> ExportJob:
+def requeued(destination: Destination) -> ExportJob:
     """Take over, claim again, and take over once more."""
-    job = queued(place)
+    job = ExportFactory.create(destination=destination)
     for _ in range(2):
-        claim(now(job.id), place)
-        expire(job)
+        claim(reload(job), destination)
+        expire_lease(job)
         recover()
-    return now(job.id)
+    return reload(job)
 
 
-def stopped_by_recovery(place: Place) -> ExportJob:
+def stopped_by_recovery(destination: Destination) -> ExportJob:
     """Ask to stop, and find it expired."""
-    job = stop_requested(place)
-    expire(job)
+    job = stop_requested(destination)
+    expire_lease(job)
     recover()
-    return now(job.id)
+    return reload(job)
 
 
-def exhausted(place: Place) -> ExportJob:
+def exhausted(destination: Destination) -> ExportJob:
     """Use up every attempt."""
-    job = queued(place)
+    job = ExportFactory.create(destination=destination)
     for _ in range(5):
-        claim(now(job.id), place)
-        expire(job)
+        claim(reload(job), destination)
+        expire_lease(job)
         recover()
-    return now(job.id)
+    return reload(job)
 
 
-def completed(place: Place) -> ExportJob:
+def completed(destination: Destination) -> ExportJob:
     """Deliver, and click too late."""
-    job = finish(delivering(place))
+    job = finish(ExportFactory.create(destination=destination, delivering=True))
     submit(a_click(job))
-    return now(job.id)
+    return reload(job)
 
 
-def unknown(place: Place) -> ExportJob:
+def unknown(destination: Destination) -> ExportJob:
     """End by its worker without knowing."""
-    return finish(delivering(place), Status.OUTCOME_UNKNOWN)
+    return finish(ExportFactory.create(destination=destination, delivering=True), Status.OUTCOME_UNKNOWN)
 
 
-def unknown_by_recovery(place: Place) -> ExportJob:
+def unknown_by_recovery(destination: Destination) -> ExportJob:
     """Find it expired after it was announced, with a partner that does not answer."""
-    job = delivering(place)
-    append(job, about_to_publish(job))
-    expire(job, seconds=10_000)
+    job = ExportFactory.create(destination=destination, delivering=True)
+    append_evidence(job, about_to_publish(job))
+    expire_lease(job, seconds=10_000)
     recover()
-    return now(job.id)
+    return reload(job)
 
 
-def failed_by_recovery(place: Place) -> ExportJob:
+def failed_by_recovery(destination: Destination) -> ExportJob:
     """Find it expired after cutoff 2, before anything was announced."""
-    job = delivering(place)
-    expire(job)
+    job = ExportFactory.create(destination=destination, delivering=True)
+    expire_lease(job)
     recover()
-    return now(job.id)
+    return reload(job)
 
 
 def settle(job: ExportJob, resolution: Status) -> ExportJob:
@@ -133,7 +136,7 @@ def settle(job: ExportJob, resolution: Status) -> ExportJob:
     written = Settlements("reconciliation").reconcile(
         tenant_id=job.tenant_id,
         job_id=job.id,
-        attempt_id=attempt_of(job),
+        attempt_id=get_attempt_id(job),
         resolution=resolution,
         judged_evidence=count_evidence(job.id, job.attempt_id),
         reconciled_by="user:rita",
@@ -141,7 +144,7 @@ def settle(job: ExportJob, resolution: Status) -> ExportJob:
         reason="the partner said so",
     )
     assert written is Written.APPLIED
-    return now(job.id)
+    return reload(job)
 
 
 def correct(job: ExportJob, to: Status) -> ExportJob:
@@ -149,7 +152,7 @@ def correct(job: ExportJob, to: Status) -> ExportJob:
     written = Settlements("reconciliation").correct(
         tenant_id=job.tenant_id,
         job_id=job.id,
-        attempt_id=attempt_of(job),
+        attempt_id=get_attempt_id(job),
         recorded_status=Status(job.status),
         corrected_status=to,
         failure_reason=FailureReason.NOT_DELIVERED if to is Status.FAILED else None,
@@ -160,38 +163,38 @@ def correct(job: ExportJob, to: Status) -> ExportJob:
         allow_same_person=False,
     )
     assert written is Written.APPLIED
-    return now(job.id)
+    return reload(job)
 
 
-def reconciled(place: Place) -> ExportJob:
+def reconciled(destination: Destination) -> ExportJob:
     """Settle as never delivered."""
-    return settle(unknown(place), Status.FAILED)
+    return settle(unknown(destination), Status.FAILED)
 
 
-def corrected_twice_over(place: Place) -> ExportJob:
+def corrected_twice_over(destination: Destination) -> ExportJob:
     """Settle as never delivered, then correct to delivered."""
-    return correct(reconciled(place), Status.COMPLETED)
+    return correct(reconciled(destination), Status.COMPLETED)
 
 
-def corrected_to_failed(place: Place) -> ExportJob:
+def corrected_to_failed(destination: Destination) -> ExportJob:
     """Record as delivered, then correct it."""
-    return correct(completed(place), Status.FAILED)
+    return correct(completed(destination), Status.FAILED)
 
 
-def delivering_replacement(place: Place) -> ExportJob:
+def delivering_replacement(destination: Destination) -> ExportJob:
     """Bring a replacement of a lost delivery past cutoff 2."""
-    job = replacement_of(reconciled(place))
-    claim(job, place)
-    assert authorize(now(job.id), place) is Authorization.AUTHORIZED
-    return now(job.id)
+    job = ExportFactory.create(original=reconciled(destination))
+    claim(job, destination)
+    assert authorize(reload(job), destination) is Authorization.AUTHORIZED
+    return reload(job)
 
 
-def replaced(place: Place) -> ExportJob:
+def replaced(destination: Destination) -> ExportJob:
     """Deliver a replacement of a lost delivery."""
-    return finish(delivering_replacement(place))
+    return finish(delivering_replacement(destination))
 
 
-HISTORIES: tuple[Callable[[Place], ExportJob], ...] = (
+HISTORIES: tuple[Callable[[Destination], ExportJob], ...] = (
     queued,
     cancelled,
     rejected,

@@ -14,12 +14,12 @@ from exports.models import ExportJob
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
-PATIENCE_SECONDS = 20.0
+WAIT_TIMEOUT_SECONDS = 20.0
 """Bound of every wait; what is waited for takes milliseconds on an idle machine."""
 _PAUSE_SECONDS = 0.005
 
 
-def until(holds: Callable[[], bool], seconds: float = PATIENCE_SECONDS) -> None:
+def wait_until(holds: Callable[[], bool], seconds: float = WAIT_TIMEOUT_SECONDS) -> None:
     """Return as soon as the condition holds; fail when it does not within the bound."""
     stop_at = time.monotonic() + seconds
     while not holds():
@@ -28,7 +28,7 @@ def until(holds: Callable[[], bool], seconds: float = PATIENCE_SECONDS) -> None:
 
 
 @contextmanager
-def held_row(job: ExportJob) -> Iterator[int]:
+def lock_export_row(job: ExportJob) -> Iterator[int]:
     """Hold the job's row as a cancellation does; yield the holder's session."""
     with transaction.atomic(using="api"), connections["api"].cursor() as cursor:
         ExportJob.objects.db_manager("api").lock_for_cancellation(tenant_id=job.tenant_id, job_id=job.id)
@@ -37,7 +37,7 @@ def held_row(job: ExportJob) -> Iterator[int]:
 
 
 @contextmanager
-def held_tables() -> Iterator[int]:
+def lock_export_tables() -> Iterator[int]:
     """Hold every row of an export and its history against any write; yield the holder's session."""
     # On a line of its own: a transaction that has looked at the sessions once sees no new ones.
     with closing(psycopg.connect(**connections["default"].get_connection_params())) as connection:
@@ -46,7 +46,7 @@ def held_tables() -> Iterator[int]:
 
 
 @contextmanager
-def held_contacts() -> Iterator[psycopg.Connection[Any]]:
+def lock_contacts() -> Iterator[psycopg.Connection[Any]]:
     """Hold the contacts as a reload does, so that every build waits; commit the connection to let them go on."""
     with closing(psycopg.connect(**connections["default"].get_connection_params())) as connection:
         connection.execute("LOCK TABLE contacts IN ACCESS EXCLUSIVE MODE")
@@ -58,9 +58,9 @@ def blocked_by(holder: int) -> list[int]:
     return _pids("SELECT pid FROM pg_stat_activity WHERE %s = ANY(pg_blocking_pids(pid))", holder)
 
 
-def wait_until_one_is_blocked_by(holder: int) -> int:
+def wait_for_blocked_session(holder: int) -> int:
     """Wait until somebody waits for this session; return who."""
-    until(lambda: bool(blocked_by(holder)))
+    wait_until(lambda: bool(blocked_by(holder)))
     return blocked_by(holder)[0]
 
 

@@ -13,7 +13,7 @@ from exports import failpoints
 from exports.worker.process import Drain, WorkerProcess
 from exports.worker.runner import run_wake_up
 from tests.support.routing import bind_role, run_as
-from tests.support.waiting import PATIENCE_SECONDS
+from tests.support.waiting import WAIT_TIMEOUT_SECONDS
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
@@ -34,7 +34,7 @@ class Message:
         self.acknowledged += 1
 
 
-class Waking:
+class LocalWorker:
     """Takes wake-ups as a worker process would, one after the other or at the same time."""
 
     def __init__(self) -> None:
@@ -88,36 +88,36 @@ def _in_thread(work: Callable[[], Result], using: str) -> Result:
             connections[alias].close()
 
 
-class Stand:
+class Pause:
     """Holds whoever is first to reach a named point until it is let go; the test sees that it stands there."""
 
     def __init__(self, point: str) -> None:
         self.point = point
         self._reached = threading.Event()
-        self._let_go = threading.Event()
+        self._resumed = threading.Event()
 
     def __call__(self) -> None:
         if self._reached.is_set():
             return
         self._reached.set()
-        assert self._let_go.wait(PATIENCE_SECONDS), f"nobody let the attempt go on from {self.point}"
+        assert self._resumed.wait(WAIT_TIMEOUT_SECONDS), f"nobody let the attempt go on from {self.point}"
 
     def wait(self) -> None:
         """Wait until somebody stands at the point."""
-        assert self._reached.wait(PATIENCE_SECONDS), f"{self.point} was never reached"
+        assert self._reached.wait(WAIT_TIMEOUT_SECONDS), f"{self.point} was never reached"
 
-    def let_go(self) -> None:
+    def resume(self) -> None:
         """Let it go on, now and every later time."""
-        self._let_go.set()
+        self._resumed.set()
 
 
 @contextmanager
-def standing_at(point: str) -> Iterator[Stand]:
+def paused_at(point: str) -> Iterator[Pause]:
     """Hold the attempt at a point for the time of the block, or until it is let go earlier."""
-    stand = Stand(point)
+    stand = Pause(point)
     failpoints.arm(point, stand)
     try:
         yield stand
     finally:
-        stand.let_go()
+        stand.resume()
         failpoints.disarm(point)

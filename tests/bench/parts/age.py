@@ -19,7 +19,7 @@ from tests.bench.bench import Bench
 from tests.bench.datasets import CONTRACT, DESTINATION, LARGE_TENANT, copy_of, jobs
 from tests.bench.places import BY
 from tests.bench.results import Figure, format_rounds
-from tests.support.people import a_person
+from tests.support.factories import UserFactory
 from tests.support.routing import RoleClient, role, run_as
 
 FEW = 10_000
@@ -90,7 +90,7 @@ def _reach(bench: Bench, name: str, database: str) -> Aged:
     api, worker = (bench.alias(f"{name}_{login}", login, database) for login in ("api", "worker"))
     browser = RoleClient(api)
     with role(api):
-        browser.force_login(a_person(is_superuser=True))
+        browser.force_login(UserFactory.create(is_superuser=True))
     return Aged(api, worker, browser)
 
 

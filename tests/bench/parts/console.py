@@ -28,8 +28,7 @@ from tests.bench.results import Figure, percentile
 from tests.support.console.crawler import Page, arrive, pages_of
 from tests.support.console.query_plans import Question, questions, read_whole
 from tests.support.contracts import make_contract
-from tests.support.factories import ContactFactory
-from tests.support.people import a_caller, a_person
+from tests.support.factories import CallerFactory, ContactFactory, UserFactory
 from tests.support.routing import RoleClient, role, run_as
 
 MUST_MS = 300.0
@@ -93,10 +92,10 @@ def _open_pages(alias: str, slug: str | None) -> list[Opened]:
     browser = RoleClient(alias)
     with role(alias):
         tenant = Tenant.objects.get(slug=slug or "tenant-1")
-        person = a_person(is_superuser=True) if slug is None else a_person(tenant)
+        person = UserFactory.create(is_superuser=True) if slug is None else UserFactory.create(tenants=[tenant])
         person.groups.set(Group.objects.all())
         # What the data set has none of: a client with its token, a contact, a contract that waits for a decision.
-        a_caller(tenant)
+        CallerFactory.create(tenants=[tenant])
         create_default_fields(instance=tenant, created=True, using=alias)
         ContactFactory.create(tenant=tenant, external_id=f"C-{tenant.slug}")
         destination = Destination.objects.filter(tenant=tenant).order_by("name")[0]

@@ -12,8 +12,7 @@ from config.dev.processes import PROJECT
 from tests.support.browser.live_server import address
 from tests.support.browser.screenshots import find_chromium
 from tests.support.browser.window import Visitor
-from tests.support.people import a_person
-from tests.support.plugins.web import destination, tenant, web_process
+from tests.support.factories import UserFactory
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
@@ -22,7 +21,7 @@ if TYPE_CHECKING:
 
     from exports.models import Tenant
 
-__all__ = ["address", "destination", "tenant", "web_process"]
+__all__ = ["address"]
 
 SHOTS = PROJECT / "test-artifacts" / "screens"
 
@@ -79,4 +78,4 @@ def visit(chromium: Browser, address: str) -> Iterator[Callable[..., Visitor]]:
 @pytest.fixture
 def operator(visit: Callable[..., Visitor], tenant: Tenant) -> Visitor:
     """Return the window of a signed-in export operator whose name is olga."""
-    return visit(a_person(tenant, group="Export operators", username="olga"))
+    return visit(UserFactory.create(tenants=[tenant], role="Export operators", username="olga"))

@@ -5,17 +5,17 @@ from collections.abc import Callable
 import pytest
 
 from exports.models import Tenant
-from tests.support import stages
 from tests.support.browser.window import Visitor
-from tests.support.people import a_person
+from tests.support.constants import ALIASES
+from tests.support.factories import UserFactory
 
-pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 ADMINISTRATORS = "Export administrators"
 
 
 def test_a_client_gets_a_token_that_is_shown_once(visit: Callable[..., Visitor], tenant: Tenant) -> None:
-    ann = visit(a_person(tenant, group=ADMINISTRATORS, username="ann"))
+    ann = visit(UserFactory.create(tenants=[tenant], role=ADMINISTRATORS, username="ann"))
     page = ann.open("/admin/exports/client/")
     page.get_by_role("link", name="Add an API client").click()
     page.get_by_label("Name", exact=True).fill("crm")

@@ -9,14 +9,14 @@ from django.urls import reverse
 
 from exports.actions import bulk_action
 from exports.models import Client, Destination, ExportJob, Hold, Tenant
-from exports.states import FailureReason, Status
-from tests.support import stages
-from tests.support.attempts import cancel, delivered, delivering, rejected, running, unknown
+from exports.states import Status
 from tests.support.browser.window import Visitor
+from tests.support.constants import ALIASES
 from tests.support.contracts import propose
-from tests.support.people import a_caller, a_person, a_schedule, an_export
+from tests.support.factories import CallerFactory, ExportFactory, ScheduleFactory, UserFactory
+from tests.support.transitions import cancel
 
-pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 EXPORTS = "/admin/exports/exportjob/"
 VERBS = {
@@ -31,10 +31,19 @@ VERBS = {
 
 def furnish(there: Destination) -> None:
     """Let there be an export in each status, and something in every list."""
-    an_export(there), delivering(there), delivered(there), rejected(there, "The tenant is not active.")
-    unknown(there), running(there).fail(FailureReason.BUILD_FAILED), running(there)
-    cancel(an_export(there)), cancel(running(there).job)
-    propose(there), a_caller(there.tenant), a_schedule(there)
+    (
+        ExportFactory.create(destination=there),
+        ExportFactory.create(destination=there, delivering=True),
+        ExportFactory.create(destination=there, completed=True),
+        ExportFactory.create(destination=there, rejected=True, rejection_reason="The tenant is not active."),
+    )
+    (
+        ExportFactory.create(destination=there, publish_timed_out=True),
+        ExportFactory.create(destination=there, failed=True),
+        ExportFactory.create(destination=there, running=True),
+    )
+    cancel(ExportFactory.create(destination=there)), cancel(ExportFactory.create(destination=there, running=True))
+    propose(there), CallerFactory.create(tenants=[there.tenant]), ScheduleFactory.create(destination=there)
     Hold.objects.create(destination=there, reason="The partner moves.", created_by="user:ann")
 
 
@@ -102,7 +111,9 @@ def test_every_page_can_be_read_by_everybody_and_loads_nothing_it_may_not(
     visit: Callable[..., Visitor], destination: Destination, tenant: Tenant, pages: Callable[[], list[str]]
 ) -> None:
     furnish(destination)
-    root = visit(a_person(tenant, is_superuser=True, username="root"), viewport={"width": 320, "height": 700})
+    root = visit(
+        UserFactory.create(tenants=[tenant], is_superuser=True, username="root"), viewport={"width": 320, "height": 700}
+    )
     too_wide = {}
 
     for path in pages():

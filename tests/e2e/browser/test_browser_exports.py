@@ -8,17 +8,14 @@ from playwright.sync_api import expect
 
 from exports.models import CancellationRequest, Destination, ExportJob, Tenant
 from exports.states import Status
-from tests.support import stages
-from tests.support.attempts import cancel, claimed, running
+from tests.support import transitions
 from tests.support.browser.window import Visitor
-from tests.support.people import a_person, an_export
-from tests.support.plugins.fixtures import waking, world
-from tests.support.worker import Waking, standing_at
-from tests.support.world import World
+from tests.support.constants import ALIASES
+from tests.support.factories import DestinationFactory, ExportFactory, Recipient, UserFactory
+from tests.support.transitions import cancel, claim
+from tests.support.worker import LocalWorker, paused_at
 
-__all__ = ["waking", "world"]
-
-pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 LIST = "/admin/exports/exportjob/"
 
@@ -30,7 +27,7 @@ def page_of(job: ExportJob, verb: str = "change") -> str:
 def test_a_double_click_is_one_request_and_going_back_shows_its_answer(
     operator: Visitor, destination: Destination
 ) -> None:
-    job = an_export(destination)
+    job = ExportFactory.create(destination=destination)
     page = operator.open(page_of(job, "cancel"))
     page.get_by_role("button", name="Cancel this export").dblclick()
     page.wait_for_url("**/cancel/*-*/")
@@ -46,7 +43,7 @@ def test_a_double_click_is_one_request_and_going_back_shows_its_answer(
 
 
 def test_the_whole_way_is_open_without_a_mouse(operator: Visitor, destination: Destination) -> None:
-    page = operator.open(page_of(an_export(destination)))
+    page = operator.open(page_of(ExportFactory.create(destination=destination)))
 
     for text in ("Cancel", "Cancel this export"):
         for _ in range(60):
@@ -61,7 +58,7 @@ def test_the_whole_way_is_open_without_a_mouse(operator: Visitor, destination: D
 
 
 def test_a_form_that_is_wrong_puts_the_focus_on_what_is_wrong(operator: Visitor, destination: Destination) -> None:
-    page = operator.open(page_of(an_export(destination), "cancel"))
+    page = operator.open(page_of(ExportFactory.create(destination=destination), "cancel"))
     page.locator("#id_reason").evaluate("each => each.removeAttribute('maxlength')")
     page.locator("#id_reason").fill("x" * 2_001)
     page.get_by_role("button", name="Cancel this export").click()
@@ -73,14 +70,14 @@ def test_a_form_that_is_wrong_puts_the_focus_on_what_is_wrong(operator: Visitor,
 
 
 def test_a_page_follows_its_export_and_what_is_marked_stays_marked(operator: Visitor, destination: Destination) -> None:
-    attempted = running(destination)
-    page = operator.open(page_of(attempted.job))
+    export = ExportFactory.create(destination=destination, running=True)
+    page = operator.open(page_of(export))
     page.get_by_text("Technical details").click()
     page.locator("dl.facts .id").last.click()  # one click marks the whole id
     marked = page.evaluate("document.getSelection().toString()")
     assert len(marked) > 20
 
-    attempted.cancel()
+    transitions.cancel(export)
 
     page.locator("#state", has_text="Stopping, requested by ann").wait_for()
     page.get_by_text("Cancellation request: Stop requested").wait_for()
@@ -88,13 +85,13 @@ def test_a_page_follows_its_export_and_what_is_marked_stays_marked(operator: Vis
 
 
 def test_a_list_in_which_something_is_ticked_stays_as_it_is(operator: Visitor, destination: Destination) -> None:
-    ticked = an_export(destination)
+    ticked = ExportFactory.create(destination=destination)
     page = operator.open(f"{LIST}?status=Queued")
     box = page.get_by_label(f"Select {ticked.id}")
     box.check()
 
-    arrived = an_export(destination)
-    claimed(ticked, destination)
+    arrived = ExportFactory.create(destination=destination)
+    claim(ticked, destination)
     page.wait_for_timeout(6_000)
 
     assert box.is_checked()
@@ -107,7 +104,7 @@ def test_a_list_in_which_something_is_ticked_stays_as_it_is(operator: Visitor, d
 
 def test_list_shows_fourteen_exports_without_scrolling(operator: Visitor, destination: Destination) -> None:
     for _ in range(14):
-        an_export(destination)
+        ExportFactory.create(destination=destination)
     operator.page.set_viewport_size({"width": 1280, "height": 800})
 
     last_row = operator.open(LIST).locator("tbody tr").nth(13)
@@ -116,7 +113,7 @@ def test_list_shows_fourteen_exports_without_scrolling(operator: Visitor, destin
 
 
 def test_a_page_whose_session_has_ended_says_so(operator: Visitor, destination: Destination) -> None:
-    an_export(destination)
+    ExportFactory.create(destination=destination)
     page = operator.open(LIST)
 
     Session.objects.all().delete()
@@ -127,8 +124,8 @@ def test_a_page_whose_session_has_ended_says_so(operator: Visitor, destination: 
 def test_all_of_it_works_without_a_script(
     visit: Callable[..., Visitor], tenant: Tenant, destination: Destination
 ) -> None:
-    olga = visit(a_person(tenant, group="Export operators"), java_script_enabled=False)
-    job = an_export(destination)
+    olga = visit(UserFactory.create(tenants=[tenant], role="Export operators"), java_script_enabled=False)
+    job = ExportFactory.create(destination=destination)
     page = olga.open(LIST)
     page.get_by_role("link", name="In progress").click()
     page.get_by_label("Partner").select_option(destination.name)
@@ -150,8 +147,8 @@ def test_all_of_it_works_without_a_script(
 def test_an_export_is_started_and_run_again(
     visit: Callable[..., Visitor], tenant: Tenant, *, has_scripts: bool
 ) -> None:
-    place = stages.a_place(tenant=tenant)
-    olga = visit(a_person(tenant, group="Export operators"), java_script_enabled=has_scripts)
+    destination = DestinationFactory.create(approved=True, tenant=tenant)
+    olga = visit(UserFactory.create(tenants=[tenant], role="Export operators"), java_script_enabled=has_scripts)
     page = olga.open(LIST)
     page.get_by_role("link", name="New export").click()
     page.get_by_role("button", name="Add condition").click()
@@ -175,7 +172,7 @@ def test_an_export_is_started_and_run_again(
     cancel(job)
     olga.open(page_of(job)).get_by_role("link", name="Run again").click()
 
-    assert page.get_by_label("Partner").input_value() == str(place.destination.id)
+    assert page.get_by_label("Partner").input_value() == str(destination.id)
     assert page.get_by_label("Value").input_value() == "Berlin"
 
 
@@ -183,7 +180,7 @@ def test_an_export_is_started_and_run_again(
 def test_a_schedule_is_set_and_shows_its_next_runs(
     visit: Callable[..., Visitor], destination: Destination, tenant: Tenant, *, has_scripts: bool
 ) -> None:
-    ann = visit(a_person(tenant, group="Export administrators"), java_script_enabled=has_scripts)
+    ann = visit(UserFactory.create(tenants=[tenant], role="Export administrators"), java_script_enabled=has_scripts)
     page = ann.open(LIST)
     page.get_by_role("link", name="Schedules").click()
     page.get_by_role("link", name="Add a schedule").click()
@@ -215,16 +212,25 @@ def click(person: Visitor, job: ExportJob) -> str:
     ],
 )
 def test_the_answer_of_a_cancel_follows_a_real_worker_to_the_end(  # noqa: PLR0917 - the case is a row
-    visit: Callable[..., Visitor], world: World, waking: Waking, point: str, answer: str, end: str, status: Status
+    visit: Callable[..., Visitor],
+    recipient: Recipient,
+    local_worker: LocalWorker,
+    point: str,
+    answer: str,
+    end: str,
+    status: Status,
 ) -> None:
-    olga, job = visit(a_person(world.tenant, group="Export operators", username="olga")), world.queued()
-    with standing_at(point) as standing:
-        worker = waking.start(job)
+    olga, job = (
+        visit(UserFactory.create(tenants=[recipient.tenant], role="Export operators", username="olga")),
+        ExportFactory.create(destination=recipient.destination),
+    )
+    with paused_at(point) as standing:
+        worker = local_worker.start(job)
         standing.wait()
         assert answer in click(olga, job)
-        standing.let_go()
+        standing.resume()
         worker.result()
 
     olga.page.locator("#state", has_text=end).wait_for()
     assert ExportJob.objects.get(id=job.id).status == status
-    assert bool(world.arrived()) is (status == Status.COMPLETED)
+    assert bool(recipient.list_files()) is (status == Status.COMPLETED)

@@ -8,19 +8,22 @@ import pytest
 from exports.actions import bulk_action
 from exports.models import Destination, ExportJob, Subscription, Tenant
 from exports.states import Status
-from tests.support import decisions, stages
 from tests.support.browser.window import Visitor
-from tests.support.people import a_person
+from tests.support.constants import ALIASES
+from tests.support.factories import DestinationFactory, ExportFactory, UserFactory
 from tests.support.routing import run_as
 
-pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
 @pytest.mark.parametrize("has_scripts", [True, False])
 def test_somebody_subscribes_to_mails_and_ends_them_with_the_link_in_each(
     visit: Callable[..., Visitor], tenant: Tenant, destination: Destination, *, has_scripts: bool
 ) -> None:
-    vera = visit(a_person(tenant, group="Export viewers", email="vera@example.org"), java_script_enabled=has_scripts)
+    vera = visit(
+        UserFactory.create(tenants=[tenant], role="Export viewers", email="vera@example.org"),
+        java_script_enabled=has_scripts,
+    )
     page = vera.open("/admin/exports/subscription/")
     page.get_by_role("link", name="Add a notification").click()
     page.get_by_label("Tenant").select_option(str(tenant.id))
@@ -44,9 +47,9 @@ def test_somebody_subscribes_to_mails_and_ends_them_with_the_link_in_each(
 def test_unknown_outcomes_are_settled_with_the_partners_list(
     visit: Callable[..., Visitor], tenant: Tenant, tmp_path: Path, *, has_scripts: bool
 ) -> None:
-    place = stages.a_place(tenant=tenant)
-    jobs = [decisions.unknown(place) for _ in range(3)]
-    rita = visit(a_person(tenant, group="Reconciliation staff"), java_script_enabled=has_scripts)
+    destination = DestinationFactory.create(approved=True, tenant=tenant)
+    jobs = [ExportFactory.create(destination=destination, unknown=True) for _ in range(3)]
+    rita = visit(UserFactory.create(tenants=[tenant], role="Reconciliation staff"), java_script_enabled=has_scripts)
     page = rita.open("/admin/exports/exportjob/?status=OutcomeUnknown")
     page.get_by_label(f"Select {jobs[0].id}").check()
     page.get_by_role("button", name="Reconcile").last.click()

@@ -17,14 +17,13 @@ from exports.models import Destination, ExportJob, Tenant
 from exports.worker.process import WorkerProcess
 from exports.worker.runner import run_wake_up
 from reconciliation.polling import visit_destination
-from tests.support import stages
 from tests.support.browser.contract_editor import set_up_partner
 from tests.support.browser.window import Visitor
-from tests.support.factories import ContactFactory, ContactFieldFactory
-from tests.support.people import a_person
+from tests.support.constants import ALIASES
+from tests.support.factories import ContactFactory, ContactFieldFactory, UserFactory
 from tests.support.routing import run_as
 
-pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 PARTNERS = "/admin/exports/destination/"
 ADMINISTRATORS = "Export administrators"
@@ -54,7 +53,7 @@ def test_two_people_come_from_an_empty_console_to_the_first_delivered_export(
     ContactFieldFactory.create(tenant=tenant, key="consent", label="Postal consent", type="boolean")
     for name, country, consent in (("Müller", "Germany", "yes"), ("Weiß", "DE", "no"), ("Roux", "FR", "yes")):
         ContactFactory.create(tenant=tenant, family_name=name, postal_code="01067", country=country, consent=consent)
-    ann = visit(a_person(tenant, group=ADMINISTRATORS, username="ann"))
+    ann = visit(UserFactory.create(tenants=[tenant], role=ADMINISTRATORS, username="ann"))
     page = ann.open(PARTNERS)
     page.set_viewport_size({"width": 1280, "height": 800})
 
@@ -84,7 +83,7 @@ def test_two_people_come_from_an_empty_console_to_the_first_delivered_export(
     page.get_by_text("Ask a second person to approve this version.").wait_for()
     ann.inspect("partner-tested")
 
-    person = a_person(tenant, group=ADMINISTRATORS, username="bob")
+    person = UserFactory.create(tenants=[tenant], role=ADMINISTRATORS, username="bob")
     person.groups.add(Group.objects.get(name="Export operators"))
     bob = visit(person)
     page = bob.open(f"{PARTNERS}{destination.id}/change/")

@@ -5,25 +5,23 @@ from collections.abc import Callable
 import pytest
 
 from exports.models import Destination, ExportedContacts, ExportJob, Tenant
-from tests.support import stages
-from tests.support.attempts import delivered
 from tests.support.browser.window import Visitor
-from tests.support.factories import ContactFactory
-from tests.support.people import a_person
+from tests.support.constants import ALIASES
+from tests.support.factories import ContactFactory, ExportFactory, UserFactory
 from tests.support.privacy import process_requests
 
-pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
 def test_objection_is_recorded_and_lifted(
     visit: Callable[..., Visitor], destination: Destination, tenant: Tenant
 ) -> None:
     contact = ContactFactory.create(tenant=tenant, external_id="C-1", email="zoe@example.org")
-    delivered(destination)
+    ExportFactory.create(destination=destination, completed=True)
     part, place = divmod(contact.id, 1 << 16)
     members = (1 << place).to_bytes(1 << 13, "little")
     ExportedContacts.objects.create(part=part, attempt_id=ExportJob.objects.get().attempt_id, members=members)
-    officer = visit(a_person(tenant, is_superuser=True))
+    officer = visit(UserFactory.create(tenants=[tenant], is_superuser=True))
 
     page = officer.open("/admin/privacy-requests/search/")
     page.get_by_label("Email address").fill("zoe@example.org")

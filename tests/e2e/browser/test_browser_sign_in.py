@@ -11,13 +11,13 @@ from django.core.cache import cache
 
 from exports.models import Destination, Tenant
 from exports.states import Status
-from tests.support import stages
-from tests.support.attempts import delivered, unknown
 from tests.support.browser.window import Visitor
-from tests.support.people import PASSWORD, a_person
+from tests.support.constants import ALIASES, PASSWORD
+from tests.support.factories import ExportFactory, UserFactory
+from tests.support.queries import reload
 from tests.support.totp import enable_totp, generate_totp_code
 
-pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 LIST = "/admin/exports/exportjob/"
 
@@ -29,7 +29,7 @@ def _second_factor_required(settings: Any) -> None:
 
 @pytest.fixture
 def rita(tenant: Tenant) -> User:
-    return a_person(tenant, group="Reconciliation staff", username="rita", email="rita@example.com")
+    return UserFactory.create(tenants=[tenant], role="Reconciliation staff", username="rita", email="rita@example.com")
 
 
 @pytest.fixture
@@ -144,7 +144,16 @@ def fill_in(person: Visitor, path: str, verb: str) -> None:
     page.get_by_label("Reason").fill("The partner never had it.")
 
 
-VERBS = {"reconcile": (unknown, "Reconcile"), "correct": (delivered, "Correct the record")}
+VERBS = {
+    "reconcile": (
+        lambda destination: ExportFactory.create(destination=destination, publish_timed_out=True),
+        "Reconcile",
+    ),
+    "correct": (
+        lambda destination: ExportFactory.create(destination=destination, completed=True),
+        "Correct the record",
+    ),
+}
 
 
 @pytest.mark.parametrize("verb", VERBS)
@@ -152,7 +161,7 @@ def test_reconciling_and_correcting_ask_who_it_is_and_lose_nothing_that_was_type
     somebody: Visitor, rita: User, destination: Destination, settings: Any, verb: str
 ) -> None:
     end, button = VERBS[verb]
-    key, job = enable_totp(rita), end(destination).job
+    key, job = enable_totp(rita), end(destination)
     somebody.give_password("rita")
     give_code(somebody, generate_totp_code(key))
     somebody.page.wait_for_url(f"**{LIST}")
@@ -166,7 +175,7 @@ def test_reconciling_and_correcting_ask_who_it_is_and_lose_nothing_that_was_type
     give_code(somebody, generate_totp_code(key), "Confirm")
 
     somebody.page.wait_for_url("**/change/")
-    assert stages.now(job.id).status == Status.FAILED
+    assert reload(job).status == Status.FAILED
 
 
 def test_people_see_where_they_are_signed_in_and_end_it(visit: Callable[..., Visitor], rita: User) -> None:

@@ -8,11 +8,10 @@ from django.urls import reverse
 from playwright.sync_api import Page
 
 from exports.actions.team import make_setup_token
-from tests.support import stages
 from tests.support.browser.window import Visitor
-from tests.support.people import PASSWORD
+from tests.support.constants import ALIASES, PASSWORD
 
-pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
 def create_account(page: Page) -> None:

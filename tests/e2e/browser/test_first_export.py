@@ -11,8 +11,8 @@ from playwright.sync_api import Browser, Page
 
 from config.dev.directory import StackDirectory, find_free_port
 from tests.support.browser.contract_editor import set_up_partner
+from tests.support.constants import PASSWORD
 from tests.support.installation import TIMEOUT_SECONDS, manage, run_service
-from tests.support.people import PASSWORD
 from tests.support.processes import Process
 from tests.support.servers.stack_process import find_processes
 from tests.support.sftp.partner import TestPartner

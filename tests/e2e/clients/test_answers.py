@@ -22,11 +22,10 @@ from tests.support.browser.live_server import address
 from tests.support.clients.checker import CHANGED, READ, REFUSED, Answer, Row, Seen, Snapshot, find_contradictions
 from tests.support.clients.http import Line, Wish, ask, ask_api
 from tests.support.clients.workload import take_snapshot
-from tests.support.people import a_caller
-from tests.support.plugins.web import web_process
-from tests.support.world import a_world, now_of
+from tests.support.factories import CallerFactory, RecipientFactory
+from tests.support.queries import get_export
 
-__all__ = ["address", "web_process"]
+__all__ = ["address"]
 
 
 def answer_before_the_commit(patch: pytest.MonkeyPatch, _: Path) -> None:
@@ -50,7 +49,7 @@ def publish_what_is_cancelled(patch: pytest.MonkeyPatch, inbox: Path) -> None:
     """Let the partner have the file of an export that somebody cancels at that moment."""
 
     def publish(click: action.Click) -> Any:
-        (inbox / f"contacts-{now_of(click.job_id).delivery_key}.csv").touch()
+        (inbox / f"contacts-{get_export(click.job_id).delivery_key}.csv").touch()
         return action.request_cancellation(click)
 
     patch.setattr(exports, "request_cancellation", publish)
@@ -74,9 +73,11 @@ def test_a_deliberate_fault_is_found(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     commit_a_fault(monkeypatch, partner.directory)
-    world = a_world(partner)
-    place, job, answers = str(world.destination.id), str(uuid.uuid4()), list[Answer]()
-    headers = a_caller(world.tenant, verbs=list(ClientVerb)).headers | {"Content-Type": "application/json"}
+    recipient = RecipientFactory.create(account=partner)
+    place, job, answers = str(recipient.destination.id), str(uuid.uuid4()), list[Answer]()
+    headers = CallerFactory.create(tenants=[recipient.tenant], verbs=list(ClientVerb)).headers | {
+        "Content-Type": "application/json"
+    }
     client = partial(ask_api, Line(urlsplit(address).port or 0, headers))
     read = Wish("read", job)
     for wish in (Wish("create", job, job, place), read, Wish("cancel", job, str(uuid.uuid4())), read):

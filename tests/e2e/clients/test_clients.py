@@ -19,14 +19,18 @@ from tests.support.clients.checker import NO_ANSWER, find_contradictions
 from tests.support.clients.deployment import deployed
 from tests.support.clients.http import Client, Line, ask_api, ask_console
 from tests.support.clients.workload import carry_out, make_plan, take_snapshot
+from tests.support.factories import (
+    CallerFactory,
+    ContractFactory,
+    DestinationFactory,
+    Recipient,
+    RecipientFactory,
+    UserFactory,
+)
 from tests.support.machines.client import at_rest
-from tests.support.people import a_caller, a_destination, a_person
-from tests.support.plugins.fixtures import _no_session_outlives_its_test, empty_broker
 from tests.support.routing import RoleClient
-from tests.support.waiting import until
-from tests.support.world import World, a_world, agree
+from tests.support.waiting import wait_until
 
-__all__ = ["_no_session_outlives_its_test", "empty_broker"]
 pytestmark = [
     pytest.mark.processes,
     pytest.mark.usefixtures("empty_broker"),
@@ -39,11 +43,11 @@ COUNT = int(os.environ.get("EXPORT_TEST_EXPORTS", "100000"))
 """Of the long run; EXPORT_TEST_SEED repeats one that failed."""
 
 
-def make_clients(world: World, port: int) -> tuple[Client, Client]:
+def make_clients(recipient: Recipient, port: int) -> tuple[Client, Client]:
     """Return a client system and a person, who may do everything in this tenant."""
-    person = a_person(world.tenant, group="Export replacement approvers")
+    person = UserFactory.create(tenants=[recipient.tenant], role="Export replacement approvers")
     person.groups.add(Group.objects.get(name="Export operators"))
-    caller = a_caller(world.tenant, verbs=list(ClientVerb), person=person)
+    caller = CallerFactory.create(tenants=[recipient.tenant], verbs=list(ClientVerb), approver=person)
     browser, token = RoleClient(), "t" * 32
     browser.force_login(person)
     cookies = f"csrftoken={token}; sessionid={browser.cookies['sessionid'].value}"
@@ -59,17 +63,27 @@ def test_no_answer_contradicts_another_the_database_or_the_partner(
     print(f"EXPORT_TEST_SEED={seed} EXPORT_TEST_EXPORTS={count}")  # noqa: T201 - so that a failure can be repeated
     with deployed(stack, tmp_path, seed) as running:
         port = running.lines["partner"].port
-        world, account = (
-            a_world(partner, port=port, console_cancellation_seconds=0),
+        recipient, account = (
+            RecipientFactory.create(account=partner, terms={"port": port, "console_cancellation_seconds": 0}),
             stack.partner.add_account(f"{partner.username}-2"),
         )
-        another, broken = a_destination(world.tenant), a_destination(world.tenant)
-        agree(another, account, port=port, console_cancellation_seconds=0)
-        agree(broken, partner, columns=("no such",), console_cancellation_seconds=0)
-        inboxes = {str(world.destination.id): partner.directory, str(another.id): account.directory}
-        clients = make_clients(world, running.lines["web"].port)
+        another, broken = (
+            DestinationFactory.create(tenant=recipient.tenant),
+            DestinationFactory.create(tenant=recipient.tenant),
+        )
+        ContractFactory.create(
+            destination=another, account=account, active=True, terms={"port": port, "console_cancellation_seconds": 0}
+        )
+        ContractFactory.create(
+            destination=broken,
+            account=partner,
+            active=True,
+            terms={"columns": ("no such",), "console_cancellation_seconds": 0},
+        )
+        inboxes = {str(recipient.destination.id): partner.directory, str(another.id): account.directory}
+        clients = make_clients(recipient, running.lines["web"].port)
         answers = carry_out(make_plan(seed, count, [*inboxes, str(broken.id)]), clients, running)
-        until(lambda: running.go_on() and at_rest(), 60 + count / 5)
+        wait_until(lambda: running.go_on() and at_rest(), 60 + count / 5)
         snapshot = take_snapshot(inboxes)
 
     print(Counter(f"{answer.verb}: {answer.said}" for answer in answers))  # noqa: T201 - what was met

@@ -18,16 +18,15 @@ from config.dev.stack import make_environment
 from exports.models import ExportJob
 from exports.states import Role, Status
 from tests.support.docs.pages import blocks
-from tests.support.plugins.fixtures import _no_session_outlives_its_test, empty_broker, pytest_configure, spool, world
-from tests.support.processes import a_dispatcher, a_worker, worker_environment
+from tests.support.factories import ExportFactory, Recipient
+from tests.support.processes import running_dispatcher, running_worker, worker_environment
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
     from config.dev.stack import Stack
-    from tests.support.world import World
 
-__all__ = ["_no_session_outlives_its_test", "empty_broker", "pytest_configure", "spool", "world"]
+
 pytestmark = [
     pytest.mark.processes,
     pytest.mark.usefixtures("empty_broker"),
@@ -66,16 +65,19 @@ def run_block(words: str, environment: Mapping[str, str], directory: Path) -> st
 
 
 def test_a_backup_taken_while_exports_run_is_whole_elsewhere_and_tells_what_came_after_it(
-    stack: Stack, spool: Path, world: World, second: dict[str, str], tmp_path: Path
+    stack: Stack, spool: Path, recipient: Recipient, second: dict[str, str], tmp_path: Path
 ) -> None:
     own = worker_environment(stack.broker.url(), spool)
     database = connection.settings_dict["NAME"]
     first = stack.postgres.url(Role.OWNER, database)
     completed = ExportJob.objects.filter(status=Status.COMPLETED)
     for _ in range(EXPORTS):
-        world.queued()
+        ExportFactory.create(destination=recipient.destination)
     dispatching = worker_environment(stack.broker.url(), spool, "dispatcher")
-    with a_dispatcher(dispatching, tmp_path / "sent.log"), a_worker(own, tmp_path / "worker.log", slots=1) as worker:
+    with (
+        running_dispatcher(dispatching, tmp_path / "sent.log"),
+        running_worker(own, tmp_path / "worker.log", slots=1) as worker,
+    ):
         worker.until(completed.exists)
         before = {str(job.id) for job in completed.all()}
         run_block(
@@ -83,7 +85,7 @@ def test_a_backup_taken_while_exports_run_is_whole_elsewhere_and_tells_what_came
             make_environment("config.settings.local", lambda role: stack.postgres.url(role, database)),
             tmp_path,
         )
-        after = {str(world.queued().id) for _ in range(2)}
+        after = {str(ExportFactory.create(destination=recipient.destination).id) for _ in range(2)}
         worker.until(lambda: completed.count() == EXPORTS + len(after))
 
     run_block("pg_restore", second, tmp_path)

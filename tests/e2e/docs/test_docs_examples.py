@@ -21,21 +21,19 @@ from exports.states import Status
 from reconciliation.polling import visit_destination
 from tests.support.contracts import ANN, BOB, confirm
 from tests.support.docs.pages import block_with
-from tests.support.people import an_export, ask_policy
-from tests.support.plugins.fixtures import spool, waking, world
+from tests.support.factories import ExportFactory, Recipient
 from tests.support.processes import worker_environment
+from tests.support.queries import evaluate_policy, reload
 from tests.support.routing import run_as
-from tests.support.world import now
+from tests.support.worker import LocalWorker
 
 if TYPE_CHECKING:
     from pathlib import Path
 
     from config.dev.partner import PartnerAccount
     from config.dev.stack import Stack
-    from tests.support.worker import Waking
-    from tests.support.world import World
 
-__all__ = ["spool", "waking", "world"]
+
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "worker", "api", "acknowledger"])
 
 OLD_AGENCY = "00000000-0000-0000-0000-0000000000a9"
@@ -54,40 +52,42 @@ def _use(module: ModuleType, words: str, settings: Any, **which: Any) -> None:
     settings.EXPORTS = replace(get_settings(), **which)
 
 
-def test_a_policy_of_the_guide_allows_holds_and_refuses(acme: ModuleType, world: World, settings: Any) -> None:
+def test_a_policy_of_the_guide_allows_holds_and_refuses(acme: ModuleType, recipient: Recipient, settings: Any) -> None:
     _use(acme, "class OfficeHours", settings, policy="acme.OfficeHours")
-    refused = an_export(Destination.objects.create(id=OLD_AGENCY, tenant=world.tenant, name="old"))
+    refused = ExportFactory.create(
+        destination=Destination.objects.create(id=OLD_AGENCY, tenant=recipient.tenant, name="old")
+    )
     hours: Any = acme.OfficeHours
 
     hours.now = staticmethod(lambda: datetime(2030, 1, 4, 12, tzinfo=UTC))
-    assert isinstance(ask_policy(world.queued()), Allow)
-    assert ask_policy(refused) == Refused(("We no longer work with this agency.",))
+    assert isinstance(evaluate_policy(ExportFactory.create(destination=recipient.destination)), Allow)
+    assert evaluate_policy(refused) == Refused(("We no longer work with this agency.",))
     hours.now = staticmethod(lambda: datetime(2030, 1, 6, 12, tzinfo=UTC))
-    assert ask_policy(world.queued()) == PolicyHold(
+    assert evaluate_policy(ExportFactory.create(destination=recipient.destination)) == PolicyHold(
         "Nothing goes out on a Sunday.", until=datetime(2030, 1, 7, tzinfo=UTC)
     )
 
 
 @pytest.mark.processes
 def test_a_destination_proposed_as_the_guide_does_receives_an_export_once_another_person_confirms_it(
-    stack: Stack, spool: Path, world: World, waking: Waking, partner: PartnerAccount
+    stack: Stack, spool: Path, recipient: Recipient, local_worker: LocalWorker, partner: PartnerAccount
 ) -> None:
-    terms = {name: value for name, value in world.contract.terms.items() if name != "credential_id"}
+    terms = {name: value for name, value in recipient.contract.terms.items() if name != "credential_id"}
     printed = in_the_shell(
         worker_environment(stack.broker.url(), spool, "api"),
         f"""{block_with("integrating.md", "def propose")}
-tenant, secret = Tenant.objects.get(id="{world.tenant.id}"), Secret(password={partner.password!r})
+tenant, secret = Tenant.objects.get(id="{recipient.tenant.id}"), Secret(password={partner.password!r})
 print(propose(tenant, "agency", secret, "{ANN}", **{terms!r}).id)""",
     )
     proposed = DestinationContract.objects.get(id=printed)
-    job = an_export(proposed.destination)
+    job = ExportFactory.create(destination=proposed.destination)
 
     run_as("acknowledger", visit_destination, proposed.destination_id)
     assert confirm(proposed, ANN) is ContractAnswer.SAME_PERSON
     assert confirm(proposed, BOB) is ContractAnswer.RECORDED
-    waking.run(job)
+    local_worker.run(job)
 
-    assert now(job).status == Status.COMPLETED
+    assert reload(job).status == Status.COMPLETED
 
 
 def in_the_shell(environment: dict[str, str], code: str) -> str:

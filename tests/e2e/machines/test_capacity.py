@@ -13,11 +13,11 @@ import pytest
 from django.db.models import Max, Min
 
 from exports.models import ExportAttemptEvent
+from tests.support.factories import ExportFactory, RecipientFactory
 from tests.support.machines.client import at_rest
 from tests.support.machines.deployment import deployed
 from tests.support.machines.network import three_machines
-from tests.support.waiting import until
-from tests.support.world import a_world
+from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
     from config.dev.partner import PartnerAccount
@@ -71,7 +71,9 @@ def test_machines_share_the_work(
 ) -> None:
     ports = (stack.postgres.port, stack.broker.port, partner.port)
     with three_machines(ports, tmp_path, [{}] * 3) as network:
-        world = a_world(partner, contacts=100, host=network.servers, max_running=50)
+        recipient = RecipientFactory.create(
+            account=partner, contacts=100, terms={"host": network.servers, "max_running": 50}
+        )
         some = replace(network, machines=network.machines[:count])
         # Far above the contract's default: what is over the limit is taken, put back and woken again.
         with deployed(some, stack.broker.url(), tmp_path) as running:
@@ -79,11 +81,11 @@ def test_machines_share_the_work(
             for process in dispatchers:  # until all exports are there: making them takes longer than delivering them
                 process.send(signal.SIGSTOP)
             for _ in range(EXPORTS):
-                world.queued()
+                ExportFactory.create(destination=recipient.destination)
             before = measure_processor_time()
             for process in dispatchers:
                 process.send(signal.SIGCONT)
-            until(lambda: running.still_runs() and at_rest(), 240)
+            wait_until(lambda: running.still_runs() and at_rest(), 240)
             spent = measure_processor_time() - before
 
     times = ExportAttemptEvent.objects.aggregate(first=Min("recorded_at"), last=Max("recorded_at"))
@@ -91,4 +93,4 @@ def test_machines_share_the_work(
     each = {part: f"{spent_ms / EXPORTS:.1f} ms" for part, spent_ms in spent.most_common()}
     with capsys.disabled():
         print(f"\n{count} worker machines: {rate:.0f} exports a second; processor time for each: {each}")  # noqa: T201
-    assert len(world.arrived()) == EXPORTS
+    assert len(recipient.list_files()) == EXPORTS

@@ -9,14 +9,13 @@ import pytest
 
 from config.dev.partner import PartnerAccount
 from config.dev.stack import Stack
+from tests.support.factories import CallerFactory, Recipient, RecipientFactory
 from tests.support.machines.client import ask_for, at_rest, claimed_by, nothing_lost_or_doubled
 from tests.support.machines.deployment import ROOM, deployed
 from tests.support.machines.network import Network, clocks_apart, one_machine, require_root, three_machines
 from tests.support.machines.watcher import watching
-from tests.support.people import a_caller
 from tests.support.plugins.fixtures import Count
-from tests.support.waiting import until
-from tests.support.world import World, a_world
+from tests.support.waiting import wait_until
 
 pytestmark = [
     pytest.mark.processes,
@@ -32,8 +31,8 @@ SLOTS = 4
 """Of one worker: no more of its deliveries can be under way when it is cut off."""
 
 
-def a_partners_world(partner: PartnerAccount, network: Network) -> World:
-    return a_world(partner, contacts=200, host=network.servers)
+def a_partners_world(partner: PartnerAccount, network: Network) -> Recipient:
+    return RecipientFactory.create(account=partner, contacts=200, terms={"host": network.servers})
 
 
 @pytest.mark.parametrize("size", [pytest.param(SMALL, marks=COVERED), LARGE])
@@ -42,13 +41,13 @@ def test_three_workers_two_beats_two_dispatchers_and_two_web_processes_lose_and_
 ) -> None:
     count, seconds = size
     network = one_machine()
-    world = a_partners_world(partner, network)
+    recipient = a_partners_world(partner, network)
     with watching(partner.directory) as seen, deployed(network, stack.broker.url(), tmp_path) as running:
-        asked = ask_for(count, world, a_caller(world.tenant), running.web)
-        until(lambda: running.still_runs() and at_rest(), seconds)
+        asked = ask_for(count, recipient, CallerFactory.create(tenants=[recipient.tenant]), running.web)
+        wait_until(lambda: running.still_runs() and at_rest(), seconds)
         shares = [len(claimed_by(process.pid)) for process in running.workers]
 
-    assert nothing_lost_or_doubled(asked, world, interrupted_at_most=0) == 0
+    assert nothing_lost_or_doubled(asked, recipient, interrupted_at_most=0) == 0
     assert sum(shares) == count
     assert all(shares), shares
     assert {seen.appearances(name) for name, _ in seen.events if name.startswith("contacts-")} == {1}
@@ -62,21 +61,23 @@ def test_on_three_machines_with_clocks_ten_minutes_apart_one_is_cut_off_for_two_
     exports, seconds = size
     ports = (stack.postgres.port, stack.broker.port, partner.port)
     with three_machines(ports, tmp_path, clocks_apart(minutes=10)) as network, watching(partner.directory) as seen:
-        world = a_partners_world(partner, network)
-        caller = a_caller(world.tenant)
+        recipient = a_partners_world(partner, network)
+        caller = CallerFactory.create(tenants=[recipient.tenant])
         with deployed(network, stack.broker.url(), tmp_path) as running:
             worker, machine = running.workers[-1], network.machines[-1]
-            asked = ask_for(exports // 2, world, caller, running.web)
-            until(lambda: running.still_runs() and bool(claimed_by(worker.pid)), seconds)
+            asked = ask_for(exports // 2, recipient, caller, running.web)
+            wait_until(lambda: running.still_runs() and bool(claimed_by(worker.pid)), seconds)
             with machine.cut_off():
-                asked |= ask_for(exports - exports // 2, world, caller, running.web)
+                asked |= ask_for(exports - exports // 2, recipient, caller, running.web)
                 time.sleep(TWO_LEASES_SECONDS)  # itself what is tested
                 worker.wait_for("periodic_job_failed")
-            until(lambda: running.still_runs() and at_rest(), seconds)
+            wait_until(lambda: running.still_runs() and at_rest(), seconds)
             before = claimed_by(worker.pid)
-            until(lambda: works_again(ask_for(1, world, caller, running.web), asked, worker.pid, before), seconds)
-            until(lambda: running.still_runs() and at_rest(), seconds)
-        unknown = nothing_lost_or_doubled(asked, world, interrupted_at_most=SLOTS)
+            wait_until(
+                lambda: works_again(ask_for(1, recipient, caller, running.web), asked, worker.pid, before), seconds
+            )
+            wait_until(lambda: running.still_runs() and at_rest(), seconds)
+        unknown = nothing_lost_or_doubled(asked, recipient, interrupted_at_most=SLOTS)
 
     assert {seen.appearances(name) for name, _ in seen.events if name.startswith("contacts-")} == {1}
     for _ in range(unknown):

@@ -9,20 +9,17 @@ from django.contrib.auth.models import User
 from config.dev.demo.receivers import MailServer
 from config.service_urls import mail_options
 from exports.models import Tenant
-from tests.support.people import a_person
-from tests.support.plugins.web import browser, destination, tenant, web_process
-
-__all__ = ["browser", "destination", "tenant", "web_process"]
+from tests.support.factories import UserFactory
 
 
 @pytest.fixture
 def owner(tenant: Tenant) -> User:
-    return a_person(tenant, is_superuser=True, username="owen", email="owen@example.com")
+    return UserFactory.create(tenants=[tenant], is_superuser=True, username="owen", email="owen@example.com")
 
 
 @pytest.fixture
 def administrator(tenant: Tenant) -> User:
-    return a_person(tenant, group="Export administrators", username="ada", email="ada@example.com")
+    return UserFactory.create(tenants=[tenant], role="Export administrators", username="ada", email="ada@example.com")
 
 
 @pytest.fixture

@@ -11,7 +11,7 @@ from django.contrib.auth.models import User
 from config.dev.demo.receivers import MailServer
 from exports.models import AuditEntry
 from tests.support.console.pages import fill, signed_in, text_of
-from tests.support.people import PASSWORD
+from tests.support.constants import PASSWORD
 from tests.support.routing import RoleClient
 from tests.support.totp import enable_totp
 

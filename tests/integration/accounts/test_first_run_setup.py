@@ -17,7 +17,7 @@ from config.logs import logging_config
 from exports.access import GROUPS
 from exports.actions import team
 from exports.models import AuditEntry, Tenant
-from tests.support.people import PASSWORD
+from tests.support.constants import PASSWORD
 from tests.support.routing import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])

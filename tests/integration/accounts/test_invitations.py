@@ -10,7 +10,8 @@ from django.utils import timezone
 from config.dev.demo.receivers import MailServer
 from exports.models import AuditEntry, Invitation, Tenant
 from tests.support.console.pages import one_of, signed_in, text_of
-from tests.support.people import PASSWORD, a_tenant
+from tests.support.constants import PASSWORD
+from tests.support.factories import TenantFactory
 from tests.support.routing import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
@@ -56,7 +57,7 @@ def test_link_can_be_copied_when_mail_fails(administrator: User, tenant: Tenant,
 
 def test_inviter_cannot_grant_more_than_they_have(administrator: User, tenant: Tenant) -> None:
     assert invite(administrator, tenant, "Export replacement approvers").status_code == 400
-    assert invite(administrator, a_tenant()).status_code == 400
+    assert invite(administrator, TenantFactory.create()).status_code == 400
     assert not Invitation.objects.exists()
 
     invite(administrator, tenant, is_owner="on")
@@ -94,7 +95,7 @@ def test_link_stops_working(administrator: User, tenant: Tenant, cause: str) -> 
 
 def test_only_the_inviter_sees_the_link(owner: User, administrator: User, tenant: Tenant) -> None:
     path = invite(owner, tenant, is_owner="on").wsgi_request.path
-    outsider = one_of("Export administrators", a_tenant())
+    outsider = one_of("Export administrators", TenantFactory.create())
 
     page = signed_in(administrator).get(path)
 

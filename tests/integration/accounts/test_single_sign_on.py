@@ -10,7 +10,7 @@ from allauth.socialaccount.models import SocialAccount
 from django.contrib.auth.models import User
 
 from tests.support.console.pages import fill, signed_in, text_of
-from tests.support.people import PASSWORD
+from tests.support.constants import PASSWORD
 from tests.support.routing import RoleClient
 
 pytestmark = [

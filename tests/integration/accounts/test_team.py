@@ -10,7 +10,7 @@ from exports.access import GROUPS
 from exports.actions.team import Access, change_access
 from exports.models import AuditEntry, Destination, Tenant
 from tests.support.console.pages import fill, one_of, signed_in, text_of
-from tests.support.people import a_person, a_tenant, an_export
+from tests.support.factories import ExportFactory, TenantFactory, UserFactory
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
 
@@ -23,8 +23,11 @@ def save(user: User, member: User, role: str, *tenants: Tenant, **fields: Any) -
 
 
 def test_changed_access_applies_to_the_next_request(owner: User, tenant: Tenant, destination: Destination) -> None:
-    page, other = f"/admin/exports/exportjob/{an_export(destination).id}/cancel/", a_tenant()
-    vera = a_person(other, group=VIEWERS)
+    page, other = (
+        f"/admin/exports/exportjob/{ExportFactory.create(destination=destination).id}/cancel/",
+        TenantFactory.create(),
+    )
+    vera = UserFactory.create(tenants=[other], role=VIEWERS)
     browser = signed_in(vera)
     assert browser.get(page).status_code == 404
 
@@ -40,26 +43,31 @@ def test_changed_access_applies_to_the_next_request(owner: User, tenant: Tenant,
 
 
 def test_administrator_grants_only_their_own_access(administrator: User, tenant: Tenant) -> None:
-    for member in (administrator, a_person(tenant, group=VIEWERS)):
+    for member in (administrator, UserFactory.create(tenants=[tenant], role=VIEWERS)):
         assert save(administrator, member, OPERATORS, tenant) == 400
-        assert save(administrator, member, VIEWERS, a_tenant()) == 400
+        assert save(administrator, member, VIEWERS, TenantFactory.create()) == 400
         assert save(administrator, member, ADMINISTRATORS, tenant, is_owner="on") == 302
     assert not User.objects.filter(is_superuser=True).exists()
 
 
 def test_administrator_cannot_edit_a_user_with_more_access(administrator: User, owner: User, tenant: Tenant) -> None:
-    privileged = a_person(tenant)
+    privileged = UserFactory.create(tenants=[tenant])
     privileged.user_permissions.add(Permission.objects.get(codename="correct_exportjob"))
 
-    for member in (owner, privileged, a_person(tenant, group=OPERATORS), a_person(tenant, a_tenant(), group=VIEWERS)):
+    for member in (
+        owner,
+        privileged,
+        UserFactory.create(tenants=[tenant], role=OPERATORS),
+        UserFactory.create(tenants=[tenant, TenantFactory.create()], role=VIEWERS),
+    ):
         before = Access.of_user(member)
         assert save(administrator, member, ADMINISTRATORS, tenant) == 403
         assert Access.of_user(member) == before
 
 
 def test_administrator_removes_a_user_only_from_their_tenants(administrator: User, tenant: Tenant) -> None:
-    other = a_tenant()
-    olga = a_person(tenant, other, group=OPERATORS)
+    other = TenantFactory.create()
+    olga = UserFactory.create(tenants=[tenant, other], role=OPERATORS)
 
     assert fill(signed_in(administrator), f"/admin/team/{olga.id}/remove/").status_code == 302
 
@@ -68,7 +76,7 @@ def test_administrator_removes_a_user_only_from_their_tenants(administrator: Use
 
 def test_an_active_owner_always_remains(owner: User, tenant: Tenant) -> None:
     save(owner, owner, VIEWERS, tenant, is_active="", is_owner="")
-    rival = a_person(is_superuser=True)
+    rival = UserFactory.create(is_superuser=True)
     save(owner, rival, VIEWERS, tenant)
 
     with pytest.raises(PermissionDenied):  # the rival's request was authenticated before the demotion
@@ -78,8 +86,8 @@ def test_an_active_owner_always_remains(owner: User, tenant: Tenant) -> None:
 
 
 def test_team_pages_hide_other_tenants(administrator: User, tenant: Tenant) -> None:
-    other, browser = a_tenant(), signed_in(administrator)
-    stranger, shared = a_person(other), a_person(tenant, other)
+    other, browser = TenantFactory.create(), signed_in(administrator)
+    stranger, shared = UserFactory.create(tenants=[other]), UserFactory.create(tenants=[tenant, other])
 
     text = text_of(browser.get("/admin/team/")) + text_of(browser.get(f"/admin/team/{shared.id}/"))
 
@@ -92,7 +100,7 @@ def test_team_pages_hide_other_tenants(administrator: User, tenant: Tenant) -> N
 
 @pytest.mark.parametrize("role", GROUPS)
 def test_pages_require_their_permission(role: str, tenant: Tenant) -> None:
-    browser, member = one_of(role, tenant), f"/admin/team/{a_person(tenant).id}/"
+    browser, member = one_of(role, tenant), f"/admin/team/{UserFactory.create(tenants=[tenant]).id}/"
     tenants = "/admin/exports/tenant/"
     forbidden = [f"{member}email/", f"{member}recover/", f"{tenants}new/", f"{tenants}{tenant.id}/edit/"]
     if role != ADMINISTRATORS:

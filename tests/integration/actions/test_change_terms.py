@@ -23,26 +23,17 @@ from exports.actions.change_terms import (
     change_terms,
 )
 from exports.managers import ExportJobManager
-from exports.models import ExportJob, OutboxMessage, TermsChange
+from exports.models import Destination, ExportJob, OutboxMessage, TermsChange
 from exports.sql import STATEMENTS
 from exports.states import Claim, Status
+from tests.support import valid_histories
 from tests.support.cancellation import a_click, submit
+from tests.support.constants import ALIASES
 from tests.support.database.sessions import Background, run, session, wait_until_blocked_by
-from tests.support.people import replacement_of
+from tests.support.factories import DestinationFactory, ExportFactory
+from tests.support.queries import get_event_kinds, get_wake_up_ids, reload
 from tests.support.routing import run_as
-from tests.support.stages import (
-    ALIASES,
-    Place,
-    a_claim,
-    a_place,
-    delivering,
-    events_of,
-    finish,
-    now,
-    queued,
-    running,
-    wake_ups_of,
-)
+from tests.support.transitions import claim_arguments, finish
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
@@ -58,21 +49,21 @@ def _disarmed() -> Iterator[None]:
 
 
 @pytest.fixture
-def place() -> Place:
-    return a_place()
+def destination() -> Destination:
+    return DestinationFactory.create(approved=True)
 
 
 @pytest.fixture
-def elsewhere(place: Place) -> Place:
+def elsewhere(destination: Destination) -> Destination:
     """Give another destination of the same tenant."""
-    return a_place(tenant=place.tenant)
+    return DestinationFactory.create(approved=True, tenant=destination.tenant)
 
 
-def an_edit(job: ExportJob, to: Place, **values: Any) -> TermsEdit:
+def an_edit(job: ExportJob, to: Destination, **values: Any) -> TermsEdit:
     edit = TermsEdit(
         tenant_id=job.tenant_id,
         job_id=job.id,
-        destination_id=to.destination.id,
+        destination_id=to.id,
         expected_version=job.version,
         changed_by="user:ann",
         reason="wrong partner",
@@ -84,140 +75,154 @@ def submit_edit(edit: TermsEdit) -> TermsAnswer:
     return run_as("api", change_terms, edit)
 
 
-def claim_version(job: ExportJob, place: Place, version: int) -> Claim:
-    return ExportJob.objects.db_manager("worker").claim(**a_claim(job, place, version=version))
+def claim_version(job: ExportJob, destination: Destination, version: int) -> Claim:
+    return ExportJob.objects.db_manager("worker").claim(**claim_arguments(job, destination, version=version))
 
 
-def test_changing_the_destination_raises_the_version(place: Place, elsewhere: Place) -> None:
+def test_changing_the_destination_raises_the_version(destination: Destination, elsewhere: Destination) -> None:
     """Changing the destination increments the version."""
-    job = queued(place)
+    job = ExportFactory.create(destination=destination)
 
     assert submit_edit(an_edit(job, elsewhere)) == Changed(2)
-    assert (now(job.id).version, now(job.id).destination_id) == (2, elsewhere.destination.id)
+    assert (reload(job).version, reload(job).destination_id) == (2, elsewhere.id)
 
 
-def test_a_worker_that_checked_the_old_terms_fails_its_claim_and_builds_nothing(place: Place, elsewhere: Place) -> None:
+def test_a_worker_that_checked_the_old_terms_fails_its_claim_and_builds_nothing(
+    destination: Destination, elsewhere: Destination
+) -> None:
     """A worker that evaluated the old terms does not get the claim."""
-    job = queued(place)
+    job = ExportFactory.create(destination=destination)
     submit_edit(an_edit(job, elsewhere))
 
-    assert claim_version(job, place, version=job.version) is Claim.LOST
-    assert (now(job.id).status, events_of(job)) == (Status.QUEUED, [])
+    assert claim_version(job, destination, version=job.version) is Claim.LOST
+    assert (reload(job).status, get_event_kinds(job)) == (Status.QUEUED, [])
 
 
 def test_the_edits_own_wake_up_brings_the_job_to_a_worker_that_evaluates_the_new_terms(
-    place: Place, elsewhere: Place
+    destination: Destination, elsewhere: Destination
 ) -> None:
     """The outbox row of the edit brings the job back."""
-    job = queued(place)
+    job = ExportFactory.create(destination=destination)
     OutboxMessage.objects.filter(job_id=job.id).update(published_at=job.woken_at)
     submit_edit(an_edit(job, elsewhere))
 
     waiting = OutboxMessage.objects.filter(job_id=job.id, published_at=None)
     assert waiting.count() == 1
-    assert len(set(wake_ups_of(job))) == 2
-    assert claim_version(now(job.id), elsewhere, version=2) is Claim.CLAIMED
+    assert len(set(get_wake_up_ids(job))) == 2
+    assert claim_version(reload(job), elsewhere, version=2) is Claim.CLAIMED
 
 
-def test_who_changed_it_and_why_is_kept_with_both_destinations(place: Place, elsewhere: Place) -> None:
-    job = queued(place)
+def test_who_changed_it_and_why_is_kept_with_both_destinations(
+    destination: Destination, elsewhere: Destination
+) -> None:
+    job = ExportFactory.create(destination=destination)
     submit_edit(an_edit(job, elsewhere))
 
     change = TermsChange.objects.get()
     assert (change.job_id, change.version, change.changed_by, change.reason) == (job.id, 2, "user:ann", "wrong partner")
-    assert (change.from_destination_id, change.to_destination_id) == (place.destination.id, elsewhere.destination.id)
+    assert (change.from_destination_id, change.to_destination_id) == (destination.id, elsewhere.id)
 
 
-def cancelled(place: Place) -> ExportJob:
-    job = queued(place)
+def cancelled(destination: Destination) -> ExportJob:
+    job = ExportFactory.create(destination=destination)
     submit(a_click(job))
-    return now(job.id)
+    return reload(job)
 
 
-def edited(place: Place) -> ExportJob:
-    job = queued(place)
-    submit_edit(an_edit(job, a_place(tenant=place.tenant)))
+def edited(destination: Destination) -> ExportJob:
+    job = ExportFactory.create(destination=destination)
+    submit_edit(an_edit(job, DestinationFactory.create(approved=True, tenant=destination.tenant)))
     return job
 
 
-@pytest.mark.parametrize("how", [running, cancelled, edited])
+@pytest.mark.parametrize("how", [valid_histories.running, cancelled, edited])
 def test_an_export_that_started_ended_or_was_edited_is_not_changed_and_is_shown_as_it_is(
-    place: Place, elsewhere: Place, how: Callable[[Place], ExportJob]
+    destination: Destination, elsewhere: Destination, how: Callable[[Destination], ExportJob]
 ) -> None:
-    job = how(place)
-    before = now(job.id)
+    job = how(destination)
+    before = reload(job)
 
     answer = submit_edit(an_edit(job, elsewhere, expected_version=1))
 
     assert isinstance(answer, NotChanged)
     assert (answer.job.status, answer.job.version) == (before.status, before.version)
-    assert now(job.id).destination_id == before.destination_id
-    assert TermsChange.objects.filter(to_destination_id=elsewhere.destination.id).count() == 0
+    assert reload(job).destination_id == before.destination_id
+    assert TermsChange.objects.filter(to_destination_id=elsewhere.id).count() == 0
 
 
-def disabled(place: Place) -> Place:
-    target = a_place(tenant=place.tenant)
-    target.destination.is_enabled = False
-    target.destination.save()
+def disabled(destination: Destination) -> Destination:
+    target = DestinationFactory.create(approved=True, tenant=destination.tenant)
+    target.is_enabled = False
+    target.save()
     return target
 
 
-def another_tenants(_: Place) -> Place:
-    return a_place()
+def another_tenants(_: Destination) -> Destination:
+    return DestinationFactory.create(approved=True)
 
 
 @pytest.mark.parametrize("target", [disabled, another_tenants])
 def test_it_goes_only_to_an_enabled_destination_of_its_own_tenant(
-    place: Place, target: Callable[[Place], Place]
+    destination: Destination, target: Callable[[Destination], Destination]
 ) -> None:
-    job = queued(place)
+    job = ExportFactory.create(destination=destination)
 
-    assert isinstance(submit_edit(an_edit(job, target(place))), NotChanged)
-    assert (now(job.id).destination_id, len(wake_ups_of(job))) == (place.destination.id, 1)
+    assert isinstance(submit_edit(an_edit(job, target(destination))), NotChanged)
+    assert (reload(job).destination_id, len(get_wake_up_ids(job))) == (destination.id, 1)
 
 
-def test_a_replacement_is_never_moved_to_another_partner_with_the_old_key(place: Place, elsewhere: Place) -> None:
-    replacement = replacement_of(finish(delivering(place), Status.OUTCOME_UNKNOWN))
+def test_a_replacement_is_never_moved_to_another_partner_with_the_old_key(
+    destination: Destination, elsewhere: Destination
+) -> None:
+    replacement = ExportFactory.create(
+        original=finish(ExportFactory.create(destination=destination, delivering=True), Status.OUTCOME_UNKNOWN)
+    )
 
     assert isinstance(submit_edit(an_edit(replacement, elsewhere)), NotChanged)
-    assert now(replacement.id).destination_id == place.destination.id
+    assert reload(replacement).destination_id == destination.id
 
 
 @pytest.mark.parametrize("whose", ["nobody's", "another tenant's"])
-def test_an_export_outside_the_tenant_does_not_exist(place: Place, elsewhere: Place, whose: str) -> None:
-    job, foreign = queued(place), queued(a_place())
+def test_an_export_outside_the_tenant_does_not_exist(
+    destination: Destination, elsewhere: Destination, whose: str
+) -> None:
+    job, foreign = ExportFactory.create(destination=destination), ExportFactory.create()
     asked_for = uuid.uuid4() if whose == "nobody's" else foreign.id
 
     assert submit_edit(an_edit(job, elsewhere, job_id=asked_for)) == NoSuchExport()
-    assert now(foreign.id).version == 1
+    assert reload(foreign).version == 1
 
 
-def test_an_edit_that_waits_for_a_claim_changes_nothing_once_that_commits(place: Place, elsewhere: Place) -> None:
-    job = queued(place)
+def test_an_edit_that_waits_for_a_claim_changes_nothing_once_that_commits(
+    destination: Destination, elsewhere: Destination
+) -> None:
+    job = ExportFactory.create(destination=destination)
     with session("worker") as worker:
         with worker.transaction():
-            run(worker, "claim", **a_claim(job, place))
+            run(worker, "claim", **claim_arguments(job, destination))
             editing = Background(lambda: submit_edit(an_edit(job, elsewhere)))
             wait_until_blocked_by(worker)
         answer = editing.result()
 
     assert isinstance(answer, NotChanged)
-    assert (now(job.id).status, now(job.id).version) == (Status.RUNNING, 1)
+    assert (reload(job).status, reload(job).version) == (Status.RUNNING, 1)
 
 
-def test_a_claim_that_waits_for_an_edit_finds_a_version_it_did_not_check(place: Place, elsewhere: Place) -> None:
-    job = queued(place)
+def test_a_claim_that_waits_for_an_edit_finds_a_version_it_did_not_check(
+    destination: Destination, elsewhere: Destination
+) -> None:
+    job = ExportFactory.create(destination=destination)
     with session("api") as api:
         with api.transaction():
             _edit_in(api, job, elsewhere)
-            claiming = Background(lambda: claim_version(job, place, version=1))
+            claiming = Background(lambda: claim_version(job, destination, version=1))
             wait_until_blocked_by(api)
         assert claiming.result() is Claim.LOST
 
-    assert now(job.id).status == Status.QUEUED
+    assert reload(job).status == Status.QUEUED
 
 
-def _edit_in(api: psycopg.Connection[Any], job: ExportJob, to: Place) -> None:
+def _edit_in(api: psycopg.Connection[Any], job: ExportJob, to: Destination) -> None:
     edit = an_edit(job, to)
     names = ("tenant_id", "job_id", "destination_id", "expected_version", "changed_by", "reason")
     run(api, "change_terms", **{name: getattr(edit, name) for name in names})
@@ -232,9 +237,9 @@ def end_session(admin_url: str) -> None:
 
 
 def test_an_edit_whose_answer_was_lost_is_found_by_its_own_record(
-    place: Place, elsewhere: Place, admin_url: str, monkeypatch: pytest.MonkeyPatch
+    destination: Destination, elsewhere: Destination, admin_url: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    job = queued(place)
+    job = ExportFactory.create(destination=destination)
     change = ExportJobManager.change_terms
 
     def change_and_lose_the_answer(self: ExportJobManager, **params: Any) -> None:
@@ -249,20 +254,20 @@ def test_an_edit_whose_answer_was_lost_is_found_by_its_own_record(
 
 
 def test_an_edit_whose_session_was_lost_before_it_ran_claims_nothing(
-    place: Place, elsewhere: Place, admin_url: str
+    destination: Destination, elsewhere: Destination, admin_url: str
 ) -> None:
-    job = queued(place)
+    job = ExportFactory.create(destination=destination)
     failpoints.arm("terms.before", lambda: end_session(admin_url))
 
     assert submit_edit(an_edit(job, elsewhere)) == TermsBusy()
-    assert now(job.id).version == 1
+    assert reload(job).version == 1
 
 
 @pytest.mark.parametrize("differs", [{"changed_by": "user:bob"}, {"reason": "another reason"}], ids=["who", "why"])
 def test_an_edit_that_was_lost_does_not_take_another_ones_record_for_its_own(
-    place: Place, elsewhere: Place, admin_url: str, differs: dict[str, str]
+    destination: Destination, elsewhere: Destination, admin_url: str, differs: dict[str, str]
 ) -> None:
-    job = queued(place)
+    job = ExportFactory.create(destination=destination)
 
     def another_is_first_and_the_session_is_lost() -> None:
         failpoints.disarm()
@@ -272,15 +277,15 @@ def test_an_edit_that_was_lost_does_not_take_another_ones_record_for_its_own(
 
     failpoints.arm("terms.before", another_is_first_and_the_session_is_lost)
 
-    assert submit_edit(an_edit(job, elsewhere)) == NotChanged(now(job.id))
+    assert submit_edit(an_edit(job, elsewhere)) == NotChanged(reload(job))
     assert TermsChange.objects.count() == 1
 
 
 def test_the_captured_sql_of_an_edit_sets_woken_at_by_the_databases_clock_and_sends_no_timestamp(
-    place: Place, elsewhere: Place
+    destination: Destination, elsewhere: Destination
 ) -> None:
     """The logged SQL of a terms edit: woken_at from the database's clock, no timestamp among the parameters."""
-    job = queued(place)
+    job = ExportFactory.create(destination=destination)
     with CaptureQueriesContext(connections["api"]) as captured:
         submit_edit(an_edit(job, elsewhere))
 

@@ -16,17 +16,19 @@ from django.db import connections, transaction
 from exports import failpoints
 from exports.actions import request_cancellation as action
 from exports.actions.request_cancellation import Busy, BusyCause, ChangedUnderLock, Recorded, RequestIdReused
-from exports.models import CancellationRequest, ExportJob
+from exports.models import CancellationRequest, Destination, ExportJob
 from exports.sql import STATEMENTS
 from exports.states import CancellationOutcome, Claim, Status, Written
 from tests.support.cancellation import a_click, record_of, recorded, submit
+from tests.support.constants import ALIASES
 from tests.support.database.sessions import Background, run, session, wait_until_blocked_by
-from tests.support.stages import ALIASES, a_claim, a_place, now, queued, running
+from tests.support.factories import DestinationFactory, ExportFactory
+from tests.support.queries import reload
+from tests.support.transitions import claim_arguments
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from tests.support.stages import Place
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
@@ -34,8 +36,8 @@ LOCK = "lock_for_cancellation"
 
 
 @pytest.fixture
-def place() -> Place:
-    return a_place()
+def destination() -> Destination:
+    return DestinationFactory.create(approved=True)
 
 
 @pytest.fixture
@@ -52,10 +54,10 @@ def hold(connection: psycopg.Connection[Any], job: ExportJob) -> None:
 
 
 def test_two_simultaneous_submissions_of_one_click_make_one_record_and_get_the_same_answer(
-    place: Place, holder: psycopg.Connection[Any]
+    destination: Destination, holder: psycopg.Connection[Any]
 ) -> None:
     """Two submissions of one request id at the same time: one record, one answer."""
-    job = queued(place)
+    job = ExportFactory.create(destination=destination)
     click = a_click(job)
     hold(holder, job)
 
@@ -71,10 +73,10 @@ def test_two_simultaneous_submissions_of_one_click_make_one_record_and_get_the_s
 
 
 def test_an_id_committed_under_another_jobs_lock_meanwhile_is_reused_not_an_error(
-    place: Place, holder: psycopg.Connection[Any]
+    destination: Destination, holder: psycopg.Connection[Any]
 ) -> None:
     """A request id used for another job is refused as reused, also when two locks let both get as far as the insert."""
-    job, other = queued(place), queued(place)
+    job, other = ExportFactory.create(destination=destination), ExportFactory.create(destination=destination)
     click = a_click(job)
     hold(holder, other)
     theirs = replace(click, job_id=other.id)
@@ -87,14 +89,14 @@ def test_an_id_committed_under_another_jobs_lock_meanwhile_is_reused_not_an_erro
     holder.commit()
 
     assert second.result() == RequestIdReused(click.request_id)
-    assert now(job.id).status == Status.QUEUED
+    assert reload(job).status == Status.QUEUED
 
 
 def test_the_same_click_committed_elsewhere_meanwhile_is_answered_from_its_record(
-    place: Place, monkeypatch: pytest.MonkeyPatch
+    destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """A unique violation by the same click: the recorded outcome is read on a fresh connection."""
-    job = queued(place)
+    job = ExportFactory.create(destination=destination)
     click = a_click(job)
     first = submit(click)
     lookups = iter([None])  # the lookup under the lock comes too early to see the record
@@ -110,16 +112,16 @@ def test_the_same_click_committed_elsewhere_meanwhile_is_answered_from_its_recor
 
 
 def test_a_click_that_waits_longer_than_the_lock_timeout_is_busy_and_succeeds_with_the_same_id(
-    place: Place, holder: psycopg.Connection[Any], settings: Any
+    destination: Destination, holder: psycopg.Connection[Any], settings: Any
 ) -> None:
     """Waiting beyond lock_timeout: Busy, nothing recorded, and the retry with the same id succeeds."""
     settings.EXPORTS = replace(settings.EXPORTS, cancel_lock_timeout_ms=100)
-    job = queued(place)
+    job = ExportFactory.create(destination=destination)
     click = a_click(job)
     hold(holder, job)
 
     busy = submit(click)
-    found_while_busy = CancellationRequest.objects.count(), now(job.id).status
+    found_while_busy = CancellationRequest.objects.count(), reload(job).status
     holder.rollback()
     later = submit(click)
 
@@ -137,7 +139,7 @@ def lock_timeout() -> str:
 
 
 def test_the_lock_timeout_is_the_setting_s_within_the_transaction_and_the_role_s_after_it(
-    place: Place, settings: Any
+    destination: Destination, settings: Any
 ) -> None:
     """A lock timeout set for this transaction alone; the role's own would let a click wait as long as it says."""
     settings.EXPORTS = replace(settings.EXPORTS, cancel_lock_timeout_ms=123)
@@ -146,7 +148,7 @@ def test_the_lock_timeout_is_the_setting_s_within_the_transaction_and_the_role_s
     failpoints.arm("cancel.commit.before", lambda: within.append(lock_timeout()))
 
     try:
-        submit(a_click(queued(place)))
+        submit(a_click(ExportFactory.create(destination=destination)))
     finally:
         failpoints.disarm()
 
@@ -154,24 +156,26 @@ def test_the_lock_timeout_is_the_setting_s_within_the_transaction_and_the_role_s
     assert lock_timeout() == of_the_role != "123ms"
 
 
-def test_a_click_inside_somebody_elses_transaction_is_refused_before_it_locks_anything(place: Place) -> None:
+def test_a_click_inside_somebody_elses_transaction_is_refused_before_it_locks_anything(
+    destination: Destination,
+) -> None:
     """One short transaction of its own: in a caller's, the row would stay locked until that one ends."""
-    job = queued(place)
+    job = ExportFactory.create(destination=destination)
 
     with transaction.atomic(using="api"), pytest.raises(RuntimeError, match="durable"):
         submit(a_click(job))
 
-    assert (CancellationRequest.objects.count(), now(job.id).status) == (0, Status.QUEUED)
+    assert (CancellationRequest.objects.count(), reload(job).status) == (0, Status.QUEUED)
 
 
 def test_a_claim_waits_for_the_locking_read_until_the_cancellation_commits(
-    place: Place, holder: psycopg.Connection[Any]
+    destination: Destination, holder: psycopg.Connection[Any]
 ) -> None:
     """The locking read is proven by a claim that waits on it."""
-    job = queued(place)
+    job = ExportFactory.create(destination=destination)
     hold(holder, job)
 
-    claiming = Background(lambda: claim_of(job, place))
+    claiming = Background(lambda: claim_of(job, destination))
     wait_until_blocked_by(holder)
     assert claiming.is_running
     holder.commit()
@@ -179,27 +183,29 @@ def test_a_claim_waits_for_the_locking_read_until_the_cancellation_commits(
     assert claiming.result() is Claim.CLAIMED
 
 
-def claim_of(job: ExportJob, place: Place) -> Claim:
-    return ExportJob.objects.db_manager("worker").claim(**a_claim(job, place))
+def claim_of(job: ExportJob, destination: Destination) -> Claim:
+    return ExportJob.objects.db_manager("worker").claim(**claim_arguments(job, destination))
 
 
 def test_without_the_lock_a_claim_runs_past_the_reader_and_the_decision_would_be_false(
-    place: Place, holder: psycopg.Connection[Any]
+    destination: Destination, holder: psycopg.Connection[Any]
 ) -> None:
     """Negative control: the same schedule with the locking clause removed; Queued was read, Running is true."""
-    job = queued(place)
+    job = ExportFactory.create(destination=destination)
     read = STATEMENTS[LOCK].text.replace("FOR NO KEY UPDATE", "")
     row = holder.execute(read.encode(), {"tenant_id": job.tenant_id, "job_id": job.id}).fetchone()
 
-    assert claim_of(job, place) is Claim.CLAIMED
+    assert claim_of(job, destination) is Claim.CLAIMED
     assert row is not None
     assert Status.QUEUED.value in row
-    assert now(job.id).status == Status.RUNNING
+    assert reload(job).status == Status.RUNNING
 
 
-def test_evidence_never_waits_for_a_held_cancellation_lock(place: Place, holder: psycopg.Connection[Any]) -> None:
+def test_evidence_never_waits_for_a_held_cancellation_lock(
+    destination: Destination, holder: psycopg.Connection[Any]
+) -> None:
     """The lock leaves the job's key alone, so the foreign key check of an evidence insert passes it."""
-    job = running(place)
+    job = ExportFactory.create(destination=destination, running=True)
     hold(holder, job)
 
     with session("worker") as worker:
@@ -209,9 +215,11 @@ def test_evidence_never_waits_for_a_held_cancellation_lock(place: Place, holder:
     assert len(appended) == 1
 
 
-def test_with_for_update_evidence_would_wait_for_the_click(place: Place, holder: psycopg.Connection[Any]) -> None:
+def test_with_for_update_evidence_would_wait_for_the_click(
+    destination: Destination, holder: psycopg.Connection[Any]
+) -> None:
     """Negative control: the stronger lock makes the insert wait for the holder."""
-    job = running(place)
+    job = ExportFactory.create(destination=destination, running=True)
     read = STATEMENTS[LOCK].text.replace("FOR NO KEY UPDATE", "FOR UPDATE")
     holder.execute(read.encode(), {"tenant_id": job.tenant_id, "job_id": job.id})
 
@@ -228,10 +236,14 @@ def _evidence(job: ExportJob) -> dict[str, Any]:
 
 @pytest.mark.parametrize("status", ["Queued", "Running"])
 def test_a_row_that_changed_under_its_lock_is_critical_and_nothing_is_recorded(
-    place: Place, status: str, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
+    destination: Destination, status: str, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
 ) -> None:
     """A write that finds no row although it is locked: the outcome would not be true, so it is not recorded."""
-    job = queued(place) if status == "Queued" else running(place)
+    job = (
+        ExportFactory.create(destination=destination)
+        if status == "Queued"
+        else ExportFactory.create(destination=destination, running=True)
+    )
     lock = action._lock
 
     def lock_that_does_not_hold(click: action.Click) -> ExportJob | None:
@@ -247,7 +259,7 @@ def test_a_row_that_changed_under_its_lock_is_critical_and_nothing_is_recorded(
         action.request_cancellation(a_click(job))
 
     assert CancellationRequest.objects.count() == 0
-    assert now(job.id).status == status
+    assert reload(job).status == status
     assert [record.levelname for record in caplog.records] == ["CRITICAL"]
 
 
@@ -261,7 +273,7 @@ def test_every_definite_refusal_is_busy_with_nothing_recorded(
     """Lock timeout and cancelled statement, as the server itself gives them, both mean: not applied."""
     limit = 2_000 if refusal == "lock timeout" else 60_000
     settings.EXPORTS = replace(settings.EXPORTS, cancel_lock_timeout_ms=limit)
-    job = queued(a_place())
+    job = ExportFactory.create()
     click = a_click(job)
     hold(holder, job)
 

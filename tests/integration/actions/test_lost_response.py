@@ -14,8 +14,10 @@ from exports.database import lost_response
 from exports.models import CancellationRequest
 from exports.states import CancellationOutcome, Status
 from tests.support.cancellation import a_click, recorded, submit
+from tests.support.constants import ALIASES
 from tests.support.database.sessions import Background, run, session, wait_until_blocked_by
-from tests.support.stages import ALIASES, a_place, now, queued
+from tests.support.factories import ExportFactory
+from tests.support.queries import reload
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -38,14 +40,14 @@ def end_session_of(alias: str, admin_url: str) -> None:
 
 
 def test_a_session_lost_before_the_commit_records_nothing_and_claims_nothing(admin_url: str) -> None:
-    job = queued(a_place())
+    job = ExportFactory.create()
     click = a_click(job)
     failpoints.arm("cancel.commit.before", lambda: end_session_of("api", admin_url))
 
     answer = submit(click)
 
     assert answer == Busy(click.request_id, BusyCause.UNKNOWN)
-    assert (CancellationRequest.objects.count(), now(job.id).status) == (0, Status.QUEUED)
+    assert (CancellationRequest.objects.count(), reload(job).status) == (0, Status.QUEUED)
     failpoints.disarm()
     assert recorded(submit(click)).outcome == CancellationOutcome.CANCELED_WHILE_QUEUED
 
@@ -53,7 +55,7 @@ def test_a_session_lost_before_the_commit_records_nothing_and_claims_nothing(adm
 def test_a_session_lost_after_the_commit_gets_the_recorded_outcome(
     admin_url: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    job = queued(a_place())
+    job = ExportFactory.create()
     click = a_click(job)
     commit = connections["api"].commit
 
@@ -75,7 +77,7 @@ def test_a_session_lost_after_the_commit_gets_the_recorded_outcome(
 def test_a_session_lost_while_it_waits_for_the_row_is_not_known_and_leaves_nothing_behind(
     admin_url: str,
 ) -> None:
-    job = queued(a_place())
+    job = ExportFactory.create()
     click = a_click(job)
     with session("api") as holder, holder.transaction():
         run(holder, "lock_for_cancellation", tenant_id=job.tenant_id, job_id=job.id)
@@ -86,11 +88,11 @@ def test_a_session_lost_while_it_waits_for_the_row_is_not_known_and_leaves_nothi
         answer = submission.result()
 
     assert answer == Busy(click.request_id, BusyCause.UNKNOWN)
-    assert (CancellationRequest.objects.count(), now(job.id).status) == (0, Status.QUEUED)
+    assert (CancellationRequest.objects.count(), reload(job).status) == (0, Status.QUEUED)
 
 
 def test_a_database_that_is_away_is_busy_not_an_error(monkeypatch: pytest.MonkeyPatch) -> None:
-    job = queued(a_place())
+    job = ExportFactory.create()
     click = a_click(job)
     connections["api"].close()
     monkeypatch.setitem(connections["api"].settings_dict, "PORT", "9")

@@ -9,7 +9,8 @@ from django.db import connections, transaction
 
 from exports.models import CancellationRequest, ExportJob
 from exports.sql import STATEMENTS
-from tests.support.stages import ALIASES, a_place, queued, running
+from tests.support.constants import ALIASES
+from tests.support.factories import ExportFactory
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
@@ -38,7 +39,7 @@ def test_the_model_maps_every_column_that_the_table_has() -> None:
 
 
 def test_the_locked_row_equals_the_row_as_the_model_reads_it() -> None:
-    for job in (queued(a_place()), running(a_place())):
+    for job in (ExportFactory.create(), ExportFactory.create(running=True)):
         with transaction.atomic("api"):
             locked = ExportJob.objects.db_manager("api").lock_for_cancellation(tenant_id=job.tenant_id, job_id=job.id)
         assert locked is not None

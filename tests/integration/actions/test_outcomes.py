@@ -12,18 +12,10 @@ from exports.actions.request_cancellation import NotFound, Recorded, RequestIdRe
 from exports.models import CancellationRequest
 from exports.states import CancellationOutcome, Status
 from tests.support.cancellation import a_click, recorded, submit
-from tests.support.stages import (
-    ALIASES,
-    a_place,
-    authorize,
-    claim,
-    delivering,
-    events_of,
-    finish,
-    now,
-    queued,
-    running,
-)
+from tests.support.constants import ALIASES
+from tests.support.factories import DestinationFactory, ExportFactory
+from tests.support.queries import get_event_kinds, reload
+from tests.support.transitions import authorize, claim, finish
 
 if TYPE_CHECKING:
     from exports.models import ExportJob
@@ -32,32 +24,32 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
 def columns_of(job: ExportJob) -> dict[str, object]:
-    return {field.attname: getattr(now(job.id), field.attname) for field in type(job)._meta.concrete_fields}
+    return {field.attname: getattr(reload(job), field.attname) for field in type(job)._meta.concrete_fields}
 
 
 def test_a_queued_export_is_cancelled_in_the_name_of_the_click() -> None:
-    job = queued(a_place())
+    job = ExportFactory.create()
     click = a_click(job)
 
     request = recorded(submit(click))
 
     assert (request.outcome, request.found_status) == ("CanceledWhileQueued", "Queued")
-    assert (now(job.id).status, now(job.id).cancellation_request_id) == ("Canceled", click.request_id)
-    assert events_of(job) == []
+    assert (reload(job).status, reload(job).cancellation_request_id) == ("Canceled", click.request_id)
+    assert get_event_kinds(job) == []
 
 
 def test_a_running_export_keeps_running_with_the_first_stop_request_recorded() -> None:
-    job = running(a_place())
+    job = ExportFactory.create(running=True)
     first, second = a_click(job), a_click(job, requested_by="user:bob")
 
     assert recorded(submit(first)).outcome == CancellationOutcome.STOP_REQUESTED
     assert recorded(submit(second)).outcome == CancellationOutcome.STOP_ALREADY_REQUESTED
-    assert (now(job.id).status, now(job.id).stop_request_id) == ("Running", first.request_id)
+    assert (reload(job).status, reload(job).stop_request_id) == ("Running", first.request_id)
 
 
 @pytest.mark.parametrize("outcome", [None, Status.COMPLETED, Status.OUTCOME_UNKNOWN])
 def test_after_cutoff_2_a_click_is_too_late_and_changes_nothing(outcome: Status | None) -> None:
-    job = delivering(a_place())
+    job = ExportFactory.create(delivering=True)
     job = finish(job, outcome) if outcome else job
     before = columns_of(job)
 
@@ -69,19 +61,19 @@ def test_after_cutoff_2_a_click_is_too_late_and_changes_nothing(outcome: Status 
 
 
 def test_a_second_click_on_a_cancelled_export_is_told_so_and_recorded_beside_the_first() -> None:
-    job = queued(a_place())
+    job = ExportFactory.create()
     first = a_click(job)
     submit(first)
 
     request = recorded(submit(a_click(job)))
 
     assert request.outcome == CancellationOutcome.ALREADY_CANCELED
-    assert now(job.id).cancellation_request_id == first.request_id
+    assert reload(job).cancellation_request_id == first.request_id
     assert CancellationRequest.objects.filter(job_id=job.id).count() == 2
 
 
 def test_a_click_records_which_attempt_it_found() -> None:
-    job = running(a_place())
+    job = ExportFactory.create(running=True)
 
     request = recorded(submit(a_click(job)))
 
@@ -90,8 +82,8 @@ def test_a_click_records_which_attempt_it_found() -> None:
 
 
 def test_the_same_click_again_gets_the_recorded_answer_whatever_happened_since() -> None:
-    place = a_place()
-    job = running(place)
+    destination = DestinationFactory.create(approved=True)
+    job = ExportFactory.create(destination=destination, running=True)
     click = a_click(job)
     first = submit(click)
 
@@ -100,11 +92,11 @@ def test_the_same_click_again_gets_the_recorded_answer_whatever_happened_since()
     assert isinstance(again, Recorded)
     assert again.repeated
     assert recorded(again).recorded_at == recorded(first).recorded_at
-    assert authorize(job, place) == "StopRecorded"
+    assert authorize(job, destination) == "StopRecorded"
 
 
 def test_a_retry_with_another_reason_is_the_same_click_and_the_first_reason_stands() -> None:
-    job = queued(a_place())
+    job = ExportFactory.create()
     click = a_click(job, reason="first")
     submit(click)
 
@@ -115,20 +107,20 @@ def test_a_retry_with_another_reason_is_the_same_click_and_the_first_reason_stan
 
 
 def test_a_request_id_used_for_another_job_is_refused_and_does_nothing() -> None:
-    place = a_place()
-    job, other = queued(place), queued(place)
+    destination = DestinationFactory.create(approved=True)
+    job, other = ExportFactory.create(destination=destination), ExportFactory.create(destination=destination)
     click = a_click(job)
     submit(click)
 
     answer = submit(a_click(other, request_id=click.request_id))
 
     assert answer == RequestIdReused(click.request_id)
-    assert now(other.id).status == Status.QUEUED
+    assert reload(other).status == Status.QUEUED
     assert CancellationRequest.objects.count() == 1
 
 
 def test_a_request_id_used_by_another_person_is_refused() -> None:
-    job = queued(a_place())
+    job = ExportFactory.create()
     click = a_click(job)
     submit(click)
 
@@ -138,21 +130,21 @@ def test_a_request_id_used_by_another_person_is_refused() -> None:
 
 
 def test_the_same_id_in_another_tenant_is_simply_a_different_request() -> None:
-    job, elsewhere = queued(a_place()), queued(a_place())
+    job, elsewhere = ExportFactory.create(), ExportFactory.create()
     click = a_click(job)
     submit(click)
 
     request = recorded(submit(a_click(elsewhere, request_id=click.request_id)))
 
     assert request.outcome == CancellationOutcome.CANCELED_WHILE_QUEUED
-    assert now(elsewhere.id).status == Status.CANCELED
+    assert reload(elsewhere).status == Status.CANCELED
 
 
 @pytest.mark.parametrize("whose", ["nobody's", "another tenant's"])
 def test_an_export_outside_the_tenant_is_not_found_logged_and_not_recorded(
     whose: str, caplog: pytest.LogCaptureFixture
 ) -> None:
-    job, foreign = queued(a_place()), queued(a_place())
+    job, foreign = ExportFactory.create(), ExportFactory.create()
     asked_for = uuid.uuid4() if whose == "nobody's" else foreign.id
     click = a_click(job, job_id=asked_for)
 
@@ -161,14 +153,14 @@ def test_an_export_outside_the_tenant_is_not_found_logged_and_not_recorded(
 
     assert answer == NotFound(click.request_id)
     assert CancellationRequest.objects.count() == 0
-    assert now(foreign.id).status == Status.QUEUED
+    assert reload(foreign).status == Status.QUEUED
     (logged,) = (record for record in caplog.records if record.name == "exports.access")
     assert (logged.getMessage(), logged.__dict__["job_id"]) == ("export_to_cancel_not_found", str(asked_for))
 
 
 def test_a_job_that_was_requeued_is_cancelled_with_the_attempts_it_had() -> None:
-    place = a_place()
-    job = queued(place)
-    claim(job, place)
+    destination = DestinationFactory.create(approved=True)
+    job = ExportFactory.create(destination=destination)
+    claim(job, destination)
 
     assert recorded(submit(a_click(job))).found_attempt_count == 1

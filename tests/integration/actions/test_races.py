@@ -9,21 +9,14 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from exports.models import ExportJob
+from exports.models import Destination, ExportJob
 from exports.states import Authorization, CancellationOutcome, Claim, Status
 from tests.support.cancellation import a_click, record_of, recorded, submit
+from tests.support.constants import ALIASES
 from tests.support.database.sessions import Background, run, session, wait_until_blocked_by
-from tests.support.stages import (
-    ALIASES,
-    a_claim,
-    a_place,
-    authorize,
-    claim,
-    events_of,
-    now,
-    queued,
-    running,
-)
+from tests.support.factories import DestinationFactory, ExportFactory
+from tests.support.queries import get_event_kinds, get_terms, reload
+from tests.support.transitions import authorize, claim, claim_arguments
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -31,14 +24,13 @@ if TYPE_CHECKING:
 
     import psycopg
 
-    from tests.support.stages import Place
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
 @pytest.fixture
-def place() -> Place:
-    return a_place()
+def destination() -> Destination:
+    return DestinationFactory.create(approved=True)
 
 
 @pytest.fixture
@@ -50,11 +42,11 @@ def worker() -> Iterator[psycopg.Connection[Any]]:
         connection.rollback()
 
 
-def authorize_params(job: ExportJob, attempt_id: UUID, place: Place) -> dict[str, Any]:
+def authorize_params(job: ExportJob, attempt_id: UUID, destination: Destination) -> dict[str, Any]:
     return {
         "job_id": job.id,
         "attempt_id": attempt_id,
-        "final_name": place.final_name(job),
+        "final_name": get_terms(destination).final_name(job.delivery_key),
         "file_rows": 1,
         "file_bytes": 1,
         "file_sha256": b"x" * 32,
@@ -65,22 +57,24 @@ def authorize_params(job: ExportJob, attempt_id: UUID, place: Place) -> dict[str
     }
 
 
-def test_a_cancel_between_a_workers_read_and_its_claim_wins_and_the_claim_builds_nothing(place: Place) -> None:
-    job = queued(place)
+def test_a_cancel_between_a_workers_read_and_its_claim_wins_and_the_claim_builds_nothing(
+    destination: Destination,
+) -> None:
+    job = ExportFactory.create(destination=destination)
     read = ExportJob.objects.using("worker").get(id=job.id)
 
     request = recorded(submit(a_click(job)))
-    claimed = ExportJob.objects.db_manager("worker").claim(**a_claim(read, place))
+    claimed = ExportJob.objects.db_manager("worker").claim(**claim_arguments(read, destination))
 
     assert read.status == Status.QUEUED
     assert request.outcome == CancellationOutcome.CANCELED_WHILE_QUEUED
     assert claimed is Claim.LOST
-    assert (now(job.id).status, events_of(job)) == (Status.CANCELED, [])
+    assert (reload(job).status, get_event_kinds(job)) == (Status.CANCELED, [])
 
 
-def test_a_claim_that_trusts_its_earlier_read_would_run_a_cancelled_export(place: Place) -> None:
+def test_a_claim_that_trusts_its_earlier_read_would_run_a_cancelled_export(destination: Destination) -> None:
     """Negative control: the claim without its condition on the status."""
-    job = queued(place)
+    job = ExportFactory.create(destination=destination)
     submit(a_click(job))
 
     with session("default") as owner:
@@ -90,10 +84,10 @@ def test_a_claim_that_trusts_its_earlier_read_would_run_a_cancelled_export(place
 
 
 def test_of_a_claim_and_a_cancel_at_once_the_claim_that_commits_first_leaves_a_stop_request(
-    place: Place, worker: psycopg.Connection[Any]
+    destination: Destination, worker: psycopg.Connection[Any]
 ) -> None:
-    job = queued(place)
-    run(worker, "claim", **a_claim(job, place))
+    job = ExportFactory.create(destination=destination)
+    run(worker, "claim", **claim_arguments(job, destination))
 
     clicking = Background(lambda: submit(a_click(job)))
     wait_until_blocked_by(worker)
@@ -101,77 +95,81 @@ def test_of_a_claim_and_a_cancel_at_once_the_claim_that_commits_first_leaves_a_s
     request = recorded(clicking.result())
 
     assert (request.outcome, request.found_status) == ("StopRequested", "Running")
-    assert (now(job.id).status, now(job.id).stop_request_id) == (Status.RUNNING, request.id)
+    assert (reload(job).status, reload(job).stop_request_id) == (Status.RUNNING, request.id)
 
 
 def test_of_a_claim_and_a_cancel_at_once_a_claim_that_rolls_back_leaves_a_cancelled_export(
-    place: Place, worker: psycopg.Connection[Any]
+    destination: Destination, worker: psycopg.Connection[Any]
 ) -> None:
-    job = queued(place)
-    run(worker, "claim", **a_claim(job, place))
+    job = ExportFactory.create(destination=destination)
+    run(worker, "claim", **claim_arguments(job, destination))
 
     clicking = Background(lambda: submit(a_click(job)))
     wait_until_blocked_by(worker)
     worker.rollback()
 
     assert recorded(clicking.result()).outcome == CancellationOutcome.CANCELED_WHILE_QUEUED
-    assert (now(job.id).status, events_of(job)) == (Status.CANCELED, [])
+    assert (reload(job).status, get_event_kinds(job)) == (Status.CANCELED, [])
 
 
-def test_of_a_cancel_and_a_claim_at_once_the_cancel_that_commits_first_leaves_nothing_to_claim(place: Place) -> None:
-    job = queued(place)
+def test_of_a_cancel_and_a_claim_at_once_the_cancel_that_commits_first_leaves_nothing_to_claim(
+    destination: Destination,
+) -> None:
+    job = ExportFactory.create(destination=destination)
     click = a_click(job)
     with session("api") as api:
         with api.transaction():
             run(api, "lock_for_cancellation", tenant_id=job.tenant_id, job_id=job.id)
             run(api, "cancel_queued", tenant_id=job.tenant_id, job_id=job.id, request_id=click.request_id)
             run(api, "record_cancellation", **record_of(click, CancellationOutcome.CANCELED_WHILE_QUEUED, job))
-            claiming = Background(lambda: _claimed(job, place))
+            claiming = Background(lambda: _claimed(job, destination))
             wait_until_blocked_by(api)
         claimed = claiming.result()
 
     assert claimed == [(Claim.LOST,)]
-    assert (now(job.id).status, events_of(job)) == (Status.CANCELED, [])
+    assert (reload(job).status, get_event_kinds(job)) == (Status.CANCELED, [])
 
 
-def _claimed(job: ExportJob, place: Place) -> list[tuple[Any, ...]]:
+def _claimed(job: ExportJob, destination: Destination) -> list[tuple[Any, ...]]:
     with session("worker") as connection:
-        return run(connection, "claim", **a_claim(job, place))
+        return run(connection, "claim", **claim_arguments(job, destination))
 
 
-def test_a_stop_request_before_cutoff_2_keeps_the_export_from_being_delivered(place: Place) -> None:
-    job = running(place)
+def test_a_stop_request_before_cutoff_2_keeps_the_export_from_being_delivered(destination: Destination) -> None:
+    job = ExportFactory.create(destination=destination, running=True)
 
     request = recorded(submit(a_click(job)))
-    word = authorize(job, place)
+    word = authorize(job, destination)
 
     assert request.outcome == CancellationOutcome.STOP_REQUESTED
     assert word is Authorization.STOP_RECORDED
-    assert (now(job.id).status, now(job.id).delivery_authorized_at) == (Status.RUNNING, None)
+    assert (reload(job).status, reload(job).delivery_authorized_at) == (Status.RUNNING, None)
 
 
-def test_a_stop_request_that_commits_while_cutoff_2_waits_for_the_row_still_refuses_it(place: Place) -> None:
-    job = running(place)
+def test_a_stop_request_that_commits_while_cutoff_2_waits_for_the_row_still_refuses_it(
+    destination: Destination,
+) -> None:
+    job = ExportFactory.create(destination=destination, running=True)
     click = a_click(job)
     with session("api") as api:
         with api.transaction():
             run(api, "lock_for_cancellation", tenant_id=job.tenant_id, job_id=job.id)
             run(api, "request_stop", tenant_id=job.tenant_id, job_id=job.id, request_id=click.request_id)
             run(api, "record_cancellation", **record_of(click, CancellationOutcome.STOP_REQUESTED, job))
-            authorizing = Background(lambda: authorize(job, place))
+            authorizing = Background(lambda: authorize(job, destination))
             wait_until_blocked_by(api)
         word = authorizing.result()
 
     assert word is Authorization.STOP_RECORDED
-    assert events_of(job) == ["Claimed"]
+    assert get_event_kinds(job) == ["Claimed"]
 
 
 def test_a_cancellation_after_cutoff_2_is_told_that_it_is_too_late(
-    place: Place, worker: psycopg.Connection[Any]
+    destination: Destination, worker: psycopg.Connection[Any]
 ) -> None:
-    job = queued(place)
-    attempt_id = claim(job, place)
-    assert run(worker, "authorize_delivery", **authorize_params(job, attempt_id, place)) == [("Authorized",)]
+    job = ExportFactory.create(destination=destination)
+    attempt_id = claim(job, destination)
+    assert run(worker, "authorize_delivery", **authorize_params(job, attempt_id, destination)) == [("Authorized",)]
 
     clicking = Background(lambda: submit(a_click(job)))
     wait_until_blocked_by(worker)
@@ -179,5 +177,5 @@ def test_a_cancellation_after_cutoff_2_is_told_that_it_is_too_late(
     request = recorded(clicking.result())
 
     assert (request.outcome, request.found_status) == ("TooLate", "Delivering")
-    assert request.found_delivery_authorized_at == now(job.id).delivery_authorized_at
-    assert now(job.id).stop_request_id is None
+    assert request.found_delivery_authorized_at == reload(job).delivery_authorized_at
+    assert reload(job).stop_request_id is None

@@ -12,9 +12,9 @@ from django.utils import timezone
 from exports.actions import run_schedules
 from exports.actions.run_schedules import decide, run
 from exports.models import ExportJob, FeedEvent, OutboxMessage, RunOutcome, Schedule, ScheduleRun
-from tests.support.attempts import cancel
-from tests.support.people import a_destination, a_schedule, a_tenant
+from tests.support.factories import DestinationFactory, ScheduleFactory
 from tests.support.routing import run_as
+from tests.support.transitions import cancel
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 
@@ -26,7 +26,7 @@ def new_year(years_ago: int = 0) -> datetime:
 
 
 def schedule_one(**values: Any) -> Schedule:
-    return a_schedule(a_destination(a_tenant()), **values)
+    return ScheduleFactory.create(destination=DestinationFactory.create(), **values)
 
 
 def let_another_be_due() -> None:

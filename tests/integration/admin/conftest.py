@@ -8,24 +8,19 @@ import pytest
 
 from exports.models import ProcessHeartbeat
 from exports.queue.heartbeats import MAX_AGE_SECONDS
-from tests.support import stages
 from tests.support.console.pages import one_of
-from tests.support.people import a_person
-from tests.support.plugins.web import browser, destination, tenant, web_process
+from tests.support.factories import UserFactory
 from tests.support.routing import RoleClient
 
 if TYPE_CHECKING:
     from exports.models import Tenant
-    from tests.support.stages import Place
-
-__all__ = ["browser", "destination", "tenant", "web_process"]
 
 
 @pytest.fixture
 def viewer(tenant: Tenant) -> RoleClient:
     """Return the browser of a signed-in export viewer of the tenant."""
     signed_in = RoleClient()
-    signed_in.force_login(a_person(tenant, group="Export viewers"))
+    signed_in.force_login(UserFactory.create(tenants=[tenant], role="Export viewers"))
     return signed_in
 
 
@@ -33,11 +28,6 @@ def viewer(tenant: Tenant) -> RoleClient:
 def operator(tenant: Tenant) -> RoleClient:
     """Return the browser of a signed-in export operator of the tenant, whose name is olga."""
     return one_of("Export operators", tenant, username="olga")
-
-
-@pytest.fixture
-def place(tenant: Tenant) -> Place:
-    return stages.a_place(tenant=tenant)
 
 
 @pytest.fixture

@@ -10,41 +10,51 @@ from django.test.utils import CaptureQueriesContext
 from exports.delivery.verdicts import evidence as seen
 from exports.delivery.verdicts.facts import ExpectedFile
 from exports.files.safety import Check, Finding
-from exports.models import ExportJob, Hold
+from exports.models import Destination, ExportJob, Hold
 from exports.queries.attention import WRITTEN_ON_THE_WAY
 from exports.queries.evidence_text import Side, classify_evidence
 from exports.queue.holds import hold_for_review
-from exports.states import FailureReason, Status
+from exports.states import Status
 from reconciliation.actions import add_evidence
-from tests.support import decisions, stages
-from tests.support.attempts import delivered, running, unknown
+from tests.support import decisions, transitions
 from tests.support.console.pages import EXPORTS, fill, listed, text_of
-from tests.support.people import a_destination, a_tenant, an_export, replacement_of
+from tests.support.constants import ALIASES
+from tests.support.factories import DestinationFactory, ExportFactory
+from tests.support.queries import get_attempt_id
 from tests.support.routing import RoleClient, run_as
-from tests.support.stages import Place
 
-pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 ATTENTION = f"{EXPORTS}?attention=yes"
 REFUSED = seen.Acknowledged(binding=seen.Binding.ATTEMPT, accepted=False)
 
 
-def failed(place: Place) -> ExportJob:
-    return running(place.destination).fail(FailureReason.BUILD_FAILED).job
+def failed(destination: Destination) -> ExportJob:
+    return ExportFactory.create(destination=destination, failed=True)
 
 
-def guarded(place: Place) -> ExportJob:
-    job = an_export(place.destination)
+def guarded(destination: Destination) -> ExportJob:
+    job = ExportFactory.create(destination=destination)
     run_as("worker", hold_for_review, job, [Finding(check=Check.NO_CONTACTS)], "worker-1")
     return job
 
 
 @pytest.mark.usefixtures("healthy_processes")
-def test_everything_that_needs_a_person_is_listed_oldest_first_and_counted(operator: RoleClient, place: Place) -> None:
-    there, elsewhere = place.destination, stages.a_place(tenant=a_tenant())
-    waiting = [unknown(there).job, failed(place), guarded(place)]
-    an_export(there), running(there), delivered(there)
-    failed(elsewhere), guarded(elsewhere), unknown(elsewhere.destination)
+def test_everything_that_needs_a_person_is_listed_oldest_first_and_counted(
+    operator: RoleClient, approved_destination: Destination
+) -> None:
+    there, elsewhere = approved_destination, DestinationFactory.create(approved=True)
+    waiting = [
+        ExportFactory.create(destination=there, publish_timed_out=True),
+        failed(approved_destination),
+        guarded(approved_destination),
+    ]
+    (
+        ExportFactory.create(destination=there),
+        ExportFactory.create(destination=there, running=True),
+        ExportFactory.create(destination=there, completed=True),
+    )
+    failed(elsewhere), guarded(elsewhere), ExportFactory.create(destination=elsewhere, publish_timed_out=True)
 
     assert listed(operator, ATTENTION) == [str(job.id) for job in waiting]
     assert list(dict.fromkeys(listed(operator, "/admin/attention/"))) == [str(job.id) for job in waiting]
@@ -54,10 +64,10 @@ def test_everything_that_needs_a_person_is_listed_oldest_first_and_counted(opera
 
 
 def test_what_was_sent_again_or_set_aside_needs_nobody_until_that_is_taken_back(
-    operator: RoleClient, place: Place
+    operator: RoleClient, approved_destination: Destination
 ) -> None:
-    again, aside = failed(place), failed(place)
-    replacement = replacement_of(again)
+    again, aside = failed(approved_destination), failed(approved_destination)
+    replacement = ExportFactory.create(original=again)
     page = f"{EXPORTS}{aside.id}/set_aside/"
 
     assert fill(operator, page, reason="The partner needs it no longer.").status_code == 302
@@ -71,9 +81,12 @@ def test_what_was_sent_again_or_set_aside_needs_nobody_until_that_is_taken_back(
 
 
 def test_each_offers_what_this_person_may_do(
-    staff: RoleClient, operator: RoleClient, viewer: RoleClient, place: Place
+    staff: RoleClient, operator: RoleClient, viewer: RoleClient, approved_destination: Destination
 ) -> None:
-    settle, release = unknown(place.destination).job, guarded(place)
+    settle, release = (
+        ExportFactory.create(destination=approved_destination, publish_timed_out=True),
+        guarded(approved_destination),
+    )
     hold = Hold.objects.get(job_id=release.id)
     ways = {
         f"{EXPORTS}{settle.id}/reconcile/": {"staff"},
@@ -89,37 +102,46 @@ def test_each_offers_what_this_person_may_do(
 
 
 def test_evidence_that_contradicts_a_record_needs_a_person_until_it_is_answered(
-    staff: RoleClient, place: Place
+    staff: RoleClient, approved_destination: Destination
 ) -> None:
-    lost, arrived = unknown(place.destination).job, delivered(place.destination).job
+    lost, arrived = (
+        ExportFactory.create(destination=approved_destination, publish_timed_out=True),
+        ExportFactory.create(destination=approved_destination, completed=True),
+    )
     decisions.reconcile(lost, Status.COMPLETED)
     assert listed(staff, ATTENTION) == []
 
-    stages.append(lost, REFUSED)
+    transitions.append_evidence(lost, REFUSED)
     statement = seen.PartnerStatement(
         received=False, reference="mail", observed_by="user:rita", observed_at=arrived.created_at
     )
-    add_evidence(arrived.tenant_id, arrived.id, stages.attempt_of(arrived), statement)
+    add_evidence(arrived.tenant_id, arrived.id, get_attempt_id(arrived), statement)
 
     assert set(listed(staff, ATTENTION)) == {str(lost.id), str(arrived.id)}
     decisions.correct(arrived)
     assert str(arrived.id) in listed(staff, ATTENTION)  # it has failed now, which is another decision
 
 
-def test_late_evidence_that_agrees_or_only_says_the_file_is_gone_needs_nobody(staff: RoleClient, place: Place) -> None:
-    job = delivered(place.destination).job
+def test_late_evidence_that_agrees_or_only_says_the_file_is_gone_needs_nobody(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
+    job = ExportFactory.create(destination=approved_destination, completed=True)
 
-    stages.append(job, looked(sighting(seen.Found.ABSENT)), seen.Acknowledged(binding=seen.Binding.ATTEMPT))
+    transitions.append_evidence(
+        job, looked(sighting(seen.Found.ABSENT)), seen.Acknowledged(binding=seen.Binding.ATTEMPT)
+    )
 
     assert listed(staff, ATTENTION) == []
 
 
-def test_a_file_that_looked_wrong_on_earlier_terms_needs_nobody(staff: RoleClient, place: Place) -> None:
-    job = guarded(place)
+def test_a_file_that_looked_wrong_on_earlier_terms_needs_nobody(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
+    job = guarded(approved_destination)
     ExportJob.objects.db_manager("api").change_terms(
         tenant_id=job.tenant_id,
         job_id=job.id,
-        destination_id=a_destination(place.tenant).id,
+        destination_id=DestinationFactory.create(tenant=approved_destination.tenant).id,
         expected_version=1,
         changed_by="user:ann",
         reason=None,
@@ -138,13 +160,19 @@ def test_only_what_an_attempt_writes_on_its_way_is_left_out_of_the_index_of_late
     assert not re.match(WRITTEN_ON_THE_WAY, seen.encode(REFUSED))
 
 
-def test_a_longer_list_asks_the_database_no_more_questions(staff: RoleClient, place: Place) -> None:
+def test_a_longer_list_asks_the_database_no_more_questions(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
     counts = []
     staff.get(ATTENTION)
     for more in (1, 4):
         for _ in range(more):
-            unknown(place.destination), failed(place), guarded(place)
-            stages.append(delivered(place.destination).job, REFUSED)
+            (
+                ExportFactory.create(destination=approved_destination, publish_timed_out=True),
+                failed(approved_destination),
+                guarded(approved_destination),
+            )
+            transitions.append_evidence(ExportFactory.create(destination=approved_destination, completed=True), REFUSED)
         with CaptureQueriesContext(connections["api"]) as asked:
             staff.get(ATTENTION)
         counts.append(len(asked))

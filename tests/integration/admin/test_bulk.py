@@ -9,13 +9,14 @@ from django.db import ProgrammingError
 
 from exports.actions import bulk_action
 from exports.models import BulkAction, BulkActionItem, CancellationRequest, Destination, ExportJob, SetAside, Tenant
-from exports.states import FailureReason, Status
+from exports.states import Status
 from tests.integration.admin.test_replace import ANSWERS
-from tests.support.attempts import cancel, delivered, rejected, running, unknown
+from tests.support import transitions
 from tests.support.console.pages import fields_of, listed, one_of, text_of
 from tests.support.database.sessions import session
-from tests.support.people import a_destination, a_tenant, an_export
+from tests.support.factories import DestinationFactory, ExportFactory, TenantFactory
 from tests.support.routing import RoleClient, run_as
+from tests.support.transitions import cancel
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 
@@ -54,10 +55,15 @@ def outcomes() -> Counter[str]:
 def test_all_that_match_are_cancelled_by_the_server_and_each_keeps_its_answer(
     operator: RoleClient, destination: Destination, tenant: Tenant
 ) -> None:
-    an_export(destination), running(destination), delivered(destination), rejected(destination, "no")
-    cancel(an_export(destination), "user:ann")
-    cancel(running(destination).job, "user:ann")
-    other = an_export(a_destination(tenant))
+    (
+        ExportFactory.create(destination=destination),
+        ExportFactory.create(destination=destination, running=True),
+        ExportFactory.create(destination=destination, completed=True),
+        ExportFactory.create(destination=destination, rejected=True, rejection_reason="no"),
+    )
+    cancel(ExportFactory.create(destination=destination), "user:ann")
+    cancel(ExportFactory.create(destination=destination, running=True), "user:ann")
+    other = ExportFactory.create(destination=DestinationFactory.create(tenant=tenant))
     path = plan(operator, "cancel", destination=str(destination.id))
 
     planned = text_of(operator.get(path))
@@ -88,8 +94,11 @@ def test_those_nearest_to_leaving_come_first_and_no_more_than_the_most(
     operator: RoleClient, destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("exports.admin.exports.bulk.MOST_EXPORTS", 3)
-    old, new = an_export(destination), an_export(destination)
-    started, ended = running(destination).job, delivered(destination).job
+    old, new = ExportFactory.create(destination=destination), ExportFactory.create(destination=destination)
+    started, ended = (
+        ExportFactory.create(destination=destination, running=True),
+        ExportFactory.create(destination=destination, completed=True),
+    )
 
     path = plan(operator, "cancel")
 
@@ -101,7 +110,7 @@ def test_those_nearest_to_leaving_come_first_and_no_more_than_the_most(
 def test_a_worker_that_is_lost_is_followed_by_another_and_nothing_counts_twice(
     operator: RoleClient, destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    jobs = [an_export(destination) for _ in range(3)]
+    jobs = [ExportFactory.create(destination=destination) for _ in range(3)]
     path = plan(operator, "cancel", *jobs)
     operator.post(path, REASON)
 
@@ -128,8 +137,8 @@ def test_under_the_login_of_another_worker_nothing_is_done_and_it_is_said_aloud(
 
 
 def test_a_busy_export_is_named_and_can_be_tried_again(operator: RoleClient, destination: Destination) -> None:
-    job = an_export(destination)
-    path = plan(operator, "cancel", job, an_export(destination))
+    job = ExportFactory.create(destination=destination)
+    path = plan(operator, "cancel", job, ExportFactory.create(destination=destination))
     operator.post(path, REASON)
     with session("default") as holder:
         holder.execute("BEGIN")
@@ -148,8 +157,8 @@ def test_a_busy_export_is_named_and_can_be_tried_again(operator: RoleClient, des
 def test_failures_are_set_aside_together_and_then_need_no_decision(
     operator: RoleClient, destination: Destination
 ) -> None:
-    failed = [running(destination).fail(FailureReason.BUILD_FAILED).job for _ in range(2)]
-    path = plan(operator, "set_aside", *failed, an_export(destination))
+    failed = [ExportFactory.create(destination=destination, failed=True) for _ in range(2)]
+    path = plan(operator, "set_aside", *failed, ExportFactory.create(destination=destination))
     operator.post(path, REASON)
 
     work()
@@ -163,8 +172,14 @@ def test_failures_are_set_aside_together_and_then_need_no_decision(
 
 def test_failures_are_sent_again_together_each_once_by_a_named_person(destination: Destination, tenant: Tenant) -> None:
     ruth = one_of("Export replacement approvers", tenant, username="ruth")
-    jobs = [running(destination).fail(FailureReason.BUILD_FAILED).job for _ in range(2)]
-    path = plan(ruth, "replace", *jobs, unknown(destination).job, delivered(destination).job)
+    jobs = [ExportFactory.create(destination=destination, failed=True) for _ in range(2)]
+    path = plan(
+        ruth,
+        "replace",
+        *jobs,
+        ExportFactory.create(destination=destination, publish_timed_out=True),
+        ExportFactory.create(destination=destination, completed=True),
+    )
 
     planned = ruth.get(path)
     assert "3 Replacement created" in text_of(planned)
@@ -187,7 +202,10 @@ def test_failures_are_sent_again_together_each_once_by_a_named_person(destinatio
 
 
 def test_what_is_chosen_but_not_within_reach_is_left_alone(operator: RoleClient, destination: Destination) -> None:
-    foreign, mine = an_export(a_destination(a_tenant())), an_export(destination)
+    foreign, mine = (
+        ExportFactory.create(destination=DestinationFactory.create()),
+        ExportFactory.create(destination=destination),
+    )
 
     path = plan(operator, "cancel", foreign, mine)
 
@@ -198,7 +216,7 @@ def test_what_is_chosen_but_not_within_reach_is_left_alone(operator: RoleClient,
 
 
 def test_no_spreadsheet_takes_what_people_wrote_for_a_formula(operator: RoleClient, destination: Destination) -> None:
-    path = plan(operator, "cancel", an_export(destination))
+    path = plan(operator, "cancel", ExportFactory.create(destination=destination))
     operator.post(path, {"reason": "=1+1"})
     work()
 
@@ -208,7 +226,7 @@ def test_no_spreadsheet_takes_what_people_wrote_for_a_formula(operator: RoleClie
 def test_item_that_raises_fails_alone_and_can_be_retried(
     operator: RoleClient, destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    jobs = [an_export(destination) for _ in range(3)]
+    jobs = [ExportFactory.create(destination=destination) for _ in range(3)]
     cancel_item = bulk_action.VERBS["cancel"]
 
     def fail_second(item: BulkActionItem) -> str:
@@ -232,10 +250,13 @@ def test_item_that_raises_fails_alone_and_can_be_retried(
 
 def test_bulk_replacement_of_unsent_exports_needs_only_a_reason(destination: Destination, tenant: Tenant) -> None:
     ruth = one_of("Export replacement approvers", tenant)
-    failed, sending = running(destination).fail(FailureReason.BUILD_FAILED).job, running(destination).authorize()
-    path = plan(ruth, "replace", failed, sending.job)
+    failed, sending = (
+        ExportFactory.create(destination=destination, failed=True),
+        ExportFactory.create(destination=destination, delivering=True),
+    )
+    path = plan(ruth, "replace", failed, sending)
     assert ruth.post(path, fields_of(ruth.get(path)) | REASON).status_code == 302
-    sending.finish(Status.OUTCOME_UNKNOWN)  # now replaceable, but only after the questions
+    transitions.finish(sending, Status.OUTCOME_UNKNOWN, evidence=[])  # now replaceable, but only after the questions
 
     work()
 
@@ -243,8 +264,8 @@ def test_bulk_replacement_of_unsent_exports_needs_only_a_reason(destination: Des
 
 
 def test_plan_cannot_be_confirmed_after_leaving_the_tenant(operator: RoleClient, destination: Destination) -> None:
-    path = plan(operator, "cancel", an_export(destination))
-    destination.tenant.memberships.update(tenant=a_tenant())
+    path = plan(operator, "cancel", ExportFactory.create(destination=destination))
+    destination.tenant.memberships.update(tenant=TenantFactory.create())
 
     assert [operator.get(path).status_code, operator.post(path, REASON).status_code] == [403, 403]
 

@@ -9,12 +9,12 @@ import pytest
 from django.db import connections
 
 from exports.models import CancellationRequest, Destination, ExportJob, Tenant
-from exports.states import CancellationOutcome, FailureReason
-from tests.support.attempts import cancel, delivered, delivering, rejected, running, unknown
+from exports.states import CancellationOutcome
 from tests.support.console.pages import fields_of, one_of, text_of
 from tests.support.database.sessions import session
-from tests.support.people import a_tenant, an_export
+from tests.support.factories import ExportFactory, TenantFactory
 from tests.support.routing import RoleClient
+from tests.support.transitions import cancel
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 
@@ -37,55 +37,57 @@ def cancelled(job: ExportJob) -> ExportJob:
 
 ANSWERS: dict[str, tuple[Made, CancellationOutcome, str, str]] = {
     "queued": (
-        an_export,
+        lambda destination: ExportFactory.create(destination=destination),
         CancellationOutcome.CANCELED_WHILE_QUEUED,
         "Cancel this export",
         "Cancelled. It had not started; nothing was sent.",
     ),
     "running": (
-        lambda there: running(there).job,
+        lambda there: ExportFactory.create(destination=there, running=True),
         CancellationOutcome.STOP_REQUESTED,
         "Stop this export",
         "Stop requested in time. Nothing will be sent.",
     ),
     "asked to stop": (
-        lambda there: cancelled(running(there).job),
+        lambda there: cancelled(ExportFactory.create(destination=there, running=True)),
         CancellationOutcome.STOP_ALREADY_REQUESTED,
         "Record my request",
         "ann already asked it to stop at",
     ),
     "cancelled": (
-        lambda there: cancelled(an_export(there)),
+        lambda there: cancelled(ExportFactory.create(destination=there)),
         CancellationOutcome.ALREADY_CANCELED,
         "Record my request",
         "ann had already cancelled it at",
     ),
     "rejected": (
-        lambda there: rejected(there, "The tenant is not active."),
+        lambda there: ExportFactory.create(
+            destination=there, rejected=True, rejection_reason="The tenant is not active."
+        ),
         CancellationOutcome.ALREADY_ENDED,
         "Record my request",
         "It had already ended: Not allowed: The tenant is not active. Nothing was sent.",
     ),
     "failed": (
-        lambda there: running(there).fail(FailureReason.BUILD_FAILED).job,
+        lambda there: ExportFactory.create(destination=there, failed=True),
         CancellationOutcome.ALREADY_ENDED,
         "Record my request",
         "It had already ended: Failed. The file could not be built.",
     ),
     "delivering": (
-        lambda there: delivering(there).job,
+        lambda there: ExportFactory.create(destination=there, delivering=True),
         CancellationOutcome.TOO_LATE,
         "Record my request",
         "Sending. It can no longer be stopped.",
     ),
     "delivered": (
-        lambda there: delivered(there).job,
+        lambda there: ExportFactory.create(destination=there, completed=True),
         CancellationOutcome.TOO_LATE,
         "Record my request",
         "Too late to stop: it was released for sending at",
     ),
     "unknown": (
-        lambda there: unknown(there).job,
+        lambda there: ExportFactory.create(destination=there, publish_timed_out=True),
         CancellationOutcome.TOO_LATE,
         "Record my request",
         "We don't know whether it arrived.",
@@ -114,7 +116,7 @@ def test_each_outcome_has_its_own_answer_which_is_what_was_recorded(
 def test_a_double_click_two_tabs_and_the_back_button_are_one_request(
     operator: RoleClient, destination: Destination
 ) -> None:
-    job = running(destination).job
+    job = ExportFactory.create(destination=destination, running=True)
     first, second = (fields_of(operator.get(page_of(job))) for _ in range(2))
 
     answers = [operator.post(page_of(job), {**form, "reason": form["request_id"]}) for form in (first, first, second)]
@@ -129,7 +131,7 @@ def test_a_double_click_two_tabs_and_the_back_button_are_one_request(
 def test_a_request_that_is_meant_anew_and_one_of_somebody_else_count(
     operator: RoleClient, destination: Destination, tenant: Tenant
 ) -> None:
-    job = running(destination).job
+    job = ExportFactory.create(destination=destination, running=True)
     request_cancel(operator, job)
 
     anew = operator.get(f"{page_of(job)}?click=2")
@@ -142,7 +144,7 @@ def test_a_request_that_is_meant_anew_and_one_of_somebody_else_count(
 def test_a_busy_export_records_nothing_and_offers_the_same_request_again(
     operator: RoleClient, destination: Destination
 ) -> None:
-    job = an_export(destination)
+    job = ExportFactory.create(destination=destination)
     form = {**fields_of(operator.get(page_of(job))), "reason": "wrong list"}
     with session("default") as holder:
         holder.execute("BEGIN")
@@ -160,7 +162,7 @@ def test_a_busy_export_records_nothing_and_offers_the_same_request_again(
 def test_a_request_whose_answer_was_lost_offers_itself_again_while_the_database_is_away(
     operator: RoleClient, destination: Destination, admin_url: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    job = an_export(destination)
+    job = ExportFactory.create(destination=destination)
     form = fields_of(operator.get(page_of(job)))
     monkeypatch.setattr("exports.database.lost_response.REREAD_SECONDS", 0.3)
     with psycopg.connect(admin_url, autocommit=True) as admin:
@@ -184,7 +186,10 @@ def test_a_request_whose_answer_was_lost_offers_itself_again_while_the_database_
 
 
 def test_an_id_of_another_request_changes_nothing_and_says_so(operator: RoleClient, destination: Destination) -> None:
-    taken, job = cancel(running(destination).job), an_export(destination)
+    taken, job = (
+        cancel(ExportFactory.create(destination=destination, running=True)),
+        ExportFactory.create(destination=destination),
+    )
 
     answer = operator.post(page_of(job), {"request_id": str(taken.id)})
 
@@ -195,10 +200,10 @@ def test_an_id_of_another_request_changes_nothing_and_says_so(operator: RoleClie
 
 
 def test_an_answer_is_shown_for_the_export_it_is_about_alone(operator: RoleClient, destination: Destination) -> None:
-    job, other = an_export(destination), an_export(destination)
+    job, other = ExportFactory.create(destination=destination), ExportFactory.create(destination=destination)
     recorded = cancel(job)
 
     assert operator.get(f"{page_of(job)}{recorded.id}/").status_code == 200
     assert operator.get(f"{page_of(other)}{recorded.id}/").status_code == 404
     assert operator.get(f"{page_of(job)}{uuid.uuid4()}/").status_code == 404
-    assert one_of("Export operators", a_tenant()).get(f"{page_of(job)}{recorded.id}/").status_code == 404
+    assert one_of("Export operators", TenantFactory.create()).get(f"{page_of(job)}{recorded.id}/").status_code == 404

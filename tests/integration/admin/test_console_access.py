@@ -28,13 +28,20 @@ from exports.models import (
     Tenant,
 )
 from exports.queue.holds import hold_for_review
-from tests.support import decisions, stages
-from tests.support.attempts import cancel
 from tests.support.console.pages import one_of, signed_in
-from tests.support.people import a_caller, a_person, a_schedule, a_tenant
+from tests.support.constants import ALIASES
+from tests.support.factories import (
+    CallerFactory,
+    DestinationFactory,
+    ExportFactory,
+    ScheduleFactory,
+    TenantFactory,
+    UserFactory,
+)
 from tests.support.routing import RoleClient, run_as
+from tests.support.transitions import cancel
 
-pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 OPERATORS, APPROVERS = "Export operators", "Export replacement approvers"
 STAFF, ADMINISTRATORS = "Reconciliation staff", "Export administrators"
@@ -86,18 +93,21 @@ class TenantPages:
             "destination": self.job.destination_id,
             "destinationcontract": self.job.destination.active_contract_id,
             "hold": self.pause.id,
-            "schedule": a_schedule(self.job.destination).id,
+            "schedule": ScheduleFactory.create(destination=self.job.destination).id,
             "tenant": self.tenant.id,
-            "client": a_caller(self.tenant).client.id,
+            "client": CallerFactory.create(tenants=[self.tenant]).client.id,
         }
 
 
 def a_world(tenant: Tenant | None = None) -> TenantPages:
-    place = stages.a_place(tenant=tenant or a_tenant())
-    job, waiting = decisions.unknown(place), stages.queued(place)
+    destination = DestinationFactory.create(approved=True, tenant=tenant or TenantFactory.create())
+    job, waiting = (
+        ExportFactory.create(destination=destination, unknown=True),
+        ExportFactory.create(destination=destination),
+    )
     run_as("worker", hold_for_review, waiting, [Finding(check=Check.NO_CONTACTS)], "worker-1")
-    pause = Hold.objects.create(destination=place.destination, reason="A pause.", created_by="user:ann")
-    return TenantPages(place.tenant, job, cancel(job).id, pause, Hold.objects.get(job_id=waiting.id))
+    pause = Hold.objects.create(destination=destination, reason="A pause.", created_by="user:ann")
+    return TenantPages(destination.tenant, job, cancel(job).id, pause, Hold.objects.get(job_id=waiting.id))
 
 
 def page_of(name: str, key: object) -> str:
@@ -206,7 +216,10 @@ def test_holds_are_opened_and_ended_by_their_group_for_their_own_tenant_alone(gr
 
 @pytest.mark.parametrize("group", GROUPS)
 def test_stopping_everything_is_for_administrators_of_every_tenant(group: str) -> None:
-    browser, freeze = one_of(group, a_tenant(), a_tenant()), reverse("admin:exports_hold_freeze")
+    browser, freeze = (
+        one_of(group, TenantFactory.create(), TenantFactory.create()),
+        reverse("admin:exports_hold_freeze"),
+    )
 
     assert browser.get(freeze).status_code == (200 if group == ADMINISTRATORS else 403)
 
@@ -238,7 +251,7 @@ def test_without_sign_in_every_address_leads_to_it_and_does_nothing(browser: Rol
 
 def test_a_member_of_no_group_opens_nothing_but_the_empty_overview() -> None:
     world = a_world()
-    browser = signed_in(a_person(world.tenant))
+    browser = signed_in(UserFactory.create(tenants=[world.tenant]))
 
     for address in everything_of(world)[1:]:
         if address != "/admin/":
@@ -248,7 +261,7 @@ def test_a_member_of_no_group_opens_nothing_but_the_empty_overview() -> None:
 
 def test_who_leaves_a_group_keeps_no_page_open() -> None:
     world = a_world()
-    person = a_person(world.tenant, group=STAFF)
+    person = UserFactory.create(tenants=[world.tenant], role=STAFF)
     browser = signed_in(person)
     assert browser.get(world.verb("reconcile")).status_code == 200
 
@@ -259,7 +272,7 @@ def test_who_leaves_a_group_keeps_no_page_open() -> None:
 
 def test_no_form_is_taken_from_another_site() -> None:
     world = a_world()
-    browser, before = signed_in(a_person(is_superuser=True)), written()
+    browser, before = signed_in(UserFactory.create(is_superuser=True)), written()
     browser.handler.enforce_csrf_checks = True
     addresses = [world.verb(name) for name in OF_AN_EXPORT.keys() - {"cancel_outcome"}]
 
@@ -270,7 +283,7 @@ def test_no_form_is_taken_from_another_site() -> None:
 
 def test_nobody_adds_changes_or_deletes_a_record_by_djangos_own_forms() -> None:
     keys = a_world().records()
-    browser = signed_in(a_person(is_superuser=True))
+    browser = signed_in(UserFactory.create(is_superuser=True))
 
     for model in PAGES.keys() - {Client, Schedule, Subscription}:
         name, rows = str(model._meta.model_name), list(model._default_manager.order_by("pk").values())
@@ -282,8 +295,8 @@ def test_nobody_adds_changes_or_deletes_a_record_by_djangos_own_forms() -> None:
 
 
 def test_nothing_of_another_tenant_is_found_by_djangos_side_doors_or_by_other_columns() -> None:
-    mine, foreign = a_tenant(), a_world().records()
-    person: User = a_person(mine, group=ADMINISTRATORS)
+    mine, foreign = TenantFactory.create(), a_world().records()
+    person: User = UserFactory.create(tenants=[mine], role=ADMINISTRATORS)
     person.user_permissions.add(Permission.objects.get(codename="view_contact"))
     browser = signed_in(person)
     doors = [f"/admin/exports/{name}/{key}/{page}/" for name, key in foreign.items() for page in ("history", "delete")]
@@ -298,8 +311,8 @@ def test_nothing_of_another_tenant_is_found_by_djangos_side_doors_or_by_other_co
 
 
 def test_not_even_a_superuser_deletes_a_person_or_edits_a_group() -> None:
-    person = a_person(a_tenant(), group="Export viewers")
-    group, browser = person.groups.get(), signed_in(a_person(is_superuser=True))
+    person = UserFactory.create(tenants=[TenantFactory.create()], role="Export viewers")
+    group, browser = person.groups.get(), signed_in(UserFactory.create(is_superuser=True))
     doors = [f"/admin/auth/user/{person.id}/delete/", "/admin/auth/group/add/"]
     doors += [f"/admin/auth/group/{group.id}/{verb}/" for verb in ("change", "delete")]
 

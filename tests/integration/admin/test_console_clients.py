@@ -14,10 +14,8 @@ from django.utils import timezone
 
 from exports.access import APPROVERS
 from exports.models import Client, ClientToken, ClientVerb, Destination, Tenant
-from exports.states import FailureReason
-from tests.support.attempts import running
 from tests.support.console.pages import fields_of, one_of, signed_in, text_of
-from tests.support.people import Caller, a_caller, a_person, a_tenant, a_token, an_export
+from tests.support.factories import Caller, CallerFactory, ExportFactory, TenantFactory, UserFactory, issue_token
 from tests.support.routing import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
@@ -61,15 +59,15 @@ def test_a_client_is_created_for_a_tenant_and_its_token_is_shown_once(
 
 
 def test_a_name_is_never_given_twice_and_nothing_out_of_reach(ada: RoleClient, tenant: Tenant) -> None:
-    taken = a_caller(tenant).name
-    for name, place in ((taken, tenant), ("crm", a_tenant())):
+    taken = CallerFactory.create(tenants=[tenant]).name
+    for name, place in ((taken, tenant), ("crm", TenantFactory.create())):
         page = send(ada, f"{CLIENTS}add/", name=name, tenants=[str(place.id)], verbs=["view"])
         assert page.status_code == 400, "the form is shown again"
     assert Client.objects.count() == 1
 
 
 def test_a_token_is_issued_beside_the_others_and_revoked_alone(ada: RoleClient, tenant: Tenant) -> None:
-    first = a_caller(tenant)
+    first = CallerFactory.create(tenants=[tenant])
     second = replace(first, token=token_on(send(ada, page_of(first, "tokens/issue"), days="7")))
     assert [each.get().status_code for each in (first, second)] == [200, 200]
     revoke = page_of(first, f"tokens/{second.token[:8]}/revoke")
@@ -82,7 +80,7 @@ def test_a_token_is_issued_beside_the_others_and_revoked_alone(ada: RoleClient, 
 
 
 def test_a_double_click_issues_one_token(ada: RoleClient, tenant: Tenant) -> None:
-    path = page_of(a_caller(tenant), "tokens/issue")
+    path = page_of(CallerFactory.create(tenants=[tenant]), "tokens/issue")
     sent = {**fields_of(ada.get(path)), "days": "7"}
 
     first, second = (ada.post(path, sent) for _ in range(2))
@@ -92,7 +90,7 @@ def test_a_double_click_issues_one_token(ada: RoleClient, tenant: Tenant) -> Non
 
 
 def test_two_sendings_of_one_request_at_once_issue_one_token(tenant: Tenant) -> None:
-    client, request_id, together = a_caller(tenant).client, uuid.uuid4(), Barrier(2, timeout=10)
+    client, request_id, together = CallerFactory.create(tenants=[tenant]).client, uuid.uuid4(), Barrier(2, timeout=10)
 
     def send_it(_: int) -> bool:
         together.wait()
@@ -107,7 +105,7 @@ def test_two_sendings_of_one_request_at_once_issue_one_token(tenant: Tenant) -> 
 
 @pytest.mark.parametrize("days", ["0", "3651", "x", ""])
 def test_a_token_is_good_for_a_time_somebody_will_remember(ada: RoleClient, tenant: Tenant, days: str) -> None:
-    assert send(ada, page_of(a_caller(tenant), "tokens/issue"), days=days).status_code == 400
+    assert send(ada, page_of(CallerFactory.create(tenants=[tenant]), "tokens/issue"), days=days).status_code == 400
     assert ClientToken.objects.count() == 1
 
 
@@ -115,14 +113,14 @@ def test_giving_out_a_token_asks_who_it_is(ada: RoleClient, tenant: Tenant) -> N
     session = ada.session
     del session["account_authentication_methods"]
     session.save()
-    answer = ada.post(page_of(a_caller(tenant), "tokens/issue"), {"days": "7"})
+    answer = ada.post(page_of(CallerFactory.create(tenants=[tenant]), "tokens/issue"), {"days": "7"})
     assert answer["Location"].startswith("/admin/account/reauthenticate/")
 
 
 def test_what_a_client_may_do_is_changed_from_its_next_request_on(
     ada: RoleClient, tenant: Tenant, destination: Destination
 ) -> None:
-    caller, job = a_caller(tenant), an_export(destination)
+    caller, job = CallerFactory.create(tenants=[tenant]), ExportFactory.create(destination=destination)
     wanted = {"tenants": [str(tenant.id)], "is_active": "on"}
 
     assert send(ada, page_of(caller), verbs=["create"], **wanted).status_code == 302
@@ -132,11 +130,11 @@ def test_what_a_client_may_do_is_changed_from_its_next_request_on(
 
 
 def test_only_the_approvers_own_token_replaces_in_their_name(ada: RoleClient, destination: Destination) -> None:
-    caller = a_caller(destination.tenant, verbs=["replace"])
-    ruth = a_person(destination.tenant, group=APPROVERS, username="ruth")
+    caller = CallerFactory.create(tenants=[destination.tenant], verbs=["replace"])
+    ruth = UserFactory.create(tenants=[destination.tenant], role=APPROVERS, username="ruth")
     ruth.groups.add(Group.objects.get(name="Export administrators"))
     issue = page_of(caller, "tokens/issue")
-    path = f"{running(destination).fail(FailureReason.BUILD_FAILED).job.id}/replacements/"
+    path = f"{ExportFactory.create(destination=destination, failed=True).id}/replacements/"
     questions = ("original_may_still_upload", "reconciliation_was_tried", "partner_deduplicates")
     answers = {name: {"yes": False, "source": "ticket 7"} for name in questions}
     body = {"reason": "Lost.", "answers": {**answers, "why_nevertheless": "Nothing was sent."}}
@@ -154,7 +152,7 @@ def test_only_the_approvers_own_token_replaces_in_their_name(ada: RoleClient, de
 
 
 def test_whoever_administers_one_of_its_tenants_takes_away_but_gives_nothing(ada: RoleClient, tenant: Tenant) -> None:
-    caller = a_caller(tenant, a_tenant())
+    caller = CallerFactory.create(tenants=[tenant, TenantFactory.create()])
 
     assert ada.get(page_of(caller)).status_code == 200
     assert ada.post(page_of(caller), {"verbs": ["view"]}).status_code == 403
@@ -164,7 +162,7 @@ def test_whoever_administers_one_of_its_tenants_takes_away_but_gives_nothing(ada
 
 
 def test_another_clients_tokens_are_not_found(ada: RoleClient, tenant: Tenant) -> None:
-    mine, theirs = a_caller(tenant), a_caller(a_tenant())
+    mine, theirs = CallerFactory.create(tenants=[tenant]), CallerFactory.create(tenants=[TenantFactory.create()])
 
     for caller in (mine, theirs):
         path = page_of(caller, f"tokens/{theirs.token[:8]}/revoke")
@@ -173,8 +171,8 @@ def test_another_clients_tokens_are_not_found(ada: RoleClient, tenant: Tenant) -
 
 
 def test_the_page_shows_when_each_token_was_used_last_and_when_it_ends(ada: RoleClient, tenant: Tenant) -> None:
-    caller = a_caller(tenant, verbs=())
-    a_token(caller.client, timedelta(seconds=-60))
+    caller = CallerFactory.create(tenants=[tenant], verbs=())
+    issue_token(caller.client, timedelta(seconds=-60))
     page = text_of(ada.get(page_of(caller)))
     assert page.count("Never") == 2
     assert page.count("Expired") == 1
@@ -188,18 +186,18 @@ def test_the_page_shows_when_each_token_was_used_last_and_when_it_ends(ada: Role
 
 @pytest.mark.parametrize("scope", sorted(set(ClientVerb.values) - {"create", "view", "cancel", "terms", "replace"}))
 def test_token_gives_its_issuer_no_access_to_contacts(ada: RoleClient, tenant: Tenant, scope: str) -> None:
-    privileged = a_caller(tenant, verbs=[scope])
+    privileged = CallerFactory.create(tenants=[tenant], verbs=[scope])
 
     assert send(ada, f"{CLIENTS}add/", name="crm", verbs=[scope]).status_code == 400
-    assert send(ada, page_of(a_caller(tenant)), verbs=[scope]).status_code == 400
+    assert send(ada, page_of(CallerFactory.create(tenants=[tenant])), verbs=[scope]).status_code == 400
     assert ada.get(page_of(privileged, "tokens/issue")).status_code == 403
 
 
 @pytest.mark.parametrize(("tenant_count", "scopes"), [(2, ["view"]), (1, ["view", "create"])])
 def test_additional_access_revokes_existing_tokens(tenant: Tenant, tenant_count: int, scopes: list[str]) -> None:
-    tenants = [tenant, a_tenant()][:tenant_count]
+    tenants = [tenant, TenantFactory.create()][:tenant_count]
     administrator = one_of("Export administrators", *tenants)
-    caller = a_caller(tenant, verbs=["view"])
+    caller = CallerFactory.create(tenants=[tenant], verbs=["view"])
     assert caller.get().status_code == 200
 
     send(administrator, page_of(caller), tenants=[str(each.id) for each in tenants], verbs=scopes, is_active="on")

@@ -12,7 +12,8 @@ from django.utils import timezone
 from exports.admin.team.authentication import SIGNED_IN_AT, USED_AT
 from exports.models import Tenant
 from tests.support.console.pages import signed_in, text_of
-from tests.support.people import PASSWORD, a_person
+from tests.support.constants import PASSWORD
+from tests.support.factories import UserFactory
 from tests.support.routing import RoleClient
 from tests.support.totp import enable_totp, generate_totp_code
 
@@ -34,12 +35,12 @@ def fail_often(username: str, **asked: Any) -> str:
 
 
 def test_a_right_password_signs_in_and_leads_on() -> None:
-    a_person(username="olga")
+    UserFactory.create(username="olga")
     assert sign_in("olga").headers["Location"] == LIST
 
 
 def test_too_many_wrong_passwords_lock_out_only_that_name_from_that_address() -> None:
-    a_person(username="olga"), a_person(username="otto")
+    UserFactory.create(username="olga"), UserFactory.create(username="otto")
     assert "Too many failed login attempts" in fail_often("olga")
     assert "Too many failed login attempts" in fail_often("nobody")
 
@@ -50,7 +51,7 @@ def test_too_many_wrong_passwords_lock_out_only_that_name_from_that_address() ->
 
 def test_behind_a_proxy_the_address_is_the_one_that_the_proxy_saw(settings: Any) -> None:
     settings.ALLAUTH_TRUSTED_PROXY_COUNT = 1
-    a_person(username="olga")
+    UserFactory.create(username="olga")
     fail_often("olga", headers={"x-forwarded-for": f"192.0.2.1, {ELSEWHERE}"})
     assert sign_in("olga", headers={"x-forwarded-for": f"192.0.2.2, {ELSEWHERE}"}).status_code == 200
     assert sign_in("olga", headers={"x-forwarded-for": "192.0.2.1"}).status_code == 302
@@ -63,7 +64,7 @@ def test_a_strange_name_is_only_a_wrong_one(username: Any) -> None:
 
 def test_nobody_signs_up_and_only_staff_opens_the_console(browser: RoleClient) -> None:
     assert browser.get("/admin/account/signup/", follow=True).redirect_chain[-1][0].startswith(LOGIN)
-    assert signed_in(a_person(is_staff=False)).get(LIST, follow=True).status_code == 403
+    assert signed_in(UserFactory.create(is_staff=False)).get(LIST, follow=True).status_code == 403
 
 
 @pytest.fixture
@@ -74,7 +75,7 @@ def _second_factor_required(settings: Any) -> None:
 @pytest.mark.usefixtures("_second_factor_required")
 def test_no_page_opens_before_a_second_factor_is_set_up(tenant: Tenant) -> None:
     browser = RoleClient()
-    a_person(tenant, group="Export viewers", username="vera")
+    UserFactory.create(tenants=[tenant], role="Export viewers", username="vera")
     sign_in("vera", browser=browser)
     for path in (LIST, "/admin/", "/admin/worklist/"):
         asked = browser.get(path, follow=True)
@@ -84,7 +85,7 @@ def test_no_page_opens_before_a_second_factor_is_set_up(tenant: Tenant) -> None:
 
 @pytest.mark.usefixtures("_second_factor_required")
 def test_whoever_has_a_second_factor_is_signed_in_only_with_it(tenant: Tenant) -> None:
-    key = enable_totp(a_person(tenant, group="Export viewers", username="vera"))
+    key = enable_totp(UserFactory.create(tenants=[tenant], role="Export viewers", username="vera"))
     browser, page = RoleClient(), "/admin/account/second-factor/authenticate/"
     assert sign_in("vera", browser=browser).headers["Location"] == page
     assert browser.get(LIST).status_code == 302
@@ -101,7 +102,7 @@ def test_whoever_has_a_second_factor_is_signed_in_only_with_it(tenant: Tenant) -
 
 
 def test_a_password_does_not_prove_who_it_is_where_there_is_a_second_factor(tenant: Tenant) -> None:
-    rita = a_person(tenant, group="Reconciliation staff")
+    rita = UserFactory.create(tenants=[tenant], role="Reconciliation staff")
     enable_totp(rita)
     answer = signed_in(rita).post("/admin/account/reauthenticate/", {"password": PASSWORD})
     assert answer.headers["Location"] == "/admin/account/second-factor/reauthenticate/"

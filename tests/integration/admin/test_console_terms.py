@@ -6,11 +6,11 @@ import pytest
 
 from exports.actions.change_terms import Changed, TermsEdit, change_terms
 from exports.models import Destination, ExportJob, OutboxMessage, Tenant, TermsChange
-from tests.support.attempts import cancel, claimed, running
 from tests.support.console.pages import fields_of, fill, offered, text_of
 from tests.support.database.sessions import session
-from tests.support.people import a_destination, a_tenant, an_export
+from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory
 from tests.support.routing import RoleClient, run_as
+from tests.support.transitions import cancel, claim
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 
@@ -21,7 +21,7 @@ def page_of(job: ExportJob) -> str:
 
 @pytest.fixture
 def elsewhere(tenant: Tenant) -> Destination:
-    return a_destination(tenant, name="elsewhere")
+    return DestinationFactory.create(tenant=tenant, name="elsewhere")
 
 
 def now(job: ExportJob) -> ExportJob:
@@ -44,7 +44,7 @@ def move(job: ExportJob, there: Destination) -> None:
 def test_a_queued_export_is_sent_elsewhere_once_with_who_and_why(
     operator: RoleClient, destination: Destination, elsewhere: Destination
 ) -> None:
-    job = an_export(destination)
+    job = ExportFactory.create(destination=destination)
     checked = fill(operator, page_of(job), destination=str(elsewhere.id), reason="the partner moved")
     assert f"It goes to elsewhere instead of {destination.name}." in text_of(checked)
     assert now(job).version == 1
@@ -63,8 +63,8 @@ def test_a_queued_export_is_sent_elsewhere_once_with_who_and_why(
 def test_only_enabled_destinations_of_the_tenant_can_be_chosen(
     operator: RoleClient, destination: Destination, elsewhere: Destination, tenant: Tenant
 ) -> None:
-    a_destination(tenant, is_enabled=False)
-    job, foreign = an_export(destination), a_destination(a_tenant())
+    DestinationFactory.create(tenant=tenant, is_enabled=False)
+    job, foreign = ExportFactory.create(destination=destination), DestinationFactory.create()
     page = operator.get(page_of(job))
     assert offered(page, "destination") == ["", str(elsewhere.id)]
 
@@ -91,8 +91,8 @@ def lost(operator: RoleClient, job: ExportJob, checked: Any) -> str:
 def test_whoever_loses_to_another_edit_reads_who_moved_it_where_and_why(
     operator: RoleClient, destination: Destination, elsewhere: Destination, *, same_place: bool
 ) -> None:
-    job = an_export(destination)
-    there = elsewhere if same_place else a_destination(destination.tenant, name="third")
+    job = ExportFactory.create(destination=destination)
+    there = elsewhere if same_place else DestinationFactory.create(tenant=destination.tenant, name="third")
     checked = fill(operator, page_of(job), destination=str(elsewhere.id), reason="mine")
 
     move(job, there)
@@ -106,10 +106,11 @@ def test_whoever_loses_to_another_edit_reads_who_moved_it_where_and_why(
 def test_whoever_loses_to_a_worker_or_a_cancel_reads_the_state(
     operator: RoleClient, destination: Destination, elsewhere: Destination
 ) -> None:
-    started, ended = an_export(destination), an_export(destination)
+    started, ended = ExportFactory.create(destination=destination), ExportFactory.create(destination=destination)
     pages = [fill(operator, page_of(job), destination=str(elsewhere.id), reason="mine") for job in (started, ended)]
 
-    claimed(started, destination)
+    ContractFactory.create(destination=destination)
+    claim(started, destination)
     cancel(ended)
 
     assert "Preparing the file. Nothing has been sent." in lost(operator, started, pages[0])
@@ -119,7 +120,7 @@ def test_whoever_loses_to_a_worker_or_a_cancel_reads_the_state(
 def test_an_edit_that_gets_no_answer_offers_itself_again(
     operator: RoleClient, destination: Destination, elsewhere: Destination
 ) -> None:
-    job = an_export(destination)
+    job = ExportFactory.create(destination=destination)
     checked = fill(operator, page_of(job), destination=str(elsewhere.id), reason="mine")
     with session("default") as holder:
         holder.execute("BEGIN")
@@ -136,8 +137,8 @@ def test_an_edit_that_gets_no_answer_offers_itself_again(
 def test_an_export_that_cannot_be_sent_elsewhere_says_why(
     operator: RoleClient, destination: Destination, tenant: Tenant
 ) -> None:
-    waiting = an_export(destination)
+    waiting = ExportFactory.create(destination=destination)
     assert "no other enabled partner" in text_of(operator.get(page_of(waiting)))
-    a_destination(tenant)
-    started = operator.get(page_of(running(destination).job))
+    DestinationFactory.create(tenant=tenant)
+    started = operator.get(page_of(ExportFactory.create(destination=destination, running=True)))
     assert "Only an export that still waits can be sent elsewhere." in text_of(started)

@@ -13,12 +13,11 @@ from exports.delivery.connections import ConnectError, ConnectFailure
 from exports.models import ConnectionTest, ContractDraft, Destination, DestinationContract, DestinationSecret, Tenant
 from exports.sftp.keys import get_public_key
 from tests.support.console.pages import fields_of, fill, one_of, signed_in, text_of
+from tests.support.constants import UNUSED_HOST_KEY
 from tests.support.contacts import builds_blocked
 from tests.support.contracts import CID, confirm, decline, finish_test, in_force, make_contract, propose
-from tests.support.factories import ContactFactory, ContactFieldFactory, DestinationFactory
-from tests.support.people import a_person
+from tests.support.factories import ContactFactory, ContactFieldFactory, DestinationFactory, UserFactory
 from tests.support.routing import RoleClient
-from tests.support.stages import NOBODYS_KEY
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
 
@@ -32,7 +31,7 @@ def _host_keys(monkeypatch: pytest.MonkeyPatch) -> None:
     def fetch(host: str, _port: int, _seconds: float) -> str:
         if host == "away.example":
             raise ConnectError(ConnectFailure.NO_RESPONSE, "away.example did not respond.")
-        return NOBODYS_KEY
+        return UNUSED_HOST_KEY
 
     monkeypatch.setattr("exports.admin.partners.editor.fetch_host_key", fetch)
 
@@ -199,7 +198,7 @@ def test_header_row_and_preset_fill_the_columns(ann: RoleClient, destination: De
 
 
 def test_preview_respects_the_filter_and_the_permission_to_view_contacts(destination: Destination) -> None:
-    user = a_person(destination.tenant, group="Export viewers")
+    user = UserFactory.create(tenants=[destination.tenant], role="Export viewers")
     user.user_permissions.add(Permission.objects.get(codename="add_destinationcontract"))
     for name, country in (("anna", "Germany"), ("marie", "FR")):
         ContactFactory.create(tenant=destination.tenant, email=f"{name}@example.org", country=country)

@@ -10,14 +10,14 @@ from django.test.utils import CaptureQueriesContext
 from structlog.contextvars import bound_contextvars
 
 from exports.models import Destination, ExportJob, Membership, OutboxMessage, Tenant
-from exports.states import FailureReason
-from tests.support import stages
-from tests.support.attempts import SHA256, cancel, delivered, rejected, running
+from tests.support import transitions
 from tests.support.console.pages import EXPORTS, fields_of, listed, offered, text_of
-from tests.support.people import a_destination, a_tenant, an_export, replacement_of
+from tests.support.constants import ALIASES, SHA256
+from tests.support.factories import DestinationFactory, ExportFactory, TenantFactory
 from tests.support.routing import RoleClient
+from tests.support.transitions import cancel
 
-pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
 def follow(browser: RoleClient, path: str, rel: str) -> str | None:
@@ -29,8 +29,17 @@ def test_pages_lead_from_the_newest_to_the_oldest_and_back(
     viewer: RoleClient, destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("exports.admin.exports.changelist.PAGE_SIZE", 2)
-    made = [str((running(destination).job if number % 2 else an_export(destination)).id) for number in range(5)]
-    delivered(destination)
+    made = [
+        str(
+            (
+                ExportFactory.create(destination=destination, running=True)
+                if number % 2
+                else ExportFactory.create(destination=destination)
+            ).id
+        )
+        for number in range(5)
+    ]
+    ExportFactory.create(destination=destination, completed=True)
 
     path: str | None = f"{EXPORTS}?status=in_progress"
     found, visited = [], []
@@ -51,23 +60,23 @@ def test_pages_lead_from_the_newest_to_the_oldest_and_back(
 def test_whatever_is_pasted_finds_its_export_and_only_that(
     viewer: RoleClient, destination: Destination, tenant: Tenant
 ) -> None:
-    an_export(destination)
+    ExportFactory.create(destination=destination)
     asked = uuid.uuid4()
     with bound_contextvars(request_id=str(asked)):
-        attempted = delivered(destination)
-    request, message = attempted.cancel(), OutboxMessage.objects.get(job_id=attempted.job.id)
+        export = ExportFactory.create(destination=destination, completed=True)
+    request, message = transitions.cancel(export), OutboxMessage.objects.get(job_id=export.id)
     named = [
-        str(attempted.job.id),
-        attempted.job.delivery_key,
-        attempted.name,
+        str(export.id),
+        export.delivery_key,
+        str(export.expected_file_name),
         str(request.id),
         str(message.message_id),
         str(asked),
     ]
-    inside = [f"  {attempted.job.id} ", f"/in/{tenant.slug}/{attempted.name}", f'"request_id": "{asked}"']
+    inside = [f"  {export.id} ", f"/in/{tenant.slug}/{export.expected_file_name!s}", f'"request_id": "{asked}"']
 
     for text in (*named, *map(str.upper, named[:3]), *inside):
-        assert listed(viewer, q=text) == [str(attempted.job.id)], text
+        assert listed(viewer, q=text) == [str(export.id)], text
     assert listed(viewer, q="nothing of the kind") == []
 
 
@@ -83,15 +92,15 @@ def test_a_key_that_is_no_uuid_and_a_replacement_are_found_too(
         delivery_key="spring-2030",
         created_by="client:crm",
     )
-    original = running(destination).fail(FailureReason.BUILD_FAILED).job
+    original = ExportFactory.create(destination=destination, failed=True)
 
     assert listed(viewer, q="contacts-spring-2030.csv") == listed(viewer, q="spring-2030") == [str(named)]
-    replacement = replacement_of(original)
+    replacement = ExportFactory.create(original=original)
     assert listed(viewer, q=original.delivery_key) == [str(replacement.id), str(original.id)]
 
 
 def test_an_export_is_found_by_a_name_with_a_date(viewer: RoleClient, destination: Destination) -> None:
-    jobs = [delivered(destination).job for _ in range(2)]
+    jobs = [ExportFactory.create(destination=destination, completed=True) for _ in range(2)]
     for number, job in enumerate(jobs):
         ExportJob.objects.filter(id=job.id).update(expected_file_name=f"acme_20260131_{number}.csv")
 
@@ -99,7 +108,10 @@ def test_an_export_is_found_by_a_name_with_a_date(viewer: RoleClient, destinatio
 
 
 def test_filters_keep_what_they_name(viewer: RoleClient, destination: Destination, tenant: Tenant) -> None:
-    waiting, started = an_export(destination), running(a_destination(tenant), created_by="user:ann").job
+    waiting, started = (
+        ExportFactory.create(destination=destination),
+        ExportFactory.create(destination=DestinationFactory.create(tenant=tenant), running=True, created_by="user:ann"),
+    )
     kept: dict[str, list[tuple[str, str]]] = {
         str(waiting.id): [
             ("status", "Queued"),
@@ -122,7 +134,7 @@ def test_filters_keep_what_they_name(viewer: RoleClient, destination: Destinatio
 
 
 def test_date_range_is_inclusive_in_the_users_time_zone(viewer: RoleClient, destination: Destination) -> None:
-    old, new = an_export(destination), an_export(destination)
+    old, new = ExportFactory.create(destination=destination), ExportFactory.create(destination=destination)
     ExportJob.objects.filter(id=old.id).update(created_at="2020-01-31T23:30Z")
 
     assert listed(viewer, age="day") == [str(new.id)]
@@ -137,13 +149,16 @@ def test_download_has_all_matching_exports_or_is_refused(
     viewer: RoleClient, tenant: Tenant, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("exports.admin.exports.changelist.MAX_DOWNLOAD_ROWS", 1)
-    partner = a_destination(tenant, name="=1+1")
-    job = delivered(partner).job
-    an_export(partner), delivered(a_destination(a_tenant()))
+    partner = DestinationFactory.create(tenant=tenant, name="=1+1")
+    job = ExportFactory.create(destination=partner, completed=True)
+    (
+        ExportFactory.create(destination=partner),
+        ExportFactory.create(destination=DestinationFactory.create(), completed=True),
+    )
 
     (row,) = csv.DictReader(viewer.get(f"{EXPORTS}download/?status=Completed").getvalue().decode().splitlines())
 
-    assert row.items() >= {"id": str(job.id), "partner": "'=1+1", "rows": "1", "sha256": SHA256.hexdigest()}.items()
+    assert row.items() >= {"id": str(job.id), "partner": "'=1+1", "rows": "1", "sha256": SHA256.hex()}.items()
     assert "Choose a shorter date range." in text_of(viewer.get(f"{EXPORTS}download/", follow=True))
 
 
@@ -151,9 +166,9 @@ def test_download_has_all_matching_exports_or_is_refused(
 def test_the_exports_of_what_no_filter_offers_are_listed_from_its_own_page(
     viewer: RoleClient, destination: Destination, monkeypatch: pytest.MonkeyPatch, whose: str
 ) -> None:
-    job, first = an_export(destination), a_tenant("a-first")
+    job, first = ExportFactory.create(destination=destination), TenantFactory.create(slug="a-first")
     Membership.objects.create(user=Membership.objects.get().user, tenant=first)
-    an_export(a_destination(first, name="a first"))
+    ExportFactory.create(destination=DestinationFactory.create(tenant=first, name="a first"))
     monkeypatch.setattr("exports.admin.exports.filter_form.MOST_CHOICES", 1)
     key = destination.id if whose == "destination" else destination.tenant_id
 
@@ -167,14 +182,14 @@ def test_the_exports_of_what_no_filter_offers_are_listed_from_its_own_page(
 
 
 def test_rows_show_a_badge_and_the_file_or_reason(viewer: RoleClient, destination: Destination) -> None:
-    running(destination).cancel()
-    rejected(destination, "The tenant is not active.")
-    sent = delivered(destination)
+    transitions.cancel(ExportFactory.create(destination=destination, running=True))
+    ExportFactory.create(destination=destination, rejected=True, rejection_reason="The tenant is not active.")
+    sent = ExportFactory.create(destination=destination, completed=True)
 
     text = text_of(viewer.get(EXPORTS))
 
     assert "All In progress 1 Outcome unknown Failed 1 Delivered Cancelled" in text
-    assert f"Delivered {destination.name} {sent.name} 1 now" in text
+    assert f"Delivered {destination.name} {sent.expected_file_name} 1 now" in text
     assert f"Not allowed {destination.name} The tenant is not active." in text
     assert f"Stopping {destination.name} By ann: wrong list" in text
 
@@ -187,7 +202,7 @@ def test_a_list_counts_nothing_and_asks_no_more_for_more_rows(
     viewer.get(path)
     for more in (1, 9):
         for _ in range(more):
-            cancel(running(destination).job)
+            cancel(ExportFactory.create(destination=destination, running=True))
         with CaptureQueriesContext(connections["api"]) as asked:
             viewer.get(path)
         counts.append(len(asked))

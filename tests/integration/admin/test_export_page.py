@@ -18,14 +18,15 @@ from exports.models import Destination, ExportJob, Hold
 from exports.queries.evidence_text import failure_detail
 from exports.queue import policy
 from exports.states import FailureReason, HoldCause, Status
-from tests.support import stages
-from tests.support.attempts import SHA256, Attempted, cancel, delivered, delivering, rejected, running, unknown
-from tests.support.people import a_destination, an_export
+from tests.support import transitions
+from tests.support.constants import ALIASES, SHA256
+from tests.support.factories import DestinationFactory, ExportFactory
+from tests.support.queries import reload
 from tests.support.recovery import recover
 from tests.support.routing import RoleClient
-from tests.support.stages import Place
+from tests.support.transitions import cancel
 
-pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 LIST = "/admin/exports/exportjob/"
 IMAGE = "<img src=x onerror=alert(1)>\\u202e"
@@ -51,53 +52,67 @@ def titles(browser: RoleClient, job: ExportJob) -> list[str]:
 
 def _held(there: Destination) -> ExportJob:
     Hold.objects.create(destination=there, reason="The partner moves.", created_by="user:ann")
-    return an_export(there)
+    return ExportFactory.create(destination=there)
 
 
 def _stopping(there: Destination) -> ExportJob:
-    attempted = running(there)
-    attempted.cancel("user:ann")
-    return attempted.job
+    export = ExportFactory.create(destination=there, running=True)
+    transitions.cancel(export, "user:ann")
+    return export
 
 
-def _stopped(there: Destination) -> Attempted:
-    attempted = running(there)
-    attempted.cancel()
-    return attempted.stop()
+def _stopped(there: Destination) -> ExportJob:
+    export = ExportFactory.create(destination=there, running=True)
+    transitions.cancel(export)
+    return transitions.stop(export)
 
 
 def _canceled(there: Destination) -> ExportJob:
-    job = an_export(there)
+    job = ExportFactory.create(destination=there)
     cancel(job)
     return job
 
 
 def _refused(there: Destination) -> ExportJob:
-    attempted = delivering(there)
+    export = ExportFactory.create(destination=there, delivering=True)
     text = "The server does not let us write to /in: Permission denied. Ask the partner to allow it."
-    attempted.show(seen.NotPublished(why=seen.NotPublishedReason.SERVER_REFUSED, text=text))
-    return attempted.finish(Status.FAILED, FailureReason.NOT_DELIVERED).job
+    transitions.append_evidence(export, seen.NotPublished(why=seen.NotPublishedReason.SERVER_REFUSED, text=text))
+    return transitions.finish(export, Status.FAILED, FailureReason.NOT_DELIVERED, evidence=[])
 
 
 WHO = "Ask the partner to allow it. The partner did not get the file. It will not be resent automatically."
 ASK = "Ask the partner whether contacts-{}.csv arrived. It will not be resent automatically."
-SAYS: Mapping[str, tuple[Callable[[Destination], Attempted | ExportJob], str]] = {
-    "Queued": (an_export, "Waiting. Nothing has been sent. It starts as soon as a worker is free."),
+SAYS: Mapping[str, tuple[Callable[[Destination], ExportJob], str]] = {
+    "Queued": (
+        lambda destination: ExportFactory.create(destination=destination),
+        "Waiting. Nothing has been sent. It starts as soon as a worker is free.",
+    ),
     "on hold": (
         _held,
         "On hold since 03:00: The partner moves. Nothing has been sent. It starts when the hold ends.",
     ),
-    "Running": (running, "Preparing the file. Nothing has been sent."),
+    "Running": (
+        lambda destination: ExportFactory.create(destination=destination, running=True),
+        "Preparing the file. Nothing has been sent.",
+    ),
     "asked to stop": (
         _stopping,
         "Stopping, requested by ann at 03:00. Nothing will be sent.",
     ),
-    "Delivering": (delivering, "Sending. It can no longer be stopped. If our worker fails, the upload is not resumed."),
-    "Completed": (delivered, "Delivered. The file is in the partner's folder with the right content."),
+    "Delivering": (
+        lambda destination: ExportFactory.create(destination=destination, delivering=True),
+        "Sending. It can no longer be stopped. If our worker fails, the upload is not resumed.",
+    ),
+    "Completed": (
+        lambda destination: ExportFactory.create(destination=destination, completed=True),
+        "Delivered. The file is in the partner's folder with the right content.",
+    ),
     "Canceled": (_canceled, "Cancelled before it started. Nothing was sent."),
     "Stopped": (_stopped, "Stopped before delivery. Nothing was sent."),
     "Rejected": (
-        lambda there: rejected(there, "The partner is disabled."),
+        lambda there: ExportFactory.create(
+            destination=there, rejected=True, rejection_reason="The partner is disabled."
+        ),
         "Not allowed: The partner is disabled. Nothing was sent.",
     ),
     "Failed": (
@@ -105,7 +120,7 @@ SAYS: Mapping[str, tuple[Callable[[Destination], Attempted | ExportJob], str]] =
         "Failed. The server does not let us write to /in: Permission denied. {who}",
     ),
     "OutcomeUnknown": (
-        unknown,
+        lambda destination: ExportFactory.create(destination=destination, publish_timed_out=True),
         "We don't know whether it arrived. The partner's server did not respond when the file was published. {ask}",
     ),
 }
@@ -113,11 +128,10 @@ SAYS: Mapping[str, tuple[Callable[[Destination], Attempted | ExportJob], str]] =
 
 @pytest.mark.parametrize("status", SAYS)
 def test_a_state_is_one_sentence_that_says_whether_anything_was_sent(
-    status: str, viewer: RoleClient, place: Place
+    status: str, viewer: RoleClient, approved_destination: Destination
 ) -> None:
     bring, says = SAYS[status]
-    brought = bring(place.destination)
-    job = brought.job if isinstance(brought, Attempted) else brought
+    job = bring(approved_destination)
 
     assert state(viewer, job).startswith(says.format(who=WHO, ask=ASK.format(job.delivery_key)))
 
@@ -132,22 +146,29 @@ def test_a_state_is_one_sentence_that_says_whether_anything_was_sent(
     ],
 )
 def test_a_failure_says_its_cause_first(reason: FailureReason, says: str, destination: Destination) -> None:
-    job = running(destination).job
+    job = ExportFactory.create(destination=destination, running=True)
     job.status, job.failure_reason, job.attempt_count = Status.FAILED, reason, 1
 
     assert failure_detail(job).startswith(says)
 
 
 def test_what_came_later_and_says_otherwise_is_added(viewer: RoleClient, destination: Destination) -> None:
-    attempted = delivered(destination)
+    export = ExportFactory.create(destination=destination, completed=True)
 
-    attempted.show(seen.Acknowledged(binding=seen.Binding.ATTEMPT, accepted=False, text="wrong columns"))
+    transitions.append_evidence(
+        export, seen.Acknowledged(binding=seen.Binding.ATTEMPT, accepted=False, text="wrong columns")
+    )
 
-    assert "But later: The partner rejected the file: “wrong columns”." in state(viewer, attempted.job)
+    assert "But later: The partner rejected the file: “wrong columns”." in state(viewer, export)
 
 
-def test_a_life_is_told_from_its_creation_to_its_end(viewer: RoleClient, place: Place) -> None:
-    job, elsewhere = an_export(a_destination(place.tenant, name="the old one")), place.destination
+def test_a_life_is_told_from_its_creation_to_its_end(viewer: RoleClient, approved_destination: Destination) -> None:
+    job, elsewhere = (
+        ExportFactory.create(
+            destination=DestinationFactory.create(tenant=approved_destination.tenant, name="the old one")
+        ),
+        approved_destination,
+    )
     ExportJob.objects.db_manager("api").change_terms(
         tenant_id=job.tenant_id,
         job_id=job.id,
@@ -156,42 +177,43 @@ def test_a_life_is_told_from_its_creation_to_its_end(viewer: RoleClient, place: 
         changed_by="user:ann",
         reason="another partner",
     )
-    job = stages.now(job.id)
-    attempted = Attempted(job, stages.claim(job, place, version=2)).authorize()
-    attempted.show(stages.about_to_publish(stages.now(job.id)))
-    attempted.cancel()
+    job = reload(job)
+    transitions.authorize(job, approved_destination, attempt_id=transitions.claim(job, approved_destination, version=2))
+    export = reload(job)
+    transitions.append_evidence(export, transitions.about_to_publish(reload(job)))
+    transitions.cancel(export)
 
-    assert titles(viewer, attempted.job) == [
+    assert titles(viewer, export) == [
         "Created",
         f"Partner changed from the old one to {elsewhere.name}",
         "Attempt 1 started",
         "Delivery authorized",
-        f"The upload is complete. Publishing {attempted.name}.",
+        f"The upload is complete. Publishing {export.expected_file_name!s}.",
         "Cancellation request: Too late to stop; it had been released for sending",
     ]
 
 
 def test_what_engineers_ask_for_is_under_details(viewer: RoleClient, destination: Destination) -> None:
-    attempted = delivered(destination)
+    export = ExportFactory.create(destination=destination, completed=True)
 
-    known, details = page(viewer, attempted.job).split("<details", 1)
+    known, details = page(viewer, export).split("<details", 1)
 
-    assert attempted.name in known
-    assert SHA256.hexdigest() not in known
-    assert SHA256.hexdigest() in details
+    assert str(export.expected_file_name) in known
+    assert SHA256.hex() not in known
+    assert SHA256.hex() in details
     assert "export_attempt_events" in details
 
 
 def test_what_strangers_wrote_is_shown_as_text_with_its_tricks_visible(
     viewer: RoleClient, destination: Destination
 ) -> None:
-    attempted = delivering(destination)
-    attempted.append("<script>alert(1)</script>\x1b[31m\u202egnp.exe")
-    attempted.append('{"v": 99, "kind": "hologram", "angle": 7}')
-    attempted.append(f'{{"kind": "interrupted", "step": "write", "text": "{IMAGE}"}}')
-    attempted.cancel(reason="<script>alert(2)</script>")
+    export = ExportFactory.create(destination=destination, delivering=True)
+    transitions.append_evidence(export, "<script>alert(1)</script>\x1b[31m\u202egnp.exe")
+    transitions.append_evidence(export, '{"v": 99, "kind": "hologram", "angle": 7}')
+    transitions.append_evidence(export, f'{{"kind": "interrupted", "step": "write", "text": "{IMAGE}"}}')
+    transitions.cancel(export, reason="<script>alert(2)</script>")
 
-    text = page(viewer, attempted.job)
+    text = page(viewer, export)
 
     assert not [trick for trick in ("<script>alert", "<img src=x", "\x1b", "\u202e") if trick in text]
     assert "hologram" in text
@@ -202,14 +224,14 @@ def test_a_long_life_asks_the_database_no_more_questions_and_is_cut_with_a_word(
 ) -> None:
     for module in ("queries.history", "admin.export_detail"):
         monkeypatch.setattr(f"exports.{module}.MAX_HISTORY_ROWS", 20)
-    attempted, counts = delivering(destination), []
-    page(viewer, attempted.job)
+    export, counts = ExportFactory.create(destination=destination, delivering=True), []
+    page(viewer, export)
     for more in (1, 20):
         for _ in range(more):
-            attempted.show(seen.Interrupted(step="write"))
-        attempted.cancel()
+            transitions.append_evidence(export, seen.Interrupted(step="write"))
+        transitions.cancel(export)
         with CaptureQueriesContext(connections["api"]) as asked:
-            text = page(viewer, attempted.job)
+            text = page(viewer, export)
         counts.append(len(asked))
 
     assert counts[1] <= counts[0]
@@ -235,21 +257,24 @@ class Unable(policy.BuiltInPolicy):
     [(OnSundays, "On hold: Nothing goes out on a Sunday. Nothing has been sent."), (Unable, "Waiting.")],
 )
 def test_what_a_policy_of_ones_own_holds_is_told(
-    own: type[policy.Policy], says: str, viewer: RoleClient, place: Place, settings: Any
+    own: type[policy.Policy], says: str, viewer: RoleClient, approved_destination: Destination, settings: Any
 ) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, policy=f"{__name__}.{own.__name__}")
 
-    assert state(viewer, stages.queued(place)).startswith(says)
+    assert state(viewer, ExportFactory.create(destination=approved_destination)).startswith(says)
 
 
-def test_what_waits_says_for_what(viewer: RoleClient, place: Place) -> None:
-    job, without = stages.queued(place), an_export(a_destination(place.tenant))
+def test_what_waits_says_for_what(viewer: RoleClient, approved_destination: Destination) -> None:
+    job, without = (
+        ExportFactory.create(destination=approved_destination),
+        ExportFactory.create(destination=DestinationFactory.create(tenant=approved_destination.tenant)),
+    )
     assert state(viewer, without).startswith("On hold: The contract is not approved yet. Nothing has been sent.")
 
-    Hold.objects.create(destination=place.destination, cause=HoldCause.FULL, reason="Full.", created_by="worker-1")
+    Hold.objects.create(destination=approved_destination, cause=HoldCause.FULL, reason="Full.", created_by="worker-1")
     assert state(viewer, job).startswith("Waiting for its turn. The partner's limit of concurrent exports is reached.")
 
-    Destination.objects.filter(id=place.destination.id).update(is_enabled=False)
+    Destination.objects.filter(id=approved_destination.id).update(is_enabled=False)
     assert state(viewer, job).endswith("It will not be allowed: The partner is disabled.")
 
 
@@ -260,9 +285,14 @@ def test_every_hold_cause_has_a_label() -> None:
 def test_stages_show_where_an_export_ended(viewer: RoleClient, destination: Destination) -> None:
     expected = {
         _canceled(destination): ["Cancelled"],
-        _stopped(destination).job: ["Queued", "Stopped"],
+        _stopped(destination): ["Queued", "Stopped"],
         _refused(destination): ["Queued", "Prepared", "Failed"],
-        unknown(destination).job: ["Queued", "Prepared", "Sent", "Outcome unknown"],
+        ExportFactory.create(destination=destination, publish_timed_out=True): [
+            "Queued",
+            "Prepared",
+            "Sent",
+            "Outcome unknown",
+        ],
     }
 
     for job, reached in expected.items():
@@ -270,10 +300,14 @@ def test_stages_show_where_an_export_ended(viewer: RoleClient, destination: Dest
         assert [stage.label for stage in shown if stage.tone] == reached
 
 
-def test_lost_worker_is_not_reported_as_a_connection_problem(viewer: RoleClient, place: Place) -> None:
-    job = stages.delivering(place)
-    stages.append(job, seen.Interrupted(step="write", text="Connection reset"), stages.about_to_publish(job))
-    stages.expire(job, seconds=86_400)
+def test_lost_worker_is_not_reported_as_a_connection_problem(
+    viewer: RoleClient, approved_destination: Destination
+) -> None:
+    job = ExportFactory.create(destination=approved_destination, delivering=True)
+    transitions.append_evidence(
+        job, seen.Interrupted(step="write", text="Connection reset"), transitions.about_to_publish(job)
+    )
+    transitions.expire_lease(job, seconds=86_400)
 
     recover()
 

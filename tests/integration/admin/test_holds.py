@@ -8,9 +8,10 @@ from exports.models import Destination, ExportJob, Hold, Membership, OutboxMessa
 from exports.queue.holds import hold_destination, hold_for_review, run_once
 from exports.queue.policy import NO_CONTRACT
 from exports.states import HoldCause
-from tests.support import stages
+from tests.support import transitions
 from tests.support.console.pages import fields_of, fill, one_of, signed_in, text_of
-from tests.support.people import a_destination, a_person, a_tenant, an_export, find_hold
+from tests.support.factories import DestinationFactory, ExportFactory, TenantFactory, UserFactory
+from tests.support.queries import find_hold
 from tests.support.routing import RoleClient, run_as
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
@@ -39,8 +40,8 @@ def page_of(job: ExportJob) -> str:
 def test_a_paused_destination_or_tenant_keeps_its_exports_waiting_until_it_is_resumed(
     administrator: RoleClient, destination: Destination, tenant: Tenant, kind: str
 ) -> None:
-    job, thing = an_export(destination), destination if kind == "destination" else tenant
-    elsewhere = an_export(a_destination(a_tenant()))
+    job, thing = ExportFactory.create(destination=destination), destination if kind == "destination" else tenant
+    elsewhere = ExportFactory.create(destination=DestinationFactory.create())
     assert "Waiting now: 1." in text_of(administrator.get(pause_of(thing)))
 
     paused = fill(administrator, pause_of(thing), reason="The partner moves.")
@@ -52,7 +53,7 @@ def test_a_paused_destination_or_tenant_keeps_its_exports_waiting_until_it_is_re
     assert end_of(hold) in administrator.get(paused["Location"]).content.decode()
     assert "The partner moves. Nothing has been sent." in text_of(administrator.get(page_of(job)))
 
-    stages.age(job, seconds=60)
+    transitions.backdate_wake_up(job, seconds=60)
     assert fill(administrator, end_of(hold)).status_code == 400
     fill(administrator, end_of(hold), reason="It has moved.")
 
@@ -80,7 +81,10 @@ def test_a_double_click_is_one_pause_and_pausing_again_later_is_another(
 def test_stopping_everything_holds_every_tenant_and_stands_on_every_page(
     administrator: RoleClient, viewer: RoleClient, destination: Destination
 ) -> None:
-    job, foreign = an_export(destination), an_export(a_destination(a_tenant()))
+    job, foreign = (
+        ExportFactory.create(destination=destination),
+        ExportFactory.create(destination=DestinationFactory.create()),
+    )
     Membership.objects.create(user=User.objects.get(username="ada"), tenant_id=foreign.tenant_id)
     assert f"{HOLDS}freeze/" in administrator.get(HOLDS).content.decode()
 
@@ -99,7 +103,7 @@ def test_stopping_everything_holds_every_tenant_and_stands_on_every_page(
 def test_who_does_not_answer_for_every_tenant_neither_stops_nor_starts_them_all(administrator: RoleClient) -> None:
     Tenant.objects.create(slug="gone", name="Gone", is_active=False)
     assert administrator.get(f"{HOLDS}freeze/").status_code == 200
-    a_tenant()
+    TenantFactory.create()
     frozen = Hold.objects.create(cause=HoldCause.FROZEN, reason="An incident.", created_by="user:root")
 
     for page in (f"{HOLDS}freeze/", end_of(frozen)):
@@ -108,13 +112,15 @@ def test_who_does_not_answer_for_every_tenant_neither_stops_nor_starts_them_all(
             assert "requires membership of every tenant." in text_of(answer), page
     assert end_of(frozen) not in administrator.get(HOLDS).content.decode()
     assert Hold.objects.get().ended_at is None
-    assert fill(signed_in(a_person(is_superuser=True)), end_of(frozen), reason="It is over.").status_code == 302
+    assert (
+        fill(signed_in(UserFactory.create(is_superuser=True)), end_of(frozen), reason="It is over.").status_code == 302
+    )
 
 
 def test_an_operator_lets_a_guarded_version_go_on_and_the_history_tells_who(
     operator: RoleClient, tenant: Tenant
 ) -> None:
-    job = an_export(stages.a_place(tenant=tenant).destination)
+    job = ExportFactory.create(destination=DestinationFactory.create(approved=True, tenant=tenant))
     run_as("worker", hold_for_review, job, [Finding(check=Check.NO_CONTACTS)], "worker-1")
     hold = Hold.objects.get()
     for page in (page_of(job), "/admin/exports/exportjob/?attention=yes"):
@@ -134,7 +140,7 @@ def test_what_workers_found_full_only_they_end_and_an_unreachable_partner_can_be
 ) -> None:
     full = Hold.objects.create(destination=destination, cause=HoldCause.FULL, reason="Full.", created_by="worker-1")
     assert administrator.post(end_of(full), {"reason": "now"}).status_code == 403
-    job = an_export(destination)
+    job = ExportFactory.create(destination=destination)
     run_as("worker", hold_destination, job.destination_id, HoldCause.UNREACHABLE, "no route to host", "worker-1")
 
     assert fill(administrator, end_of(Hold.objects.exclude(id=full.id).get()), reason="It is fixed.").status_code == 302
@@ -154,7 +160,7 @@ def test_whoever_comes_second_reads_who_ended_it_and_why(
 
 
 def test_an_id_of_another_hold_is_refused(administrator: RoleClient, destination: Destination) -> None:
-    taken = Hold.objects.create(destination=a_destination(a_tenant()), reason="A pause.", created_by="user:ann")
+    taken = Hold.objects.create(destination=DestinationFactory.create(), reason="A pause.", created_by="user:ann")
 
     answer = administrator.post(pause_of(destination), {"hold_id": str(taken.id), "reason": "mine"})
 

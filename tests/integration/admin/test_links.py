@@ -8,14 +8,13 @@ import pytest
 
 from exports.access import GROUPS
 from exports.models import Hold, Tenant
-from exports.states import FailureReason
-from tests.support import stages
-from tests.support.attempts import cancel, delivered, rejected, running, unknown
 from tests.support.console.pages import signed_in
-from tests.support.people import a_caller, a_destination, a_person, an_export
+from tests.support.constants import ALIASES
+from tests.support.factories import CallerFactory, DestinationFactory, ExportFactory, UserFactory
 from tests.support.routing import RoleClient
+from tests.support.transitions import cancel
 
-pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 LINK = re.compile(r'<a\b[^>]*?\bhref="([^"#][^"]*)"')
 IDS = re.compile(r"[0-9a-f]{8}-[0-9a-f-]{27}|\d+")
@@ -24,10 +23,17 @@ EXPORT = "/admin/exports/exportjob/*/change/"
 
 def furnish(tenant: Tenant) -> None:
     """Let a tenant have something in every state."""
-    there = stages.a_place(tenant=tenant).destination
-    unknown(there), rejected(there, "no"), running(there), an_export(there), a_destination(tenant), a_caller(tenant)
-    running(there).fail(FailureReason.BUILD_FAILED)
-    cancel(delivered(there).job)
+    there = DestinationFactory.create(approved=True, tenant=tenant)
+    (
+        ExportFactory.create(destination=there, publish_timed_out=True),
+        ExportFactory.create(destination=there, rejected=True, rejection_reason="no"),
+        ExportFactory.create(destination=there, running=True),
+        ExportFactory.create(destination=there),
+        DestinationFactory.create(tenant=tenant),
+        CallerFactory.create(tenants=[tenant]),
+    )
+    ExportFactory.create(destination=there, failed=True)
+    cancel(ExportFactory.create(destination=there, completed=True))
     Hold.objects.create(destination=there, reason="A pause.", created_by="user:ann")
 
 
@@ -61,6 +67,10 @@ def follow_all(browser: RoleClient) -> dict[str, tuple[int, str]]:
 @pytest.mark.parametrize("group", [*GROUPS, "superuser"])
 def test_no_link_leads_to_where_one_may_not_go(group: str, tenant: Tenant) -> None:
     furnish(tenant)
-    person = a_person(is_superuser=True) if group == "superuser" else a_person(tenant, group=group)
+    person = (
+        UserFactory.create(is_superuser=True)
+        if group == "superuser"
+        else UserFactory.create(tenants=[tenant], role=group)
+    )
 
     assert follow_all(signed_in(person)) == {}

@@ -4,19 +4,19 @@ import pytest
 
 from exports.admin.access import current_tenant
 from exports.models import Destination, Hold, Membership
-from tests.support import stages
 from tests.support.console.pages import EXPORTS, fields_of, listed, one_of, text_of
-from tests.support.people import a_destination, a_tenant, an_export
+from tests.support.constants import ALIASES
+from tests.support.factories import DestinationFactory, ExportFactory, TenantFactory
 from tests.support.routing import RoleClient
 
-pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 SWITCH = "/admin/tenant/"
 
 
 def test_switcher_narrows_lists_but_not_access(destination: Destination) -> None:
-    other = a_destination(a_tenant())
-    first, second = an_export(destination), an_export(other)
+    other = DestinationFactory.create()
+    first, second = ExportFactory.create(destination=destination), ExportFactory.create(destination=other)
     Hold.objects.create(destination=destination, reason="Server move", created_by="user:ann")
     browser = one_of("Export viewers", destination.tenant, other.tenant)
 
@@ -34,7 +34,7 @@ def test_switcher_narrows_lists_but_not_access(destination: Destination) -> None
 
 
 def test_switcher_rejects_other_tenants_and_external_redirects(viewer: RoleClient) -> None:
-    assert viewer.post(SWITCH, {"_tenant": a_tenant().id}).status_code == 404
+    assert viewer.post(SWITCH, {"_tenant": TenantFactory.create().id}).status_code == 404
     assert viewer.post(f"{SWITCH}?next=//evil.example/", {"_tenant": ""})["Location"] == "/admin/"
 
 
@@ -46,7 +46,7 @@ def test_sidebar_omits_forbidden_entries_and_a_switcher_with_one_tenant(viewer: 
 
 
 def test_open_form_keeps_its_tenant_after_a_switch_in_another_tab() -> None:
-    first, second = a_tenant(), a_tenant()
+    first, second = TenantFactory.create(), TenantFactory.create()
     browser, url = one_of("Export administrators", first, second), "/admin/exports/hold/freeze/"
     browser.post(SWITCH, {"_tenant": first.id})
     form = fields_of(browser.get(url))

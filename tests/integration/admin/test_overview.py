@@ -10,19 +10,17 @@ from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
 from exports.models import AttemptProgress, Destination, DestinationContract, ExportJob, Hold, ProcessHeartbeat, Tenant
-from exports.states import FailureReason, HoldCause
-from tests.support import stages
-from tests.support.attempts import cancel, delivered, delivering, running
+from exports.states import HoldCause
 from tests.support.console.pages import listed, make_older, signed_in, text_of
+from tests.support.constants import ALIASES
 from tests.support.contracts import confirm, propose
-from tests.support.factories import ContactFactory
+from tests.support.factories import ContactFactory, DestinationFactory, ExportFactory, UserFactory
 from tests.support.gnupg import run_gnupg
-from tests.support.people import a_destination, a_person, a_tenant, an_export
 from tests.support.routing import RoleClient
-from tests.support.stages import Place
+from tests.support.transitions import cancel
 
 pytestmark = [
-    pytest.mark.django_db(transaction=True, databases=stages.ALIASES),
+    pytest.mark.django_db(transaction=True, databases=ALIASES),
     pytest.mark.usefixtures("healthy_processes"),
 ]
 
@@ -33,14 +31,18 @@ def overview(browser: RoleClient) -> str:
     return text_of(browser.get("/admin/")).partition("Times in UTC")[2]
 
 
-def test_all_is_well_only_when_nothing_needs_a_person(viewer: RoleClient, place: Place) -> None:
-    delivered(place.destination), delivering(place.destination), an_export(place.destination)
+def test_all_is_well_only_when_nothing_needs_a_person(viewer: RoleClient, approved_destination: Destination) -> None:
+    (
+        ExportFactory.create(destination=approved_destination, completed=True),
+        ExportFactory.create(destination=approved_destination, delivering=True),
+        ExportFactory.create(destination=approved_destination),
+    )
     assert WELL in overview(viewer)
 
-    running(place.destination).fail(FailureReason.BUILD_FAILED)
+    ExportFactory.create(destination=approved_destination, failed=True)
 
     assert WELL not in overview(viewer)
-    assert f"Failed {place.destination.name} The file could not be built." in overview(viewer)
+    assert f"Failed {approved_destination.name} The file could not be built." in overview(viewer)
 
 
 @pytest.mark.parametrize(
@@ -53,22 +55,24 @@ def test_all_is_well_only_when_nothing_needs_a_person(viewer: RoleClient, place:
     ],
 )
 def test_exports_that_wait_say_for_whom_since_when_and_why(
-    held: dict[str, Any] | None, says: str, viewer: RoleClient, place: Place
+    held: dict[str, Any] | None, says: str, viewer: RoleClient, approved_destination: Destination
 ) -> None:
     if held:
-        Hold.objects.create(destination=place.destination, created_by="user:ann", **held)
+        Hold.objects.create(destination=approved_destination, created_by="user:ann", **held)
     for seconds in (600, 7_200):
-        make_older(an_export(place.destination), seconds=seconds)
+        make_older(ExportFactory.create(destination=approved_destination), seconds=seconds)
 
     text = overview(viewer)
 
-    assert f"{place.destination.name} 2 exports are waiting. {says}" in text
+    assert f"{approved_destination.name} 2 exports are waiting. {says}" in text
     assert WELL not in text
 
 
-def test_exports_without_a_contract_in_force_are_no_silence(viewer: RoleClient, place: Place) -> None:
-    without = a_destination(place.tenant)
-    make_older(an_export(without), seconds=60)
+def test_exports_without_a_contract_in_force_are_no_silence(
+    viewer: RoleClient, approved_destination: Destination
+) -> None:
+    without = DestinationFactory.create(tenant=approved_destination.tenant)
+    make_older(ExportFactory.create(destination=without), seconds=60)
 
     page = viewer.get("/admin/")
 
@@ -96,9 +100,17 @@ def test_a_part_that_is_missing_is_named_with_what_it_means(missing: list[str], 
     assert says in text_of(viewer.get("/admin/health/"))
 
 
-def test_the_numbers_lead_to_as_many_exports_of_ones_own_tenants(viewer: RoleClient, place: Place) -> None:
-    for there in (place.destination, a_destination(a_tenant())):
-        an_export(there), an_export(there), running(there), delivered(there), cancel(an_export(there))
+def test_the_numbers_lead_to_as_many_exports_of_ones_own_tenants(
+    viewer: RoleClient, approved_destination: Destination
+) -> None:
+    for there in (approved_destination, DestinationFactory.create()):
+        (
+            ExportFactory.create(destination=there),
+            ExportFactory.create(destination=there),
+            ExportFactory.create(destination=there, running=True),
+            ExportFactory.create(destination=there, completed=True),
+            cancel(ExportFactory.create(destination=there)),
+        )
 
     page = viewer.get("/admin/").content.decode()
     numbers = re.findall(r'class="card stat" href="([^"]+)">.*?<strong>(\d+)', page, flags=re.DOTALL)
@@ -112,18 +124,18 @@ def test_the_numbers_lead_to_as_many_exports_of_ones_own_tenants(viewer: RoleCli
 def test_checklist_tracks_setup_until_the_first_delivery(viewer: RoleClient, tenant: Tenant) -> None:
     assert overview(viewer).count("To do") == 4
     ContactFactory.create(tenant=tenant)
-    destination = stages.a_place(tenant=tenant).destination
+    destination = DestinationFactory.create(approved=True, tenant=tenant)
     assert overview(viewer).count("To do") == 1
     assert "Contacts 1 Last import" in overview(viewer)
 
-    delivered(destination)
+    ExportFactory.create(destination=destination, completed=True)
 
     assert "Get started" not in overview(viewer)
 
 
 def test_proposed_contract_is_listed_until_it_is_approved(viewer: RoleClient, destination: Destination) -> None:
     version = propose(destination)
-    make_older(an_export(destination), seconds=60)
+    make_older(ExportFactory.create(destination=destination), seconds=60)
     assert "Contract version 1 needs approval. 1 export is waiting." in overview(viewer)
 
     confirm(version)
@@ -131,21 +143,23 @@ def test_proposed_contract_is_listed_until_it_is_approved(viewer: RoleClient, de
     assert "needs approval" not in overview(viewer)
 
 
-def test_old_upload_is_stuck_only_without_progress(viewer: RoleClient, place: Place) -> None:
-    attempt = delivering(place.destination)
+def test_old_upload_is_stuck_only_without_progress(viewer: RoleClient, approved_destination: Destination) -> None:
+    attempt = ExportFactory.create(destination=approved_destination, delivering=True)
     ExportJob.objects.update(delivery_authorized_at=timezone.now() - timedelta(minutes=10))
     assert "Upload stuck" in overview(viewer)
 
-    AttemptProgress.objects.create(attempt_id=attempt.attempt_id, job=attempt.job, bytes_done=64, bytes_total=100)
+    AttemptProgress.objects.create(attempt_id=attempt.attempt_id, job=attempt, bytes_done=64, bytes_total=100)
 
     assert "Upload stuck" not in overview(viewer)
     assert "64% of 100 bytes" in text_of(viewer.get("/admin/exports/exportjob/"))
 
 
-def test_a_pgp_key_that_expires_within_30_days_is_announced(viewer: RoleClient, place: Place) -> None:
+def test_a_pgp_key_that_expires_within_30_days_is_announced(
+    viewer: RoleClient, approved_destination: Destination
+) -> None:
     with run_gnupg() as partner:
         keys = [partner.make_key(f"{lasts}@partner.example", lasts) for lasts in ("31d", "29d")]
-    version = DestinationContract.objects.get(destination=place.destination)
+    version = DestinationContract.objects.get(destination=approved_destination)
     for key, is_announced in zip(keys, (False, True), strict=True):
         DestinationContract.objects.filter(id=version.id).update(terms=version.terms | {"pgp_keys": key})
         assert ("Ask the partner for a new key. Open partner" in overview(viewer)) is is_announced
@@ -159,20 +173,20 @@ def test_everybody_reads_that_all_exports_are_stopped(viewer: RoleClient) -> Non
 
 
 def test_whoever_may_see_nothing_is_told_whom_to_ask(destination: Destination) -> None:
-    text = text_of(signed_in(a_person(destination.tenant)).get("/admin/"))
+    text = text_of(signed_in(UserFactory.create(tenants=[destination.tenant])).get("/admin/"))
 
     assert "You have no role yet." in text
 
 
-def test_it_asks_no_more_for_more_rows(viewer: RoleClient, place: Place) -> None:
+def test_it_asks_no_more_for_more_rows(viewer: RoleClient, approved_destination: Destination) -> None:
     asked = []
     viewer.get("/admin/")
     for more in (1, 4):
         for _ in range(more):
-            elsewhere = a_destination(place.tenant)
+            elsewhere = DestinationFactory.create(tenant=approved_destination.tenant)
             Hold.objects.create(destination=elsewhere, reason="a pause", created_by="user:ann")
-            make_older(an_export(elsewhere), seconds=600)
-            running(place.destination).fail(FailureReason.BUILD_FAILED)
+            make_older(ExportFactory.create(destination=elsewhere), seconds=600)
+            ExportFactory.create(destination=approved_destination, failed=True)
         with CaptureQueriesContext(connections["api"]) as queries:
             viewer.get("/admin/")
         asked.append(len(queries))

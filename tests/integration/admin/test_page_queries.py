@@ -17,19 +17,30 @@ from exports.notifications.feed import number_events
 from exports.notifications.subscribe import send_again
 from exports.queue.holds import hold_for_review
 from exports.states import FailureReason, Status
-from tests.support import stages
-from tests.support.attempts import cancel, delivered, rejected, running, unknown
+from tests.support import transitions
 from tests.support.console.crawler import Page, arrive, pages_of
 from tests.support.console.pages import make_older, signed_in
 from tests.support.console.query_plans import Question, questions, read_whole
+from tests.support.constants import ALIASES
 from tests.support.contracts import propose
-from tests.support.factories import ContactFactory, ImportFactory, SyncFactory
-from tests.support.people import a_caller, a_destination, a_person, a_schedule, a_tenant, a_token, an_export
+from tests.support.factories import (
+    CallerFactory,
+    ContactFactory,
+    DestinationFactory,
+    ExportFactory,
+    ImportFactory,
+    ScheduleFactory,
+    SyncFactory,
+    TenantFactory,
+    UserFactory,
+    issue_token,
+)
 from tests.support.privacy import suppress
 from tests.support.routing import RoleClient, run_as
 from tests.support.subscriptions import a_subscription
+from tests.support.transitions import cancel
 
-pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 ROWS = 6
 MOST_REPEATED = 4
@@ -41,9 +52,9 @@ class PageData:
     """A tenant that has something for each address, and can have more of it."""
 
     def __init__(self) -> None:
-        self.tenant = a_tenant()
-        self.destination = a_destination(self.tenant, name="a partner")
-        self.caller = a_caller(self.tenant)
+        self.tenant = TenantFactory.create()
+        self.destination = DestinationFactory.create(tenant=self.tenant, name="a partner")
+        self.caller = CallerFactory.create(tenants=[self.tenant])
 
     def grow(self, count: int) -> None:
         """Add so many of everything, and so many records to the newest export of each status."""
@@ -54,7 +65,7 @@ class PageData:
         for job in [job for job in newest if job is not None] * count:
             if job.status in {Status.COMPLETED, Status.FAILED, Status.OUTCOME_UNKNOWN}:
                 cancel(job)
-                stages.append(job)
+                transitions.append_evidence(job, transitions.INCONCLUSIVE_EVIDENCE)
         run_as("worker", number_events)
         for event in FeedEvent.objects.filter(tenant=self.tenant):
             run_as("api", send_again, Subscription.objects.earliest("id"), event)
@@ -63,9 +74,16 @@ class PageData:
 
     def _add_partner(self) -> None:
         propose(self.destination)
-        Hold.objects.create(destination=a_destination(self.tenant), reason="A pause.", created_by="user:ann")
-        a_caller(self.tenant), a_token(self.caller.client), a_person(self.tenant), a_tenant()
-        a_schedule(self.destination)
+        Hold.objects.create(
+            destination=DestinationFactory.create(tenant=self.tenant), reason="A pause.", created_by="user:ann"
+        )
+        (
+            CallerFactory.create(tenants=[self.tenant]),
+            issue_token(self.caller.client),
+            UserFactory.create(tenants=[self.tenant]),
+            TenantFactory.create(),
+        )
+        ScheduleFactory.create(destination=self.destination)
         run_as("api", run_schedules.run)
         ContactFactory.create(tenant=self.tenant, external_id=uuid.uuid4().hex)
         suppress(self.tenant, external_id=uuid.uuid4().hex)
@@ -74,12 +92,27 @@ class PageData:
 
     def _add_exports(self, number: int) -> None:
         there = self.destination
-        running(there), delivered(there), unknown(there), rejected(there, "no")
-        running(there).fail(FailureReason.FINAL_NAME_OCCUPIED if number % 2 else FailureReason.BUILD_FAILED)
-        cancel(an_export(there))
-        running(there).cancel()
-        run_as("worker", hold_for_review, an_export(there), [Finding(check=Check.NO_CONTACTS)], "worker-1")
-        make_older(an_export(there), seconds=600)
+        (
+            ExportFactory.create(destination=there, running=True),
+            ExportFactory.create(destination=there, completed=True),
+            ExportFactory.create(destination=there, publish_timed_out=True),
+            ExportFactory.create(destination=there, rejected=True, rejection_reason="no"),
+        )
+        ExportFactory.create(
+            destination=there,
+            failed=True,
+            failure_reason=FailureReason.FINAL_NAME_OCCUPIED if number % 2 else FailureReason.BUILD_FAILED,
+        )
+        cancel(ExportFactory.create(destination=there))
+        transitions.cancel(ExportFactory.create(destination=there, running=True))
+        run_as(
+            "worker",
+            hold_for_review,
+            ExportFactory.create(destination=there),
+            [Finding(check=Check.NO_CONTACTS)],
+            "worker-1",
+        )
+        make_older(ExportFactory.create(destination=there), seconds=600)
 
 
 def names() -> Iterator[str]:
@@ -95,7 +128,7 @@ def names() -> Iterator[str]:
 
 
 def in_every_group(tenant: Tenant) -> RoleClient:
-    person = a_person(tenant)
+    person = UserFactory.create(tenants=[tenant])
     person.groups.set(Group.objects.all())
     return signed_in(person)
 

@@ -7,7 +7,7 @@ from exports.models import ConnectionTest, Destination, DestinationContract, Ten
 from tests.support.console.pages import confirm, fill, one_of, text_of
 from tests.support.contracts import confirm as confirm_contract
 from tests.support.contracts import finish_test, in_force, propose, try_to_propose
-from tests.support.people import a_destination, a_tenant, an_export
+from tests.support.factories import DestinationFactory, ExportFactory
 from tests.support.routing import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
@@ -116,7 +116,7 @@ def test_what_the_test_found_may_need_a_person_to_change_more(ann: RoleClient, d
 def test_closing_a_partner_is_confirmed_with_how_many_exports_it_rejects(
     ann: RoleClient, destination: Destination
 ) -> None:
-    an_export(destination)
+    ExportFactory.create(destination=destination)
     settings = f"{PARTNERS}{destination.id}/settings/"
 
     checked = fill(ann, settings, state="closed", reason="they went out of business")
@@ -155,7 +155,7 @@ def test_others_read_contracts_and_change_nothing(tenant: Tenant, destination: D
 
 
 def test_another_tenant_s_partner_is_missing(ann: RoleClient) -> None:
-    other = a_destination(a_tenant())
+    other = DestinationFactory.create()
     version = try_to_propose(other)
     assert version is not None
 

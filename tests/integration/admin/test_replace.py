@@ -9,14 +9,14 @@ from django.utils import timezone
 from exports.delivery.verdicts.evidence import encode
 from exports.models import Destination, ExportJob, OverwriteAgreement, Tenant
 from exports.states import FailureReason, Status
-from tests.support import decisions, stages
-from tests.support.attempts import claimed, delivered, delivering, running, unknown
+from tests.support import decisions, transitions
 from tests.support.console.pages import fields_of, fill, offered, one_of, text_of
+from tests.support.constants import ALIASES
 from tests.support.database.sessions import session
-from tests.support.people import a_tenant, replacement_of
+from tests.support.factories import ExportFactory, TenantFactory
 from tests.support.routing import RoleClient
 
-pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 ANSWERS = {
     "reason": "the partner lost it",
@@ -43,7 +43,7 @@ def approver(tenant: Tenant) -> RoleClient:
 
 @pytest.fixture
 def failed(destination: Destination) -> ExportJob:
-    return running(destination).fail(FailureReason.BUILD_FAILED).job
+    return ExportFactory.create(destination=destination, failed=True)
 
 
 def page_of(job: ExportJob) -> str:
@@ -70,20 +70,25 @@ def test_unsent_export_is_replaced_once_with_only_a_reason(approver: RoleClient,
 
 @pytest.mark.parametrize("later", ["statement", "blanked"])
 def test_later_evidence_withdraws_the_proof(approver: RoleClient, destination: Destination, later: str) -> None:
-    attempt = delivering(destination).finish(Status.FAILED, FailureReason.NOT_DELIVERED)
-    page = approver.get(page_of(attempt.job))
+    attempt = transitions.finish(
+        ExportFactory.create(destination=destination, delivering=True),
+        Status.FAILED,
+        FailureReason.NOT_DELIVERED,
+        evidence=[],
+    )
+    page = approver.get(page_of(attempt))
     assert "No duplicate possible" in text_of(page)
-    attempt.append(encode(decisions.proof(attempt.job)) if later == "statement" else "")
+    transitions.append_evidence(attempt, encode(decisions.proof(attempt)) if later == "statement" else "")
 
-    response = approver.post(page_of(attempt.job), fields_of(page) | {"reason": "disk fixed"})
+    response = approver.post(page_of(attempt), fields_of(page) | {"reason": "disk fixed"})
 
     assert response.status_code == 400
     assert "Risk of a duplicate" in text_of(response)
-    assert replacements_of(attempt.job) == []
+    assert replacements_of(attempt) == []
 
 
 def test_questions_that_the_records_answer_are_not_asked(approver: RoleClient, destination: Destination) -> None:
-    job = unknown(destination).job
+    job = ExportFactory.create(destination=destination, publish_timed_out=True)
     decisions.reconcile(job, Status.FAILED)
 
     response = fill(approver, page_of(job), reason="lost", deduplicates="yes", deduplicates_source="section 4")
@@ -95,11 +100,11 @@ def test_questions_that_the_records_answer_are_not_asked(approver: RoleClient, d
 
 
 @pytest.fixture
-def doubtful(failed: ExportJob, destination: Destination) -> ExportJob:
+def doubtful(failed: ExportJob) -> ExportJob:
     """Return an unsent original whose first replacement was published, and recorded as failed without proof."""
-    attempt = claimed(replacement_of(failed), destination).authorize()
-    attempt.show(stages.about_to_publish(attempt.job))
-    decisions.reconcile(attempt.finish(Status.OUTCOME_UNKNOWN).job, Status.FAILED)
+    attempt = ExportFactory.create(original=failed, delivering=True)
+    transitions.append_evidence(attempt, transitions.about_to_publish(attempt))
+    decisions.reconcile(transitions.finish(attempt, Status.OUTCOME_UNKNOWN, evidence=[]), Status.FAILED)
     return failed
 
 
@@ -134,7 +139,7 @@ def test_an_answer_that_speaks_against_it_needs_a_reason(
 def test_an_unknown_outcome_that_nobody_settled_needs_a_reason_too(
     approver: RoleClient, destination: Destination
 ) -> None:
-    job = unknown(destination).job
+    job = ExportFactory.create(destination=destination, publish_timed_out=True)
 
     assert "(optional)" not in text_of(approver.get(page_of(job)))
     assert "Fill in “Why is the risk of a duplicate acceptable?”." in text_of(fill(approver, page_of(job), **ANSWERS))
@@ -161,7 +166,10 @@ def test_whoever_comes_second_is_led_to_the_export_that_sends_it_again(
 def test_a_delivered_export_is_not_sent_again(
     approver: RoleClient, destination: Destination, failed: ExportJob
 ) -> None:
-    ended, form = delivered(destination).job, fields_of(approver.get(page_of(failed)))
+    ended, form = (
+        ExportFactory.create(destination=destination, completed=True),
+        fields_of(approver.get(page_of(failed))),
+    )
     assert "This export cannot be replaced." in text_of(approver.get(page_of(ended)))
 
     answer = approver.post(page_of(ended), {**form, **ANSWERS})
@@ -211,7 +219,7 @@ def an_agreement(job: ExportJob, ref: str, **changes: Any) -> None:
 
 def test_only_agreements_about_this_destination_can_be_named(approver: RoleClient, failed: ExportJob) -> None:
     an_agreement(failed, "ours")
-    an_agreement(failed, "theirs", tenant_id=a_tenant().id)
+    an_agreement(failed, "theirs", tenant_id=TenantFactory.create().id)
     page = approver.get(page_of(failed))
     assert offered(page, "agreement") == ["", "ours"]
 
@@ -263,7 +271,7 @@ def test_a_decision_that_gets_no_answer_offers_itself_again(
 def test_an_id_of_something_else_does_nothing_and_says_so(
     approver: RoleClient, failed: ExportJob, destination: Destination
 ) -> None:
-    taken = delivered(destination).job
+    taken = ExportFactory.create(destination=destination, completed=True)
 
     answer = approver.post(page_of(failed), {**ANSWERS, "request_id": str(taken.id)})
 
@@ -273,6 +281,6 @@ def test_an_id_of_something_else_does_nothing_and_says_so(
 
 
 def test_agreement_references_are_per_tenant(approver: RoleClient, failed: ExportJob) -> None:
-    an_agreement(failed, AGREEMENT["ref"], tenant_id=a_tenant().id)
+    an_agreement(failed, AGREEMENT["ref"], tenant_id=TenantFactory.create().id)
 
     assert approver.post(f"{page_of(failed)}agreement/", AGREEMENT).status_code == 302

@@ -10,7 +10,7 @@ from django.utils import timezone
 from exports.actions.run_schedules import run
 from exports.models import Destination, ExportJob, Schedule, Tenant
 from tests.support.console.pages import fields_of, offered, one_of, text_of
-from tests.support.people import a_destination, a_schedule, a_tenant
+from tests.support.factories import DestinationFactory, ScheduleFactory
 from tests.support.routing import RoleClient, run_as
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
@@ -93,7 +93,7 @@ def test_a_schedule_that_would_never_run_is_refused_with_a_sentence(
 
 def test_runs_are_listed_with_their_exports(operator: RoleClient, destination: Destination) -> None:
     now, last = (datetime(timezone.now().year - ago, 1, 1, tzinfo=UTC) for ago in (0, 1))
-    schedule = a_schedule(destination, next_run_at=last)
+    schedule = ScheduleFactory.create(destination=destination, next_run_at=last)
     run_as("api", run)
     job = ExportJob.objects.get()
 
@@ -109,8 +109,8 @@ def test_runs_are_listed_with_their_exports(operator: RoleClient, destination: D
 def test_administrators_alone_set_schedules_and_for_their_own_destinations(
     ann: RoleClient, operator: RoleClient, destination: Destination
 ) -> None:
-    foreign = a_destination(a_tenant())
-    schedule = a_schedule(destination, cron_line="0 6 * * *")
+    foreign = DestinationFactory.create()
+    schedule = ScheduleFactory.create(destination=destination, cron_line="0 6 * * *")
 
     assert offered(ann.get(f"{LIST}add/"), "destination") == ["", str(destination.id)]
     send(ann, f"{LIST}add/", destination=str(foreign.id), **WEEKLY)

@@ -10,15 +10,12 @@ from exports.contracts.contract import Contract
 from exports.models import AuditEntry
 from exports.states import BaselineChoice
 from tests.support.console.pages import EXPORTS, offered, one_of, text_of
+from tests.support.constants import ALIASES
 from tests.support.contracts import in_force, propose
-from tests.support.people import a_tenant
-from tests.support.plugins.fixtures import spool, waking
+from tests.support.factories import TenantFactory
 from tests.support.recovery import recover
 from tests.support.sequences import Series
-from tests.support.stages import ALIASES
-from tests.support.worker import Waking
-
-__all__ = ["spool", "waking"]
+from tests.support.worker import LocalWorker
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
@@ -27,25 +24,25 @@ APPROVE = {"do": "approve", "reason": "As agreed."}
 
 
 @pytest.fixture
-def series(partner: PartnerAccount, waking: Waking) -> Series:
-    series = Series(partner, waking, only_changes=True, key_column="external_id", columns=COLUMNS, header=False)
+def series(partner: PartnerAccount, local_worker: LocalWorker) -> Series:
+    series = Series(partner, local_worker, only_changes=True, key_column="external_id", columns=COLUMNS, header=False)
     series.deliver()
     return series
 
 
 def propose_change(series: Series, **changes: Any) -> str:
-    contract = Contract.model_validate(series.world.contract.terms | changes)
-    return version_url(propose(series.world.destination, contract=contract))
+    contract = Contract.model_validate(series.recipient.contract.terms | changes)
+    return version_url(propose(series.recipient.destination, contract=contract))
 
 
 @pytest.mark.parametrize(
     ("choice", "marker"), [(BaselineChoice.SAME_LIST, ",changed"), (BaselineChoice.NEW_LIST, ",new")]
 )
 def test_approver_chooses_baseline_for_new_folder(series: Series, choice: BaselineChoice, marker: str) -> None:
-    (live := series.world.inbox / "live").mkdir()
-    approver, url = one_of("Export administrators", series.world.tenant), propose_change(series, folder="/live")
+    (live := series.recipient.inbox / "live").mkdir()
+    approver, url = one_of("Export administrators", series.recipient.tenant), propose_change(series, folder="/live")
     assert approver.post(url, APPROVE).status_code == 400
-    assert in_force(series.world.destination) == series.world.contract.id
+    assert in_force(series.recipient.destination) == series.recipient.contract.id
 
     assert approver.post(url, APPROVE | {"baseline": choice}).status_code == 302
     series.deliver()
@@ -54,7 +51,7 @@ def test_approver_chooses_baseline_for_new_folder(series: Series, choice: Baseli
 
 
 def test_new_key_offers_only_new_list_and_can_be_declined_without_it(series: Series) -> None:
-    approver, url = one_of("Export administrators", series.world.tenant), propose_change(series, key_column="email")
+    approver, url = one_of("Export administrators", series.recipient.tenant), propose_change(series, key_column="email")
 
     assert offered(approver.get(url), "baseline") == [BaselineChoice.NEW_LIST]
     assert approver.post(url, APPROVE | {"baseline": BaselineChoice.SAME_LIST}).status_code == 400
@@ -63,7 +60,7 @@ def test_new_key_offers_only_new_list_and_can_be_declined_without_it(series: Ser
 
 
 def test_approval_page_warns_if_order_is_not_guaranteed(series: Series) -> None:
-    approver, warning = one_of("Export administrators", series.world.tenant), "order of files is not guaranteed"
+    approver, warning = one_of("Export administrators", series.recipient.tenant), "order of files is not guaranteed"
 
     assert warning not in text_of(approver.get(propose_change(series, header=True)))
     assert warning in text_of(approver.get(propose_change(series, may_remove=False)))
@@ -71,11 +68,11 @@ def test_approval_page_warns_if_order_is_not_guaranteed(series: Series) -> None:
 
 
 def test_operator_resends_all_contacts(series: Series) -> None:
-    tenant, destination = series.world.tenant, series.world.destination
+    tenant, destination = series.recipient.tenant, series.recipient.destination
     operator, url = one_of("Export operators", tenant), destination_url(destination, "resend")
     data = {"reason": "The partner lost its list."}
     assert one_of("Export viewers", tenant).post(url, data).status_code == 403
-    assert one_of("Export operators", a_tenant()).post(url, data).status_code == 404
+    assert one_of("Export operators", TenantFactory.create()).post(url, data).status_code == 404
     assert url in operator.get(destination_url(destination)).text
 
     assert operator.post(url, data).status_code == 302
@@ -85,7 +82,7 @@ def test_operator_resends_all_contacts(series: Series) -> None:
 
 
 def test_export_page_offers_new_export_instead_of_replacement(series: Series) -> None:
-    user, job = one_of("Export operators", series.world.tenant, is_superuser=True), series.lose()
+    user, job = one_of("Export operators", series.recipient.tenant, is_superuser=True), series.lose()
 
     page = user.get(f"{EXPORTS}{job.id}/change/")
 
@@ -100,6 +97,6 @@ def test_export_page_shows_wait_for_collection(series: Series) -> None:
     job = series.run()
     recover()
 
-    page = one_of("Export viewers", series.world.tenant).get(f"{EXPORTS}{job.id}/change/")
+    page = one_of("Export viewers", series.recipient.tenant).get(f"{EXPORTS}{job.id}/change/")
 
     assert "The partner has not collected the previous people.csv" in text_of(page)

@@ -15,13 +15,15 @@ from exports.delivery.verdicts.evidence import Found, LaterCheck, Reply, StatRes
 from exports.models import Destination, ExportAttemptEvent, ExportJob, Tenant
 from exports.states import EventKind, FailureReason, Status
 from reconciliation.actions import DecisionResult
-from tests.support import decisions, stages
+from tests.support import decisions, transitions
 from tests.support.console.pages import fields_of, fill, text_of
+from tests.support.constants import ALIASES, CONTENT, SHA256
 from tests.support.database.sessions import Background, run, session, wait_until_blocked_by
+from tests.support.factories import DestinationFactory, ExportFactory
+from tests.support.queries import reload
 from tests.support.routing import RoleClient
-from tests.support.stages import Place
 
-pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 ARRIVED = {"resolution": "Completed", "evidence_ref": "ticket 7", "reason": "the partner found the file"}
 WRONG = {"evidence_ref": "ticket 9", "reason": "the partner never had it"}
@@ -35,18 +37,18 @@ def page_of(job: ExportJob, verb: str = "reconcile") -> str:
     return f"/admin/exports/exportjob/{job.id}/{verb}/"
 
 
-def proved(place: Place) -> ExportJob:
+def proved(destination: Destination) -> ExportJob:
     """Return an export whose attempt got no answer, and then saw its file there."""
-    job = decisions.unknown(place)
-    stages.append(job, stages.published(job, Reply.NO_RESPONSE))
+    job = ExportFactory.create(destination=destination, unknown=True)
+    transitions.append_evidence(job, transitions.published(job, Reply.NO_RESPONSE))
     return job
 
 
-def failed(place: Place) -> ExportJob:
+def failed(destination: Destination) -> ExportJob:
     """Return an export that somebody has settled as not delivered."""
-    job = decisions.unknown(place)
+    job = ExportFactory.create(destination=destination, unknown=True)
     assert decisions.reconcile(job, Status.FAILED) is DecisionResult.RECORDED
-    return stages.now(job.id)
+    return reload(job)
 
 
 def replacement_of(job: ExportJob) -> ExportJob:
@@ -56,7 +58,7 @@ def replacement_of(job: ExportJob) -> ExportJob:
 
 
 def status_of(job: ExportJob) -> str:
-    return str(stages.now(job.id).status)
+    return str(reload(job).status)
 
 
 def submit(browser: RoleClient, path: str, page: Any, **values: str) -> Any:
@@ -65,10 +67,10 @@ def submit(browser: RoleClient, path: str, page: Any, **values: str) -> Any:
 
 
 def test_the_case_stands_side_by_side_with_what_it_proves_and_where_each_decision_leads(
-    staff: RoleClient, place: Place
+    staff: RoleClient, approved_destination: Destination
 ) -> None:
-    job = proved(place)
-    stages.append(job, LaterCheck(files={str(job.expected_file_name): StatResult(found=Found.ABSENT)}))
+    job = proved(approved_destination)
+    transitions.append_evidence(job, LaterCheck(files={str(job.expected_file_name): StatResult(found=Found.ABSENT)}))
     waiting = replacement_of(job)
 
     page = staff.get(page_of(job))
@@ -85,8 +87,10 @@ def test_the_case_stands_side_by_side_with_what_it_proves_and_where_each_decisio
     assert "Nothing is resent automatically." in shown
 
 
-def test_a_decision_that_the_evidence_proves_is_recorded_once_with_who_and_why(staff: RoleClient, place: Place) -> None:
-    job = proved(place)
+def test_a_decision_that_the_evidence_proves_is_recorded_once_with_who_and_why(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
+    job = proved(approved_destination)
     opened = staff.get(page_of(job))
 
     first, second = (submit(staff, page_of(job), opened, **ARRIVED) for _ in range(2))
@@ -102,16 +106,20 @@ def test_a_decision_that_the_evidence_proves_is_recorded_once_with_who_and_why(s
     assert "Delivered. rita confirmed it: ticket 7." in text_of(staff.get(page_of(job, "change")))
 
 
-def test_proven_outcome_is_reconciled_without_further_input(staff: RoleClient, place: Place) -> None:
-    job = proved(place)
+def test_proven_outcome_is_reconciled_without_further_input(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
+    job = proved(approved_destination)
 
     assert fill(staff, page_of(job), resolution="Failed").status_code == 400
     assert fill(staff, page_of(job)).status_code == 302
     assert status_of(job) == Status.COMPLETED
 
 
-def test_unproven_outcome_requires_a_reference_and_a_reason(staff: RoleClient, place: Place) -> None:
-    job = decisions.unknown(place)
+def test_unproven_outcome_requires_a_reference_and_a_reason(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
+    job = ExportFactory.create(destination=approved_destination, unknown=True)
 
     response = fill(staff, page_of(job), resolution="Completed")
 
@@ -126,7 +134,7 @@ def test_unproven_outcome_requires_a_reference_and_a_reason(staff: RoleClient, p
 def test_evidence_help_matches_what_the_correction_accepts(
     staff: RoleClient, tenant: Tenant, *, size_identifies: bool
 ) -> None:
-    job = failed(stages.a_place(tenant=tenant, size_identifies=size_identifies))
+    job = failed(DestinationFactory.create(approved=True, tenant=tenant, terms={"size_identifies": size_identifies}))
     staff.cookies["timezone"] = "Pacific/Auckland"
     for verb in ("evidence", "correct"):
         assert ("size or SHA-256" in text_of(staff.get(page_of(job, verb)))) is size_identifies
@@ -139,13 +147,18 @@ def test_evidence_help_matches_what_the_correction_accepts(
     assert fill(staff, page_of(job, "correct"), **WRONG).status_code == (302 if size_identifies else 409)
 
 
-def test_a_record_is_corrected_once_by_somebody_else_than_settled_it(staff: RoleClient, place: Place) -> None:
-    job, mine = decisions.delivered(place), decisions.unknown(place)
+def test_a_record_is_corrected_once_by_somebody_else_than_settled_it(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
+    job, mine = (
+        ExportFactory.create(destination=approved_destination, completed_without_proof=True),
+        ExportFactory.create(destination=approved_destination, unknown=True),
+    )
     assert fields_of(staff.get(page_of(job, "correct")))["failure_reason"] == "NotDelivered"
 
     assert fill(staff, page_of(job, "correct"), **NOT_ARRIVED["correct"]).status_code == 302
 
-    assert (status_of(job), stages.now(job.id).failure_reason) == (Status.FAILED, FailureReason.NOT_DELIVERED)
+    assert (status_of(job), reload(job).failure_reason) == (Status.FAILED, FailureReason.NOT_DELIVERED)
     event = ExportAttemptEvent.objects.get(job_id=job.id, kind=EventKind.CORRECTED)
     assert (event.observed_by, event.detail) == ("user:rita", "Completed to Failed: ticket 9; the partner never had it")
     assert "A record is corrected once." in text_of(staff.get(page_of(job, "correct")))
@@ -156,14 +169,14 @@ def test_a_record_is_corrected_once_by_somebody_else_than_settled_it(staff: Role
 
 
 def test_a_correction_to_delivered_needs_proof_and_stops_what_waits_to_be_sent_again(
-    staff: RoleClient, place: Place
+    staff: RoleClient, approved_destination: Destination
 ) -> None:
-    job = failed(place)
+    job = failed(approved_destination)
     waiting = replacement_of(job)
     refused = fill(staff, page_of(job, "correct"), **WRONG)
     assert refused.status_code == 409
     assert page_of(job, "evidence") in refused.content.decode()
-    stages.append(job, decisions.proof(job))
+    transitions.append_evidence(job, decisions.proof(job))
     with session("default") as holder:  # somebody holds both rows: the page reads without a lock
         holder.execute("BEGIN")
         holder.execute("SELECT FROM export_jobs WHERE id = ANY(%s) FOR UPDATE", [[job.id, waiting.id]])
@@ -175,19 +188,24 @@ def test_a_correction_to_delivered_needs_proof_and_stops_what_waits_to_be_sent_a
     assert status_of(job) == Status.COMPLETED
 
 
-def test_a_replacement_may_be_corrected_to_its_originals_delivery(staff: RoleClient, place: Place) -> None:
-    replacement = replacement_of(failed(place))
-    stages.claim(replacement, place)
-    stages.authorize(stages.now(replacement.id), place)
-    stages.finish(stages.now(replacement.id))
+def test_a_replacement_may_be_corrected_to_its_originals_delivery(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
+    replacement = replacement_of(failed(approved_destination))
+    transitions.claim(replacement, approved_destination)
+    transitions.authorize(reload(replacement), approved_destination)
+    transitions.finish(reload(replacement))
 
     fill(staff, page_of(replacement, "correct"), failure_reason="OriginalDelivered", **WRONG)
 
-    assert stages.now(replacement.id).failure_reason == FailureReason.ORIGINAL_DELIVERED
+    assert reload(replacement).failure_reason == FailureReason.ORIGINAL_DELIVERED
 
 
-def test_what_is_no_record_of_a_delivery_is_not_corrected(staff: RoleClient, place: Place) -> None:
-    for job in (stages.running(place), decisions.unknown(place)):
+def test_what_is_no_record_of_a_delivery_is_not_corrected(staff: RoleClient, approved_destination: Destination) -> None:
+    for job in (
+        ExportFactory.create(destination=approved_destination, running=True),
+        ExportFactory.create(destination=approved_destination, unknown=True),
+    ):
         shown = text_of(staff.get(page_of(job, "correct")))
         assert "Only the record of an export that was delivered or failed can be corrected." in shown
 
@@ -195,12 +213,16 @@ def test_what_is_no_record_of_a_delivery_is_not_corrected(staff: RoleClient, pla
 @pytest.mark.parametrize("verb", NOT_ARRIVED)
 @pytest.mark.parametrize("when", ["before the click", "while the click waits"])
 def test_evidence_that_came_since_somebody_looked_is_shown_before_they_decide(
-    staff: RoleClient, place: Place, verb: str, when: str
+    staff: RoleClient, approved_destination: Destination, verb: str, when: str
 ) -> None:
-    job = decisions.unknown(place) if verb == "reconcile" else decisions.delivered(place)
+    job = (
+        ExportFactory.create(destination=approved_destination, unknown=True)
+        if verb == "reconcile"
+        else ExportFactory.create(destination=approved_destination, completed_without_proof=True)
+    )
     before, opened = job.status, staff.get(page_of(job, verb))
     if when == "before the click":
-        stages.append(job, decisions.proof(job))
+        transitions.append_evidence(job, decisions.proof(job))
         answer = submit(staff, page_of(job, verb), opened, **NOT_ARRIVED[verb])
     else:
         with session("api") as holder:
@@ -208,7 +230,7 @@ def test_evidence_that_came_since_somebody_looked_is_shown_before_they_decide(
             run(holder, "lock_for_cancellation", tenant_id=job.tenant_id, job_id=job.id)
             click = Background(lambda: submit(staff, page_of(job, verb), opened, **NOT_ARRIVED[verb]))
             wait_until_blocked_by(holder)
-            stages.append(job, decisions.proof(job))
+            transitions.append_evidence(job, decisions.proof(job))
             holder.execute("COMMIT")
         answer = click.result()
 
@@ -221,8 +243,14 @@ def test_evidence_that_came_since_somebody_looked_is_shown_before_they_decide(
 
 
 @pytest.mark.parametrize("verb", ["reconcile", "correct"])
-def test_a_form_that_lost_the_attempt_it_was_about_does_nothing(staff: RoleClient, place: Place, verb: str) -> None:
-    job = decisions.unknown(place) if verb == "reconcile" else decisions.delivered(place)
+def test_a_form_that_lost_the_attempt_it_was_about_does_nothing(
+    staff: RoleClient, approved_destination: Destination, verb: str
+) -> None:
+    job = (
+        ExportFactory.create(destination=approved_destination, unknown=True)
+        if verb == "reconcile"
+        else ExportFactory.create(destination=approved_destination, completed_without_proof=True)
+    )
 
     answer = staff.post(page_of(job, verb), ARRIVED)
 
@@ -235,10 +263,10 @@ STATEMENT = {"says": "received", "reference": "mail of 3 May", "observed_at": "2
 
 
 def test_a_partners_statement_is_kept_once_with_who_when_and_the_file_it_describes(
-    staff: RoleClient, place: Place
+    staff: RoleClient, approved_destination: Destination
 ) -> None:
-    job, path = decisions.unknown(place), "?kind=statement"
-    described = {"size": str(len(stages.CONTENT)), "sha256": stages.SHA256.hex().upper(), "note": "by telephone"}
+    job, path = ExportFactory.create(destination=approved_destination, unknown=True), "?kind=statement"
+    described = {"size": str(len(CONTENT)), "sha256": SHA256.hex().upper(), "note": "by telephone"}
     opened = staff.get(f"{page_of(job, 'evidence')}{path}")
 
     answers = [submit(staff, f"{page_of(job, 'evidence')}{path}", opened, **STATEMENT, **described) for _ in range(2)]
@@ -247,13 +275,15 @@ def test_a_partners_statement_is_kept_once_with_who_when_and_the_file_it_describ
     event = ExportAttemptEvent.objects.get(job_id=job.id, observed_by="user:rita")
     record = seen.decode(event.detail)
     assert isinstance(record, seen.PartnerStatement)
-    assert (record.received, record.observed_by, record.size) == (True, "user:rita", len(stages.CONTENT))
-    assert (record.sha256, record.reference, record.note) == (stages.SHA256.hex(), "mail of 3 May", "by telephone")
+    assert (record.received, record.observed_by, record.size) == (True, "user:rita", len(CONTENT))
+    assert (record.sha256, record.reference, record.note) == (SHA256.hex(), "mail of 3 May", "by telephone")
     assert (event.attempt_id, status_of(job)) == (job.attempt_id, Status.OUTCOME_UNKNOWN)
 
 
-def test_a_partner_that_lacks_a_control_file_is_visited_at_once(staff: RoleClient, place: Place) -> None:
-    job = decisions.unknown(place)
+def test_a_partner_that_lacks_a_control_file_is_visited_at_once(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
+    job = ExportFactory.create(destination=approved_destination, unknown=True)
     Destination.objects.update(visited_at=job.created_at)
 
     fill(staff, f"{page_of(job, 'evidence')}?kind=statement", **STATEMENT | {"says": "incomplete"})
@@ -263,8 +293,10 @@ def test_a_partner_that_lacks_a_control_file_is_visited_at_once(staff: RoleClien
 
 
 @pytest.mark.parametrize(("kind", "record"), [("revoked", seen.AccessRevoked), ("document", seen.Document)])
-def test_the_other_kinds_of_evidence_are_kept_too(staff: RoleClient, place: Place, kind: str, record: type) -> None:
-    job = decisions.delivered(place)
+def test_the_other_kinds_of_evidence_are_kept_too(
+    staff: RoleClient, approved_destination: Destination, kind: str, record: type
+) -> None:
+    job = ExportFactory.create(destination=approved_destination, completed_without_proof=True)
 
     fill(staff, f"{page_of(job, 'evidence')}?kind={kind}", reference="ticket 3", observed_at="2020-05-03T10:00")
 
@@ -293,7 +325,7 @@ def test_without_the_reconcilers_login_the_pages_do_not_exist(*, has_login: bool
 
 
 def test_the_pages_write_under_the_reconcilers_login_alone(staff: RoleClient, tenant: Tenant) -> None:
-    job = decisions.unknown(stages.a_place(tenant=tenant))
+    job = ExportFactory.create(destination=DestinationFactory.create(approved=True, tenant=tenant), unknown=True)
     with session("default") as owner:
         owner.execute("REVOKE UPDATE ON export_jobs FROM exports_reconciler")
         try:

@@ -7,17 +7,18 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 
 from exports.actions import bulk_action
 from exports.delivery.verdicts.evidence import Document
-from exports.models import BulkAction, BulkActionItem, ExportAttemptEvent, ExportJob
+from exports.models import BulkAction, BulkActionItem, Destination, ExportAttemptEvent, ExportJob
 from exports.states import EventKind, Status
 from reconciliation import bulk_reconciliation
 from reconciliation.partner_list import ListedFile, UnusableList, read_partner_list
-from tests.support import decisions, stages
+from tests.support import transitions
 from tests.support.console.pages import fields_of, text_of
-from tests.support.many_exports import Kind, ManyExports, gather
+from tests.support.constants import ALIASES, CONTENT, SHA256
+from tests.support.factories import BatchState, DestinationFactory, ExportBatchFactory, ExportFactory
+from tests.support.queries import reload
 from tests.support.routing import RoleClient, run_as
-from tests.support.stages import Place
 
-pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 LIST = "/admin/exports/exportjob/"
 HASH = "ab" * 32
@@ -94,9 +95,11 @@ def outcomes(*jobs: ExportJob) -> list[str]:
 
 
 def test_each_export_is_settled_as_the_partners_list_proves_and_the_others_on_a_persons_word(
-    staff: RoleClient, place: Place
+    staff: RoleClient, approved_destination: Destination
 ) -> None:
-    listed, named, missing, other = (decisions.unknown(place) for _ in range(4))
+    listed, named, missing, other = (
+        ExportFactory.create(destination=approved_destination, unknown=True) for _ in range(4)
+    )
     path = plan(staff, listed, named, missing, other)
     lines = ["name,size,sha256", line(listed), f"{named.expected_file_name},,", line(other, size=9_999_999)]
 
@@ -112,7 +115,7 @@ def test_each_export_is_settled_as_the_partners_list_proves_and_the_others_on_a_
     work()
 
     assert outcomes(listed, named, missing, other) == ["Completed", "Completed", "LeftAlone", "LeftAlone"]
-    assert [stages.now(job.id).status for job in (listed, named, missing, other)] == [
+    assert [reload(job).status for job in (listed, named, missing, other)] == [
         *[Status.COMPLETED] * 2,
         *[Status.OUTCOME_UNKNOWN] * 2,
     ]
@@ -121,29 +124,40 @@ def test_each_export_is_settled_as_the_partners_list_proves_and_the_others_on_a_
     assert "Recorded as delivered" in text_of(staff.get(path))
 
 
-def test_empty_file_in_partner_list_cannot_be_recorded_as_delivered(staff: RoleClient, place: Place) -> None:
-    job = decisions.unknown(place)
+def test_empty_file_in_partner_list_cannot_be_recorded_as_delivered(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
+    job = ExportFactory.create(destination=approved_destination, unknown=True)
     path = plan(staff, job)
 
     assert "has 0 bytes" in answer(staff, path, f"File Name,File Size\n{job.expected_file_name},0")
     assert staff.post(path, {**WHY, "named": "on"}).status_code == 400
 
 
-def test_one_list_cannot_reconcile_two_partners(staff: RoleClient, place: Place) -> None:
-    places = [stages.a_place(tenant=place.tenant, user=user, file_name="people.csv") for user in ("one", "two")]
-    jobs = [decisions.unknown(each) for each in places]
+def test_one_list_cannot_reconcile_two_partners(staff: RoleClient, approved_destination: Destination) -> None:
+    destinations = [
+        DestinationFactory.create(
+            approved=True, tenant=approved_destination.tenant, terms={"user": user, "file_name": "people.csv"}
+        )
+        for user in ("one", "two")
+    ]
+    jobs = [ExportFactory.create(destination=each, unknown=True) for each in destinations]
     data = {"answer": "list", "lines": f"name,size,sha256\n{line(jobs[0])}", **TICKET}
 
     assert "Select the exports of one partner" in text_of(staff.post(plan(staff, *jobs), data, follow=True))
     assert not BulkActionItem.objects.exclude(proposal={}).exists()
 
 
-def test_list_with_reused_name_proves_only_identified_delivery(staff: RoleClient, place: Place) -> None:
-    place = stages.a_place(tenant=place.tenant, file_name="people.csv")
-    twins = [decisions.unknown(place) for _ in range(2)]
-    distinct = stages.delivering(place, sha256=bytes(32))
-    stages.append(distinct, stages.about_to_publish(distinct))
-    path = plan(staff, *twins, stages.finish(distinct, Status.OUTCOME_UNKNOWN))
+def test_list_with_reused_name_proves_only_identified_delivery(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
+    approved_destination = DestinationFactory.create(
+        approved=True, tenant=approved_destination.tenant, terms={"file_name": "people.csv"}
+    )
+    twins = [ExportFactory.create(destination=approved_destination, unknown=True) for _ in range(2)]
+    distinct = ExportFactory.create(destination=approved_destination, delivering=True, sha256=bytes(32))
+    transitions.append_evidence(distinct, transitions.about_to_publish(distinct))
+    path = plan(staff, *twins, transitions.finish(distinct, Status.OUTCOME_UNKNOWN))
 
     answer(staff, path, f"name,size,sha256\n{line(twins[0])}\n{line(distinct)}")
     staff.post(path, {**WHY, "named": "on"})
@@ -152,8 +166,10 @@ def test_list_with_reused_name_proves_only_identified_delivery(staff: RoleClient
     assert outcomes(*twins, distinct) == ["LeftAlone", "LeftAlone", "Completed"]
 
 
-def test_a_partner_that_received_none_leaves_all_as_not_delivered(staff: RoleClient, place: Place) -> None:
-    jobs = [decisions.unknown(place) for _ in range(2)]
+def test_a_partner_that_received_none_leaves_all_as_not_delivered(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
+    jobs = [ExportFactory.create(destination=approved_destination, unknown=True) for _ in range(2)]
     path = plan(staff, *jobs)
     staff.post(path, {"answer": "none", **TICKET})
 
@@ -165,22 +181,24 @@ def test_a_partner_that_received_none_leaves_all_as_not_delivered(staff: RoleCli
     assert outcomes(*jobs) == ["Failed", "Failed"]
 
 
-def test_an_export_that_changed_meanwhile_is_left_alone_and_named(staff: RoleClient, place: Place) -> None:
-    job = decisions.unknown(place)
+def test_an_export_that_changed_meanwhile_is_left_alone_and_named(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
+    job = ExportFactory.create(destination=approved_destination, unknown=True)
     path = plan(staff, job)
     answer(staff, path, f"name,size,sha256\n{line(job)}")
-    stages.append(job, Document(reference="x", observed_by="user:ann", observed_at=job.created_at))
+    transitions.append_evidence(job, Document(reference="x", observed_by="user:ann", observed_at=job.created_at))
     staff.post(path, WHY)
     work()
     assert outcomes(job) == ["ChangedMeanwhile"]
-    assert stages.now(job.id).status == Status.OUTCOME_UNKNOWN
+    assert reload(job).status == Status.OUTCOME_UNKNOWN
 
 
 @pytest.mark.parametrize("point", ["person_evidence.after", "decision.after", "bulk.item.after"])
 def test_a_worker_that_is_lost_in_between_changes_nothing_about_the_result(
-    staff: RoleClient, place: Place, monkeypatch: pytest.MonkeyPatch, point: str
+    staff: RoleClient, approved_destination: Destination, monkeypatch: pytest.MonkeyPatch, point: str
 ) -> None:
-    job = decisions.unknown(place)
+    job = ExportFactory.create(destination=approved_destination, unknown=True)
     path = plan(staff, job)
     answer(staff, path, f"name,size,sha256\n{line(job)}")
     staff.post(path, WHY)
@@ -204,12 +222,17 @@ def test_a_worker_that_is_lost_in_between_changes_nothing_about_the_result(
 
 @pytest.mark.parametrize("count", [50, pytest.param(5_000, marks=pytest.mark.soak)])
 def test_five_thousand_are_settled_within_a_minute_by_a_list_of_a_hundred_thousand_lines(
-    staff: RoleClient, place: Place, count: int
+    staff: RoleClient, approved_destination: Destination, count: int
 ) -> None:
-    names = [name for _, name in gather(ManyExports(place, Kind.ABOUT_TO_PUBLISH, count))]
+    names = [
+        name
+        for _, name in ExportBatchFactory.create(
+            destination=approved_destination, state=BatchState.ABOUT_TO_PUBLISH, count=count
+        )
+    ]
     ExportJob.objects.update(status=Status.OUTCOME_UNKNOWN, lease_expires_at=None)
     path = str(staff.post(f"{LIST}many/?verb=settle&matching=yes", {"status": "OutcomeUnknown"})["Location"])
-    size, sha256 = len(stages.CONTENT), stages.SHA256.hex()
+    size, sha256 = len(CONTENT), SHA256.hex()
     others = [f"Müller-{number}.csv;1;" for number in range(99_999 - count)]
     lines = ["Name;Größe;SHA256", *others, *(f"{name};{size};{sha256}" for name in names)]
     file = SimpleUploadedFile("list.csv", "\n".join(lines).encode("latin-1"))
@@ -225,8 +248,13 @@ def test_five_thousand_are_settled_within_a_minute_by_a_list_of_a_hundred_thousa
     assert seconds < 60, seconds
 
 
-def test_somebody_elses_list_and_one_too_long_to_paste_decide_nothing(staff: RoleClient, place: Place) -> None:
-    job, foreign = decisions.unknown(place), decisions.unknown(stages.a_place())
+def test_somebody_elses_list_and_one_too_long_to_paste_decide_nothing(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
+    job, foreign = (
+        ExportFactory.create(destination=approved_destination, unknown=True),
+        ExportFactory.create(unknown=True),
+    )
     path = plan(staff, job)
     for lines, words in (
         (str(foreign.expected_file_name), "The list names none of these exports. Is it the right partner's?"),
@@ -237,8 +265,10 @@ def test_somebody_elses_list_and_one_too_long_to_paste_decide_nothing(staff: Rol
     assert not BulkActionItem.objects.exclude(proposal={}).exists()
 
 
-def test_settling_many_is_for_reconciliation_staff_alone(operator: RoleClient, place: Place) -> None:
-    job = decisions.unknown(place)
+def test_settling_many_is_for_reconciliation_staff_alone(
+    operator: RoleClient, approved_destination: Destination
+) -> None:
+    job = ExportFactory.create(destination=approved_destination, unknown=True)
     sent = operator.post(f"{LIST}many/?verb=settle", {"job": [str(job.id)]})
     assert (sent.status_code, BulkAction.objects.count()) == (403, 0)
 

@@ -5,13 +5,13 @@ import re
 import pytest
 
 from exports.models import Destination, OutboxMessage
-from tests.support import stages
-from tests.support.attempts import cancel, running
 from tests.support.console.pages import listed, signed_in, text_of
-from tests.support.people import a_destination, a_person, a_tenant, an_export
+from tests.support.constants import ALIASES
+from tests.support.factories import DestinationFactory, ExportFactory, UserFactory
 from tests.support.routing import RoleClient
+from tests.support.transitions import cancel
 
-pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 EVENTS, MESSAGES = "/admin/exports/exportattemptevent/", "/admin/exports/outboxmessage/"
 REQUESTS, DELIVERIES = "/admin/exports/cancellationrequest/", "/admin/exports/delivery/"
@@ -20,7 +20,7 @@ REQUESTS, DELIVERIES = "/admin/exports/cancellationrequest/", "/admin/exports/de
 def test_messages_that_wait_are_listed_and_the_others_by_their_export(
     viewer: RoleClient, destination: Destination
 ) -> None:
-    waiting, sent = an_export(destination), an_export(destination)
+    waiting, sent = ExportFactory.create(destination=destination), ExportFactory.create(destination=destination)
     OutboxMessage.objects.mark_published(
         message_ids=list(OutboxMessage.objects.filter(job_id=sent.id).values_list("message_id", flat=True))
     )
@@ -31,14 +31,20 @@ def test_messages_that_wait_are_listed_and_the_others_by_their_export(
 
 
 def test_the_events_of_an_export_are_found_by_its_id(viewer: RoleClient, destination: Destination) -> None:
-    job, other = running(destination).job, running(destination).job
+    job, other = (
+        ExportFactory.create(destination=destination, running=True),
+        ExportFactory.create(destination=destination, running=True),
+    )
 
     assert set(listed(viewer, EVENTS)) == {str(job.id), str(other.id)}
     assert set(listed(viewer, f"{EVENTS}?q={job.id}")) == {str(job.id)}
 
 
 def test_requests_to_cancel_say_who_why_and_what_came_of_them(viewer: RoleClient, destination: Destination) -> None:
-    first, second = an_export(destination), running(destination).job
+    first, second = (
+        ExportFactory.create(destination=destination),
+        ExportFactory.create(destination=destination, running=True),
+    )
     cancel(first, "user:ann", "wrong list")
     cancel(second, "user:bob", None)
 
@@ -50,8 +56,8 @@ def test_requests_to_cancel_say_who_why_and_what_came_of_them(viewer: RoleClient
 
 @pytest.mark.parametrize("path", [REQUESTS, DELIVERIES])
 def test_pages_lead_to_all_of_ones_own_once_and_back(path: str, viewer: RoleClient, destination: Destination) -> None:
-    jobs = [an_export(destination) for _ in range(51)]
-    foreign = an_export(a_destination(a_tenant()))
+    jobs = [ExportFactory.create(destination=destination) for _ in range(51)]
+    foreign = ExportFactory.create(destination=DestinationFactory.create())
     for job in (*jobs, foreign):
         cancel(job)
 
@@ -62,5 +68,7 @@ def test_pages_lead_to_all_of_ones_own_once_and_back(path: str, viewer: RoleClie
         return sorted(listed(browser, path) + listed(browser, path + onward.group(1)))
 
     assert both_pages(viewer) == sorted(str(job.id) for job in jobs)
-    assert both_pages(signed_in(a_person(is_superuser=True))) == sorted(str(job.id) for job in (*jobs, foreign))
+    assert both_pages(signed_in(UserFactory.create(is_superuser=True))) == sorted(
+        str(job.id) for job in (*jobs, foreign)
+    )
     assert viewer.get(f"{path}?at=nonsense")["Location"] == path

@@ -23,16 +23,16 @@ from exports.models import (
     Membership,
 )
 from tests.integration.admin.test_console_access import names_of
-from tests.support import stages
 from tests.support.console.pages import one_of, signed_in
+from tests.support.constants import ALIASES
 from tests.support.contracts import propose
-from tests.support.people import a_caller, a_destination, a_person, a_tenant
+from tests.support.factories import CallerFactory, DestinationFactory, TenantFactory, UserFactory
 
 if TYPE_CHECKING:
     from exports.models import Tenant
     from tests.support.routing import RoleClient
 
-pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 ADMINISTRATORS = "Export administrators"
 PARTNER_PAGES = ("settings", "host_key", *STEPS, "contract_discard")
@@ -48,11 +48,11 @@ class NamedPages:
 
 
 def furnish(tenant: Tenant) -> NamedPages:
-    destination = a_destination(tenant)
+    destination = DestinationFactory.create(tenant=tenant)
     propose(destination)
     keys: dict[tuple[str, str], list[Any]] = {
         **{("destination", name): [destination.id] for name in PARTNER_PAGES},
-        ("client", "issue"): [a_caller(tenant).client.id],
+        ("client", "issue"): [CallerFactory.create(tenants=[tenant]).client.id],
     }
     return NamedPages({key: reverse(f"admin:exports_{'_'.join(key)}", args=args) for key, args in keys.items()})
 
@@ -76,7 +76,7 @@ def written() -> tuple[int, ...]:
 
 
 def test_no_address_is_left_out_of_the_walk() -> None:
-    walked = {*furnish(a_tenant()).addresses, *((table, "new") for table in NEW)} - {("client", "issue")}
+    walked = {*furnish(TenantFactory.create()).addresses, *((table, "new") for table in NEW)} - {("client", "issue")}
     walked.add(("destination", "resend"))  # for operators; test_sequential_partners.py checks its permissions
 
     tables = ("destination", "destinationcontract", "tenant", "contact")
@@ -85,8 +85,8 @@ def test_no_address_is_left_out_of_the_walk() -> None:
 
 @pytest.mark.parametrize("group", GROUPS)
 def test_each_address_opens_to_administrators_of_its_tenant_alone(group: str) -> None:
-    mine = a_tenant()
-    own, foreign = furnish(mine), furnish(a_tenant())
+    mine = TenantFactory.create()
+    own, foreign = furnish(mine), furnish(TenantFactory.create())
     browser = one_of(group, mine)
     may = group == ADMINISTRATORS
     before = written()
@@ -106,8 +106,8 @@ def test_each_address_opens_to_administrators_of_its_tenant_alone(group: str) ->
 
 
 def test_what_is_missing_looks_like_what_is_foreign() -> None:
-    mine = a_tenant()
-    foreign = furnish(a_tenant())
+    mine = TenantFactory.create()
+    foreign = furnish(TenantFactory.create())
     browser = one_of(ADMINISTRATORS, mine)
     missing: dict[str, list[Any]] = {
         "destination": [uuid.uuid4()],
@@ -129,7 +129,7 @@ def every(world: NamedPages) -> list[str]:
 
 
 def test_without_sign_in_every_address_leads_to_it(browser: RoleClient) -> None:
-    world = furnish(a_tenant())
+    world = furnish(TenantFactory.create())
     before = written()
 
     for address in every(world):
@@ -140,8 +140,8 @@ def test_without_sign_in_every_address_leads_to_it(browser: RoleClient) -> None:
 
 
 def test_no_form_is_taken_from_another_site() -> None:
-    world = furnish(a_tenant())
-    browser = signed_in(a_person(is_superuser=True))
+    world = furnish(TenantFactory.create())
+    browser = signed_in(UserFactory.create(is_superuser=True))
     browser.handler.enforce_csrf_checks = True
     before = written()
 

@@ -11,13 +11,12 @@ import pytest
 
 from exports.actions.request_cancellation import Click, request_cancellation
 from exports.models import CreationRequest, Delivery, ExportJob, OutboxMessage, TermsChange
-from tests.support import stages
-from tests.support.people import EXPORTS, a_caller, a_destination, a_tenant
+from tests.support.constants import EXPORTS_URL
+from tests.support.factories import Caller, CallerFactory, DestinationFactory, TenantFactory
 from tests.support.routing import RoleClient, run_as
 
 if TYPE_CHECKING:
     from exports.models import Destination, Tenant
-    from tests.support.people import Caller
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
 
@@ -32,7 +31,7 @@ def nothing_was_written() -> bool:
 
 
 def test_a_new_export_is_queued_with_its_key_its_request_and_its_first_wake_up(caller: Caller, tenant: Tenant) -> None:
-    answer = caller.post(asked(stages.a_place(tenant=tenant).destination))
+    answer = caller.post(asked(DestinationFactory.create(approved=True, tenant=tenant)))
 
     body = answer.json()
     assert answer.status_code == 201
@@ -62,7 +61,7 @@ def test_the_web_requests_own_id_is_kept_with_what_it_created_whatever_the_clien
     headers = caller.headers | {"x-request-id": "mine"}
 
     with caplog.at_level(logging.INFO, "django_structlog"):
-        RoleClient().post(EXPORTS, asked(destination), content_type="application/json", headers=headers)
+        RoleClient().post(EXPORTS_URL, asked(destination), content_type="application/json", headers=headers)
 
     kept = CreationRequest.objects.get().web_request_id
     assert kept is not None
@@ -85,7 +84,7 @@ def test_an_honest_retry_after_an_edit_of_the_terms_gets_the_same_export(
 ) -> None:
     request = asked(destination, uuid.uuid4())
     created = caller.post(request).json()
-    elsewhere = a_destination(tenant)
+    elsewhere = DestinationFactory.create(tenant=tenant)
     moved = ExportJob.objects.db_manager("api").change_terms(
         tenant_id=tenant.id,
         job_id=created["id"],
@@ -106,7 +105,7 @@ def test_an_honest_retry_after_an_edit_of_the_terms_gets_the_same_export(
 def test_terms_that_an_edit_made_since_are_not_the_terms_first_asked_for(
     caller: Caller, destination: Destination, tenant: Tenant
 ) -> None:
-    request_id, elsewhere = uuid.uuid4(), a_destination(tenant)
+    request_id, elsewhere = uuid.uuid4(), DestinationFactory.create(tenant=tenant)
     caller.post(asked(destination, request_id))
     ExportJob.objects.db_manager("api").change_terms(
         tenant_id=tenant.id,
@@ -140,13 +139,13 @@ def test_an_honest_retry_after_a_cancellation_shows_it(
 def test_an_id_used_for_other_terms_by_another_client_or_in_another_tenant_is_refused_alike(
     caller: Caller, destination: Destination, tenant: Tenant
 ) -> None:
-    request_id, elsewhere = uuid.uuid4(), a_tenant()
+    request_id, elsewhere = uuid.uuid4(), TenantFactory.create()
     caller.post(asked(destination, request_id))
 
     answers = [
-        caller.post(asked(a_destination(tenant), request_id)),
-        a_caller(tenant).post(asked(destination, request_id)),
-        a_caller(elsewhere).post(asked(a_destination(elsewhere), request_id)),
+        caller.post(asked(DestinationFactory.create(tenant=tenant), request_id)),
+        CallerFactory.create(tenants=[tenant]).post(asked(destination, request_id)),
+        CallerFactory.create(tenants=[elsewhere]).post(asked(DestinationFactory.create(tenant=elsewhere), request_id)),
     ]
 
     assert {answer.status_code for answer in answers} == {409}
@@ -158,7 +157,7 @@ def test_an_id_used_for_other_terms_by_another_client_or_in_another_tenant_is_re
 def test_an_unknown_and_another_tenants_destination_get_the_same_answer_and_write_nothing(
     caller: Caller,
 ) -> None:
-    foreign = a_destination(a_tenant())
+    foreign = DestinationFactory.create()
 
     answers = [caller.post({"destination_id": str(uuid.uuid4())}), caller.post(asked(foreign))]
 
@@ -169,16 +168,16 @@ def test_an_unknown_and_another_tenants_destination_get_the_same_answer_and_writ
 
 
 def test_for_a_client_of_several_tenants_the_destination_decides() -> None:
-    here, there = a_tenant(), a_tenant()
-    caller = a_caller(here, there)
+    here, there = TenantFactory.create(), TenantFactory.create()
+    caller = CallerFactory.create(tenants=[here, there])
 
-    bodies = [caller.post(asked(a_destination(tenant))).json() for tenant in (here, there)]
+    bodies = [caller.post(asked(DestinationFactory.create(tenant=tenant))).json() for tenant in (here, there)]
 
     assert [body["tenant"] for body in bodies] == [here.slug, there.slug]
 
 
 def test_a_client_that_may_only_look_creates_nothing(tenant: Tenant, destination: Destination) -> None:
-    answer = a_caller(tenant, verbs=("view",)).post(asked(destination))
+    answer = CallerFactory.create(tenants=[tenant], verbs=("view",)).post(asked(destination))
 
     assert (answer.status_code, answer.json()["code"]) == (403, "Forbidden")
     assert nothing_was_written()

@@ -7,11 +7,10 @@ from typing import Any
 import pytest
 
 from exports.models import AuthorizedFile, Destination, ExportAttemptEvent, ExportJob, ExportRejection, Tenant
-from tests.support import stages
-from tests.support.attempts import cancel, delivered, running
 from tests.support.console.pages import text_of
-from tests.support.people import Caller, a_caller, a_destination, a_tenant, an_export
+from tests.support.factories import Caller, CallerFactory, DestinationFactory, ExportFactory, TenantFactory
 from tests.support.routing import RoleClient
+from tests.support.transitions import cancel
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 
@@ -21,26 +20,30 @@ def list_destinations(caller: Caller, **query: str) -> Any:
 
 
 def test_destinations_are_those_of_the_clients_tenants(tenant: Tenant) -> None:
-    second, hidden = a_tenant(), a_destination(a_tenant())
-    approved, draft = stages.a_place(tenant=tenant).destination, a_destination(second)
-    caller = a_caller(tenant, second)
+    second, hidden = TenantFactory.create(), DestinationFactory.create()
+    approved, draft = DestinationFactory.create(approved=True, tenant=tenant), DestinationFactory.create(tenant=second)
+    caller = CallerFactory.create(tenants=[tenant, second])
 
     versions = {each["name"]: each["contract_version"] for each in list_destinations(caller).json()["results"]}
 
     assert versions == {approved.name: 1, draft.name: None}
     assert [each["id"] for each in list_destinations(caller, tenant=second.slug).json()["results"]] == [str(draft.id)]
     assert list_destinations(caller, tenant=hidden.tenant.slug).json()["results"] == []
-    assert list_destinations(a_caller(tenant, verbs=["cancel"])).status_code == 403
+    assert list_destinations(CallerFactory.create(tenants=[tenant], verbs=["cancel"])).status_code == 403
 
 
 def test_exports_have_partner_name_contact_count_and_end_time(caller: Caller, destination: Destination) -> None:
-    done, canceled, rejected = delivered(destination).job, an_export(destination), an_export(destination)
+    done, canceled, rejected = (
+        ExportFactory.create(destination=destination, completed=True),
+        ExportFactory.create(destination=destination),
+        ExportFactory.create(destination=destination),
+    )
     ExportJob.objects.db_manager("worker").reject(job_id=rejected.id, checked_version=1, reasons=["No."])
     expected = {
         done: (AuthorizedFile.objects.get().rows, ExportAttemptEvent.objects.get(kind="Finished").recorded_at),
         canceled: (None, cancel(canceled).recorded_at),
         rejected: (None, ExportRejection.objects.get().recorded_at),
-        running(destination).job: (None, None),
+        ExportFactory.create(destination=destination, running=True): (None, None),
     }
 
     listed = {each["id"]: each for each in caller.get().json()["results"]}

@@ -12,11 +12,10 @@ import pytest
 from config.dev.processes import PROJECT
 from exports.api.serializers import DESTINATION_ID, EXPORT_ID
 from exports.models import ClientVerb, ExportJob
-from exports.states import FailureReason, Status
-from tests.support.attempts import running
+from exports.states import Status
 from tests.support.browser.live_server import serving
 from tests.support.docs.pages import blocks
-from tests.support.people import Caller, a_caller, a_destination, a_person, an_export
+from tests.support.factories import Caller, CallerFactory, DestinationFactory, ExportFactory, UserFactory
 
 if TYPE_CHECKING:
     from exports.models import Destination, Tenant
@@ -29,12 +28,16 @@ SHELL_SECONDS = 60  # two requests on loopback, on a machine that may be busy
 
 @pytest.fixture
 def caller(tenant: Tenant) -> Caller:
-    return a_caller(tenant, verbs=ClientVerb.values, person=a_person(tenant, group="Export replacement approvers"))
+    return CallerFactory.create(
+        tenants=[tenant],
+        verbs=ClientVerb.values,
+        approver=UserFactory.create(tenants=[tenant], role="Export replacement approvers"),
+    )
 
 
 @pytest.fixture
 def destination(tenant: Tenant) -> Destination:
-    return a_destination(tenant, id=DESTINATION_ID)
+    return DestinationFactory.create(tenant=tenant, id=DESTINATION_ID)
 
 
 def shown(browser: RoleClient, path: str) -> dict[str, Any]:
@@ -54,7 +57,7 @@ def test_the_example_of_a_creation_creates(browser: RoleClient, caller: Caller, 
 
 
 def test_the_example_of_a_cancellation_cancels(browser: RoleClient, caller: Caller, destination: Destination) -> None:
-    job = an_export(destination)
+    job = ExportFactory.create(destination=destination)
 
     answer = caller.post(shown(browser, "{job_id}/cancellation-requests/"), f"{job.id}/cancellation-requests/")
 
@@ -65,8 +68,8 @@ def test_the_example_of_new_terms_changes_them(
     browser: RoleClient, caller: Caller, destination: Destination, tenant: Tenant
 ) -> None:
     example = shown(browser, "{job_id}/terms/")
-    a_destination(tenant, id=example["destination_id"])
-    job = an_export(destination)
+    DestinationFactory.create(tenant=tenant, id=example["destination_id"])
+    job = ExportFactory.create(destination=destination)
 
     answer = caller.post(example, f"{job.id}/terms/")
 
@@ -75,7 +78,7 @@ def test_the_example_of_new_terms_changes_them(
 
 
 def test_the_example_of_a_replacement_replaces(browser: RoleClient, caller: Caller, destination: Destination) -> None:
-    job = running(destination).fail(FailureReason.BUILD_FAILED).job
+    job = ExportFactory.create(destination=destination, failed=True)
 
     made = caller.post(shown(browser, "{job_id}/replacements/"), f"{job.id}/replacements/")
 

@@ -12,17 +12,16 @@ from django.db import connections, transaction
 
 from exports import failpoints
 from exports.models import ExportJob, OutboxMessage
+from tests.support.factories import Caller, DestinationFactory
 from tests.support.faults.wire_proxy import Fault, WireProxy
-from tests.support.people import a_destination
 from tests.support.routing import role
-from tests.support.waiting import wait_until_one_is_blocked_by
+from tests.support.waiting import wait_for_blocked_session
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from config.dev.stack import Stack
     from exports.models import Destination
-    from tests.support.people import Caller
 
 LOSSY = "lossy_api"
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", LOSSY])
@@ -64,7 +63,7 @@ def test_two_simultaneous_requests_with_one_id_create_one_export(
 def test_an_export_that_is_moved_before_its_creation_is_answered_is_shown_where_it_goes(
     caller: Caller, destination: Destination
 ) -> None:
-    elsewhere = a_destination(destination.tenant)
+    elsewhere = DestinationFactory.create(tenant=destination.tenant)
     body = {"id": str(uuid.uuid4()), "destination_id": str(destination.id)}
 
     def move() -> None:
@@ -110,7 +109,7 @@ def test_the_second_waits_for_the_first_and_answers_by_what_became_of_it(
         with transaction.atomic(using="api"):
             holder = uncommitted(caller, destination, request_id)
             sent = thread.submit(post_in_its_own_thread, caller, body)
-            wait_until_one_is_blocked_by(holder)
+            wait_for_blocked_session(holder)
             transaction.set_rollback(not first_commits, using="api")
         answer = sent.result(timeout=60)
 

@@ -15,15 +15,14 @@ from exports.actions.request_cancellation import Click, request_cancellation
 from exports.api.exports import Pages
 from exports.models import ClientToken, DestinationContract, ExportAttemptEvent, ExportJob, Hold
 from exports.states import Claim, FailureReason
-from tests.support import stages
-from tests.support.attempts import cancel, running
+from tests.support import transitions
 from tests.support.console.query_plans import questions, read_whole
-from tests.support.people import a_caller, a_destination, a_tenant, an_export, replacement_of
+from tests.support.factories import Caller, CallerFactory, DestinationFactory, ExportFactory, TenantFactory
 from tests.support.routing import run_as
+from tests.support.transitions import cancel
 
 if TYPE_CHECKING:
     from exports.models import Destination, Tenant
-    from tests.support.people import Caller
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 
@@ -58,7 +57,7 @@ def claimed(job: ExportJob) -> uuid.UUID:
 
 
 def test_exports_are_listed_newest_first(caller: Caller, destination: Destination) -> None:
-    made = [str(an_export(destination).id) for _ in range(3)]
+    made = [str(ExportFactory.create(destination=destination).id) for _ in range(3)]
 
     assert ids(caller.get()) == made[::-1]
 
@@ -67,12 +66,12 @@ def test_exports_are_listed_newest_first(caller: Caller, destination: Destinatio
 def test_pages_together_hold_every_export_once_though_others_arrive_meanwhile(
     caller: Caller, destination: Destination
 ) -> None:
-    made = [str(an_export(destination).id) for _ in range(7)]
+    made = [str(ExportFactory.create(destination=destination).id) for _ in range(7)]
 
     seen, page = [], caller.get()
     while True:
         seen += ids(page)
-        an_export(destination)
+        ExportFactory.create(destination=destination)
         if page.json()["next"] is None:
             break
         page = caller.get("?" + page.json()["next"].partition("?")[2])
@@ -83,7 +82,7 @@ def test_pages_together_hold_every_export_once_though_others_arrive_meanwhile(
 @pytest.mark.usefixtures("_short_pages")
 def test_the_previous_page_is_the_one_that_was_left(caller: Caller, destination: Destination) -> None:
     for _ in range(5):
-        an_export(destination)
+        ExportFactory.create(destination=destination)
     first = caller.get()
     second = caller.get("?" + first.json()["next"].partition("?")[2])
 
@@ -95,7 +94,7 @@ def test_the_previous_page_is_the_one_that_was_left(caller: Caller, destination:
 
 @pytest.mark.usefixtures("_short_pages")
 def test_exports_of_one_instant_are_parted_by_id(caller: Caller, destination: Destination) -> None:
-    made = [an_export(destination) for _ in range(4)]
+    made = [ExportFactory.create(destination=destination) for _ in range(4)]
     ExportJob.objects.update(created_at=made[0].created_at)
 
     first = caller.get()
@@ -105,8 +104,8 @@ def test_exports_of_one_instant_are_parted_by_id(caller: Caller, destination: De
 
 
 def test_each_filter_keeps_what_it_names(caller: Caller, destination: Destination, tenant: Tenant) -> None:
-    mine = an_export(destination, created_by="client:crm")
-    other = an_export(a_destination(tenant), created_by="client:erp")
+    mine = ExportFactory.create(destination=destination, created_by="client:crm")
+    other = ExportFactory.create(destination=DestinationFactory.create(tenant=tenant), created_by="client:erp")
     claimed(other)
 
     assert ids(caller.get(status="Queued")) == [str(mine.id)]
@@ -138,13 +137,13 @@ def test_a_wrong_filter_is_named(caller: Caller, query: dict[str, str], field: s
 
 
 def test_nobody_sees_another_tenants_exports(caller: Caller) -> None:
-    an_export(a_destination(a_tenant()))
+    ExportFactory.create(destination=DestinationFactory.create())
 
     assert ids(caller.get()) == []
 
 
 def test_one_export_shows_every_column_of_its_row(caller: Caller, destination: Destination) -> None:
-    job = an_export(destination)
+    job = ExportFactory.create(destination=destination)
 
     body = caller.get(f"{job.id}/").json()
 
@@ -153,7 +152,7 @@ def test_one_export_shows_every_column_of_its_row(caller: Caller, destination: D
 
 
 def test_an_id_in_capitals_is_the_same_id(caller: Caller, destination: Destination) -> None:
-    job = an_export(destination)
+    job = ExportFactory.create(destination=destination)
 
     assert caller.get(f"{str(job.id).upper()}/").json()["id"] == str(job.id)
 
@@ -161,7 +160,7 @@ def test_an_id_in_capitals_is_the_same_id(caller: Caller, destination: Destinati
 def test_what_a_cancel_would_most_likely_find_follows_the_state(
     caller: Caller, destination: Destination, tenant: Tenant
 ) -> None:
-    job = an_export(destination)
+    job = ExportFactory.create(destination=destination)
     before = caller.get(f"{job.id}/").json()["cancellable"]
     claimed(job)
     running = caller.get(f"{job.id}/").json()["cancellable"]
@@ -177,8 +176,8 @@ def test_what_a_cancel_would_most_likely_find_follows_the_state(
 
 
 def test_a_held_export_says_why_until_the_hold_ends(caller: Caller, tenant: Tenant) -> None:
-    destination = stages.a_place(tenant=tenant).destination
-    job = an_export(destination)
+    destination = DestinationFactory.create(approved=True, tenant=tenant)
+    job = ExportFactory.create(destination=destination)
     hold = Hold.objects.create(destination=destination, reason="The partner moves.", created_by="user:ann")
     held = caller.get(f"{job.id}/").json()["held"]
     Hold.objects.filter(id=hold.id).update(ended_at=hold.created_at, ended_by="user:ann")
@@ -188,7 +187,7 @@ def test_a_held_export_says_why_until_the_hold_ends(caller: Caller, tenant: Tena
 
 
 def test_the_reason_of_a_hold_on_everything_is_not_told_to_clients(caller: Caller, destination: Destination) -> None:
-    job = an_export(destination)
+    job = ExportFactory.create(destination=destination)
     Hold.objects.create(reason="An incident at another tenant.", created_by="user:ann")
 
     assert caller.get(f"{job.id}/").json()["held"] | {"since": None} == {
@@ -202,7 +201,7 @@ def test_the_reason_of_a_hold_on_everything_is_not_told_to_clients(caller: Calle
 def test_an_export_that_no_contract_lets_go_is_held_for_that_though_no_hold_is_on_record(
     caller: Caller, destination: Destination
 ) -> None:
-    job = an_export(destination)
+    job = ExportFactory.create(destination=destination)
     held = {"scope": "destination", "reason": "The contract is not approved yet.", "since": None, "until": None}
 
     assert caller.get(f"{job.id}/").json()["held"] == held
@@ -210,8 +209,8 @@ def test_an_export_that_no_contract_lets_go_is_held_for_that_though_no_hold_is_o
 
 
 def test_another_tenants_hold_holds_nothing_here(caller: Caller, tenant: Tenant) -> None:
-    job = an_export(stages.a_place(tenant=tenant).destination)
-    Hold.objects.create(tenant=a_tenant(), reason="Theirs.", created_by="user:ann")
+    job = ExportFactory.create(destination=DestinationFactory.create(approved=True, tenant=tenant))
+    Hold.objects.create(tenant=TenantFactory.create(), reason="Theirs.", created_by="user:ann")
 
     assert caller.get(f"{job.id}/").json()["held"] is None
 
@@ -219,7 +218,10 @@ def test_another_tenants_hold_holds_nothing_here(caller: Caller, tenant: Tenant)
 def test_events_are_listed_oldest_first_and_only_of_this_export(
     caller: Caller, destination: Destination, tenant: Tenant
 ) -> None:
-    job, other = an_export(destination), an_export(a_destination(tenant))
+    job, other = (
+        ExportFactory.create(destination=destination),
+        ExportFactory.create(destination=DestinationFactory.create(tenant=tenant)),
+    )
     attempt_id = claimed(job)
     claimed(other)
     ExportAttemptEvent.objects.db_manager("worker").append_evidence(
@@ -237,7 +239,7 @@ def test_events_are_listed_oldest_first_and_only_of_this_export(
 def test_clicks_on_cancel_are_listed_oldest_first_with_their_outcomes(
     caller: Caller, destination: Destination, tenant: Tenant
 ) -> None:
-    job = an_export(destination)
+    job = ExportFactory.create(destination=destination)
     for _ in range(2):
         click = Click(tenant_id=tenant.id, job_id=job.id, request_id=uuid.uuid4(), requested_by="user:ann")
         run_as("api", request_cancellation, click)
@@ -256,8 +258,11 @@ def count_queries(ask: Callable[[], Any]) -> int:
 
 
 def test_a_request_puts_few_statements_to_the_database(caller: Caller, tenant: Tenant) -> None:
-    destination = stages.a_place(tenant=tenant).destination
-    waiting, failed = an_export(destination), running(destination).fail(FailureReason.BUILD_FAILED).job
+    destination = DestinationFactory.create(approved=True, tenant=tenant)
+    waiting, failed = (
+        ExportFactory.create(destination=destination),
+        ExportFactory.create(destination=destination, failed=True),
+    )
 
     assert count_queries(lambda: caller.get(f"{waiting.id}/")) <= 6  # with the note that the token was used
     assert count_queries(lambda: caller.get(f"{failed.id}/")) <= 6
@@ -267,28 +272,31 @@ def test_a_request_puts_few_statements_to_the_database(caller: Caller, tenant: T
 
 def test_a_longer_page_asks_the_database_no_more_questions(caller: Caller, destination: Destination) -> None:
     Hold.objects.create(destination=destination, reason="A pause.", created_by="user:ann")
-    an_export(destination)
+    ExportFactory.create(destination=destination)
     caller.get()
     short = count_queries(caller.get)
     for _ in range(20):
-        an_export(destination)
+        ExportFactory.create(destination=destination)
 
     assert count_queries(caller.get) == short
 
 
 def test_a_failed_export_says_why(caller: Caller, destination: Destination) -> None:
-    failing, waiting = running(destination), an_export(destination)
-    failing.write("finish_failed", worker_id="w", reason=FailureReason.BUILD_FAILED, detail="The disk is full.")
+    failing, waiting = (
+        ExportFactory.create(destination=destination, running=True),
+        ExportFactory.create(destination=destination),
+    )
+    transitions.fail(failing, reason=FailureReason.BUILD_FAILED, detail="The disk is full.")
 
-    assert caller.get(f"{failing.job.id}/").json()["failure_detail"] == (
+    assert caller.get(f"{failing.id}/").json()["failure_detail"] == (
         "The file could not be built: “The disk is full”. Nothing was sent."
     )
     assert caller.get(f"{waiting.id}/").json()["failure_detail"] is None
 
 
 def test_a_key_names_each_delivery_under_it(caller: Caller, destination: Destination) -> None:
-    original = running(destination).fail(FailureReason.BUILD_FAILED).job
-    replacement = replacement_of(original)
+    original = ExportFactory.create(destination=destination, failed=True)
+    replacement = ExportFactory.create(original=original)
 
     with questions("api") as asked:
         found = ids(caller.get(delivery_key=original.delivery_key))
@@ -300,9 +308,9 @@ def test_a_key_names_each_delivery_under_it(caller: Caller, destination: Destina
 
 @pytest.mark.usefixtures("_short_pages")
 def test_an_index_answers_every_read(caller: Caller, destination: Destination) -> None:
-    job = running(destination).job
+    job = ExportFactory.create(destination=destination, running=True)
     for _ in range(3):
-        cancel(an_export(destination))
+        cancel(ExportFactory.create(destination=destination))
     following = caller.get().json()["next"].partition("?")[2]
     reads = {
         "": ({}, {"status": "Queued"}, {"created_by": "client:crm"}, {"delivery_key": job.delivery_key}),
@@ -326,7 +334,7 @@ def test_an_index_answers_every_read(caller: Caller, destination: Destination) -
 
 
 def test_a_client_without_the_verb_to_look_sees_nothing(tenant: Tenant, destination: Destination) -> None:
-    job = an_export(destination)
-    caller = a_caller(tenant, verbs=("create",))
+    job = ExportFactory.create(destination=destination)
+    caller = CallerFactory.create(tenants=[tenant], verbs=("create",))
 
     assert caller.get().status_code == caller.get(f"{job.id}/").status_code == 403

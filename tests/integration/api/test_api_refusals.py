@@ -16,13 +16,13 @@ from django.test.utils import CaptureQueriesContext
 from exports.api import exports
 from exports.api.serializers import represent
 from exports.models import Client, ExportJob
-from tests.support.people import EXPORTS, a_caller, a_token, an_export
+from tests.support.constants import EXPORTS_URL
+from tests.support.factories import Caller, CallerFactory, ExportFactory, issue_token
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from exports.models import Destination
-    from tests.support.people import Caller
     from tests.support.routing import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
@@ -39,7 +39,7 @@ def refused(answer: Any, status: int, code: str) -> dict[str, Any]:
 
 
 def send(browser: RoleClient, caller: Caller, body: Any, content_type: str = "application/json") -> Any:
-    return browser.generic("POST", EXPORTS, body, content_type=content_type, headers=caller.headers)
+    return browser.generic("POST", EXPORTS_URL, body, content_type=content_type, headers=caller.headers)
 
 
 @pytest.mark.parametrize(
@@ -127,7 +127,7 @@ def test_another_media_type_is_refused(browser: RoleClient, caller: Caller, cont
     ids=["none", "bare", "short", "two", "unknown", "bearer", "bytes", "long"],
 )
 def test_a_wrong_token_is_not_authenticated(browser: RoleClient, header: str) -> None:
-    answer = browser.get(EXPORTS, headers={"authorization": header} if header else {})
+    answer = browser.get(EXPORTS_URL, headers={"authorization": header} if header else {})
 
     refused(answer, 401, "NotAuthenticated")
     assert answer["WWW-Authenticate"] == "Token"
@@ -136,11 +136,11 @@ def test_a_wrong_token_is_not_authenticated(browser: RoleClient, header: str) ->
 def test_a_token_changed_in_its_last_letter_is_wrong(browser: RoleClient, caller: Caller) -> None:
     token = caller.token[:-1] + ("0" if caller.token[-1] != "0" else "1")
 
-    refused(browser.get(EXPORTS, headers={"authorization": f"Token {token}"}), 401, "NotAuthenticated")
+    refused(browser.get(EXPORTS_URL, headers={"authorization": f"Token {token}"}), 401, "NotAuthenticated")
 
 
 def test_an_expired_token_is_refused_and_stays_on_record(caller: Caller) -> None:
-    expired = replace(caller, token=a_token(caller.client, timedelta(seconds=-1)))
+    expired = replace(caller, token=issue_token(caller.client, timedelta(seconds=-1)))
 
     refused(expired.get(), 401, "NotAuthenticated")
     assert caller.client.tokens.count() == 2
@@ -153,8 +153,8 @@ def test_a_deactivated_client_is_refused(caller: Caller) -> None:
 
 
 def test_a_malformed_a_missing_and_a_foreign_id_get_the_same_answer(caller: Caller, destination: Destination) -> None:
-    foreign = an_export(destination)
-    stranger = a_caller()
+    foreign = ExportFactory.create(destination=destination)
+    stranger = CallerFactory.create()
     paths = ["x/", f"{uuid.uuid4()}/", f"{foreign.id}/", "%00/", "-1/", "..%2f/"]
 
     answers = [stranger.get(path) for path in paths]
@@ -168,7 +168,7 @@ def test_a_malformed_a_missing_and_a_foreign_id_get_the_same_answer(caller: Call
 def test_a_missing_and_a_foreign_export_cost_the_same_questions(
     destination: Destination,
 ) -> None:
-    foreign, stranger = an_export(destination), a_caller()
+    foreign, stranger = ExportFactory.create(destination=destination), CallerFactory.create()
     stranger.get()  # connects, and reads the client's permissions for the first time
     counts = []
     for wanted in (foreign.id, uuid.uuid4()):
@@ -182,7 +182,7 @@ def test_a_missing_and_a_foreign_export_cost_the_same_questions(
 def test_asking_for_a_foreign_export_is_logged_as_such(
     destination: Destination, caplog: pytest.LogCaptureFixture
 ) -> None:
-    foreign, stranger = an_export(destination), a_caller()
+    foreign, stranger = ExportFactory.create(destination=destination), CallerFactory.create()
     stranger.get(f"{foreign.id}/")
 
     (logged,) = (record.__dict__ for record in caplog.records if record.name == "exports.access")
@@ -193,7 +193,7 @@ def test_asking_for_a_foreign_export_is_logged_as_such(
 
 @pytest.mark.parametrize("method", ["PUT", "PATCH", "DELETE"])
 def test_a_method_without_a_verb_is_not_allowed(browser: RoleClient, caller: Caller, method: str) -> None:
-    refused(browser.generic(method, EXPORTS, headers=caller.headers), 405, "MethodNotAllowed")
+    refused(browser.generic(method, EXPORTS_URL, headers=caller.headers), 405, "MethodNotAllowed")
 
 
 @pytest.fixture
@@ -240,7 +240,7 @@ def test_an_export_created_before_the_database_went_away_is_not_denied(
 def test_an_error_nobody_foresaw_says_nothing_about_the_inside(
     caller: Caller, destination: Destination, admin_url: str
 ) -> None:
-    job = an_export(destination)
+    job = ExportFactory.create(destination=destination)
     database = str(connections["default"].settings_dict["NAME"])
     with psycopg.connect(admin_url, autocommit=True, dbname=database) as admin:
         admin.execute("REVOKE SELECT ON holds FROM exports_api")

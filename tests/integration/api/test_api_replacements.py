@@ -10,14 +10,12 @@ from django.utils import timezone
 
 from exports.models import ExportJob, Membership, OverwriteAgreement
 from exports.states import FailureReason, Status
-from tests.support.attempts import delivered, running, unknown
-from tests.support.people import a_caller, a_person, a_tenant
+from tests.support.factories import Caller, CallerFactory, ExportFactory, TenantFactory, UserFactory
 
 if TYPE_CHECKING:
     from django.contrib.auth.models import User
 
     from exports.models import Destination, Tenant
-    from tests.support.people import Caller
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 
@@ -33,12 +31,12 @@ BODY: dict[str, Any] = {"reason": "the partner lost it", "answers": ANSWERS}
 
 def bound_to(person: User | None, *tenants: Tenant, verbs: tuple[str, ...] = ("replace",)) -> Caller:
     """Return a client that acts for the person."""
-    return a_caller(*tenants, verbs=verbs, person=person)
+    return CallerFactory.create(tenants=tenants, verbs=verbs, approver=person)
 
 
 @pytest.fixture
 def ruth(tenant: Tenant) -> User:
-    return a_person(tenant, group=APPROVERS, username="ruth")
+    return UserFactory.create(tenants=[tenant], role=APPROVERS, username="ruth")
 
 
 @pytest.fixture
@@ -48,7 +46,7 @@ def caller(tenant: Tenant, ruth: User) -> Caller:
 
 @pytest.fixture
 def failed(destination: Destination) -> ExportJob:
-    return running(destination).fail(FailureReason.BUILD_FAILED).job
+    return ExportFactory.create(destination=destination, failed=True)
 
 
 def ask(caller: Caller, job: ExportJob | uuid.UUID, **changes: Any) -> Any:
@@ -103,10 +101,10 @@ def test_a_client_bound_to_nobody_is_told_that_a_person_is_required(tenant: Tena
 
 
 def test_only_an_active_approver_of_the_tenant_will_do(tenant: Tenant, failed: ExportJob) -> None:
-    gone = a_person(tenant, group=APPROVERS, is_active=False)
-    elsewhere = a_person(a_tenant(), group=APPROVERS)
-    operator = a_person(tenant, group="Export operators")
-    superuser = a_person(tenant, is_superuser=True)
+    gone = UserFactory.create(tenants=[tenant], role=APPROVERS, is_active=False)
+    elsewhere = UserFactory.create(tenants=[TenantFactory.create()], role=APPROVERS)
+    operator = UserFactory.create(tenants=[tenant], role="Export operators")
+    superuser = UserFactory.create(tenants=[tenant], is_superuser=True)
 
     for person in (gone, elsewhere, operator, superuser):
         refused(ask(bound_to(person, tenant), failed), 403, "PersonRequired")
@@ -129,7 +127,7 @@ def test_a_client_without_the_verb_may_not(tenant: Tenant, ruth: User, failed: E
 
 
 def test_a_missing_and_another_tenants_export_look_alike(caller: Caller, ruth: User, failed: ExportJob) -> None:
-    stranger = bound_to(ruth, a_tenant())
+    stranger = bound_to(ruth, TenantFactory.create())
 
     answers = [ask(stranger, failed), ask(caller, uuid.uuid4())]
 
@@ -138,10 +136,12 @@ def test_a_missing_and_another_tenants_export_look_alike(caller: Caller, ruth: U
 
 
 def test_an_original_that_may_not_be_replaced_says_how_it_stands(caller: Caller, destination: Destination) -> None:
-    body = refused(ask(caller, delivered(destination).job), 409, "NotReplaceable")
+    body = refused(ask(caller, ExportFactory.create(destination=destination, completed=True)), 409, "NotReplaceable")
     assert (body["status"], body["failure_reason"]) == ("Completed", None)
 
-    occupied = running(destination).fail(FailureReason.FINAL_NAME_OCCUPIED).job
+    occupied = ExportFactory.create(
+        destination=destination, failed=True, failure_reason=FailureReason.FINAL_NAME_OCCUPIED
+    )
     body = refused(ask(caller, occupied), 409, "NotReplaceable")
     assert (body["status"], body["failure_reason"]) == ("Failed", "FinalNameOccupied")
 
@@ -157,7 +157,7 @@ def test_an_id_of_something_else_is_refused(caller: Caller, failed: ExportJob) -
 
 
 def test_an_answer_that_speaks_against_it_needs_a_reason(caller: Caller, destination: Destination) -> None:
-    job = unknown(destination).job
+    job = ExportFactory.create(destination=destination, publish_timed_out=True)
 
     body = refused(ask(caller, job), 400, "Invalid")
 

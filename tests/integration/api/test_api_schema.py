@@ -22,19 +22,24 @@ from schemathesis.specs.openapi import checks
 
 from exports.api.imports import MEDIA_TYPES
 from exports.models import ClientVerb
-from exports.states import FailureReason
-from tests.support.attempts import cancel, delivering, running, unknown
 from tests.support.browser.live_server import address
-from tests.support.factories import ContactFactory, ImportFactory
-from tests.support.people import a_caller, a_destination, a_person, an_export
+from tests.support.factories import (
+    Caller,
+    CallerFactory,
+    ContactFactory,
+    DestinationFactory,
+    ExportFactory,
+    ImportFactory,
+    UserFactory,
+)
 from tests.support.privacy import suppress
+from tests.support.transitions import cancel
 
 if TYPE_CHECKING:
     from schemathesis.schemas import APIOperation
     from schemathesis.specs.openapi.schemas import OpenApiSchema
 
     from exports.models import Destination, Tenant
-    from tests.support.people import Caller
 
 __all__ = ["address"]
 
@@ -94,17 +99,30 @@ def document(address: str) -> OpenApiSchema:
 @pytest.fixture
 def client(tenant: Tenant) -> Caller:
     """Return a client that may do everything, also send again for a person."""
-    return a_caller(tenant, verbs=ClientVerb.values, person=a_person(tenant, group="Export replacement approvers"))
+    return CallerFactory.create(
+        tenants=[tenant],
+        verbs=ClientVerb.values,
+        approver=UserFactory.create(tenants=[tenant], role="Export replacement approvers"),
+    )
 
 
 @pytest.fixture
 def known(destination: Destination, tenant: Tenant) -> dict[str, list[str]]:
     """Return the ids of exports in many states, and of destinations."""
-    jobs = [an_export(destination) for _ in range(3)]
-    jobs += [running(destination).job, delivering(destination).job, unknown(destination).job, an_export(destination)]
+    jobs = [ExportFactory.create(destination=destination) for _ in range(3)]
+    jobs += [
+        ExportFactory.create(destination=destination, running=True),
+        ExportFactory.create(destination=destination, delivering=True),
+        ExportFactory.create(destination=destination, publish_timed_out=True),
+        ExportFactory.create(destination=destination),
+    ]
     cancel(jobs[-1])
-    jobs += [running(destination).fail(FailureReason.BUILD_FAILED).job for _ in range(3)]
-    there = [destination, a_destination(tenant), a_destination(tenant, is_enabled=False)]
+    jobs += [ExportFactory.create(destination=destination, failed=True) for _ in range(3)]
+    there = [
+        destination,
+        DestinationFactory.create(tenant=tenant),
+        DestinationFactory.create(tenant=tenant, is_enabled=False),
+    ]
     return {
         "request_id": [str(suppress(tenant, external_id="C-1").id)],
         "import_id": [str(ImportFactory.create(tenant=tenant).id)],

@@ -9,7 +9,8 @@ import pytest
 from drf_spectacular.generators import SchemaGenerator
 
 from exports.models import ClientVerb, Destination, ExportJob, Tenant
-from tests.support.people import EXPORTS, Caller, a_caller
+from tests.support.constants import EXPORTS_URL
+from tests.support.factories import Caller, CallerFactory
 from tests.support.routing import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
@@ -34,7 +35,7 @@ def object_schemas(node: Any, components: dict[str, Any]) -> Iterator[dict[str, 
 
 
 def test_unknown_query_parameter_is_rejected_by_every_operation(document: Any, tenant: Tenant) -> None:
-    headers = a_caller(tenant, verbs=ClientVerb.values).headers
+    headers = CallerFactory.create(tenants=[tenant], verbs=ClientVerb.values).headers
     for path, operations in document["paths"].items():
         url = re.sub(r"\{\w+\}", str(uuid4()), path)
         for method in operations:
@@ -78,7 +79,7 @@ def test_list_rejects_parameters_it_cannot_honour(caller: Caller, query: dict[st
 
 
 def test_list_rejects_filters_in_the_body(caller: Caller, browser: RoleClient) -> None:
-    response = browser.generic("GET", EXPORTS, '{"status": "Failed"}', "application/json", headers=caller.headers)
+    response = browser.generic("GET", EXPORTS_URL, '{"status": "Failed"}', "application/json", headers=caller.headers)
 
     assert response.status_code == 400
 

@@ -8,7 +8,7 @@ from django.urls import reverse
 
 from exports.api.urls import urlpatterns
 from exports.models import CancellationRequest, ClientVerb, ExportJob
-from tests.support.people import Caller, a_caller, a_destination, a_tenant, an_export
+from tests.support.factories import Caller, CallerFactory, DestinationFactory, ExportFactory, TenantFactory
 from tests.support.routing import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
@@ -43,8 +43,8 @@ def test_the_walk_takes_in_what_there_is() -> None:
 
 @pytest.mark.parametrize(("name", "method"), WALKS)
 def test_another_tenants_export_looks_missing_on_every_path(browser: RoleClient, name: str, method: str) -> None:
-    theirs = an_export(a_destination(a_tenant()))
-    stranger = a_caller(a_tenant(), verbs=ClientVerb.values)
+    theirs = ExportFactory.create(destination=DestinationFactory.create())
+    stranger = CallerFactory.create(tenants=[TenantFactory.create()], verbs=ClientVerb.values)
 
     foreign = ask(browser, stranger, name, method, theirs.id)
     missing = ask(browser, stranger, name, method, uuid.uuid4())
@@ -57,8 +57,8 @@ def test_another_tenants_export_looks_missing_on_every_path(browser: RoleClient,
 
 @pytest.mark.parametrize(("name", "method"), WALKS)
 def test_every_path_needs_a_token_and_its_verb(browser: RoleClient, name: str, method: str) -> None:
-    tenant = a_tenant()
-    job = an_export(a_destination(tenant))
+    tenant = TenantFactory.create()
+    job = ExportFactory.create(destination=DestinationFactory.create(tenant=tenant))
 
-    assert ask(browser, a_caller(tenant, verbs=()), name, method, job.id).status_code == 403
+    assert ask(browser, CallerFactory.create(tenants=[tenant], verbs=()), name, method, job.id).status_code == 403
     assert browser.generic(method.upper(), reverse(f"api:{name}", args=[job.id])).status_code == 401

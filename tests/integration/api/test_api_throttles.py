@@ -8,7 +8,7 @@ import pytest
 from rest_framework.throttling import ScopedRateThrottle
 
 from exports.models import Destination, ExportJob, Tenant
-from tests.support.people import Caller, a_caller, a_token, an_export
+from tests.support.factories import Caller, CallerFactory, ExportFactory, issue_token
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
 
@@ -20,7 +20,7 @@ def _few(monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.fixture
 def caller(tenant: Tenant) -> Caller:
-    return a_caller(tenant, verbs=("create", "view", "cancel"))
+    return CallerFactory.create(tenants=[tenant], verbs=("create", "view", "cancel"))
 
 
 def create(caller: Caller, destination: Destination) -> Any:
@@ -47,7 +47,7 @@ def test_what_is_too_much_is_refused_in_the_form_of_every_error_and_does_nothing
 
 
 def test_cancelling_is_counted_apart_so_that_nothing_else_uses_it_up(caller: Caller, destination: Destination) -> None:
-    job = an_export(destination)
+    job = ExportFactory.create(destination=destination)
     for _ in range(5):
         create(caller, destination)
         refused = caller.get()
@@ -59,6 +59,6 @@ def test_cancelling_is_counted_apart_so_that_nothing_else_uses_it_up(caller: Cal
 def test_the_count_is_the_clients_whatever_token_it_uses_and_nobody_elses(caller: Caller, tenant: Tenant) -> None:
     stranger = replace(caller, token="f" * 64)
     assert {stranger.get().status_code for _ in range(5)} == {401}
-    other = replace(caller, token=a_token(caller.client))
+    other = replace(caller, token=issue_token(caller.client))
     assert [each.get().status_code for each in (caller, other, caller, other)] == [200, 200, 200, 429]
-    assert a_caller(tenant).get().status_code == 200
+    assert CallerFactory.create(tenants=[tenant]).get().status_code == 200

@@ -12,8 +12,9 @@ from django.db import connections
 from exports.models import ExportJob
 from exports.operations.audit import RULES
 from exports.states import Status
-from tests.support.many_exports import Kind, ManyExports, gather
-from tests.support.stages import ALIASES, a_place, now, queued
+from tests.support.constants import ALIASES
+from tests.support.factories import BatchState, DestinationFactory, ExportBatchFactory, ExportFactory
+from tests.support.queries import get_export
 from tests.support.valid_histories import correct, replaced
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -29,14 +30,14 @@ def call(*options: str) -> tuple[int, str]:
 
 
 def violated() -> ExportJob:
-    job = queued(a_place())
+    job = ExportFactory.create()
     with connections["default"].cursor() as cursor:
         cursor.execute("DELETE FROM outbox WHERE job_id = %s", [job.id])
     return job
 
 
 def test_without_violations_it_says_so_and_exits_0() -> None:
-    queued(a_place())
+    ExportFactory.create()
 
     assert call() == (0, "violations: 0\n")
 
@@ -53,9 +54,9 @@ def test_a_violation_is_a_line_with_promise_rule_and_export_and_exit_1() -> None
 
 
 def test_a_duplicate_that_the_evidence_explains_is_a_notice_and_no_violation() -> None:
-    replacement = replaced(a_place())
+    replacement = replaced(DestinationFactory.create(approved=True))
     assert replacement.replaces_job_id is not None
-    original = correct(now(replacement.replaces_job_id), Status.COMPLETED)
+    original = correct(get_export(replacement.replaces_job_id), Status.COMPLETED)
 
     code, output = call()
 
@@ -78,9 +79,9 @@ def test_as_json_it_names_every_rule_and_what_each_found() -> None:
 
 def test_large_tables_are_audited_in_bounded_time() -> None:
     """5,000 exports and 40,000 events: every rule reads its tables about once."""
-    place = a_place()
-    gather(ManyExports(place, Kind.RECEIPT, 4_000, expired_seconds=-60))
-    gather(ManyExports(place, Kind.AT_THE_CAP, 1_000, expired_seconds=-60))
+    destination = DestinationFactory.create(approved=True)
+    ExportBatchFactory.create(destination=destination, state=BatchState.PUBLISHED, count=4_000, expired_seconds=-60)
+    ExportBatchFactory.create(destination=destination, state=BatchState.LAST_ATTEMPT, count=1_000, expired_seconds=-60)
     with connections["default"].cursor() as cursor:
         cursor.execute("ANALYZE")
     began = time.monotonic()

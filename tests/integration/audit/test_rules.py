@@ -10,14 +10,14 @@ import psycopg
 import pytest
 from django.db import connections, transaction
 
-from exports.models import ExportJob
+from exports.models import Destination, ExportJob
 from exports.operations.audit import RULES
 from exports.states import Status
 from tests.support import valid_histories
 from tests.support.audit import run_audit
-from tests.support.stages import Place, a_place, delivering, queued, running
+from tests.support.factories import DestinationFactory
 
-History = Callable[[Place], ExportJob]
+History = Callable[[Destination], ExportJob]
 
 EVENT = "INSERT INTO export_attempt_events (job_id, attempt_id, kind, detail, recorded_at)"
 SOMEBODY = "gen_random_uuid()"
@@ -90,49 +90,52 @@ PLANTED: dict[str, list[tuple[History, str]]] = {
     ],
     "attempt_never_claimed": [
         (
-            running,
+            valid_histories.running,
             "UPDATE export_jobs SET attempt_id = gen_random_uuid() WHERE id = %(job)s",
         ),
     ],
-    "suppressed_contact_sent": [(delivering, privacy_request("Objection"))],
-    "notice_missing": [(delivering, privacy_request("Objection"))],
-    "erased_values_kept": [(delivering, privacy_request("Erasure"))],
+    "suppressed_contact_sent": [(valid_histories.delivering, privacy_request("Objection"))],
+    "notice_missing": [(valid_histories.delivering, privacy_request("Objection"))],
+    "erased_values_kept": [(valid_histories.delivering, privacy_request("Erasure"))],
     "disclosures_miscounted": [
-        (delivering, "UPDATE authorized_files SET revision = 1, rows = 7 WHERE job_id = %(job)s")
+        (valid_histories.delivering, "UPDATE authorized_files SET revision = 1, rows = 7 WHERE job_id = %(job)s")
     ],
     "attempts_miscounted": [
-        (running, "UPDATE export_jobs SET attempt_count = 7 WHERE id = %(job)s"),
+        (valid_histories.running, "UPDATE export_jobs SET attempt_count = 7 WHERE id = %(job)s"),
     ],
     "authorization_without_proof": [
         (
-            delivering,
+            valid_histories.delivering,
             "UPDATE export_jobs SET expected_file_name = expected_file_name || '.zip' WHERE id = %(job)s",
         ),
-        (delivering, row("delivery_authorized_at = delivery_authorized_at + interval '1 ms'")),
-        (delivering, "DELETE FROM export_attempt_events WHERE job_id = %(job)s AND kind = 'DeliveryAuthorized'"),
-        (running, event("DeliveryAuthorized")),
+        (valid_histories.delivering, row("delivery_authorized_at = delivery_authorized_at + interval '1 ms'")),
+        (
+            valid_histories.delivering,
+            "DELETE FROM export_attempt_events WHERE job_id = %(job)s AND kind = 'DeliveryAuthorized'",
+        ),
+        (valid_histories.running, event("DeliveryAuthorized")),
     ],
     "authorized_after_stop": [
         (
-            delivering,
+            valid_histories.delivering,
             "UPDATE export_jobs SET stop_request_id = gen_random_uuid() WHERE id = %(job)s",
         ),
     ],
     "authorized_twice": [
         (
-            delivering,
+            valid_histories.delivering,
             f"{EVENT} VALUES (%(job)s, gen_random_uuid(), 'DeliveryAuthorized', NULL, clock_timestamp())",
         ),
     ],
     "born_without_request": [
-        (queued, "DELETE FROM creation_requests WHERE job_id = %(job)s"),
+        (valid_histories.queued, "DELETE FROM creation_requests WHERE job_id = %(job)s"),
     ],
     "claimed_in_another_version": [
-        (running, "UPDATE export_jobs SET version = 2 WHERE id = %(job)s"),
+        (valid_histories.running, "UPDATE export_jobs SET version = 2 WHERE id = %(job)s"),
     ],
     "claimed_while_owned": [
         (
-            running,
+            valid_histories.running,
             f"{EVENT} VALUES (%(job)s, gen_random_uuid(), 'Claimed', NULL, clock_timestamp())",
         ),
     ],
@@ -157,7 +160,7 @@ PLANTED: dict[str, list[tuple[History, str]]] = {
     ],
     "event_of_no_attempt": [
         (
-            running,
+            valid_histories.running,
             f"{EVENT} VALUES (%(job)s, gen_random_uuid(), 'DeliveryEvidence', NULL, clock_timestamp())",
         ),
     ],
@@ -176,13 +179,13 @@ PLANTED: dict[str, list[tuple[History, str]]] = {
     ],
     "final_name_of_another_key": [
         (
-            delivering,
+            valid_histories.delivering,
             "UPDATE export_jobs SET expected_file_name = 'contacts-other.csv' WHERE id = %(job)s",
         ),
     ],
     "baseline_of_another_key": [
         (
-            delivering,
+            valid_histories.delivering,
             claimed_under('{"only_changes": true, "key_column": "email"}')
             + """; INSERT INTO delta_files (attempt_id, job_id, destination_id)
             SELECT attempt_id, id, destination_id FROM export_jobs WHERE id = %(job)s""",
@@ -206,14 +209,14 @@ PLANTED: dict[str, list[tuple[History, str]]] = {
     ],
     "impossible_history": [
         (
-            running,
+            valid_histories.running,
             f"{EVENT} VALUES (%(job)s, %(attempt)s, 'Reconciled', 'Completed: x', clock_timestamp())",
         ),
-        (running, event("Finished")),
-        (running, event("ResolvedByRecovery")),
-        (running, event("Corrected")),
-        (running, event("DeliveryAuthorized", SOMEBODY)),
-        (queued, event("Stopped", SOMEBODY)),
+        (valid_histories.running, event("Finished")),
+        (valid_histories.running, event("ResolvedByRecovery")),
+        (valid_histories.running, event("Corrected")),
+        (valid_histories.running, event("DeliveryAuthorized", SOMEBODY)),
+        (valid_histories.queued, event("Stopped", SOMEBODY)),
         (valid_histories.completed, event("Stopped")),
     ],
     "kept_too_long": [
@@ -225,7 +228,7 @@ PLANTED: dict[str, list[tuple[History, str]]] = {
     ],
     "key_minted_twice": [
         (
-            queued,
+            valid_histories.queued,
             """UPDATE deliveries d SET original_job_id = other.id FROM export_jobs other, export_jobs j
            WHERE j.id = %(job)s AND d.delivery_key = j.delivery_key AND other.tenant_id = j.tenant_id
              AND other.id <> j.id""",
@@ -256,19 +259,19 @@ PLANTED: dict[str, list[tuple[History, str]]] = {
         (valid_histories.completed, click("TooLate", "found_delivery_authorized_at = NULL")),
     ],
     "owned_without_lease": [
-        (running, "UPDATE export_jobs SET lease_expires_at = NULL WHERE id = %(job)s"),
-        (queued, row("lease_expires_at = clock_timestamp()")),
+        (valid_histories.running, "UPDATE export_jobs SET lease_expires_at = NULL WHERE id = %(job)s"),
+        (valid_histories.queued, row("lease_expires_at = clock_timestamp()")),
         (valid_histories.completed, row("lease_expires_at = clock_timestamp()")),
-        (running, row("claimed_by = NULL")),
-        (running, row("attempt_id = NULL")),
-        (delivering, row("lease_expires_at = NULL")),
+        (valid_histories.running, row("claimed_by = NULL")),
+        (valid_histories.running, row("attempt_id = NULL")),
+        (valid_histories.delivering, row("lease_expires_at = NULL")),
     ],
     "queued_without_wake_up": [
-        (queued, "DELETE FROM outbox WHERE job_id = %(job)s"),
-        (queued, row("woken_at = woken_at + interval '1 hour'")),
+        (valid_histories.queued, "DELETE FROM outbox WHERE job_id = %(job)s"),
+        (valid_histories.queued, row("woken_at = woken_at + interval '1 hour'")),
     ],
     "rejected_without_reasons": [
-        (queued, "UPDATE export_jobs SET status = 'Rejected' WHERE id = %(job)s"),
+        (valid_histories.queued, "UPDATE export_jobs SET status = 'Rejected' WHERE id = %(job)s"),
     ],
     "replacement_authorized_after_original": [
         (
@@ -283,9 +286,9 @@ PLANTED: dict[str, list[tuple[History, str]]] = {
             valid_histories.requeued,
             "UPDATE export_jobs SET status = 'Failed', failure_reason = 'AttemptsExhausted' WHERE id = %(job)s",
         ),
-        (queued, status("Running")),
-        (running, status("Queued")),
-        (delivering, status("Completed")),
+        (valid_histories.queued, status("Running")),
+        (valid_histories.running, status("Queued")),
+        (valid_histories.delivering, status("Completed")),
         (valid_histories.stopped, status("Running")),
         (valid_histories.stopped_by_recovery, status("Running")),
         (valid_histories.build_failed, status("Stopped")),
@@ -297,23 +300,23 @@ PLANTED: dict[str, list[tuple[History, str]]] = {
         (valid_histories.corrected_to_failed, status("Completed")),
     ],
     "row_not_allowed": [
-        (queued, "UPDATE export_jobs SET claimed_by = 'nobody' WHERE id = %(job)s"),
-        (queued, row("version = 0")),
-        (queued, row("attempt_count = -1")),
-        (queued, row("sweep_count = -1")),
-        (queued, row(f"attempt_id = {SOMEBODY}")),
-        (queued, row(f"stop_request_id = {SOMEBODY}")),
-        (queued, row(AUTHORIZED)),
-        (queued, row(f"cancellation_request_id = {SOMEBODY}")),
+        (valid_histories.queued, "UPDATE export_jobs SET claimed_by = 'nobody' WHERE id = %(job)s"),
+        (valid_histories.queued, row("version = 0")),
+        (valid_histories.queued, row("attempt_count = -1")),
+        (valid_histories.queued, row("sweep_count = -1")),
+        (valid_histories.queued, row(f"attempt_id = {SOMEBODY}")),
+        (valid_histories.queued, row(f"stop_request_id = {SOMEBODY}")),
+        (valid_histories.queued, row(AUTHORIZED)),
+        (valid_histories.queued, row(f"cancellation_request_id = {SOMEBODY}")),
         (valid_histories.cancelled, row("cancellation_request_id = NULL")),
         (valid_histories.completed, row("expected_file_bytes = NULL")),
         (valid_histories.stopped, row("stop_request_id = NULL")),
         (valid_histories.stopped, row("attempt_id = NULL")),
         (valid_histories.stopped, row(AUTHORIZED)),
-        (running, row("attempt_id = NULL")),
-        (running, row(AUTHORIZED)),
+        (valid_histories.running, row("attempt_id = NULL")),
+        (valid_histories.running, row(AUTHORIZED)),
         (valid_histories.build_failed, row("attempt_id = NULL")),
-        (delivering, row("attempt_id = NULL")),
+        (valid_histories.delivering, row("attempt_id = NULL")),
         (valid_histories.completed, row(f"stop_request_id = {SOMEBODY}")),
     ],
     "settled_past_its_contract": [
@@ -339,7 +342,7 @@ PLANTED: dict[str, list[tuple[History, str]]] = {
             "DELETE FROM feed_events WHERE job_id = %(job)s AND kind = 'export.OutcomeUnknown'",
         ),
         (
-            running,
+            valid_histories.running,
             (
                 "INSERT INTO feed_events (tenant_id, job_id, kind)"
                 " SELECT tenant_id, id, 'export.Failed' FROM export_jobs WHERE id = %(job)s"
@@ -348,14 +351,14 @@ PLANTED: dict[str, list[tuple[History, str]]] = {
     ],
     "stopped_without_request": [
         (
-            running,
+            valid_histories.running,
             "UPDATE export_jobs SET stop_request_id = gen_random_uuid() WHERE id = %(job)s",
         ),
         (valid_histories.cancelled, row(f"cancellation_request_id = {SOMEBODY}")),
         (valid_histories.stop_requested, row(f"stop_request_id = {THE_SECOND}")),
     ],
     "terms_without_record": [
-        (queued, "UPDATE export_jobs SET version = 2 WHERE id = %(job)s"),
+        (valid_histories.queued, "UPDATE export_jobs SET version = 2 WHERE id = %(job)s"),
     ],
     "cancellation_answer_wrong": [
         (
@@ -404,9 +407,9 @@ CASES = [(rule, history, plant) for rule, plants in PLANTED.items() for history,
 @pytest.fixture(scope="module")
 def exports(shared_rows: None) -> dict[str, ExportJob]:  # noqa: ARG001 - where they are written
     """Return an export of every history, by the history's name."""
-    place = a_place()
+    destination = DestinationFactory.create(approved=True)
     return {
-        history.__name__: history(place)
+        history.__name__: history(destination)
         for history in (*valid_histories.HISTORIES, valid_histories.delivering_replacement)
     }
 

@@ -9,11 +9,9 @@ from django.test.utils import CaptureQueriesContext
 from config.celery import app
 from exports.metrics import REGISTRY
 from tests.integration.budgets.conftest import count_in_this_thread, count_round_trips
-from tests.support.plugins.fixtures import _no_session_outlives_its_test, pytest_configure, waking, world
-from tests.support.worker import Waking
-from tests.support.world import World, now
-
-__all__ = ["_no_session_outlives_its_test", "pytest_configure", "waking", "world"]
+from tests.support.factories import ExportFactory, Recipient
+from tests.support.queries import reload
+from tests.support.worker import LocalWorker
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 
@@ -35,12 +33,14 @@ def connections_opened() -> float:
     return REGISTRY.get_sample_value("exports_phase_seconds_count", {"phase": "connect"}) or 0.0
 
 
-def test_exports_one_after_the_other_share_one_connection_to_their_partner(world: World, waking: Waking) -> None:
+def test_exports_one_after_the_other_share_one_connection_to_their_partner(
+    recipient: Recipient, local_worker: LocalWorker
+) -> None:
     before = connections_opened()
     for _ in range(EXPORTS):
-        job = world.queued()
-        waking.run(job)
-        assert now(job).status == "Completed"
+        job = ExportFactory.create(destination=recipient.destination)
+        local_worker.run(job)
+        assert reload(job).status == "Completed"
     assert connections_opened() - before == 1
 
 
@@ -51,24 +51,26 @@ def test_however_many_messages_are_acknowledged_the_broker_is_asked_through_one_
             assert first is second
 
 
-def test_a_whole_export_asks_its_database_a_bounded_number_of_questions(world: World, waking: Waking) -> None:
-    waking.run(world.queued())
-    job = world.queued()
+def test_a_whole_export_asks_its_database_a_bounded_number_of_questions(
+    recipient: Recipient, local_worker: LocalWorker
+) -> None:
+    local_worker.run(ExportFactory.create(destination=recipient.destination))
+    job = ExportFactory.create(destination=recipient.destination)
     with count_round_trips("worker") as waited, CaptureQueriesContext(connections["worker"]) as asked:
-        waking.run(job)
-    assert now(job).status == "Completed"
+        local_worker.run(job)
+    assert reload(job).status == "Completed"
     assert len(asked) <= STATEMENTS + READS, "\n".join(each["sql"][:120] for each in asked)
     assert waited.count <= len(asked) + SWITCH
 
 
 def test_a_whole_wake_up_waits_for_its_database_so_often_and_no_more(
-    world: World, waking: Waking, monkeypatch: pytest.MonkeyPatch
+    recipient: Recipient, local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Everything that the slot's thread waits for: its statements, the look at its session, and the build."""
-    waking.run(world.queued())
-    job = world.queued()
+    local_worker.run(ExportFactory.create(destination=recipient.destination))
+    job = ExportFactory.create(destination=recipient.destination)
     close_old_connections()  # as Celery's signals do before each task
     with count_in_this_thread(monkeypatch) as waited:
-        waking.run(job)
-    assert now(job).status == "Completed"
+        local_worker.run(job)
+    assert reload(job).status == "Completed"
     assert waited.count <= STATEMENTS + READS + SWITCH + AROUND + BUILD

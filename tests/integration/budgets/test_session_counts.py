@@ -9,19 +9,10 @@ from django.db import connections
 
 from config.dev.stack import Stack
 from exports.queue import dispatcher
-from tests.support.plugins.fixtures import (
-    _no_session_outlives_its_test,
-    admin,
-    empty_broker,
-    pytest_configure,
-    spool,
-    world,
-)
-from tests.support.processes import a_worker, worker_environment
+from tests.support.factories import ExportFactory, Recipient
+from tests.support.processes import running_worker, worker_environment
+from tests.support.queries import reload
 from tests.support.routing import run_as
-from tests.support.world import World, now
-
-__all__ = ["_no_session_outlives_its_test", "admin", "empty_broker", "pytest_configure", "spool", "world"]
 
 pytestmark = [
     pytest.mark.processes,
@@ -36,18 +27,20 @@ EXPORTS = 4
 
 @pytest.mark.usefixtures("empty_broker")
 def test_exports_one_after_the_other_share_their_slots_session(
-    stack: Stack, spool: Path, world: World, admin: psycopg.Connection[Any]
+    stack: Stack, spool: Path, recipient: Recipient, superuser_connection: psycopg.Connection[Any]
 ) -> None:
     def sessions_of_slots() -> list[int]:
         """Return the sessions whose last statement, after an export, woke those that wait."""
-        return [row[0] for row in admin.execute(SESSIONS, [connections["default"].settings_dict["NAME"]])]
+        return [
+            row[0] for row in superuser_connection.execute(SESSIONS, [connections["default"].settings_dict["NAME"]])
+        ]
 
     seen = set()
-    with a_worker(worker_environment(stack.broker.url(), spool), spool.parent / "worker.log", slots=1) as worker:
+    with running_worker(worker_environment(stack.broker.url(), spool), spool.parent / "worker.log", slots=1) as worker:
         for _ in range(EXPORTS):
-            job = world.queued()
+            job = ExportFactory.create(destination=recipient.destination)
             run_as("dispatcher", dispatcher.run_once, 10)
-            worker.until(lambda job=job: now(job).status == "Completed")  # type: ignore[misc]
+            worker.until(lambda job=job: reload(job).status == "Completed")  # type: ignore[misc]
             worker.until(lambda: len(sessions_of_slots()) == 1)
             seen.update(sessions_of_slots())
     assert len(seen) == 1

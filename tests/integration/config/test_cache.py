@@ -12,12 +12,10 @@ from rest_framework.throttling import ScopedRateThrottle
 
 from config.dev.broker import find_valkey_server
 from config.dev.stack import Stack
-from tests.support.people import a_caller
-from tests.support.plugins.web import web_process
+from tests.support.constants import ALIASES
+from tests.support.factories import CallerFactory, DestinationFactory, ExportFactory
 from tests.support.routing import RoleClient
-from tests.support.stages import ALIASES, a_place, queued
 
-__all__ = ["web_process"]
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 ALLOWED_FAILURES = 5
@@ -64,9 +62,9 @@ def test_cancellation_and_limits_survive_redis_fault(
     servers: Stack, fault: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setitem(ScopedRateThrottle.THROTTLE_RATES, "cancel", "1/min")
-    place = a_place()
-    caller = a_caller(place.tenant, verbs=("view", "cancel"))
-    path = f"{queued(place).id}/cancellation-requests/"
+    destination = DestinationFactory.create(approved=True)
+    caller = CallerFactory.create(tenants=[destination.tenant], verbs=("view", "cancel"))
+    path = f"{ExportFactory.create(destination=destination).id}/cancellation-requests/"
     assert not is_locked_out()
     if fault == "down":
         servers.processes.stop(["broker"])

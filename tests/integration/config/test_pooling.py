@@ -13,19 +13,17 @@ import pytest
 
 from config.dev.processes import PROJECT
 from tests.support.database.scratch import manage, scratch_database
-from tests.support.plugins.fixtures import _no_session_outlives_its_test, empty_broker, pytest_configure, spool, world
-from tests.support.processes import a_dispatcher, a_worker, worker_environment
+from tests.support.factories import ExportFactory, Recipient
+from tests.support.processes import running_dispatcher, running_worker, worker_environment
+from tests.support.queries import reload
 from tests.support.servers.pgbouncer import pgbouncer, through
-from tests.support.waiting import until
-from tests.support.world import now
+from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from config.dev.stack import Stack
-    from tests.support.world import World
 
-__all__ = ["_no_session_outlives_its_test", "empty_broker", "pytest_configure", "spool", "world"]
 
 pytestmark = [
     pytest.mark.processes,
@@ -100,11 +98,13 @@ def test_a_database_is_made_and_migrated_through_a_pooler_in_session_mode(
             manage(scratch, command, **pooled)
 
 
-def test_a_worker_behind_a_pooler_in_session_mode_works(stack: Stack, spool: Path, world: World, place: Path) -> None:
+def test_a_worker_behind_a_pooler_in_session_mode_works(
+    stack: Stack, spool: Path, recipient: Recipient, place: Path
+) -> None:
     with (
         pgbouncer(place, stack.postgres.port, logins(), "session") as port,
-        a_worker(behind_pooler(stack, spool, "worker", port), spool.parent / "worker.log", slots=1),
-        a_dispatcher(behind_pooler(stack, spool, "dispatcher", port), spool.parent / "dispatcher.log"),
+        running_worker(behind_pooler(stack, spool, "worker", port), spool.parent / "worker.log", slots=1),
+        running_dispatcher(behind_pooler(stack, spool, "dispatcher", port), spool.parent / "dispatcher.log"),
     ):
-        job = world.queued()
-        until(lambda: now(job).status == "Completed", 60)
+        job = ExportFactory.create(destination=recipient.destination)
+        wait_until(lambda: reload(job).status == "Completed", 60)

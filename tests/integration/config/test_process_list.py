@@ -16,19 +16,18 @@ from config.processes import PROCESSES
 from exports.actions import bulk_action
 from exports.models import BulkAction
 from exports.states import Status
+from tests.support.factories import ExportFactory, Recipient
 from tests.support.installation import run_python, run_service, wait_for
-from tests.support.plugins.fixtures import _no_session_outlives_its_test, empty_broker, pytest_configure, spool, world
 from tests.support.processes import worker_environment
+from tests.support.queries import reload
 from tests.support.routing import run_as
-from tests.support.world import now
 
 if TYPE_CHECKING:
     from pathlib import Path
 
     from config.dev.stack import Stack
-    from tests.support.world import World
 
-__all__ = ["_no_session_outlives_its_test", "empty_broker", "pytest_configure", "spool", "world"]
+
 pytestmark = [
     pytest.mark.processes,
     pytest.mark.usefixtures("empty_broker"),
@@ -52,8 +51,10 @@ def test_preload_reads_no_settings_and_starts_no_threads() -> None:
     assert result.stdout == "1\n", result.stderr
 
 
-def test_bulk_process_runs_confirmed_action_and_exits_with_parent(stack: Stack, spool: Path, world: World) -> None:
-    jobs = [world.queued() for _ in range(20)]
+def test_bulk_process_runs_confirmed_action_and_exits_with_parent(
+    stack: Stack, spool: Path, recipient: Recipient
+) -> None:
+    jobs = [ExportFactory.create(destination=recipient.destination) for _ in range(20)]
     omar = User.objects.create(username="omar")
     action = run_as(
         "api", bulk_action.plan, "cancel", omar, [job.id for job in jobs], requested_by="user:omar", chosen_by=None
@@ -66,4 +67,4 @@ def test_bulk_process_runs_confirmed_action_and_exits_with_parent(stack: Stack, 
         service.send(signal.SIGKILL)
     _, remaining = psutil.wait_procs(descendants, timeout=60)
     assert all(process.status() == psutil.STATUS_ZOMBIE for process in remaining)
-    assert {now(job).status for job in jobs} == {Status.CANCELED}
+    assert {reload(job).status for job in jobs} == {Status.CANCELED}

@@ -4,10 +4,7 @@ import pytest
 
 from exports.models import Tenant
 from tests.support.console.pages import one_of
-from tests.support.plugins.web import tenant, web_process
 from tests.support.routing import RoleClient
-
-__all__ = ["tenant", "web_process"]
 
 
 @pytest.fixture

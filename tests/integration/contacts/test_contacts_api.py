@@ -16,8 +16,7 @@ from exports.models import ClientVerb, Contact, ContactImport, Tenant
 from tests.support.browser.live_server import address
 from tests.support.contacts import read_values, run_imports
 from tests.support.docs.pages import blocks
-from tests.support.factories import ContactFactory, ImportFactory, TenantFactory
-from tests.support.people import Caller, a_caller
+from tests.support.factories import Caller, CallerFactory, ContactFactory, ImportFactory, TenantFactory
 from tests.support.routing import RoleClient
 
 __all__ = ["address"]
@@ -28,7 +27,7 @@ JSON_LINES = "application/x-ndjson"
 
 @pytest.fixture
 def caller(tenant: Tenant) -> Caller:
-    return a_caller(tenant, verbs=ClientVerb.values)
+    return CallerFactory.create(tenants=[tenant], verbs=ClientVerb.values)
 
 
 def call(caller: Caller, request: str, body: Any = "", media_type: str = "text/csv", **extra: Any) -> Any:
@@ -55,7 +54,10 @@ def test_import_is_idempotent(caller: Caller, tenant: Tenant) -> None:
     assert (replay.status_code, replay.json()) == (200, result)
     assert call(caller, f"POST imports/?{query}", "id\n2\n").json()["code"] == "IdReused"
     assert call(caller, f"POST imports/?{query}&mode=full", "id\n1\n").status_code == 409
-    assert call(a_caller(tenant, verbs=["import"]), f"POST imports/?{query}", "id\n1\n").status_code == 409
+    assert (
+        call(CallerFactory.create(tenants=[tenant], verbs=["import"]), f"POST imports/?{query}", "id\n1\n").status_code
+        == 409
+    )
     assert call(caller, "GET imports/").json()["results"] == [result]
 
 
@@ -143,10 +145,17 @@ def test_requests_check_scope_and_tenant(caller: Caller, tenant: Tenant) -> None
     ]
 
     for scope, request, body in requests:
-        without_scope = a_caller(other, verbs=[each for each in ClientVerb.values if each != scope])
+        without_scope = CallerFactory.create(
+            tenants=[other], verbs=[each for each in ClientVerb.values if each != scope]
+        )
         assert [call(each, request, body).status_code for each in (caller, without_scope)] == [404, 403], request
     assert call(caller, "GET imports/").json()["results"] == []
-    assert "tenant" in call(a_caller(tenant, other, verbs=["read_contacts"]), "GET contacts/1/").json()["fields"]
+    assert (
+        "tenant"
+        in call(CallerFactory.create(tenants=[tenant, other], verbs=["read_contacts"]), "GET contacts/1/").json()[
+            "fields"
+        ]
+    )
 
 
 def test_examples_in_the_guide_work(caller: Caller, address: str, tmp_path: Path) -> None:

@@ -13,6 +13,7 @@ from django.core.management import CommandError, call_command
 from exports.contacts.readers import MAX_LINE_LENGTH
 from exports.models import Contact, ContactImport, Tenant
 from tests.support import samples
+from tests.support.constants import COLUMNS
 from tests.support.contacts import import_text, read_values
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
@@ -63,7 +64,7 @@ def test_awkward_text_is_stored_verbatim(tenant: Tenant, delimiter: str) -> None
 
     import_text(tenant, samples.csv_file(rows, delimiter=delimiter))
 
-    for index, key in enumerate(samples.COLUMNS):
+    for index, key in enumerate(COLUMNS):
         assert read_values(tenant, key) == {row[0]: row[index] if row[index].strip() else None for row in rows}
 
 

@@ -7,13 +7,11 @@ from config.dev.partner import PartnerAccount
 from exports.models import Contact, ContactImport, ContactImportChunk
 from tests.support.console.pages import one_of, text_of
 from tests.support.contacts import import_text
+from tests.support.factories import Recipient, RecipientFactory
 from tests.support.faults.scenarios import ALIASES
-from tests.support.plugins.fixtures import spool, waking
 from tests.support.privacy import deliver, erase, suppress
-from tests.support.worker import Waking
-from tests.support.world import World, a_world
+from tests.support.worker import LocalWorker
 
-__all__ = ["spool", "waking"]
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 CRM_REPORT = """Weekly contact report
@@ -31,60 +29,70 @@ Total: 8 records,,,,,
 """
 
 
-def export(world: World, waking: Waking) -> list[str]:
-    return world.final(deliver(world, waking)).read_text().splitlines()[1:]
+def export(recipient: Recipient, local_worker: LocalWorker) -> list[str]:
+    return recipient.file_path(deliver(recipient, local_worker)).read_text().splitlines()[1:]
 
 
-def test_messy_report_arrives_filtered_and_formatted(partner: PartnerAccount, waking: Waking) -> None:
-    world = a_world(
-        partner,
+def test_messy_report_arrives_filtered_and_formatted(partner: PartnerAccount, local_worker: LocalWorker) -> None:
+    recipient = RecipientFactory.create(
+        account=partner,
         contacts=0,
-        columns=["external_id", {"field": "phone", "format": "e164"}, {"field": "birthday", "format": "yyyy-mm-dd"}],
-        filters=[
-            {"field": "country", "operator": "one_of", "values": ["DE", "US", "AT"]},
-            {"field": "opt_out", "operator": "is_not", "values": ["TRUE"]},
-        ],
-        max_invalid_percent=100,
+        terms={
+            "columns": [
+                "external_id",
+                {"field": "phone", "format": "e164"},
+                {"field": "birthday", "format": "yyyy-mm-dd"},
+            ],
+            "filters": [
+                {"field": "country", "operator": "one_of", "values": ["DE", "US", "AT"]},
+                {"field": "opt_out", "operator": "is_not", "values": ["TRUE"]},
+            ],
+            "max_invalid_percent": 100,
+        },
     )
-    import_text(world.tenant, CRM_REPORT, "--add-fields", "--date-order=dmy")
-    suppress(world.tenant, email="info@müller.de")
+    import_text(recipient.tenant, CRM_REPORT, "--add-fields", "--date-order=dmy")
+    suppress(recipient.tenant, email="info@müller.de")
     expected = ["1,+49301234567,2007-06-05", "2,+12025550102,", "3,+49301234567,"]
 
-    assert export(world, waking) == expected
+    assert export(recipient, local_worker) == expected
 
-    import_text(world.tenant, "id,Salary\n1,100\n", "--add-fields")
-    assert export(world, waking) == expected
-    manager = one_of("Contact managers", world.tenant)
+    import_text(recipient.tenant, "id,Salary\n1,100\n", "--add-fields")
+    assert export(recipient, local_worker) == expected
+    manager = one_of("Contact managers", recipient.tenant)
     sent, suppressed = (
         text_of(manager.get(f"/admin/contacts/{Contact.objects.get(external_id=each).id}/")) for each in "14"
     )
-    assert [world.destination.name in page for page in (sent, suppressed)] == [True, False]
+    assert [recipient.destination.name in page for page in (sent, suppressed)] == [True, False]
     assert ["Suppressed" in page for page in (sent, suppressed)] == [False, True]
 
 
-def test_delta_reports_a_contact_that_a_full_import_deleted(partner: PartnerAccount, waking: Waking) -> None:
+def test_delta_reports_a_contact_that_a_full_import_deleted(partner: PartnerAccount, local_worker: LocalWorker) -> None:
     columns = ["external_id", {"header": "change", "format": "change", "value": "new/changed/gone"}]
-    world = a_world(
-        partner, contacts=0, columns=columns, only_changes=True, key_column="external_id", max_removed_percent=100
+    recipient = RecipientFactory.create(
+        account=partner,
+        contacts=0,
+        terms={"columns": columns, "only_changes": True, "key_column": "external_id", "max_removed_percent": 100},
     )
-    import_text(world.tenant, "id\n1\n2\n3\n4\n")
-    export(world, waking)
+    import_text(recipient.tenant, "id\n1\n2\n3\n4\n")
+    export(recipient, local_worker)
 
-    import_text(world.tenant, "id\n1\n2\n3\n", "--full", "--allow-deletions")
+    import_text(recipient.tenant, "id\n1\n2\n3\n", "--full", "--allow-deletions")
 
-    assert export(world, waking) == ["4,gone"]
+    assert export(recipient, local_worker) == ["4,gone"]
 
 
-def test_erased_person_leaves_waiting_files_and_is_not_imported_again(partner: PartnerAccount, waking: Waking) -> None:
-    world = a_world(partner, contacts=0, columns=["external_id"])
+def test_erased_person_leaves_waiting_files_and_is_not_imported_again(
+    partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
+    recipient = RecipientFactory.create(account=partner, contacts=0, terms={"columns": ["external_id"]})
     content = "id,email\n1,erased@example.org\n2,b@example.org\n"
-    import_text(world.tenant, content + "3,c@example.org\n")
+    import_text(recipient.tenant, content + "3,c@example.org\n")
     with pytest.raises(CommandError, match="Confirm the import"):
-        import_text(world.tenant, content, "--full")
+        import_text(recipient.tenant, content, "--full")
 
-    erase(world.tenant, external_id="1")
+    erase(recipient.tenant, external_id="1")
 
     assert not ContactImportChunk.objects.exists()
     assert "erased@" not in str(list(ContactImport.objects.values()))
-    assert "Line 2: Skipped: this person was erased." in import_text(world.tenant, content)
-    assert export(world, waking) == ["2", "3"]
+    assert "Line 2: Skipped: this person was erased." in import_text(recipient.tenant, content)
+    assert export(recipient, local_worker) == ["2", "3"]

@@ -19,7 +19,7 @@ from exports.models import (
 from exports.queue.holds import run_once
 from exports.queue.policy import Allow
 from exports.states import Approval
-from tests.support import stages
+from tests.support import transitions
 from tests.support.contracts import (
     ANN,
     BOB,
@@ -33,14 +33,15 @@ from tests.support.contracts import (
     try_to_propose,
 )
 from tests.support.database.sessions import Background, session, wait_until_blocked_by
-from tests.support.people import a_destination, a_tenant, an_export, ask_policy, find_hold
+from tests.support.factories import DestinationFactory, ExportFactory
+from tests.support.queries import evaluate_policy, find_hold
 from tests.support.routing import run_as
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 
 
 def allowed_under(job: Any) -> Any:
-    decision = ask_policy(job)
+    decision = evaluate_policy(job)
     return decision.contract_id if isinstance(decision, Allow) else None
 
 
@@ -63,16 +64,16 @@ def test_a_proposal_that_is_not_confirmed_changes_nothing_that_runs(destination:
     confirm(first)
     second = propose(destination)
 
-    assert allowed_under(an_export(destination)) == first.id
+    assert allowed_under(ExportFactory.create(destination=destination)) == first.id
     confirm(second)
-    assert allowed_under(an_export(destination)) == second.id
+    assert allowed_under(ExportFactory.create(destination=destination)) == second.id
     decline(propose(destination))
-    assert allowed_under(an_export(destination)) == second.id
+    assert allowed_under(ExportFactory.create(destination=destination)) == second.id
 
 
 def test_exports_that_waited_for_the_first_contract_are_woken(destination: Destination) -> None:
-    job = an_export(destination)
-    stages.age(job, seconds=60)
+    job = ExportFactory.create(destination=destination)
+    transitions.backdate_wake_up(job, seconds=60)
 
     confirm(propose(destination))
 
@@ -186,7 +187,7 @@ def test_a_proposal_sent_twice_is_one(destination: Destination) -> None:
 
 def test_a_version_names_no_credential_of_another_destination(destination: Destination) -> None:
     other = DestinationSecret.objects.create(
-        destination=a_destination(a_tenant()), ciphertext=b"sealed", created_by=ANN
+        destination=DestinationFactory.create(), ciphertext=b"sealed", created_by=ANN
     )
 
     with pytest.raises(AssertionError):
@@ -256,7 +257,7 @@ def test_exports_are_created_while_somebody_decides(destination: Destination) ->
         connection.autocommit = False
         connection.execute("SELECT 1 FROM destinations WHERE id = %s FOR NO KEY UPDATE", [destination.id])
 
-        assert an_export(destination).destination_id == destination.id
+        assert ExportFactory.create(destination=destination).destination_id == destination.id
 
 
 # What the database itself refuses
@@ -275,7 +276,7 @@ def test_the_database_takes_no_confirmation_by_one_person(destination: Destinati
 
 
 def test_no_process_puts_a_version_in_force_without_a_confirmation_or_goes_back(destination: Destination) -> None:
-    elsewhere = propose(a_destination(destination.tenant))
+    elsewhere = propose(DestinationFactory.create(tenant=destination.tenant))
     confirm(elsewhere)
     first, second = propose(destination), propose(destination)
     confirm(second)

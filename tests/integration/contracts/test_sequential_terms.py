@@ -9,9 +9,15 @@ from pydantic import ValidationError
 
 from exports.contracts.contract import Contract, list_problems
 from exports.contracts.name_patterns import ParsedName, parse_name
-from tests.support.stages import NOBODYS_KEY
+from tests.support.constants import UNUSED_HOST_KEY
 
-BASE = {"host": "sftp.example.org", "user": "crm", "host_keys": [NOBODYS_KEY], "folder": "/in", "columns": ["email"]}
+BASE = {
+    "host": "sftp.example.org",
+    "user": "crm",
+    "host_keys": [UNUSED_HOST_KEY],
+    "folder": "/in",
+    "columns": ["email"],
+}
 FIXED = {"file_name": "people.csv"}
 OVERWRITE = FIXED | {"if_name_taken": "overwrite", "overwrite_agreement": "ticket 7", "may_read": True}
 DELTAS = {"only_changes": True, "key_column": "email"}

@@ -20,9 +20,11 @@ from exports.states import CancellationOutcome, Status
 from exports.worker.process import WorkerProcess
 from exports.worker.runner import run_wake_up
 from tests.support.audit import run_audit
+from tests.support.constants import ACTOR
+from tests.support.factories import ExportFactory, RecipientFactory
 from tests.support.faults.scenarios import AFTER_CUTOFF_2, BEFORE_CUTOFF_2
+from tests.support.queries import get_transitions
 from tests.support.routing import run_as
-from tests.support.world import BY, a_world, kinds
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -86,7 +88,7 @@ class Clicking:
             self._clicks += [self._clickers.submit(self._click, job) for _ in range(2)]
 
     def _click(self, job: ExportJob) -> None:
-        click = Click(tenant_id=job.tenant_id, job_id=job.id, request_id=uuid.uuid4(), requested_by=BY)
+        click = Click(tenant_id=job.tenant_id, job_id=job.id, request_id=uuid.uuid4(), requested_by=ACTOR)
         try:
             assert isinstance(run_as("api", request_cancellation, click), Recorded)
         finally:
@@ -101,10 +103,10 @@ def _disarmed() -> Iterator[None]:
 
 @pytest.mark.parametrize("count", [60, pytest.param(1_000, marks=pytest.mark.soak)])
 def test_what_every_click_was_told_agrees_with_where_its_export_ended(count: int, partner: PartnerAccount) -> None:
-    world = a_world(partner, control_files=(ControlFile(suffix=".done"),))
+    recipient = RecipientFactory.create(account=partner, terms={"control_files": (ControlFile(suffix=".done"),)})
     seed = random.randrange(1_000_000)  # noqa: S311 - printed, so that a failure can be repeated
     print(f"seed {seed}")  # noqa: T201 - the same
-    jobs = [world.queued() for _ in range(count)]
+    jobs = [ExportFactory.create(destination=recipient.destination) for _ in range(count)]
 
     Clicking(seed).run(jobs)
 
@@ -125,7 +127,7 @@ def agrees(click: CancellationRequest) -> bool:
     if job.status not in MAY_END[outcome]:
         return False
     if outcome is CancellationOutcome.CANCELED_WHILE_QUEUED:
-        return job.attempt_count == 0 and kinds(job) == [] and job.cancellation_request_id == click.id
+        return job.attempt_count == 0 and get_transitions(job) == [] and job.cancellation_request_id == click.id
     if outcome is CancellationOutcome.STOP_REQUESTED:
         return job.stop_request_id == click.id and job.delivery_authorized_at is None
     if outcome is CancellationOutcome.TOO_LATE:

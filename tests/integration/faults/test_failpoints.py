@@ -15,6 +15,7 @@ from django.db import DatabaseError, InterfaceError, connections
 
 from exports import failpoints
 from exports.worker import spool_clean_up
+from tests.support.factories import Recipient
 from tests.support.faults.convergence import assert_promises_hold, come_to_rest
 from tests.support.faults.failpoint_list import all_points
 from tests.support.faults.scenarios import ALIASES, BY_PEOPLE, SCENARIOS, Scenario
@@ -29,7 +30,6 @@ if TYPE_CHECKING:
     from config.dev.partner import PartnerAccount
     from exports.models import ExportJob
     from tests.support.plugins.fixtures import Count
-    from tests.support.world import World
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
@@ -88,25 +88,25 @@ def test_a_process_killed_at_a_point_breaks_no_promise(
         with stepping(scenario.name, job_id, f"{point}=kill") as step:
             assert step.wait() == -signal.SIGKILL
 
-    world, job = survive(case, partner, kill)
+    recipient, job = survive(case, partner, kill)
     clean_up(spool)
-    assert_promises_hold(world, job)
+    assert_promises_hold(recipient, job)
 
 
 def survive(
     case: tuple[Scenario, str], partner: PartnerAccount, crash: Callable[[UUID], None]
-) -> tuple[World, ExportJob]:
+) -> tuple[Recipient, ExportJob]:
     """Let a scenario's step crash, and the deployment go on until the export rests."""
     scenario, _ = case
-    world = scenario.world(partner)
+    recipient = scenario.recipient(partner)
     settings.EXPORTS = scenario.get_settings()
-    job_id = scenario.arrange(world)
+    job_id = scenario.arrange(recipient)
 
     crash(job_id)
 
     job = come_to_rest(scenario, job_id)
     assert job.status in scenario.ends
-    return world, job
+    return recipient, job
 
 
 def fail_at(case: tuple[Scenario, str], job_id: UUID, action: Callable[[], None]) -> None:

@@ -14,19 +14,18 @@ from exports.states import FailureReason, Status
 from reconciliation.actions import DecisionResult
 from reconciliation.polling import visit_destination
 from tests.support.decisions import reconcile
+from tests.support.factories import ExportFactory, Recipient, RecipientFactory
 from tests.support.faults.steps import stepping
-from tests.support.people import replacement_of
+from tests.support.queries import get_evidence, get_transitions, reload
 from tests.support.recovery import recover
 from tests.support.routing import run_as
-from tests.support.stages import append
-from tests.support.world import a_world, evidence, expire, kinds, now
+from tests.support.transitions import append_evidence, expire_lease
+from tests.support.worker import LocalWorker
 
 if TYPE_CHECKING:
     from pathlib import Path
 
     from config.dev.partner import PartnerAccount
-    from tests.support.worker import Waking
-    from tests.support.world import World
 
 pytestmark = [
     pytest.mark.usefixtures("audited"),
@@ -45,120 +44,128 @@ ONLY_DATA = PartnerStatement(
 
 @pytest.mark.parametrize("point", ["acknowledge.after", "build.after", "authorize.before"])
 def test_frozen_before_cutoff_2_it_authorizes_nothing_that_recovery_took_over(
-    point: str, spool: Path, world: World
+    point: str, spool: Path, recipient: Recipient
 ) -> None:
-    job = world.queued()
+    job = ExportFactory.create(destination=recipient.destination)
     with stepping("deliver", job.id, f"{point}=stop") as worker:
         worker.wait_until_frozen()
-        expire(job)
+        expire_lease(job)
         assert recover().requeued == 1
         worker.go_on()
 
-    assert (now(job).status, kinds(job)) == (Status.QUEUED, ["Claimed", "RequeuedByRecovery"])
-    assert (evidence(job), world.arrived(), list(spool.iterdir())) == ([], [], [])
+    assert (reload(job).status, get_transitions(job)) == (Status.QUEUED, ["Claimed", "RequeuedByRecovery"])
+    assert (get_evidence(job), recipient.list_files(), list(spool.iterdir())) == ([], [], [])
 
 
 @pytest.mark.parametrize("point", ["build.after", "delivery.after_close"])
-def test_frozen_past_its_lease_it_renews_and_delivers_when_nobody_took_over(point: str, world: World) -> None:
-    job = world.queued()
+def test_frozen_past_its_lease_it_renews_and_delivers_when_nobody_took_over(point: str, recipient: Recipient) -> None:
+    job = ExportFactory.create(destination=recipient.destination)
     with stepping("deliver", job.id, f"{point}=stop") as worker:
         worker.wait_until_frozen()
-        expire(job)
+        expire_lease(job)
         worker.go_on()
 
-    assert (now(job).status, kinds(job)) == (Status.COMPLETED, ["Claimed", "DeliveryAuthorized", "Finished"])
-    assert world.arrived_as_recorded(job)
+    assert (reload(job).status, get_transitions(job)) == (
+        Status.COMPLETED,
+        ["Claimed", "DeliveryAuthorized", "Finished"],
+    )
+    assert recipient.has_authorized_file(job)
 
 
 @pytest.mark.parametrize("point", ["authorize.after", "delivery.before_write", "delivery.after_close"])
 def test_frozen_before_it_announced_its_file_it_publishes_nothing_that_recovery_ended(
-    point: str, spool: Path, world: World
+    point: str, spool: Path, recipient: Recipient
 ) -> None:
-    job = world.queued()
+    job = ExportFactory.create(destination=recipient.destination)
     with stepping("deliver", job.id, f"{point}=stop") as worker:
         worker.wait_until_frozen()
-        expire(job)
+        expire_lease(job)
         assert recover().not_delivered == 1
         worker.go_on()
 
-    assert (now(job).status, now(job).failure_reason) == (Status.FAILED, FailureReason.NOT_DELIVERED)
-    assert kinds(job) == TAKEN_OVER
-    assert '"not_owner"' in evidence(job)[-1]
-    assert (world.arrived(), list(spool.iterdir())) == ([], [])
+    assert (reload(job).status, reload(job).failure_reason) == (Status.FAILED, FailureReason.NOT_DELIVERED)
+    assert get_transitions(job) == TAKEN_OVER
+    assert '"not_owner"' in get_evidence(job)[-1]
+    assert (recipient.list_files(), list(spool.iterdir())) == ([], [])
 
 
 def test_frozen_before_its_rename_it_still_publishes_and_its_evidence_settles_the_unknown_outcome(
-    world: World,
+    recipient: Recipient,
 ) -> None:
-    job = world.queued()
+    job = ExportFactory.create(destination=recipient.destination)
     with stepping("deliver", job.id, "delivery.before_publish=stop") as worker:
         worker.wait_until_frozen()
-        expire(job)
+        expire_lease(job)
         assert recover().outcome_unknown == 1
         worker.go_on()
 
-    assert kinds(job) == TAKEN_OVER
-    assert world.arrived_as_recorded(job)
-    assert reconcile(now(job), why_against="") is DecisionResult.RECORDED  # the evidence proves it
+    assert get_transitions(job) == TAKEN_OVER
+    assert recipient.has_authorized_file(job)
+    assert reconcile(reload(job), why_against="") is DecisionResult.RECORDED  # the evidence proves it
 
 
 @pytest.mark.parametrize("point", ["delivery.after_publish", "finished.before"])
-def test_frozen_after_its_rename_it_is_completed_by_recovery(point: str, world: World) -> None:
-    job = world.queued()
+def test_frozen_after_its_rename_it_is_completed_by_recovery(point: str, recipient: Recipient) -> None:
+    job = ExportFactory.create(destination=recipient.destination)
     with stepping("deliver", job.id, f"{point}=stop") as worker:
         worker.wait_until_frozen()
-        expire(job)
+        expire_lease(job)
         assert recover().completed == 1
         worker.go_on()
 
-    assert (now(job).status, kinds(job)) == (Status.COMPLETED, TAKEN_OVER)
-    assert '"published"' in "".join(evidence(job))
-    assert world.arrived() == [world.final(job).name]
+    assert (reload(job).status, get_transitions(job)) == (Status.COMPLETED, TAKEN_OVER)
+    assert '"published"' in "".join(get_evidence(job))
+    assert recipient.list_files() == [recipient.file_path(job).name]
 
 
 def test_an_original_frozen_before_its_rename_publishes_nothing_after_its_replacement(
-    world: World, waking: Waking
+    recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     """The partner has taken the replacement's file by then, so that nothing at the final name would refuse another."""
-    original = world.queued()
+    original = ExportFactory.create(destination=recipient.destination)
     with stepping("deliver", original.id, "delivery.before_publish=stop") as worker:
         worker.wait_until_frozen()
-        expire(original)
+        expire_lease(original)
         assert recover().outcome_unknown == 1
-        replacement = replacement_of(original)
-        waking.run(replacement)
-        assert now(replacement).status == Status.COMPLETED
-        world.final(replacement).unlink()
+        replacement = ExportFactory.create(original=original)
+        local_worker.run(replacement)
+        assert reload(replacement).status == Status.COMPLETED
+        recipient.file_path(replacement).unlink()
         worker.go_on()
 
-    assert world.arrived() == []
-    assert now(original).status == Status.OUTCOME_UNKNOWN
+    assert recipient.list_files() == []
+    assert reload(original).status == Status.OUTCOME_UNKNOWN
 
 
 @pytest.mark.parametrize(("publishing", "content"), [("rename", "checksum"), ("direct", "empty")])
 def test_killed_between_data_file_and_marker_its_outcome_is_unknown_until_somebody_has_the_marker_delivered(
     partner: PartnerAccount, publishing: str, content: str
 ) -> None:
-    world = a_world(partner, control_files=[{"suffix": ".done", "content": content}], publishing=publishing)
-    job = world.queued()
+    recipient = RecipientFactory.create(
+        account=partner, terms={"control_files": [{"suffix": ".done", "content": content}], "publishing": publishing}
+    )
+    job = ExportFactory.create(destination=recipient.destination)
     with stepping("deliver", job.id, "delivery.before_publish=kill:2") as worker:
         assert worker.wait() == -signal.SIGKILL
-    expire(job)
+    expire_lease(job)
 
     assert recover().outcome_unknown == 1
 
     assert recover().outcome_unknown == 0
-    assert kinds(job) == TAKEN_OVER
-    assert world.arrived_as_recorded(job)
-    marker, sent = world.final(job).with_name(f"{world.final(job).name}.done"), world.final(job).stat()
+    assert get_transitions(job) == TAKEN_OVER
+    assert recipient.has_authorized_file(job)
+    marker, sent = (
+        recipient.file_path(job).with_name(f"{recipient.file_path(job).name}.done"),
+        recipient.file_path(job).stat(),
+    )
     run_as("acknowledger", visit_destination, job.destination_id)
     assert not marker.exists()
 
     for _ in range(2):  # said twice, it is delivered once
-        append(now(job), ONLY_DATA)
+        append_evidence(reload(job), ONLY_DATA)
         Destination.objects.update(visited_at=None)
         run_as("acknowledger", visit_destination, job.destination_id)
-        assert marker.read_text().endswith(f"  {world.final(job).name}\n" if content == "checksum" else "")
+        assert marker.read_text().endswith(f"  {recipient.file_path(job).name}\n" if content == "checksum" else "")
         assert (marker.stat().st_size > 0) is (content == "checksum")
-    assert (world.final(job).stat(), "".join(evidence(job)).count('"kind":"published"')) == (sent, 1)
-    assert reconcile(now(job), why_against="") is DecisionResult.RECORDED
+    assert (recipient.file_path(job).stat(), "".join(get_evidence(job)).count('"kind":"published"')) == (sent, 1)
+    assert reconcile(reload(job), why_against="") is DecisionResult.RECORDED

@@ -18,25 +18,24 @@ from exports import failpoints
 from exports.files.spool import ExportFile
 from exports.states import Status
 from exports.worker.lease_renewer import HeldLease, LeaseRenewer
+from tests.support.factories import ExportFactory, Recipient
 from tests.support.faults.attempt_writes import running
 from tests.support.faults.scenarios import BY_NAME
 from tests.support.faults.wire_proxy import Fault
+from tests.support.queries import get_transitions, is_lease_expired, reload
 from tests.support.recovery import recover
 from tests.support.routing import bind_role, run_as
-from tests.support.waiting import until
-from tests.support.worker import standing_at
-from tests.support.world import kinds, lease_is_over, now
+from tests.support.waiting import wait_until
+from tests.support.worker import LocalWorker, paused_at
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
     from tests.support.faults.wire_proxy import WireProxy
-    from tests.support.worker import Waking
-    from tests.support.world import World
 
 pytestmark = [
     pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "lossy"]),
-    pytest.mark.usefixtures("short", "audited"),
+    pytest.mark.usefixtures("short_leases", "audited"),
 ]
 
 DELIVERED = ["Claimed", "DeliveryAuthorized", "Finished"]
@@ -50,53 +49,53 @@ def paused(short: None, settings: Any) -> None:  # noqa: ARG001 - changes what t
 
 @pytest.mark.parametrize("point", ["build.after", "delivery.after_close"])
 def test_an_attempt_that_outlasts_its_first_lease_keeps_renewing_and_delivers_once(
-    point: str, proxy: WireProxy, lossy: str, world: World, waking: Waking
+    point: str, proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
-    job = world.queued()
-    with standing_at(point) as stand:
-        running = waking.start(job, lossy)
+    job = ExportFactory.create(destination=recipient.destination)
+    with paused_at(point) as stand:
+        running = local_worker.start(job, lossy)
         stand.wait()
         renewals = proxy.sent("renew_lease")
-        until(lambda: proxy.sent("renew_lease") >= renewals + 4)  # more than a whole lease
+        wait_until(lambda: proxy.sent("renew_lease") >= renewals + 4)  # more than a whole lease
         assert not any(vars(recover()).values())
-        stand.let_go()
+        stand.resume()
         assert running.result()
 
-    assert (now(job).status, kinds(job)) == (Status.COMPLETED, DELIVERED)
-    assert world.arrived() == [world.final(job).name]
+    assert (reload(job).status, get_transitions(job)) == (Status.COMPLETED, DELIVERED)
+    assert recipient.list_files() == [recipient.file_path(job).name]
 
 
 @pytest.mark.usefixtures("paused")
 def test_a_worker_paused_past_its_lease_is_refused_at_cutoff_2_renews_and_delivers(
-    proxy: WireProxy, lossy: str, world: World, waking: Waking
+    proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
-    job = world.queued()
-    with standing_at("build.after") as building:
-        running = waking.start(job, lossy)
+    job = ExportFactory.create(destination=recipient.destination)
+    with paused_at("build.after") as building:
+        running = local_worker.start(job, lossy)
         building.wait()
-        until(lambda: lease_is_over(job))
-        building.let_go()
+        wait_until(lambda: is_lease_expired(job))
+        building.resume()
         running.result()
 
     # Refused once, renewed once because no takeover had committed, and then let through.
     assert proxy.sent("authorize_delivery") == 2
     assert proxy.sent("renew_lease") == 1
-    assert kinds(job) == DELIVERED
-    assert world.arrived_as_recorded(job)
+    assert get_transitions(job) == DELIVERED
+    assert recipient.has_authorized_file(job)
 
 
 @pytest.mark.usefixtures("paused")
 def test_a_worker_whose_attempt_was_taken_over_before_its_renewal_stops(
-    proxy: WireProxy, lossy: str, world: World, waking: Waking
+    proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
-    job = world.queued()
+    job = ExportFactory.create(destination=recipient.destination)
     taken: list[int] = []
     laid = proxy.ambush("authorize_delivery", Fault.HOLD_REPLY, then=lambda: taken.append(recover().requeued))
-    with standing_at("build.after") as building:
-        running = waking.start(job, lossy)
+    with paused_at("build.after") as building:
+        running = local_worker.start(job, lossy)
         building.wait()
-        until(lambda: lease_is_over(job))
-        building.let_go()
+        wait_until(lambda: is_lease_expired(job))
+        building.resume()
         laid.wait()
         laid.release()
         running.result()
@@ -105,71 +104,73 @@ def test_a_worker_whose_attempt_was_taken_over_before_its_renewal_stops(
     assert taken == [1]
     assert proxy.sent("renew_lease") == 1
     assert proxy.sent("authorize_delivery") == 1
-    assert kinds(job) == ["Claimed", "RequeuedByRecovery"]
-    assert now(job).status == Status.QUEUED
-    assert world.arrived() == []
+    assert get_transitions(job) == ["Claimed", "RequeuedByRecovery"]
+    assert reload(job).status == Status.QUEUED
+    assert recipient.list_files() == []
 
 
 @pytest.mark.usefixtures("paused")
-def test_an_attempt_taken_over_by_another_worker_cannot_end_that_ones_delivery(world: World, waking: Waking) -> None:
-    job = world.queued()
-    with standing_at("build.after") as stand:
-        first = waking.start(job)
+def test_an_attempt_taken_over_by_another_worker_cannot_end_that_ones_delivery(
+    recipient: Recipient, local_worker: LocalWorker
+) -> None:
+    job = ExportFactory.create(destination=recipient.destination)
+    with paused_at("build.after") as stand:
+        first = local_worker.start(job)
         stand.wait()
-        until(lambda: lease_is_over(job))
+        wait_until(lambda: is_lease_expired(job))
         recover()
-        stand.let_go()
-        waking.start(job).result()
+        stand.resume()
+        local_worker.start(job).result()
         first.result()
 
-    assert kinds(job) == ["Claimed", "RequeuedByRecovery", *DELIVERED]
-    assert now(job).attempt_count == 2
-    assert world.arrived() == [world.final(job).name]
+    assert get_transitions(job) == ["Claimed", "RequeuedByRecovery", *DELIVERED]
+    assert reload(job).attempt_count == 2
+    assert recipient.list_files() == [recipient.file_path(job).name]
 
 
 @pytest.mark.parametrize("fault", [Fault.CUT_REPLY, Fault.DROP_REQUEST])
 def test_a_renewal_that_throws_does_not_stop_a_healthy_build(
-    fault: Fault, proxy: WireProxy, lossy: str, world: World, waking: Waking
+    fault: Fault, proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
-    job = world.queued()
+    job = ExportFactory.create(destination=recipient.destination)
     laid = proxy.ambush("renew_lease", fault)
-    with standing_at("build.before") as building:
-        running = waking.start(job, lossy)
+    with paused_at("build.before") as building:
+        running = local_worker.start(job, lossy)
         laid.wait()
-        until(lambda: proxy.sent("renew_lease") >= 2)  # it was tried again
-        building.let_go()
+        wait_until(lambda: proxy.sent("renew_lease") >= 2)  # it was tried again
+        building.resume()
         assert running.result()
 
-    assert now(job).status == Status.COMPLETED
-    assert now(job).attempt_count == 1
+    assert reload(job).status == Status.COMPLETED
+    assert reload(job).attempt_count == 1
 
 
-@pytest.mark.usefixtures("impatient")
+@pytest.mark.usefixtures("short_timeouts")
 def test_a_renewal_whose_answer_is_swallowed_is_given_up_in_time_and_made_on_another_connection(
-    proxy: WireProxy, lossy: str, world: World, waking: Waking
+    proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
-    job = world.queued()
+    job = ExportFactory.create(destination=recipient.destination)
     laid = proxy.ambush("renew_lease", Fault.BLACK_HOLE)
-    with standing_at("build.before") as building:
-        running = waking.start(job, lossy)
+    with paused_at("build.before") as building:
+        running = local_worker.start(job, lossy)
         laid.wait()
-        until(lambda: proxy.sent("renew_lease") >= 3)
-        assert not lease_is_over(job)
-        building.let_go()
+        wait_until(lambda: proxy.sent("renew_lease") >= 3)
+        assert not is_lease_expired(job)
+        building.resume()
         running.result()
 
-    assert kinds(job) == DELIVERED
+    assert get_transitions(job) == DELIVERED
 
 
 def test_a_renewal_on_demand_waits_for_the_scheduled_one_under_way(
-    proxy: WireProxy, lossy: str, world: World, waking: Waking
+    proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
-    job = running(world)
+    job = running(recipient)
     laid = proxy.ambush("renew_lease", Fault.HOLD_REPLY)
     lease = bind_role(lossy, LeaseRenewer()).hold(job.id, attempt_of(job), lambda: None, time.monotonic())
     laid.wait()  # the scheduled one is under way
 
-    on_demand = waking.call(lambda: run_as("worker", lease.renew_now))
+    on_demand = local_worker.call(lambda: run_as("worker", lease.renew_now))
     assert lease._one_at_a_time.locked()
     assert not on_demand.done()
     laid.release()
@@ -179,26 +180,26 @@ def test_a_renewal_on_demand_waits_for_the_scheduled_one_under_way(
 
 
 def test_a_renewal_under_way_at_the_terminal_write_that_finds_no_row_is_no_loss(
-    proxy: WireProxy, lossy: str, world: World, waking: Waking, caplog: pytest.LogCaptureFixture
+    proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker, caplog: pytest.LogCaptureFixture
 ) -> None:
-    job = world.queued()
+    job = ExportFactory.create(destination=recipient.destination)
     laid = proxy.ambush("finish_delivery", Fault.HOLD_REPLY)  # committed; its answer takes longer than a renewal
-    running = waking.start(job, lossy)
+    running = local_worker.start(job, lossy)
     laid.wait()
-    (lease,) = waking.worker(lossy).renewer._leases
-    until(lambda: lease.is_finished)  # the renewer has seen that its renewal changed no row
+    (lease,) = local_worker.worker(lossy).renewer._leases
+    wait_until(lambda: lease.is_finished)  # the renewer has seen that its renewal changed no row
     laid.release()
 
     assert running.result()
-    assert now(job).status == Status.COMPLETED
+    assert reload(job).status == Status.COMPLETED
     assert "lease_lost" not in caplog.text
 
 
 @pytest.mark.parametrize("end", ["finished", "stopped"])
 def test_renewals_are_finished_right_after_the_terminal_write_before_anything_is_tidied_up(
-    end: str, world: World, waking: Waking, monkeypatch: pytest.MonkeyPatch
+    end: str, recipient: Recipient, local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    job = world.queued()
+    job = ExportFactory.create(destination=recipient.destination)
     order: list[str] = []
     if end == "stopped":
         failpoints.arm("authorize.before", lambda: BY_NAME["cancel"].act(job.id, "api"))
@@ -207,7 +208,7 @@ def test_renewals_are_finished_right_after_the_terminal_write_before_anything_is
     monkeypatch.setattr(ExportFile, "delete", noting(order, "file deleted", ExportFile.delete))
 
     try:
-        waking.run(job)
+        local_worker.run(job)
     finally:
         failpoints.disarm()
 
@@ -224,8 +225,8 @@ def noting(order: list[str], what: str, method: Callable[..., Any]) -> Callable[
     return noted
 
 
-def test_a_lease_that_was_finished_is_never_renewed_nor_reported_lost(world: World) -> None:
-    job = running(world)
+def test_a_lease_that_was_finished_is_never_renewed_nor_reported_lost(recipient: Recipient) -> None:
+    job = running(recipient)
     lost = threading.Event()
     lease = bind_role("worker", LeaseRenewer()).hold(job.id, uuid.uuid4(), lost.set, time.monotonic())
     lease.finish()
@@ -234,19 +235,19 @@ def test_a_lease_that_was_finished_is_never_renewed_nor_reported_lost(world: Wor
     assert not lost.is_set()
 
 
-def test_a_renewal_that_changes_no_row_reports_the_loss_once(world: World) -> None:
-    job = running(world)
+def test_a_renewal_that_changes_no_row_reports_the_loss_once(recipient: Recipient) -> None:
+    job = running(recipient)
     losses: list[Any] = []
     lease = bind_role("worker", LeaseRenewer()).hold(
         job.id, uuid.uuid4(), lambda: losses.append(None), time.monotonic() - 60
     )
 
-    until(lambda: lease.is_finished)
+    wait_until(lambda: lease.is_finished)
 
     assert len(losses) == 1
 
 
 def attempt_of(job: Any) -> uuid.UUID:
-    attempt_id = now(job).attempt_id
+    attempt_id = reload(job).attempt_id
     assert attempt_id is not None
     return attempt_id

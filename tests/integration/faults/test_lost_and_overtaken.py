@@ -16,18 +16,20 @@ from exports.actions.request_cancellation import Click, request_cancellation
 from exports.models import ExportJob
 from exports.states import Authorization, Claim, Status
 from exports.worker.writes import FinalWrite
+from tests.support.constants import ACTOR
+from tests.support.factories import Recipient
 from tests.support.faults.attempt_writes import ATTEMPT_WRITES, FILE, Situation, claim
 from tests.support.faults.replacements import a_replacement, complete_original_of
 from tests.support.faults.wire_proxy import Fault
+from tests.support.queries import reload
 from tests.support.recovery import recover
 from tests.support.routing import run_as
-from tests.support.world import BY, expire, now
+from tests.support.transitions import expire_lease
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
     from tests.support.faults.wire_proxy import WireProxy
-    from tests.support.world import World
 
 pytestmark = [
     pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "reconciliation", "lossy"]),
@@ -38,19 +40,19 @@ WRITES = {write.name: write for write in ATTEMPT_WRITES}
 
 
 def is_stopped_by_a_click(at: Situation) -> None:
-    job = now(at.job)
-    click = Click(tenant_id=job.tenant_id, job_id=job.id, request_id=uuid.uuid4(), requested_by=BY)
+    job = reload(at.job)
+    click = Click(tenant_id=job.tenant_id, job_id=job.id, request_id=uuid.uuid4(), requested_by=ACTOR)
     run_as("api", request_cancellation, click)
 
 
 def is_taken_over(at: Situation) -> None:
-    expire(at.job)
+    expire_lease(at.job)
     recovered = recover()
     assert recovered.requeued + recovered.completed + recovered.outcome_unknown == 1
 
 
 def is_claimed_by_another(at: Situation) -> None:
-    claim(at.job, at.world)
+    claim(at.job, at.recipient)
 
 
 def is_built_by_another(at: Situation) -> None:
@@ -60,12 +62,12 @@ def is_built_by_another(at: Situation) -> None:
 
 def is_delivered_by_another(at: Situation) -> None:
     is_built_by_another(at)
-    attempt_id = now(at.job).attempt_id
+    attempt_id = reload(at.job).attempt_id
     assert attempt_id is not None
     word = ExportJob.objects.db_manager("worker").authorize_delivery(
         job_id=at.job.id,
         attempt_id=attempt_id,
-        final_name=at.world.final(at.job).name,
+        final_name=at.recipient.file_path(at.job).name,
         file_rows=FILE.rows,
         file_bytes=FILE.bytes,
         file_sha256=FILE.sha256,
@@ -79,10 +81,10 @@ def has_its_original_completed(at: Situation) -> None:
     complete_original_of(at.job)
 
 
-def a_running_replacement(world: World) -> ExportJob:
-    job = a_replacement(world)
-    claim(job, world)
-    return now(job)
+def a_running_replacement(recipient: Recipient) -> ExportJob:
+    job = a_replacement(recipient)
+    claim(job, recipient)
+    return reload(job)
 
 
 @dataclass(frozen=True)
@@ -93,7 +95,7 @@ class Overtaken:
     by: Callable[[Situation], None]
     answer: object
     status: Status
-    arrange: Callable[[World], ExportJob] | None = None
+    arrange: Callable[[Recipient], ExportJob] | None = None
     still_owned: bool = False
 
     def __str__(self) -> str:
@@ -123,25 +125,25 @@ CASES = (
 
 @pytest.mark.parametrize("case", CASES, ids=str)
 def test_what_was_done_to_the_row_meanwhile_is_the_answer(
-    case: Overtaken, proxy: WireProxy, lossy: str, world: World
+    case: Overtaken, proxy: WireProxy, lossy: str, recipient: Recipient
 ) -> None:
-    write, at = WRITES[case.write], situation(case, world, lossy)
+    write, at = WRITES[case.write], situation(case, recipient, lossy)
     laid = proxy.ambush(write.statement, Fault.DROP_REQUEST, then=lambda: case.by(at))
 
     assert write.write(at) == case.answer
 
     laid.wait()
-    row = now(at.job)
+    row = reload(at.job)
     assert row.status == case.status
     assert (row.attempt_id == at.writes.attempt_id) == case.still_owned
 
 
-def situation(case: Overtaken, world: World, using: str) -> Situation:
+def situation(case: Overtaken, recipient: Recipient, using: str) -> Situation:
     """Bring an export to the state before the write, or to a state of its own."""
-    at = WRITES[case.write].situation(world, using)
+    at = WRITES[case.write].situation(recipient, using)
     if case.arrange is None:
         return at
-    job = case.arrange(world)
+    job = case.arrange(recipient)
     assert job.attempt_id is not None
     at.writes.job_id, at.writes.attempt_id = job.id, job.attempt_id
-    return Situation(world, job, at.writes)
+    return Situation(recipient, job, at.writes)

@@ -15,12 +15,14 @@ from django.db import connections
 from exports.actions.request_cancellation import Busy, BusyCause, Click, Recorded, request_cancellation
 from exports.models import CancellationRequest
 from exports.states import CancellationOutcome, Status
+from tests.support.constants import ACTOR
+from tests.support.factories import ExportFactory, Recipient
 from tests.support.faults.attempt_writes import running
 from tests.support.faults.relay import Doors
 from tests.support.faults.wire_proxy import Fault, containing
 from tests.support.faults.wire_proxy import statement as registered
+from tests.support.queries import reload
 from tests.support.routing import run_as
-from tests.support.world import BY, now
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -28,7 +30,6 @@ if TYPE_CHECKING:
     from exports.actions.request_cancellation import CancellationAnswer
     from exports.models import ExportJob
     from tests.support.faults.wire_proxy import WireProxy
-    from tests.support.world import World
 
 pytestmark = [
     pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "lossy_api"]),
@@ -48,7 +49,7 @@ each_loss = pytest.mark.parametrize("loss", LOSSES, ids=[loss.name for loss in L
 
 
 def a_click(job: ExportJob) -> Click:
-    return Click(tenant_id=job.tenant_id, job_id=job.id, request_id=uuid.uuid4(), requested_by=BY)
+    return Click(tenant_id=job.tenant_id, job_id=job.id, request_id=uuid.uuid4(), requested_by=ACTOR)
 
 
 def outcome_of(answer: CancellationAnswer) -> str:
@@ -58,15 +59,15 @@ def outcome_of(answer: CancellationAnswer) -> str:
 
 def assert_nothing_happened(job: ExportJob) -> None:
     assert CancellationRequest.objects.count() == 0
-    assert (now(job).status, now(job).cancellation_request_id) == (Status.QUEUED, None)
+    assert (reload(job).status, reload(job).cancellation_request_id) == (Status.QUEUED, None)
 
 
 @each_loss
 @pytest.mark.parametrize("step", STEPS)
 def test_a_click_lost_before_its_commit_is_not_known_and_has_done_nothing(
-    step: str, loss: Fault, proxy: WireProxy, lossy_api: str, world: World
+    step: str, loss: Fault, proxy: WireProxy, lossy_api: str, recipient: Recipient
 ) -> None:
-    job = world.queued()
+    job = ExportFactory.create(destination=recipient.destination)
     click = a_click(job)
     laid = proxy.ambush(STEPS[step], loss)
 
@@ -76,13 +77,13 @@ def test_a_click_lost_before_its_commit_is_not_known_and_has_done_nothing(
     assert_nothing_happened(job)
     # It holds nothing either: the same click goes through, and nobody waits for the lost session.
     assert outcome_of(run_as(lossy_api, request_cancellation, click)) == CancellationOutcome.CANCELED_WHILE_QUEUED
-    assert (now(job).status, now(job).cancellation_request_id) == (Status.CANCELED, click.request_id)
+    assert (reload(job).status, reload(job).cancellation_request_id) == (Status.CANCELED, click.request_id)
 
 
 def test_a_click_whose_commit_never_arrived_is_not_known_and_counts_when_it_is_sent_again(
-    proxy: WireProxy, lossy_api: str, world: World
+    proxy: WireProxy, lossy_api: str, recipient: Recipient
 ) -> None:
-    job = world.queued()
+    job = ExportFactory.create(destination=recipient.destination)
     click = a_click(job)
     laid = proxy.ambush(containing("COMMIT"), Fault.DROP_REQUEST)
 
@@ -97,19 +98,22 @@ def test_a_click_whose_commit_never_arrived_is_not_known_and_counts_when_it_is_s
 @pytest.mark.parametrize(
     ("arrange", "outcome"),
     [
-        (lambda world: world.queued(), CancellationOutcome.CANCELED_WHILE_QUEUED),
+        (
+            lambda recipient: ExportFactory.create(destination=recipient.destination),
+            CancellationOutcome.CANCELED_WHILE_QUEUED,
+        ),
         (running, CancellationOutcome.STOP_REQUESTED),
     ],
     ids=["queued", "running"],
 )
 def test_a_click_whose_committed_answer_was_lost_is_told_what_was_recorded(
-    arrange: Callable[[World], ExportJob],
+    arrange: Callable[[Recipient], ExportJob],
     outcome: CancellationOutcome,
     proxy: WireProxy,
     lossy_api: str,
-    world: World,
+    recipient: Recipient,
 ) -> None:
-    job = arrange(world)
+    job = arrange(recipient)
     click = a_click(job)
     laid = proxy.ambush(containing("COMMIT"), Fault.CUT_REPLY)
 
@@ -122,10 +126,10 @@ def test_a_click_whose_committed_answer_was_lost_is_told_what_was_recorded(
 
 
 def test_a_committed_click_is_not_known_while_the_database_is_away_and_told_when_it_is_back(
-    proxy: WireProxy, lossy_api: str, world: World, monkeypatch: pytest.MonkeyPatch
+    proxy: WireProxy, lossy_api: str, recipient: Recipient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("exports.database.lost_response.REREAD_SECONDS", 0.3)
-    job = world.queued()
+    job = ExportFactory.create(destination=recipient.destination)
     click = a_click(job)
     laid = proxy.ambush(containing("COMMIT"), Fault.CUT_REPLY, then=lambda: proxy.set_doors(Doors.CLOSED))
 

@@ -11,16 +11,15 @@ from typing import TYPE_CHECKING
 import pytest
 
 from exports.states import FailureReason, Status
+from tests.support.factories import Recipient
 from tests.support.faults.replacements import a_replacement, complete_original_of
-from tests.support.worker import standing_at
-from tests.support.world import evidence, kinds, now
+from tests.support.queries import get_evidence, get_transitions, reload
+from tests.support.worker import LocalWorker, paused_at
 
 if TYPE_CHECKING:
     from pathlib import Path
 
     from exports.models import ExportJob
-    from tests.support.worker import Waking
-    from tests.support.world import World
 
 pytestmark = [
     pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "reconciliation"]),
@@ -28,52 +27,52 @@ pytestmark = [
 ]
 
 
-def assert_refused_with_nothing_sent(job: ExportJob, world: World, spool: Path) -> None:
-    assert now(job).status == Status.FAILED
-    assert now(job).failure_reason == FailureReason.ORIGINAL_DELIVERED
-    assert now(job).delivery_authorized_at is None
-    assert kinds(job) == ["Claimed", "Failed"]
-    assert evidence(job) == []
-    assert (world.arrived(), list(spool.iterdir())) == ([], [])
+def assert_refused_with_nothing_sent(job: ExportJob, recipient: Recipient, spool: Path) -> None:
+    assert reload(job).status == Status.FAILED
+    assert reload(job).failure_reason == FailureReason.ORIGINAL_DELIVERED
+    assert reload(job).delivery_authorized_at is None
+    assert get_transitions(job) == ["Claimed", "Failed"]
+    assert get_evidence(job) == []
+    assert (recipient.list_files(), list(spool.iterdir())) == ([], [])
 
 
 def test_a_replacement_still_queued_when_its_original_is_completed_is_refused_at_cutoff_2(
-    world: World, waking: Waking, spool: Path
+    recipient: Recipient, local_worker: LocalWorker, spool: Path
 ) -> None:
-    job = a_replacement(world)
+    job = a_replacement(recipient)
     complete_original_of(job)
 
-    waking.run(job)
+    local_worker.run(job)
 
-    assert_refused_with_nothing_sent(job, world, spool)
+    assert_refused_with_nothing_sent(job, recipient, spool)
 
 
 @pytest.mark.parametrize("point", ["build.before", "build.after", "connect.after", "authorize.before"])
 def test_a_replacement_already_building_when_its_original_is_completed_is_refused_at_cutoff_2(
-    point: str, world: World, waking: Waking, spool: Path
+    point: str, recipient: Recipient, local_worker: LocalWorker, spool: Path
 ) -> None:
-    job = a_replacement(world)
-    with standing_at(point) as stand:
-        running = waking.start(job)
+    job = a_replacement(recipient)
+    with paused_at(point) as stand:
+        running = local_worker.start(job)
         stand.wait()
         complete_original_of(job)
-        stand.let_go()
+        stand.resume()
         running.result()
 
-    assert_refused_with_nothing_sent(job, world, spool)
+    assert_refused_with_nothing_sent(job, recipient, spool)
 
 
 def test_a_replacement_past_cutoff_2_when_its_original_is_completed_goes_on_under_its_own_checks(
-    world: World, waking: Waking
+    recipient: Recipient, local_worker: LocalWorker
 ) -> None:
-    job = a_replacement(world)
-    with standing_at("authorize.after") as stand:
-        running = waking.start(job)
+    job = a_replacement(recipient)
+    with paused_at("authorize.after") as stand:
+        running = local_worker.start(job)
         stand.wait()
         complete_original_of(job)
-        stand.let_go()
+        stand.resume()
         running.result()
 
-    assert kinds(job) == ["Claimed", "DeliveryAuthorized", "Finished"]
-    assert now(job).status == Status.COMPLETED
-    assert world.arrived_as_recorded(job)
+    assert get_transitions(job) == ["Claimed", "DeliveryAuthorized", "Finished"]
+    assert reload(job).status == Status.COMPLETED
+    assert recipient.has_authorized_file(job)

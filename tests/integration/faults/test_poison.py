@@ -12,16 +12,16 @@ from exports.models import ExportJob
 from exports.queue import dispatcher
 from exports.states import FailureReason, Status
 from reconciliation import recovery
-from tests.support.processes import Process, a_worker, worker_environment
+from tests.support.factories import ExportFactory, Recipient
+from tests.support.processes import Process, running_worker, worker_environment
+from tests.support.queries import get_transitions, reload
 from tests.support.routing import run_as
-from tests.support.waiting import until
-from tests.support.world import kinds, now
+from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
     from pathlib import Path
 
     from config.dev.stack import Stack
-    from tests.support.world import World
 
 pytestmark = [
     pytest.mark.processes,
@@ -50,7 +50,7 @@ class Supervisor:
             self.deaths += 1
             log = self._directory / f"worker{self.deaths}.log"
             # One export at a time: what else ran in a process that dies loses an attempt too.
-            worker = a_worker(self._environment, log, app="tests.support.poisoned", slots=1)
+            worker = running_worker(self._environment, log, app="tests.support.poisoned", slots=1)
             self._worker = self._stack.enter_context(worker)
         run_as("worker", recovery.recover)
         run_as("dispatcher", dispatcher.run_once, 100)
@@ -73,19 +73,19 @@ def to_rest(environment: dict[str, str], directory: Path) -> int:
             supervisor.look()
             return not ExportJob.objects.filter(status__in=["Queued", "Running", "Delivering"]).exists()
 
-        until(all_at_rest, REST_SECONDS)
+        wait_until(all_at_rest, REST_SECONDS)
     return supervisor.deaths
 
 
 def test_a_job_that_kills_its_process_runs_out_of_attempts_and_no_healthy_one_does(
-    stack: Stack, spool: Path, world: World, settings: Any
+    stack: Stack, spool: Path, recipient: Recipient, settings: Any
 ) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, max_attempts=ATTEMPTS)
-    jobs = [world.queued() for _ in range(HEALTHY)]
-    poison = world.queued()
+    jobs = [ExportFactory.create(destination=recipient.destination) for _ in range(HEALTHY)]
+    poison = ExportFactory.create(destination=recipient.destination)
 
     deaths = to_rest(worker_environment(stack.broker.url(), spool, **told_about(poison)), spool.parent)
 
-    assert (now(poison).status, now(poison).failure_reason) == (Status.FAILED, FailureReason.ATTEMPTS_EXHAUSTED)
-    assert deaths == kinds(poison).count("Claimed") == ATTEMPTS
-    assert {now(job).status for job in jobs} == {Status.COMPLETED}
+    assert (reload(poison).status, reload(poison).failure_reason) == (Status.FAILED, FailureReason.ATTEMPTS_EXHAUSTED)
+    assert deaths == get_transitions(poison).count("Claimed") == ATTEMPTS
+    assert {reload(job).status for job in jobs} == {Status.COMPLETED}

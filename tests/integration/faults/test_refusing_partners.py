@@ -18,12 +18,13 @@ from exports.credentials import encrypt
 from exports.models import DestinationSecret, Hold
 from exports.queue import holds
 from exports.states import FailureReason, HoldCause, Status
+from tests.support.factories import ExportFactory, Recipient, RecipientFactory
 from tests.support.faults.scenarios import BY_NAME
+from tests.support.queries import get_transitions, reload
 from tests.support.recovery import recover
 from tests.support.routing import run_as
 from tests.support.sftp.servers import run_openssh
-from tests.support.worker import standing_at
-from tests.support.world import a_world, kinds, now
+from tests.support.worker import LocalWorker, paused_at
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -31,8 +32,6 @@ if TYPE_CHECKING:
     from config.dev.partner import PartnerAccount
     from exports.models import ExportJob
     from tests.support.sftp.partner import TestPartner
-    from tests.support.worker import Waking
-    from tests.support.world import World
 
 pytestmark = [
     pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "acknowledger"]),
@@ -42,87 +41,93 @@ pytestmark = [
 SOMEBODYS = b"somebody else's"
 
 
-def assert_left_as_it_was(world: World, job: ExportJob) -> None:
-    assert world.arrived() == [world.final(job).name]
-    assert world.final(job).read_bytes() == SOMEBODYS
+def assert_left_as_it_was(recipient: Recipient, job: ExportJob) -> None:
+    assert recipient.list_files() == [recipient.file_path(job).name]
+    assert recipient.file_path(job).read_bytes() == SOMEBODYS
 
 
-def test_a_name_found_taken_while_preparing_ends_the_attempt_from_running(world: World, waking: Waking) -> None:
-    job = world.queued()
-    world.final(job).write_bytes(SOMEBODYS)
+def test_a_name_found_taken_while_preparing_ends_the_attempt_from_running(
+    recipient: Recipient, local_worker: LocalWorker
+) -> None:
+    job = ExportFactory.create(destination=recipient.destination)
+    recipient.file_path(job).write_bytes(SOMEBODYS)
 
-    waking.run(job)
+    local_worker.run(job)
 
-    assert (now(job).status, now(job).failure_reason) == (Status.FAILED, FailureReason.FINAL_NAME_OCCUPIED)
-    assert kinds(job) == ["Claimed", "Failed"]
-    assert now(job).delivery_authorized_at is None
-    assert_left_as_it_was(world, job)
+    assert (reload(job).status, reload(job).failure_reason) == (Status.FAILED, FailureReason.FINAL_NAME_OCCUPIED)
+    assert get_transitions(job) == ["Claimed", "Failed"]
+    assert reload(job).delivery_authorized_at is None
+    assert_left_as_it_was(recipient, job)
 
 
-def test_a_name_taken_after_the_early_look_is_found_before_anything_is_published(world: World, waking: Waking) -> None:
-    job = world.queued()
-    with standing_at("authorize.before") as stand:
-        running = waking.start(job)
+def test_a_name_taken_after_the_early_look_is_found_before_anything_is_published(
+    recipient: Recipient, local_worker: LocalWorker
+) -> None:
+    job = ExportFactory.create(destination=recipient.destination)
+    with paused_at("authorize.before") as stand:
+        running = local_worker.start(job)
         stand.wait()
-        world.final(job).write_bytes(SOMEBODYS)
-        stand.let_go()
+        recipient.file_path(job).write_bytes(SOMEBODYS)
+        stand.resume()
         running.result()
 
-    assert (now(job).status, now(job).failure_reason) == (Status.FAILED, FailureReason.FINAL_NAME_OCCUPIED)
-    assert kinds(job) == ["Claimed", "DeliveryAuthorized", "Finished"]
-    assert_left_as_it_was(world, job)
+    assert (reload(job).status, reload(job).failure_reason) == (Status.FAILED, FailureReason.FINAL_NAME_OCCUPIED)
+    assert get_transitions(job) == ["Claimed", "DeliveryAuthorized", "Finished"]
+    assert_left_as_it_was(recipient, job)
 
 
-def test_a_stop_request_recorded_before_the_early_look_still_wins_at_cutoff_2(world: World, waking: Waking) -> None:
-    job = world.queued()
-    with standing_at("authorize.before") as stand:
-        running = waking.start(job)
+def test_a_stop_request_recorded_before_the_early_look_still_wins_at_cutoff_2(
+    recipient: Recipient, local_worker: LocalWorker
+) -> None:
+    job = ExportFactory.create(destination=recipient.destination)
+    with paused_at("authorize.before") as stand:
+        running = local_worker.start(job)
         stand.wait()
         BY_NAME["cancel"].act(job.id, "api")
-        world.final(job).write_bytes(SOMEBODYS)
-        stand.let_go()
+        recipient.file_path(job).write_bytes(SOMEBODYS)
+        stand.resume()
         running.result()
 
-    assert (now(job).status, kinds(job)) == (Status.STOPPED, ["Claimed", "Stopped"])
-    assert_left_as_it_was(world, job)
+    assert (reload(job).status, get_transitions(job)) == (Status.STOPPED, ["Claimed", "Stopped"])
+    assert_left_as_it_was(recipient, job)
 
 
 def test_a_refused_sign_in_at_openssh_counts_as_no_attempt_and_the_export_is_delivered_later(
-    tmp_path: Path, partner: PartnerAccount, waking: Waking, settings: Any
+    tmp_path: Path, partner: PartnerAccount, local_worker: LocalWorker, settings: Any
 ) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, max_attempts=1)
     with run_openssh(tmp_path) as server:
-        world = at(server, partner)
-        job = world.queued()
+        recipient = at(server, partner)
+        job = ExportFactory.create(destination=recipient.destination)
         keys = tmp_path / "authorized_keys"
         withdrawn = keys.rename(tmp_path / "withdrawn")
 
-        waking.run(job)
+        local_worker.run(job)
 
         assert recover().returned == 1
-        assert now(job).status == Status.QUEUED
+        assert reload(job).status == Status.QUEUED
         assert "Signing in at 127.0.0.1 failed" in Hold.objects.get(ended_at=None).reason
         assert not visit(job)  # the partner still refuses us
 
         withdrawn.rename(keys)
         assert visit(job)
-        waking.run(job)
+        local_worker.run(job)
 
-        assert now(job).status == Status.COMPLETED
-        assert [path.name for path in server.root.iterdir()] == [world.final(job).name]
+        assert reload(job).status == Status.COMPLETED
+        assert [path.name for path in server.root.iterdir()] == [recipient.file_path(job).name]
 
 
 def test_twelve_exports_wait_for_a_folder_that_is_gone_and_arrive_within_a_minute_after_it_is_back(
-    tmp_path: Path, partner: PartnerAccount, waking: Waking
+    tmp_path: Path, partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     with run_openssh(tmp_path) as server:
-        world = at(server, partner)
-        jobs = [world.queued() for _ in range(12)]
+        recipient = at(server, partner)
+        jobs = [ExportFactory.create(destination=recipient.destination) for _ in range(12)]
         away = server.root.rename(tmp_path / "away")
         for job in jobs:
-            waking.run(job)
+            local_worker.run(job)
         recover()
-        assert {now(job).status for job in jobs} == {Status.QUEUED}
+        assert {reload(job).status for job in jobs} == {Status.QUEUED}
         assert "is not there any more, or we may not write to it (“No such file”)" in Hold.objects.get().reason
         assert not visit(jobs[0], after_seconds=3_600)  # from now on the pauses are as long as they get
 
@@ -130,28 +135,28 @@ def test_twelve_exports_wait_for_a_folder_that_is_gone_and_arrive_within_a_minut
         assert visit(jobs[0], after_seconds=50)
         assert run_as("worker", holds.run_once).woken
         for job in jobs:
-            waking.run(job)
+            local_worker.run(job)
 
-        assert {now(job).status for job in jobs} == {Status.COMPLETED}
-        assert {path.name for path in server.root.iterdir()} == {world.final(job).name for job in jobs}
+        assert {reload(job).status for job in jobs} == {Status.COMPLETED}
+        assert {path.name for path in server.root.iterdir()} == {recipient.file_path(job).name for job in jobs}
 
 
 def test_a_partner_that_lets_nobody_remove_files_is_found_to_work_again(
     tmp_path: Path, partner: PartnerAccount
 ) -> None:
     with run_openssh(tmp_path, "ForceCommand internal-sftp -P remove") as server:
-        job = at(server, partner).queued()
+        job = ExportFactory.create(destination=at(server, partner).destination)
         run_as("worker", holds.hold_destination, job.destination_id, HoldCause.UNREACHABLE, "No such file", "worker")
         assert visit(job)
         assert list(server.root.iterdir())
 
 
-def at(server: TestPartner, account: PartnerAccount) -> World:
+def at(server: TestPartner, account: PartnerAccount) -> Recipient:
     """Return a world whose partner is this server."""
     reached = server.contract.model_dump(include={"host", "port", "user", "host_keys", "folder"})
-    world = a_world(account, **reached)
+    recipient = RecipientFactory.create(account=account, terms=reached)
     DestinationSecret.objects.update(ciphertext=encrypt(server.secret, get_settings().credential_keys))
-    return world
+    return recipient
 
 
 def visit(job: ExportJob, after_seconds: int = 60) -> bool:

@@ -9,19 +9,19 @@ from django.db import connections
 
 from exports import failpoints
 from exports.states import Status
+from tests.support.factories import ExportFactory, Recipient
 from tests.support.faults.attempt_writes import ATTEMPT_WRITES, AttemptWrite
 from tests.support.faults.wire_proxy import Fault
+from tests.support.queries import get_transitions, reload
 from tests.support.recovery import recover
-from tests.support.waiting import held_tables, wait_until_one_is_blocked_by
-from tests.support.world import kinds, now
+from tests.support.waiting import lock_export_tables, wait_for_blocked_session
+from tests.support.worker import LocalWorker
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
     from config.dev.stack import Stack
     from tests.support.faults.wire_proxy import WireProxy
-    from tests.support.worker import Waking
-    from tests.support.world import World
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "lossy"])
 each_write = pytest.mark.parametrize("write", ATTEMPT_WRITES, ids=[write.name for write in ATTEMPT_WRITES])
@@ -42,12 +42,12 @@ def restart(stack: Stack) -> Iterator[Callable[[], None]]:
 
 @each_write
 def test_a_write_that_waited_when_the_server_went_down_is_known_as_not_applied_once_it_is_back(
-    write: AttemptWrite, restart: Callable[[], None], world: World, waking: Waking
+    write: AttemptWrite, restart: Callable[[], None], recipient: Recipient, local_worker: LocalWorker
 ) -> None:
-    at = write.situation(world, "worker")
-    with held_tables() as holder:
-        answer = waking.call(lambda: write.write(at))
-        wait_until_one_is_blocked_by(holder)
+    at = write.situation(recipient, "worker")
+    with lock_export_tables() as holder:
+        answer = local_worker.call(lambda: write.write(at))
+        wait_for_blocked_session(holder)
         restart()
 
     assert answer.result() == write.refused_once
@@ -57,9 +57,9 @@ def test_a_write_that_waited_when_the_server_went_down_is_known_as_not_applied_o
 
 @each_write
 def test_a_write_whose_answer_was_lost_with_the_server_is_known_as_applied_once_it_is_back(
-    write: AttemptWrite, restart: Callable[[], None], proxy: WireProxy, lossy: str, world: World
+    write: AttemptWrite, restart: Callable[[], None], proxy: WireProxy, lossy: str, recipient: Recipient
 ) -> None:
-    at = write.situation(world, lossy)
+    at = write.situation(recipient, lossy)
     laid = proxy.ambush(write.statement, Fault.CUT_REPLY, then=restart)
 
     assert write.write(at) == write.applied
@@ -72,26 +72,29 @@ def test_a_write_whose_answer_was_lost_with_the_server_is_known_as_applied_once_
 
 @pytest.mark.parametrize("point", ["build.after", "connect.after", "delivery.after_close", "finished.before"])
 def test_an_attempt_whose_server_is_restarted_between_its_writes_delivers_once(
-    point: str, restart: Callable[[], None], world: World, waking: Waking
+    point: str, restart: Callable[[], None], recipient: Recipient, local_worker: LocalWorker
 ) -> None:
-    job = world.queued()
+    job = ExportFactory.create(destination=recipient.destination)
     failpoints.arm(point, restart)
 
-    waking.run(job)
+    local_worker.run(job)
 
     connections["default"].close()
-    assert (now(job).status, kinds(job)) == (Status.COMPLETED, ["Claimed", "DeliveryAuthorized", "Finished"])
-    assert world.arrived() == [world.final(job).name]
+    assert (reload(job).status, get_transitions(job)) == (
+        Status.COMPLETED,
+        ["Claimed", "DeliveryAuthorized", "Finished"],
+    )
+    assert recipient.list_files() == [recipient.file_path(job).name]
 
 
 def test_an_attempt_that_lost_the_server_when_it_began_to_build_is_given_back(
-    restart: Callable[[], None], world: World, waking: Waking
+    restart: Callable[[], None], recipient: Recipient, local_worker: LocalWorker
 ) -> None:
-    job = world.queued()
+    job = ExportFactory.create(destination=recipient.destination)
     failpoints.arm("build.before", restart)
 
-    waking.run(job)
+    local_worker.run(job)
 
     connections["default"].close()
     assert recover().returned == 1  # not counted against the export
-    assert now(job).status == Status.QUEUED
+    assert reload(job).status == Status.QUEUED

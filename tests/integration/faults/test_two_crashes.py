@@ -41,8 +41,8 @@ def test_two_crashes_in_a_row_break_no_promise(pair: tuple[str, str], partner: P
     count("failpoints: pairs in a row")
     first, second = pair
     scenario = BY_NAME["deliver"]
-    world = scenario.world(partner)
-    job_id = scenario.arrange(world)
+    recipient = scenario.recipient(partner)
+    job_id = scenario.arrange(recipient)
 
     failpoints.arm_from(f"{first}=raise")
     with suppress(failpoints.Crashed, DatabaseError, InterfaceError):
@@ -56,4 +56,4 @@ def test_two_crashes_in_a_row_break_no_promise(pair: tuple[str, str], partner: P
 
     job = come_to_rest(scenario, job_id)
     assert job.status in scenario.ends
-    assert_promises_hold(world, job)
+    assert_promises_hold(recipient, job)

@@ -10,7 +10,7 @@ import pytest
 
 from tests.support.faults.relay import Doors
 from tests.support.faults.wire_proxy import Fault, WireProxy, containing
-from tests.support.waiting import until
+from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -44,7 +44,7 @@ def is_active(direct: psycopg.Connection, pid: int) -> bool:
 
 
 def assert_waiting(direct: psycopg.Connection, pid: int) -> None:
-    until(lambda: direct.execute("SELECT cardinality(pg_blocking_pids(%s))", [pid]).fetchone() == (1,))
+    wait_until(lambda: direct.execute("SELECT cardinality(pg_blocking_pids(%s))", [pid]).fetchone() == (1,))
 
 
 INSERT = "INSERT INTO effects VALUES (%s)"
@@ -106,7 +106,7 @@ def test_a_lost_client_leaves_a_session_that_still_commits(
         laid.wait()
         assert_waiting(direct, zombie)
         holder.rollback()
-    until(lambda: not is_active(direct, zombie))
+    wait_until(lambda: not is_active(direct, zombie))
     assert effects(direct) == [1]
 
 
@@ -118,7 +118,7 @@ def test_a_black_hole_keeps_the_connection_and_swallows_the_answer(
         connection.pgconn.send_query(b"INSERT INTO effects VALUES (1)")
         connection.pgconn.flush()
         laid.wait()
-        until(lambda: effects(direct) == [1])
+        wait_until(lambda: effects(direct) == [1])
         connection.pgconn.consume_input()
         assert connection.pgconn.is_busy()
 

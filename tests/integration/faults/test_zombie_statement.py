@@ -12,17 +12,17 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
+from tests.support.factories import Recipient
 from tests.support.faults.attempt_writes import ATTEMPT_WRITES, AttemptWrite
 from tests.support.faults.wire_proxy import Fault
-from tests.support.waiting import held_row, is_alive, until, wait_until_one_is_blocked_by
+from tests.support.waiting import is_alive, lock_export_row, wait_for_blocked_session, wait_until
+from tests.support.worker import LocalWorker
 
 if TYPE_CHECKING:
     from concurrent.futures import Future
 
     from tests.support.faults.attempt_writes import Situation
     from tests.support.faults.wire_proxy import WireProxy
-    from tests.support.worker import Waking
-    from tests.support.world import World
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "lossy"])
 
@@ -40,26 +40,24 @@ class Zombie:
     answer: Future[Any]
 
 
-def make_zombie(write: AttemptWrite, at: Situation, holder: int, proxy: WireProxy, waking: Waking) -> Zombie:
+def make_zombie(write: AttemptWrite, at: Situation, holder: int, proxy: WireProxy, local_worker: LocalWorker) -> Zombie:
     """Start the write, and lose its line once the server has it waiting for the row."""
     found: list[int] = []
 
-    laid = proxy.ambush(
-        write.statement, Fault.LOSE_CLIENT, then=lambda: found.append(wait_until_one_is_blocked_by(holder))
-    )
-    answer = waking.call(lambda: write.write(at), using="lossy")
+    laid = proxy.ambush(write.statement, Fault.LOSE_CLIENT, then=lambda: found.append(wait_for_blocked_session(holder)))
+    answer = local_worker.call(lambda: write.write(at), using="lossy")
     laid.wait()
     return Zombie(found[0], answer)
 
 
 @pytest.mark.parametrize("write", WAITS, ids=[write.name for write in WAITS])
 def test_a_write_left_waiting_for_the_row_is_ended_before_the_row_is_believed(
-    write: AttemptWrite, proxy: WireProxy, lossy: str, world: World, waking: Waking
+    write: AttemptWrite, proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
-    at = write.situation(world, lossy)
-    with held_row(at.job) as holder:
-        zombie = make_zombie(write, at, holder, proxy, waking)
-        until(lambda: not is_alive(zombie.pid))
+    at = write.situation(recipient, lossy)
+    with lock_export_row(at.job) as holder:
+        zombie = make_zombie(write, at, holder, proxy, local_worker)
+        wait_until(lambda: not is_alive(zombie.pid))
 
     assert zombie.answer.result() == write.refused_once
     assert at.status() == (write.after if write.tries_again() else write.before)
@@ -74,13 +72,13 @@ def _zombies_live(monkeypatch: pytest.MonkeyPatch) -> None:
 @pytest.mark.usefixtures("_zombies_live")
 @pytest.mark.parametrize("write", GOES_ON, ids=[write.name for write in GOES_ON])
 def test_control_a_write_that_is_not_ended_is_applied_after_the_worker_was_told_it_was_not(
-    write: AttemptWrite, proxy: WireProxy, lossy: str, world: World, waking: Waking
+    write: AttemptWrite, proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
-    at = write.situation(world, lossy)
-    with held_row(at.job) as holder:
-        zombie = make_zombie(write, at, holder, proxy, waking)
+    at = write.situation(recipient, lossy)
+    with lock_export_row(at.job) as holder:
+        zombie = make_zombie(write, at, holder, proxy, local_worker)
         returned = zombie.answer.result()
         assert is_alive(zombie.pid)
 
     assert returned == write.refused_once
-    until(lambda: at.status() == write.after)
+    wait_until(lambda: at.status() == write.after)

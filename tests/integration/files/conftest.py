@@ -14,7 +14,7 @@ from django.db import connections
 
 from exports.conf import get_settings
 from exports.models import Tenant
-from tests.support import samples
+from tests.support.factories import TenantFactory
 
 
 @pytest.fixture
@@ -27,7 +27,7 @@ def spool(tmp_path: Path, settings: Any) -> Path:
 @pytest.fixture
 def tenant(spool: Path) -> Tenant:  # noqa: ARG001 - every build needs a spool
     """Return a tenant without contacts."""
-    return samples.a_tenant()
+    return TenantFactory.create(slug="acme")
 
 
 @pytest.fixture

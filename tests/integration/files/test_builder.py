@@ -10,6 +10,8 @@ from exports.errors import ExportBuildException
 from exports.models import Tenant
 from tests.support import samples
 from tests.support.builds import build_file, build_text, read
+from tests.support.constants import COLUMNS
+from tests.support.factories import TenantFactory
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "worker", "api"])
 
@@ -83,14 +85,14 @@ def test_a_character_the_encoding_lacks_is_reported_by_its_row(tenant: Tenant, h
 def test_no_contacts_make_a_file_of_a_header_or_of_nothing(tenant: Tenant) -> None:
     with_header, without = build_file(tenant), build_file(tenant, header=False)
 
-    assert (with_header.rows, read(with_header)) == (0, (",".join(samples.COLUMNS) + "\n").encode())
+    assert (with_header.rows, read(with_header)) == (0, (",".join(COLUMNS) + "\n").encode())
     assert (without.rows, read(without), without.bytes) == (0, b"", 0)
 
 
 def test_columns_and_rows_are_in_their_order_and_of_this_tenant_alone(tenant: Tenant) -> None:
     for key in ("b", "c", "a"):
         samples.load_one(tenant, key, country="DE")
-    samples.load_one(samples.a_tenant("other"), "theirs")
+    samples.load_one(TenantFactory.create(slug="other"), "theirs")
 
     assert build_text(tenant, columns=("country", "external_id")) == "country,external_id\nDE,a\nDE,b\nDE,c\n"
 

@@ -85,8 +85,10 @@ def test_a_session_that_is_ended_from_outside_interrupts_the_build(tenant: Tenan
     running = RunningBuild(tenant)
     running.wait_until_streaming()
 
-    with psycopg.connect(admin_url) as admin:
-        admin.execute("SELECT pg_terminate_backend(%s)", [running.find_server_process(admin)])
+    with psycopg.connect(admin_url) as superuser_connection:
+        superuser_connection.execute(
+            "SELECT pg_terminate_backend(%s)", [running.find_server_process(superuser_connection)]
+        )
 
     assert isinstance(running.end(), BuildInterrupted)
     assert list(spool.iterdir()) == []
@@ -124,8 +126,8 @@ def test_a_full_disk_is_a_build_failure_and_leaves_no_file(tenant: Tenant, small
 # Stops
 
 
-def has_ended(admin: psycopg.Connection[Any], pid: int) -> bool:
-    return not admin.execute("SELECT 1 FROM pg_stat_activity WHERE pid = %s", [pid]).fetchall()
+def has_ended(superuser_connection: psycopg.Connection[Any], pid: int) -> bool:
+    return not superuser_connection.execute("SELECT 1 FROM pg_stat_activity WHERE pid = %s", [pid]).fetchall()
 
 
 def test_a_stop_ends_a_streaming_build_and_the_server_s_work_for_it(
@@ -136,10 +138,10 @@ def test_a_stop_ends_a_streaming_build_and_the_server_s_work_for_it(
     for _ in range(3):
         running = RunningBuild(tenant)
         running.wait_until_streaming()
-        with psycopg.connect(admin_url, autocommit=True) as admin:
-            pid = running.find_server_process(admin)
+        with psycopg.connect(admin_url, autocommit=True) as superuser_connection:
+            pid = running.find_server_process(superuser_connection)
             taken.append(running.seconds_to_stop())
-            until(partial(has_ended, admin, pid))
+            until(partial(has_ended, superuser_connection, pid))
         assert isinstance(running.end(), BuildStopped)
     assert list(spool.iterdir()) == []
     assert min(taken) < 0.1  # the best of three: a busy machine may hold any thread up for longer than that
@@ -226,9 +228,9 @@ def test_the_negative_control_a_bare_copy_sees_the_refilled_table_empty(
 
     thread = threading.Thread(target=copy)
     thread.start()
-    with psycopg.connect(admin_url, autocommit=True) as admin:
+    with psycopg.connect(admin_url, autocommit=True) as superuser_connection:
         ask = "SELECT cardinality(pg_blocking_pids(%s)) > 0"
-        until(lambda: admin.execute(ask, [bare.info.backend_pid]).fetchone() == (True,))
+        until(lambda: superuser_connection.execute(ask, [bare.info.backend_pid]).fetchone() == (True,))
     holder.commit()
     thread.join(20)
     bare.close()

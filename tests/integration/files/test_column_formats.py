@@ -16,6 +16,7 @@ from exports.files.source import ContactQuery
 from exports.models import Contact, Tenant
 from tests.support import samples
 from tests.support.builds import build_file, build_text, read
+from tests.support.constants import COLUMNS
 from tests.support.contracts import make_contract
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "worker", "api"])
@@ -43,7 +44,7 @@ def test_every_file_reads_back_equal(
 ) -> None:
     text = characters_of(encoding)
     headings = data.draw(st.lists(text.filter(str.isprintable), min_size=1, max_size=3))
-    names = samples.COLUMNS[1 : 1 + len(headings)]
+    names = COLUMNS[1 : 1 + len(headings)]
     rows = data.draw(st.lists(st.tuples(*[text] * len(headings)), max_size=5))
     options = data.draw(
         st.fixed_dictionaries(

@@ -28,8 +28,9 @@ from exports.queue.policy import EXPIRED_KEY, NO_SIGNING_KEY, Allow, PolicyHold,
 from tests.support import samples
 from tests.support.builds import RunningBuild, build_file, read
 from tests.support.contracts import confirm, in_force, make_contract, propose
+from tests.support.factories import ExportFactory
 from tests.support.gnupg import GnuPG, run_gnupg
-from tests.support.people import an_export, ask_policy
+from tests.support.queries import evaluate_policy
 from tests.support.routing import run_as
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "worker", "api"])
@@ -198,13 +199,13 @@ def test_a_partner_can_tell_that_a_file_is_ours(tenant: Tenant, partner: GnuPG, 
     place = Destination.objects.create(tenant=tenant, name="Partner")
     confirm(propose(place, contract=make_contract(pgp_keys=key, signed=True)))
     place.refresh_from_db()
-    job = an_export(place)
-    assert ask_policy(job) == PolicyHold(NO_SIGNING_KEY)
+    job = ExportFactory.create(destination=place)
+    assert evaluate_policy(job) == PolicyHold(NO_SIGNING_KEY)
     assert find_holds([job]) == {}, "the console never has the key"
 
     settings.EXPORTS = replace(get_settings(), signing_key=private)
 
-    assert isinstance(ask_policy(job), Allow)
+    assert isinstance(evaluate_policy(job), Allow)
     sent = read(build_file(tenant, pgp_keys=key, signed=True))
     opened = partner.run("--status-fd", "1", "--decrypt", stdin=sent)
     assert b"GOODSIG" in opened

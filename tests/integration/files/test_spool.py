@@ -32,8 +32,9 @@ from exports.files.spool import (
 from exports.models import ExportJob
 from exports.worker import spool_clean_up
 from exports.worker.spool_clean_up import CleanUp
-from tests.support import stages
+from tests.support import transitions
 from tests.support.builds import until
+from tests.support.factories import ExportFactory
 from tests.support.routing import run_as
 
 JOB, ATTEMPT = uuid.UUID(int=1), uuid.UUID(int=2)
@@ -194,10 +195,10 @@ def clean_up(limit: int = 100) -> CleanUp:
 
 @in_database
 def test_only_files_of_attempts_that_are_over_are_removed(spool: Path, caplog: pytest.LogCaptureFixture) -> None:
-    expired = stages.running(stages.a_place())
-    stages.expire(expired)
-    kept = [leave(spool, job) for job in (expired, stages.delivering(stages.a_place()))]
-    ended = stages.finish(stages.delivering(stages.a_place()))
+    expired = ExportFactory.create(running=True)
+    transitions.expire_lease(expired)
+    kept = [leave(spool, job) for job in (expired, ExportFactory.create(delivering=True))]
+    ended = transitions.finish(ExportFactory.create(delivering=True))
     gone = [leave(spool), leave(spool, ended)]
 
     assert clean_up() == CleanUp(removed=2, kept=2)
@@ -300,7 +301,7 @@ def build_elsewhere(job: ExportJob, spool: Path) -> Iterator[subprocess.Popen[by
 def test_a_worker_killed_while_building_leaves_a_file_that_goes_when_its_attempt_is_taken_over(
     spool: Path, admin_url: str
 ) -> None:
-    job = stages.running(stages.a_place())
+    job = ExportFactory.create(running=True)
     database = connections["default"].settings_dict["NAME"]
     with psycopg.connect(admin_url, autocommit=True) as admin, psycopg.connect(admin_url, dbname=database) as holder:
         holder.execute("LOCK TABLE contacts IN ACCESS EXCLUSIVE MODE")

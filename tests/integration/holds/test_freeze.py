@@ -9,10 +9,12 @@ import pytest
 from exports.models import ExportJob, Hold
 from exports.models.base import ClockTimestamp
 from exports.states import Authorization, HoldCause
-from tests.support import stages
+from tests.support import transitions
+from tests.support.constants import ALIASES
 from tests.support.database.sessions import Background, run, session, wait_until_blocked_by
+from tests.support.factories import DestinationFactory, ExportFactory
 
-pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
 def freeze() -> Hold:
@@ -24,37 +26,37 @@ def thaw(hold: Hold) -> None:
 
 
 def test_a_frozen_export_is_not_authorized_and_one_thawed_is() -> None:
-    place = stages.a_place()
-    job = stages.running(place)
+    destination = DestinationFactory.create(approved=True)
+    job = ExportFactory.create(destination=destination, running=True)
     hold = freeze()
-    assert stages.authorize(job, place) is Authorization.FROZEN
+    assert transitions.authorize(job, destination) is Authorization.FROZEN
     thaw(hold)
-    assert stages.authorize(job, place) is Authorization.AUTHORIZED
+    assert transitions.authorize(job, destination) is Authorization.AUTHORIZED
 
 
 def test_a_freeze_whose_time_is_over_holds_nothing() -> None:
-    place = stages.a_place()
-    job = stages.running(place)
+    destination = DestinationFactory.create(approved=True)
+    job = ExportFactory.create(destination=destination, running=True)
     Hold.objects.create(
         cause=HoldCause.FROZEN, reason="over", created_by="user:ada", until=datetime(2020, 1, 1, tzinfo=UTC)
     )
-    assert stages.authorize(job, place) is Authorization.AUTHORIZED
+    assert transitions.authorize(job, destination) is Authorization.AUTHORIZED
 
 
 def test_a_pause_of_one_destination_does_not_refuse_cutoff_2_of_what_already_runs_there() -> None:
-    place = stages.a_place()
-    job = stages.running(place)
-    Hold.objects.create(destination=place.destination, tenant=place.tenant, reason="pause", created_by="user:ada")
-    assert stages.authorize(job, place) is Authorization.AUTHORIZED
+    destination = DestinationFactory.create(approved=True)
+    job = ExportFactory.create(destination=destination, running=True)
+    Hold.objects.create(destination=destination, tenant=destination.tenant, reason="pause", created_by="user:ada")
+    assert transitions.authorize(job, destination) is Authorization.AUTHORIZED
 
 
 def test_a_freeze_committed_while_cutoff_2_waits_for_its_lock_refuses_it() -> None:
-    place = stages.a_place()
-    job = stages.running(place)
+    destination = DestinationFactory.create(approved=True)
+    job = ExportFactory.create(destination=destination, running=True)
     with session("api") as holder:
         holder.execute("BEGIN")
         run(holder, "lock_for_cancellation", tenant_id=job.tenant_id, job_id=job.id)
-        waiting = Background(lambda: stages.authorize(job, place))
+        waiting = Background(lambda: transitions.authorize(job, destination))
         wait_until_blocked_by(holder)
         freeze()
         holder.execute("ROLLBACK")

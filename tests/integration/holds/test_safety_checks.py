@@ -12,22 +12,22 @@ from exports.files.safety import Check, run_checks
 from exports.models import ContactStore, ExportJob, Hold
 from exports.states import Status
 from tests.support.contracts import make_contract
-from tests.support.factories import ContactFactory
+from tests.support.factories import ContactFactory, ExportFactory, RecipientFactory
+from tests.support.queries import reload
 from tests.support.recovery import recover
 from tests.support.routing import run_as
-from tests.support.worker import Waking
-from tests.support.world import a_world, now
+from tests.support.worker import LocalWorker
 
 uses_database = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 NOW = datetime(2027, 1, 31, tzinfo=UTC)
 
 
-def run(waking: Waking, job: ExportJob) -> list[tuple[str, int, int]]:
+def run(local_worker: LocalWorker, job: ExportJob) -> list[tuple[str, int, int]]:
     """Run an export and return the findings that hold it."""
-    waking.run(job)
+    local_worker.run(job)
     recover()
     hold = Hold.objects.filter(job_id=job.id, ended_at=None).first()
-    assert now(job).status == (Status.QUEUED if hold else Status.COMPLETED)
+    assert reload(job).status == (Status.QUEUED if hold else Status.COMPLETED)
     return [(each["check"], each["value"], each["reference"]) for each in hold.findings] if hold else []
 
 
@@ -66,39 +66,46 @@ def test_checks_apply_their_thresholds(counts: dict[str, Any], terms: dict[str, 
 
 
 @uses_database
-def test_size_is_compared_with_the_last_delivery(waking: Waking, partner: PartnerAccount) -> None:
-    world = a_world(partner, contacts=2)
-    assert run(waking, world.queued()) == []
-    ContactFactory.create_batch(3, tenant=world.tenant)
+def test_size_is_compared_with_the_last_delivery(local_worker: LocalWorker, partner: PartnerAccount) -> None:
+    recipient = RecipientFactory.create(account=partner, contacts=2)
+    assert run(local_worker, ExportFactory.create(destination=recipient.destination)) == []
+    ContactFactory.create_batch(3, tenant=recipient.tenant)
 
-    job = world.queued()
-    assert run(waking, job) == [("size_changed", 5, 2)]
-    assert not world.final(job).exists()
+    job = ExportFactory.create(destination=recipient.destination)
+    assert run(local_worker, job) == [("size_changed", 5, 2)]
+    assert not recipient.file_path(job).exists()
     release(job)
-    assert run(waking, world.queued()) == [("size_changed", 5, 2)], "a release applies to one export"
-    assert run(waking, job) == []
-    assert run(waking, world.queued()) == []
+    assert run(local_worker, ExportFactory.create(destination=recipient.destination)) == [("size_changed", 5, 2)], (
+        "a release applies to one export"
+    )
+    assert run(local_worker, job) == []
+    assert run(local_worker, ExportFactory.create(destination=recipient.destination)) == []
 
 
 @uses_database
-def test_accepted_invalid_share_is_raised_again_only_when_it_grows(waking: Waking, partner: PartnerAccount) -> None:
-    world = a_world(partner, contacts=3)
-    ContactFactory.create(tenant=world.tenant, phone="ask Bob")
-    job = world.queued()
-    assert run(waking, job) == [("invalid_values", 1, 4)]
+def test_accepted_invalid_share_is_raised_again_only_when_it_grows(
+    local_worker: LocalWorker, partner: PartnerAccount
+) -> None:
+    recipient = RecipientFactory.create(account=partner, contacts=3)
+    ContactFactory.create(tenant=recipient.tenant, phone="ask Bob")
+    job = ExportFactory.create(destination=recipient.destination)
+    assert run(local_worker, job) == [("invalid_values", 1, 4)]
     release(job)
-    assert run(waking, job) == []
+    assert run(local_worker, job) == []
 
-    ContactFactory.create(tenant=world.tenant)
-    assert run(waking, world.queued()) == []
-    ContactFactory.create(tenant=world.tenant, phone="none", email="n/a")
-    assert run(waking, world.queued()) == [("invalid_values", 1, 6), ("invalid_values", 2, 6)]
+    ContactFactory.create(tenant=recipient.tenant)
+    assert run(local_worker, ExportFactory.create(destination=recipient.destination)) == []
+    ContactFactory.create(tenant=recipient.tenant, phone="none", email="n/a")
+    assert run(local_worker, ExportFactory.create(destination=recipient.destination)) == [
+        ("invalid_values", 1, 6),
+        ("invalid_values", 2, 6),
+    ]
 
 
 @uses_database
-def test_stale_import_holds_the_export(waking: Waking, partner: PartnerAccount) -> None:
-    world = a_world(partner, contacts=1, max_import_age_hours=24)
+def test_stale_import_holds_the_export(local_worker: LocalWorker, partner: PartnerAccount) -> None:
+    recipient = RecipientFactory.create(account=partner, contacts=1, terms={"max_import_age_hours": 24})
     ContactStore.objects.update(imported_at=datetime.now(UTC) - timedelta(hours=30))
 
-    assert run(waking, world.queued()) == [("stale_import", 30, 24)]
-    assert world.arrived() == []
+    assert run(local_worker, ExportFactory.create(destination=recipient.destination)) == [("stale_import", 30, 24)]
+    assert recipient.list_files() == []

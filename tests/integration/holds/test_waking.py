@@ -7,7 +7,7 @@ import pytest
 
 from exports.contracts.contract import Contract
 from exports.files.safety import Check, Finding
-from exports.models import DestinationContract, ExportJob, Hold
+from exports.models import Destination, DestinationContract, ExportJob, Hold
 from exports.models.base import ClockTimestamp
 from exports.queue import sweeper
 from exports.queue.holds import (
@@ -21,19 +21,19 @@ from exports.queue.holds import (
 )
 from exports.queue.policy import Allow, PolicyHold, Reject
 from exports.states import HoldCause
-from tests.support import stages
+from tests.support import transitions
+from tests.support.constants import ALIASES
 from tests.support.database.sessions import run, session
+from tests.support.factories import DestinationFactory, ExportBatchFactory, ExportFactory
 from tests.support.holds import close
-from tests.support.many_held import queue_many
-from tests.support.people import ask_policy
+from tests.support.queries import evaluate_policy, get_contract_version, get_wake_up_ids, reload
 from tests.support.routing import run_as
-from tests.support.stages import Place
 
-pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
-def pause(place: Place, **scope: Any) -> Hold:
-    chosen = scope or {"destination": place.destination, "tenant": place.tenant}
+def pause(destination: Destination, /, **scope: Any) -> Hold:
+    chosen = scope or {"destination": destination, "tenant": destination.tenant}
     return Hold.objects.using("api").create(cause=HoldCause.PAUSED, reason="pause", created_by="user:ada", **chosen)
 
 
@@ -41,10 +41,10 @@ def end(hold: Hold) -> None:
     Hold.objects.using("api").filter(id=hold.id).update(ended_at=ClockTimestamp(), ended_by="user:ada")
 
 
-def old(place: Place) -> ExportJob:
+def old(destination: Destination) -> ExportJob:
     """Return a queued export whose wake-up came long ago."""
-    job = stages.queued(place)
-    stages.age(job, seconds=3600)
+    job = ExportFactory.create(destination=destination)
+    transitions.backdate_wake_up(job, seconds=3600)
     return job
 
 
@@ -54,103 +54,117 @@ def wake() -> WakeResult:
 
 def woken(*jobs: ExportJob) -> list[bool]:
     """Return of each export whether it got a wake-up beside its first."""
-    return [len(stages.wake_ups_of(job)) > 1 for job in jobs]
+    return [len(get_wake_up_ids(job)) > 1 for job in jobs]
 
 
 def test_policy_holds_what_its_destination_its_tenant_or_everything_holds_and_nothing_else() -> None:
-    place, elsewhere = stages.a_place(), stages.a_place()
-    job = stages.queued(place)
-    for scope in ({}, {"tenant": place.tenant}, {"destination": None}):
-        hold = pause(place, **scope)
-        assert isinstance(ask_policy(job), PolicyHold), scope
+    destination, elsewhere = DestinationFactory.create(approved=True), DestinationFactory.create(approved=True)
+    job = ExportFactory.create(destination=destination)
+    for scope in ({}, {"tenant": destination.tenant}, {"destination": None}):
+        hold = pause(destination, **scope)
+        assert isinstance(evaluate_policy(job), PolicyHold), scope
         end(hold)
     pause(elsewhere)
-    run_as("worker", hold_for_review, stages.queued(place), [Finding(check=Check.NO_CONTACTS)], "worker:test")
-    assert isinstance(ask_policy(job), Allow)
+    run_as(
+        "worker",
+        hold_for_review,
+        ExportFactory.create(destination=destination),
+        [Finding(check=Check.NO_CONTACTS)],
+        "worker:test",
+    )
+    assert isinstance(evaluate_policy(job), Allow)
 
 
 def test_while_a_hold_stands_nothing_wakes_what_it_keeps_and_the_rest_is_swept() -> None:
-    held, free = stages.a_place(), stages.a_place()
-    queue_many(held.destination, 5_000)
+    held, free = DestinationFactory.create(approved=True), DestinationFactory.create(approved=True)
+    ExportBatchFactory.create(destination=held, count=5_000)
     waiting, due = old(held), old(free)
     pause(held)
 
     assert wake() == WakeResult()
     assert run_as("worker", sweeper.run_once, 500, time_budget_seconds=20).woken == 1
-    assert [stages.now(job.id).sweep_count for job in (waiting, due)] == [0, 1]
+    assert [reload(job).sweep_count for job in (waiting, due)] == [0, 1]
 
 
 def test_the_end_of_a_hold_wakes_what_it_kept_once_and_raises_no_sweep_count() -> None:
-    place = stages.a_place()
-    jobs = [old(place) for _ in range(3)]
-    end(pause(place))
+    destination = DestinationFactory.create(approved=True)
+    jobs = [old(destination) for _ in range(3)]
+    end(pause(destination))
 
     assert wake() == WakeResult(woken=3, released=1)
     assert woken(*jobs) == [True] * 3
-    assert [stages.now(job.id).sweep_count for job in jobs] == [0] * 3
+    assert [reload(job).sweep_count for job in jobs] == [0] * 3
     assert wake() == WakeResult()
 
 
 def test_as_many_are_woken_as_may_run_and_each_attempt_that_ends_wakes_the_next() -> None:
-    place = stages.a_place(max_running=2)
-    jobs = [old(place) for _ in range(5)]
-    for hold in (pause(place), pause(place, tenant=place.tenant), pause(place, destination=None)):
+    destination = DestinationFactory.create(approved=True, terms={"max_running": 2})
+    jobs = [old(destination) for _ in range(5)]
+    for hold in (
+        pause(destination),
+        pause(destination, tenant=destination.tenant),
+        pause(destination, destination=None),
+    ):
         end(hold)
     assert wake().woken == 2, "though they waited behind three holds"
     assert wake() == WakeResult(), "the two are on their way"
 
     for job in jobs:
         if woken(job) == [True]:
-            stages.claim(stages.now(job.id), place)
+            transitions.claim(reload(job), destination)
     assert wake() == WakeResult(), "there is no room, and others wait"
     for number in range(3, 6):
-        run_as("worker", wake_next, place.destination.id)
+        run_as("worker", wake_next, destination.id)
         assert sum(woken(*jobs)) == number
 
 
 def test_where_nobody_waits_for_room_the_end_of_an_attempt_wakes_nobody() -> None:
-    place = stages.a_place()
-    job = old(place)
-    run_as("worker", wake_next, place.destination.id)
+    destination = DestinationFactory.create(approved=True)
+    job = old(destination)
+    run_as("worker", wake_next, destination.id)
     assert woken(job) == [False]
 
 
 def test_who_found_the_destination_full_is_woken_after_half_a_minute_though_no_attempt_there_ended() -> None:
-    place = stages.a_place(max_running=1)
-    job = stages.queued(place)
+    destination = DestinationFactory.create(approved=True, terms={"max_running": 1})
+    job = ExportFactory.create(destination=destination)
     for _ in range(3):
-        run_as("worker", hold_full, place.destination.id, "worker:test")
+        run_as("worker", hold_full, destination.id, "worker:test")
     assert Hold.objects.count() == 1, "however many find it full"
     assert wake() == WakeResult()
-    stages.age(job, seconds=31)
+    transitions.backdate_wake_up(job, seconds=31)
     assert wake() == WakeResult(woken=1)
-    stages.claim(stages.now(job.id), place)
+    transitions.claim(reload(job), destination)
     assert wake() == WakeResult(released=1), "nobody else waits there"
     assert Hold.objects.get().ended_by == MAINTENANCE
 
 
 def test_at_a_closed_destination_everybody_is_woken_to_be_refused() -> None:
-    place = stages.a_place(max_running=1)
-    stages.delivering(place)
-    jobs = [old(place) for _ in range(3)]
-    run_as("worker", hold_full, place.destination.id, "worker:test")
-    close(place.destination)
+    destination = DestinationFactory.create(approved=True, terms={"max_running": 1})
+    ExportFactory.create(destination=destination, delivering=True)
+    jobs = [old(destination) for _ in range(3)]
+    run_as("worker", hold_full, destination.id, "worker:test")
+    close(destination)
     assert wake().woken == 3
-    assert all(isinstance(ask_policy(job), Reject) for job in jobs)
+    assert all(isinstance(evaluate_policy(job), Reject) for job in jobs)
 
 
 def test_many_exports_that_resume_keeps_nobody_else_waiting() -> None:
-    busy = stages.a_place()
-    queue_many(busy.destination, 1_000)
-    alone = old(stages.a_place())
+    busy = DestinationFactory.create(approved=True)
+    ExportBatchFactory.create(destination=busy, count=1_000)
+    alone = old(DestinationFactory.create(approved=True))
     end(pause(busy, destination=None))
     assert wake() == WakeResult(woken=Contract.model_fields["max_running"].default + 1, released=1)
     assert woken(alone) == [True]
 
 
 def test_the_end_of_a_wide_hold_does_not_wake_what_a_narrow_one_still_keeps() -> None:
-    held, guarded, free = stages.a_place(), stages.a_place(), stages.a_place()
-    jobs = [old(place) for place in (held, guarded, free)]
+    held, guarded, free = (
+        DestinationFactory.create(approved=True),
+        DestinationFactory.create(approved=True),
+        DestinationFactory.create(approved=True),
+    )
+    jobs = [old(destination) for destination in (held, guarded, free)]
     everything = pause(held, destination=None)
     pause(held)
     run_as("worker", hold_for_review, jobs[1], [Finding(check=Check.NO_CONTACTS)], "worker:test")
@@ -160,8 +174,8 @@ def test_the_end_of_a_wide_hold_does_not_wake_what_a_narrow_one_still_keeps() ->
 
 
 def test_a_guarded_export_alone_is_woken_when_a_person_lets_it_go_on() -> None:
-    place = stages.a_place()
-    guarded, other = old(place), old(place)
+    destination = DestinationFactory.create(approved=True)
+    guarded, other = old(destination), old(destination)
     run_as("worker", hold_for_review, guarded, [Finding(check=Check.NO_CONTACTS)], "worker:test")
     end(Hold.objects.get())
     assert wake() == WakeResult(woken=1, released=1)
@@ -169,9 +183,9 @@ def test_a_guarded_export_alone_is_woken_when_a_person_lets_it_go_on() -> None:
 
 
 def test_a_row_that_somebody_locks_is_woken_later() -> None:
-    place = stages.a_place()
-    job = old(place)
-    end(pause(place))
+    destination = DestinationFactory.create(approved=True)
+    job = old(destination)
+    end(pause(destination))
     with session("api") as holder:
         holder.execute("BEGIN")
         run(holder, "lock_for_cancellation", tenant_id=job.tenant_id, job_id=job.id)
@@ -180,20 +194,20 @@ def test_a_row_that_somebody_locks_is_woken_later() -> None:
 
 
 def test_what_an_outage_held_is_woken_when_its_time_is_over() -> None:
-    place = stages.a_place()
-    job = old(place)
-    run_as("worker", hold_destination, place.destination.id, HoldCause.UNREACHABLE, "nobody answered", "worker:test")
-    assert (wake(), isinstance(ask_policy(job), PolicyHold)) == (WakeResult(), True)
+    destination = DestinationFactory.create(approved=True)
+    job = old(destination)
+    run_as("worker", hold_destination, destination.id, HoldCause.UNREACHABLE, "nobody answered", "worker:test")
+    assert (wake(), isinstance(evaluate_policy(job), PolicyHold)) == (WakeResult(), True)
     Hold.objects.update(until=ClockTimestamp() - timedelta(seconds=1))
     assert wake() == WakeResult(woken=1, released=1)
 
 
 def test_a_contract_that_cannot_be_read_holds_its_exports_and_stops_no_others() -> None:
-    broken, sound = stages.a_place(), stages.a_place()
-    DestinationContract.objects.filter(id=broken.contract_id).update(terms={"format": 99})
+    broken, sound = DestinationFactory.create(approved=True), DestinationFactory.create(approved=True)
+    DestinationContract.objects.filter(id=get_contract_version(broken).id).update(terms={"format": 99})
     jobs = [old(broken), old(sound)]
     end(pause(broken, destination=None))
     assert wake().woken == 2
-    decision = ask_policy(jobs[0])
+    decision = evaluate_policy(jobs[0])
     assert isinstance(decision, PolicyHold)
     assert "breaks a rule that was added since" in decision.reason

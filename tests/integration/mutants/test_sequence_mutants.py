@@ -7,9 +7,9 @@ import pytest
 from django.db import connection
 
 from exports.sql import STATEMENTS
+from tests.support.constants import ALIASES
 from tests.support.mutants.sequence_guards import FUNCTION_GUARDS, STATEMENT_GUARDS
 from tests.support.mutants.sql_mutants import make_mutants
-from tests.support.stages import ALIASES
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 

@@ -15,16 +15,22 @@ from exports.files.safety import Check, Finding
 from exports.models import ExportJob, FeedEvent, Hold
 from exports.notifications.feed import number_events, report_late_exports
 from exports.queue.holds import hold_destination, hold_for_review
-from exports.states import FailureReason, FeedKind, HoldCause, Status
+from exports.states import FeedKind, HoldCause, Status
 from tests.support import valid_histories
-from tests.support.attempts import a_contract, cancel, running
-from tests.support.people import a_caller, a_destination, a_tenant, an_export
+from tests.support.constants import ALIASES
+from tests.support.factories import (
+    Caller,
+    CallerFactory,
+    ContractFactory,
+    DestinationFactory,
+    ExportFactory,
+    TenantFactory,
+)
 from tests.support.routing import RoleClient, run_as
-from tests.support.stages import ALIASES, a_place
+from tests.support.transitions import cancel
 
 if TYPE_CHECKING:
     from exports.models import Destination, Tenant
-    from tests.support.people import Caller
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 FEED = "/api/v1/events/"
@@ -43,7 +49,7 @@ def kinds_of(job: ExportJob) -> list[str]:
 
 @pytest.mark.parametrize("history", valid_histories.HISTORIES, ids=lambda each: each.__name__)
 def test_each_end_of_an_export_is_told_once_whoever_brought_it_about(history: Any) -> None:
-    job = history(a_place())
+    job = history(DestinationFactory.create(approved=True))
 
     kinds = kinds_of(job)
 
@@ -54,7 +60,7 @@ def test_each_end_of_an_export_is_told_once_whoever_brought_it_about(history: An
 
 
 def test_what_holds_exports_up_is_told_with_the_reason_and_what_people_did_is_not(destination: Destination) -> None:
-    job = an_export(destination)
+    job = ExportFactory.create(destination=destination)
     for words in ("no route to host", "no route to host, still"):
         run_as("worker", hold_destination, destination.id, HoldCause.UNREACHABLE, words, "worker:1")
     run_as("worker", hold_destination, destination.id, HoldCause.FULL, "full", "worker:1")
@@ -62,7 +68,7 @@ def test_what_holds_exports_up_is_told_with_the_reason_and_what_people_did_is_no
     run_as(
         "api", open_hold, Pause(id=uuid.uuid4(), created_by="user:ann", reason="lunch", destination_id=destination.id)
     )
-    a_contract(destination)
+    ContractFactory.create(destination=destination)
 
     found = FeedEvent.objects.order_by("id").values_list("kind", "destination_id", "detail")
     assert list(found) == [
@@ -74,7 +80,7 @@ def test_what_holds_exports_up_is_told_with_the_reason_and_what_people_did_is_no
 
 
 def test_what_was_rolled_back_is_not_told(destination: Destination) -> None:
-    job = an_export(destination)
+    job = ExportFactory.create(destination=destination)
     with transaction.atomic("worker"):
         ExportJob.objects.db_manager("worker").reject(job_id=job.id, checked_version=1, reasons=["no"])
         transaction.set_rollback(rollback=True, using="worker")
@@ -83,8 +89,8 @@ def test_what_was_rolled_back_is_not_told(destination: Destination) -> None:
 
 
 def test_of_two_transactions_that_commit_in_the_other_order_none_is_missed(destination: Destination) -> None:
-    caller = a_caller(destination.tenant)
-    early, late = an_export(destination), an_export(destination)
+    caller = CallerFactory.create(tenants=[destination.tenant])
+    early, late = ExportFactory.create(destination=destination), ExportFactory.create(destination=destination)
     parameters = connections["default"].get_connection_params()
     with closing(psycopg.connect(**parameters)) as slow:
         slow.execute(
@@ -106,7 +112,7 @@ def test_of_two_transactions_that_commit_in_the_other_order_none_is_missed(desti
 
 
 def test_while_one_process_numbers_another_leaves_it_alone(destination: Destination) -> None:
-    cancel(an_export(destination))
+    cancel(ExportFactory.create(destination=destination))
     with transaction.atomic("worker"):
         assert run_as("worker", number_events) == 1
         assert number_events() == 0
@@ -114,12 +120,12 @@ def test_while_one_process_numbers_another_leaves_it_alone(destination: Destinat
 
 
 def test_after_the_restore_of_a_backup_numbers_go_on_above_those_already_seen(destination: Destination) -> None:
-    cancel(an_export(destination))
+    cancel(ExportFactory.create(destination=destination))
     run_as("worker", number_events)
     (seen,) = FeedEvent.objects.values_list("number", flat=True)
     FeedEvent.objects.all().delete()  # the backup is older than the event
 
-    cancel(an_export(destination))
+    cancel(ExportFactory.create(destination=destination))
     run_as("worker", number_events)
 
     assert FeedEvent.objects.filter(number__gt=seen).exists()
@@ -128,11 +134,11 @@ def test_after_the_restore_of_a_backup_numbers_go_on_above_those_already_seen(de
 def test_a_client_reads_its_own_tenants_events_in_the_form_of_standard_webhooks(
     tenant: Tenant, destination: Destination
 ) -> None:
-    job = running(destination).fail(FailureReason.BUILD_FAILED).job
-    cancel(an_export(a_destination(a_tenant())))
+    job = ExportFactory.create(destination=destination, failed=True)
+    cancel(ExportFactory.create(destination=DestinationFactory.create()))
     run_as("worker", number_events)
 
-    event = read(a_caller(tenant))[-1]
+    event = read(CallerFactory.create(tenants=[tenant]))[-1]
 
     recorded = FeedEvent.objects.get(job_id=job.id)
     data = {"tenant_id": str(tenant.id), "destination_id": str(destination.id), "job_id": str(job.id)}
@@ -142,14 +148,14 @@ def test_a_client_reads_its_own_tenants_events_in_the_form_of_standard_webhooks(
         "timestamp": recorded.recorded_at.isoformat(),
         "data": {**data, "detail": "BuildFailed"},
     }
-    assert read(a_caller(a_tenant())) == []
+    assert read(CallerFactory.create(tenants=[TenantFactory.create()])) == []
     assert RoleClient().get(FEED).status_code == 401
-    assert RoleClient().get(FEED, headers=a_caller(tenant, verbs=()).headers).status_code == 403
+    assert RoleClient().get(FEED, headers=CallerFactory.create(tenants=[tenant], verbs=()).headers).status_code == 403
 
 
 @pytest.mark.parametrize("after", ["x", "-1", str(2**63)])
 def test_what_is_no_id_of_the_feed_is_a_wrong_field(tenant: Tenant, after: str) -> None:
-    answer = RoleClient().get(FEED, {"after": after}, headers=a_caller(tenant).headers)
+    answer = RoleClient().get(FEED, {"after": after}, headers=CallerFactory.create(tenants=[tenant]).headers)
     assert answer.status_code == 400
     assert list(answer.json()["fields"]) == ["after"]
 
@@ -166,11 +172,12 @@ def test_an_export_that_waits_too_long_is_told_once_unless_something_is_known_to
     tenant: Tenant, destination: Destination
 ) -> None:
     late, fresh, held, guarded = [
-        an_export(place) for place in (destination, destination, a_destination(tenant), destination)
+        ExportFactory.create(destination=target)
+        for target in (destination, destination, DestinationFactory.create(tenant=tenant), destination)
     ]
     for job, minutes in ((late, 11), (fresh, 9), (held, 11), (guarded, 11)):
         wait_since(job, minutes)
-    Hold.objects.create(tenant=tenant, destination=held.destination, reason="lunch", created_by="user:ann")
+    Hold.objects.create(tenant=tenant, destination=held, reason="lunch", created_by="user:ann")
     run_as("worker", hold_for_review, guarded, [Finding(check=Check.NO_CONTACTS)], "worker:1")
 
     assert [run_as("worker", report_late_exports), run_as("worker", report_late_exports)] == [1, 0]

@@ -14,12 +14,12 @@ from config.dev.processes import PROJECT
 from exports.notifications import sending
 from exports.notifications.feed import number_events
 from exports.notifications.subscribe import issue_secret
-from tests.support.attempts import cancel
 from tests.support.browser.live_server import address
 from tests.support.docs.pages import block_with, blocks
-from tests.support.people import a_caller, an_export
+from tests.support.factories import CallerFactory, ExportFactory
 from tests.support.routing import run_as
 from tests.support.subscriptions import a_subscription, send_all
+from tests.support.transitions import cancel
 
 __all__ = ["address"]
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
@@ -42,7 +42,7 @@ def test_the_python_of_the_guide_accepts_our_webhooks_and_no_others(
     sent: list[Any] = []
     monkeypatch.setattr(sending, "post", lambda _url, body, headers: sent.append((headers, body)))
     secret = run_as("api", issue_secret, a_subscription(tenant, url="https://crm.example.org/"))
-    job = cancel(an_export(destination)).job_id
+    job = cancel(ExportFactory.create(destination=destination)).job_id
     send_all()
 
     ((headers, body),) = sent
@@ -59,6 +59,6 @@ def test_the_webhook_that_the_guide_sends_with_curl_is_accepted() -> None:
 
 
 def test_the_feed_is_read_with_curl_as_the_guide_says(address: str, tenant: Any, destination: Any) -> None:
-    job = cancel(an_export(destination)).job_id
+    job = cancel(ExportFactory.create(destination=destination)).job_id
     run_as("worker", number_events)
-    assert str(job) in run(READ_FEED, ADDRESS=address, TOKEN=a_caller(tenant).token, LAST_ID="0")
+    assert str(job) in run(READ_FEED, ADDRESS=address, TOKEN=CallerFactory.create(tenants=[tenant]).token, LAST_ID="0")

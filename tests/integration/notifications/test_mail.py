@@ -19,11 +19,11 @@ from exports.models import Channel, FeedEvent, Membership, Subscription
 from exports.notifications import connections as receivers
 from exports.notifications.subscribe import change_subscription
 from exports.queue.holds import hold_destination
-from exports.states import FailureReason, FeedKind, HoldCause
-from tests.support.attempts import cancel, running, unknown
-from tests.support.people import a_person, an_export
+from exports.states import FeedKind, HoldCause
+from tests.support.factories import ExportFactory, UserFactory
 from tests.support.routing import role, run_as
 from tests.support.subscriptions import a_subscription, make_due, send_all
+from tests.support.transitions import cancel
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
@@ -63,7 +63,7 @@ def test_a_mail_says_what_happened_what_it_means_and_where_one_acts(
     server: MailServer, tenant: Tenant, destination: Destination
 ) -> None:
     a_subscription(tenant, Channel.MAIL)
-    job = running(destination).fail(FailureReason.BUILD_FAILED).job
+    job = ExportFactory.create(destination=destination, failed=True)
     FeedEvent.objects.filter(kind=FeedKind.PROPOSED).delete()
 
     send_all()
@@ -83,7 +83,7 @@ def test_an_outage_is_one_mail_an_hour_and_not_two_hundred(
     send_all()
     events = [FeedEvent(tenant=tenant, destination=destination, kind=FeedKind.CANCELED) for _ in range(200)]
     FeedEvent.objects.bulk_create(events)
-    unknown(destination)
+    ExportFactory.create(destination=destination, publish_timed_out=True)
     assert send_all() == 0
 
     make_due(made)
@@ -120,7 +120,7 @@ def test_a_mail_server_that_does_not_work_loses_nothing_and_holds_nobody_up(
 ) -> None:
     monkeypatch.setattr(receivers, "SECONDS", 0.6)
     made = a_subscription(tenant, Channel.MAIL)
-    cancel(an_export(destination))
+    cancel(ExportFactory.create(destination=destination))
     with MailServer(handler) as bad:
         use_server(bad.url if handler else "smtp://127.0.0.1:9")
         began = time.monotonic()
@@ -139,7 +139,7 @@ def test_whoever_may_no_longer_see_exports_is_told_nothing(
     server: MailServer, tenant: Tenant, destination: Destination
 ) -> None:
     left, moved, gone, stays = (
-        a_person(tenant, group="Export viewers", email=f"{name}@example.org")
+        UserFactory.create(tenants=[tenant], role="Export viewers", email=f"{name}@example.org")
         for name in ("left", "moved", "gone", "stays")
     )
     for person in (left, moved, gone, stays):
@@ -148,7 +148,7 @@ def test_whoever_may_no_longer_see_exports_is_told_nothing(
     left.save()
     Membership.objects.filter(user=moved).delete()
     gone.groups.clear()
-    cancel(an_export(destination))
+    cancel(ExportFactory.create(destination=destination))
 
     send_all()
 
@@ -159,7 +159,7 @@ def test_one_click_ends_the_mails_and_a_mere_look_does_not(
     server: MailServer, tenant: Tenant, destination: Destination, browser: RoleClient
 ) -> None:
     made = a_subscription(tenant, Channel.MAIL)
-    cancel(an_export(destination))
+    cancel(ExportFactory.create(destination=destination))
     send_all()
     (mail,) = server.mails
     (path,) = re.findall(rf"<{CONSOLE}(.*)>", mail["List-Unsubscribe"])
@@ -180,7 +180,7 @@ def test_whoever_wants_mails_again_is_not_told_of_the_time_without(
 ) -> None:
     made = a_subscription(tenant, Channel.MAIL, is_active=False)
     for is_active in (False, True):
-        cancel(an_export(destination))
+        cancel(ExportFactory.create(destination=destination))
         assert send_all() == is_active
         made.is_active = True
         with role("api"):

@@ -23,25 +23,22 @@ from exports.notifications.messages import TEXTS
 from exports.notifications.subscribe import issue_secret
 from exports.states import TERMINAL, FeedKind
 from tests.support.audit import run_audit
+from tests.support.factories import Caller, CallerFactory, ContractFactory, DestinationFactory, RecipientFactory
 from tests.support.faults.scenarios import ALIASES
 from tests.support.faults.steps import start
 from tests.support.lifecycles import begin, points_of, tell, work
-from tests.support.people import a_caller, a_destination
-from tests.support.plugins.fixtures import short
 from tests.support.routing import RoleClient, run_as
 from tests.support.subscriptions import a_subscription
-from tests.support.world import a_world, agree
 
 if TYPE_CHECKING:
     from collections.abc import Callable
     from multiprocessing.context import ForkServerProcess
 
     from config.dev.partner import PartnerAccount
-    from tests.support.people import Caller
 
     Role = Callable[..., None]
 
-__all__ = ["short"]
+
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 ENDS = [FeedKind(f"export.{status}") for status in TERMINAL]
 REFUSED = 0.02
@@ -109,20 +106,23 @@ def is_over(count: int) -> bool:
     return ended == count and not FeedEvent.objects.filter(number=None).exists() and not waiting.exists()
 
 
-@pytest.mark.usefixtures("short")
+@pytest.mark.usefixtures("short_leases")
 @pytest.mark.parametrize("count", [40, pytest.param(10_000, marks=pytest.mark.soak)])
 def test_each_subscriber_hears_of_every_end_and_of_none_that_was_not(count: int, partner: PartnerAccount) -> None:
     seed = random.randrange(1_000_000)
     print(f"seed {seed}")  # noqa: T201 - the same
     random.seed(seed)
-    world = a_world(partner)
-    closed, broken = a_destination(world.tenant, is_enabled=False), a_destination(world.tenant)
-    agree(broken, partner, columns=("no such",))
-    places = [place.id for place in (world.destination, closed, broken, closed)]
-    caller, seen = a_caller(world.tenant), []  # type: ignore[var-annotated]
+    recipient = RecipientFactory.create(account=partner)
+    closed, broken = (
+        DestinationFactory.create(tenant=recipient.tenant, is_enabled=False),
+        DestinationFactory.create(tenant=recipient.tenant),
+    )
+    ContractFactory.create(destination=broken, account=partner, active=True, terms={"columns": ("no such",)})
+    places = [place.id for place in (recipient.destination, closed, broken, closed)]
+    caller, seen = CallerFactory.create(tenants=[recipient.tenant]), []  # type: ignore[var-annotated]
     with MailServer() as mails, WebhookReceiver(Moody) as receiver:
-        receiver.secret = run_as("api", issue_secret, a_subscription(world.tenant, url=receiver.url, kinds=ENDS))
-        a_subscription(world.tenant, Channel.MAIL, kinds=ENDS, interval_seconds=0)
+        receiver.secret = run_as("api", issue_secret, a_subscription(recipient.tenant, url=receiver.url, kinds=ENDS))
+        a_subscription(recipient.tenant, Channel.MAIL, kinds=ENDS, interval_seconds=0)
         ids = [uuid.uuid4() for _ in range(count)]
         deployment = Deployment({begin: (ids, places), work: (), tell: (mail_options(mails.url),)}, 3 + count // 50)
         give_up_at = time.monotonic() + 60 + count / 2

@@ -10,10 +10,10 @@ from standardwebhooks import Webhook
 from config.dev.demo.receivers import WebhookReceiver
 from exports.models import Channel, FeedEvent, Interval, Subscription
 from exports.states import FeedKind
-from tests.support.attempts import cancel
 from tests.support.console.pages import fields_of, offered, one_of, text_of
-from tests.support.people import a_destination, a_person, a_tenant, an_export
+from tests.support.factories import DestinationFactory, ExportFactory, TenantFactory, UserFactory
 from tests.support.subscriptions import a_subscription, send_all
+from tests.support.transitions import cancel
 
 if TYPE_CHECKING:
     from exports.models import Destination, Tenant
@@ -64,7 +64,7 @@ def test_an_administrator_sets_a_webhook_up_and_sees_and_repeats_what_was_sent(
         shown = send(ada, created["Location"])
         receiver.secret = shown.content.decode().split('<pre class="raw id" tabindex="0">')[1].split("<")[0]
         assert Webhook(receiver.secret)
-        cancel(an_export(destination))
+        cancel(ExportFactory.create(destination=destination))
         send_all()
 
         page = f"{PAGES}{Subscription.objects.get().pk}/change/"
@@ -80,7 +80,7 @@ def test_an_administrator_sets_a_webhook_up_and_sees_and_repeats_what_was_sent(
 
 
 def test_what_cannot_work_is_refused_with_a_sentence(ada: RoleClient, tenant: Tenant, settings: Any) -> None:
-    foreign = a_destination(a_tenant())
+    foreign = DestinationFactory.create()
     settings.EXPORTS = type(settings.EXPORTS)(second_factor=False)
     asked = {"tenant": str(tenant.id), "kinds": [FeedKind.FAILED], "channel": "slack"}
     for filled, words in (
@@ -105,9 +105,9 @@ def test_without_an_address_on_record_nobody_can_be_mailed(tenant: Tenant) -> No
 def test_other_peoples_mails_other_tenants_and_webhooks_without_the_right_look_missing(
     vera: RoleClient, ada: RoleClient, tenant: Tenant
 ) -> None:
-    mails = a_subscription(tenant, Channel.MAIL, user=a_person(tenant, email="bob@example.org"))
+    mails = a_subscription(tenant, Channel.MAIL, user=UserFactory.create(tenants=[tenant], email="bob@example.org"))
     webhook = a_subscription(tenant, url="https://example.org/")
-    foreign = a_subscription(a_tenant(), url="https://example.org/")
+    foreign = a_subscription(TenantFactory.create(), url="https://example.org/")
 
     FeedEvent.objects.create(tenant=tenant, kind=FeedKind.FAILED, number=1)
     FeedEvent.objects.create(tenant=foreign.tenant, kind=FeedKind.FAILED, number=2)

@@ -24,11 +24,11 @@ from exports.notifications.retries import GIVE_UP_AFTER
 from exports.notifications.sending import send_next
 from exports.notifications.subscribe import issue_secret, send_again
 from exports.states import FeedKind
-from tests.support.attempts import cancel
-from tests.support.people import a_destination, a_tenant, an_export
+from tests.support.factories import DestinationFactory, ExportFactory
 from tests.support.processes import worker_environment
 from tests.support.routing import run_as
 from tests.support.subscriptions import USING, a_subscription, make_due, secure, send_all
+from tests.support.transitions import cancel
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -65,10 +65,10 @@ def ended(receiver: WebhookReceiver) -> list[str]:
 def test_each_event_comes_once_in_order_with_a_signature_that_the_library_verifies(
     webhook: Subscription, receiver: WebhookReceiver, destination: Destination
 ) -> None:
-    jobs = [an_export(destination) for _ in range(3)]
+    jobs = [ExportFactory.create(destination=destination) for _ in range(3)]
     for job in reversed(jobs):
         cancel(job)
-    cancel(an_export(a_destination(a_tenant())))
+    cancel(ExportFactory.create(destination=DestinationFactory.create()))
 
     assert send_all() == 3
 
@@ -82,8 +82,8 @@ def test_only_the_kinds_and_the_destination_that_were_chosen_are_sent(
 ) -> None:
     made = a_subscription(tenant, url=receiver.url, destination=destination, kinds=[FeedKind.CANCELED, FeedKind.FAILED])
     receiver.secret = run_as("api", issue_secret, made)
-    wanted = an_export(destination)
-    cancel(an_export(a_destination(tenant)))
+    wanted = ExportFactory.create(destination=destination)
+    cancel(ExportFactory.create(destination=DestinationFactory.create(tenant=tenant)))
     cancel(wanted)
     FeedEvent.objects.create(tenant=tenant, destination=destination, kind=FeedKind.REJECTED)
 
@@ -97,13 +97,13 @@ def test_for_a_day_after_a_new_secret_the_old_one_is_still_good(
     old, new = receiver.secret, run_as("api", issue_secret, webhook)
     for secret in (old, new):
         receiver.secret = secret
-        cancel(an_export(destination))
+        cancel(ExportFactory.create(destination=destination))
         assert send_all() == 1
     assert len(receiver.events) == 2
 
     SubscriptionSecret.objects.exclude(ends_at=None).update(ends_at=timezone.now())
     receiver.secret = old
-    cancel(an_export(destination))
+    cancel(ExportFactory.create(destination=destination))
     send_all()
     assert len(receiver.events) == 2
     assert "No matching signature" in now(webhook).last_tries[0]["problem"]
@@ -165,7 +165,7 @@ def test_a_receiver_that_does_not_accept_is_tried_again_later_and_never_followed
         if is_secure:
             monkeypatch.setenv("SSL_CERT_FILE", secure(bad, tmp_path))
         made = a_subscription(tenant, Channel.SLACK, url=bad.url)
-        cancel(an_export(destination))
+        cancel(ExportFactory.create(destination=destination))
         began = time.monotonic()
         assert send_all() == 1
         assert time.monotonic() - began < 2.5
@@ -184,7 +184,7 @@ def test_over_tls_only_a_receiver_with_a_trusted_certificate_gets_anything(
     certificate = secure(receiver, tmp_path)
     made = a_subscription(tenant, url=receiver.url)
     receiver.secret = run_as("api", issue_secret, made)
-    job = cancel(an_export(destination)).job_id
+    job = cancel(ExportFactory.create(destination=destination)).job_id
     send_all()
     assert "certificate verify failed" in now(made).last_tries[0]["problem"]
     assert receiver.events == []
@@ -201,7 +201,7 @@ def test_a_receiver_that_never_begins_tls_is_not_waited_for(
     monkeypatch.setattr(receivers, "SECONDS", 0.6)
     with socket.create_server(("127.0.0.1", 0)) as silent:
         made = a_subscription(tenant, Channel.SLACK, url=f"https://127.0.0.1:{silent.getsockname()[1]}/")
-        cancel(an_export(destination))
+        cancel(ExportFactory.create(destination=destination))
         began = time.monotonic()
         assert send_all() == 1
         assert time.monotonic() - began < 2.5
@@ -224,7 +224,7 @@ class RefusesSome(BaseHTTPRequestHandler):
 def test_an_event_that_is_refused_for_two_days_holds_no_other_up_and_is_given_up_with_a_notice(
     tenant: Tenant, destination: Destination
 ) -> None:
-    first, poison, last = (an_export(destination) for _ in range(3))
+    first, poison, last = (ExportFactory.create(destination=destination) for _ in range(3))
     RefusesSome.refused = {str(poison.id)}
     with WebhookReceiver(RefusesSome) as receiver:
         made = a_subscription(tenant, url=receiver.url, kinds=[FeedKind.CANCELED])
@@ -265,7 +265,7 @@ def test_a_receiver_that_refuses_too_much_gets_no_later_events_but_loses_none(
 ) -> None:
     monkeypatch.setattr("exports.notifications.retries.MOST_REFUSED", 2)
     secret, receiver.secret = receiver.secret, SECRET
-    jobs = [cancel(an_export(destination)).job_id for _ in range(5)]
+    jobs = [cancel(ExportFactory.create(destination=destination)).job_id for _ in range(5)]
     for _ in range(6):
         make_due(webhook)
         send_all()
@@ -295,7 +295,7 @@ def test_a_slow_receiver_rests_while_others_are_served(
     monkeypatch.setattr("exports.notifications.sending.post", take)
     monkeypatch.setattr("exports.notifications.sending.time.monotonic", lambda: clock[0])
     for _ in range(3):
-        cancel(an_export(destination))
+        cancel(ExportFactory.create(destination=destination))
 
     send_all()
 
@@ -307,7 +307,7 @@ def test_a_receiver_that_was_down_gets_everything_in_order_once_it_is_back(
     webhook: Subscription, receiver: WebhookReceiver, destination: Destination
 ) -> None:
     Subscription.objects.filter(id=webhook.id).update(url="http://127.0.0.1:9/")
-    jobs = [an_export(destination) for _ in range(2)]
+    jobs = [ExportFactory.create(destination=destination) for _ in range(2)]
     for job in jobs:
         cancel(job)
     assert send_all() == 1, "the second waits for the first"
@@ -323,7 +323,7 @@ def test_gaps_grow_over_two_days_and_then_the_webhook_is_switched_off_with_a_not
     tenant: Tenant, destination: Destination
 ) -> None:
     made = a_subscription(tenant, Channel.SLACK, url="http://127.0.0.1:9/")
-    cancel(an_export(destination))
+    cancel(ExportFactory.create(destination=destination))
     gaps = []
     for failing in (timedelta(0), timedelta(minutes=1), timedelta(hours=30), GIVE_UP_AFTER):
         make_due(made, failing_since=timezone.now() - failing if failing else None)
@@ -345,7 +345,7 @@ def test_an_address_inside_the_network_is_not_connected_to(
     settings.EXPORTS = type(settings.EXPORTS)(credential_keys=settings.EXPORTS.credential_keys)
     for url, words in ((receiver.url, "not allowed"), (receiver.url.replace("http:", "https:"), "not allowed")):
         make_due(webhook, url=url)
-        cancel(an_export(destination))
+        cancel(ExportFactory.create(destination=destination))
         send_all()
         assert words in now(webhook).last_tries[0]["problem"]
     assert receiver.events == []
@@ -355,7 +355,7 @@ def test_send_again_repeats_one_event(
     webhook: Subscription, receiver: WebhookReceiver, destination: Destination
 ) -> None:
     for _ in range(3):
-        cancel(an_export(destination))
+        cancel(ExportFactory.create(destination=destination))
     send_all()
 
     run_as("api", send_again, webhook, FeedEvent.objects.get(number=receiver.events[1]["id"]))
@@ -372,7 +372,7 @@ SENDER = "from exports.notifications.sending import run; run()"
 def test_a_sender_killed_between_sending_and_recording_leaves_the_event_to_be_sent_again(
     webhook: Subscription, receiver: WebhookReceiver, destination: Destination, stack: Stack, tmp_path: Path
 ) -> None:
-    cancel(an_export(destination))
+    cancel(ExportFactory.create(destination=destination))
     environment = worker_environment(stack.broker.url(), tmp_path)
     environment["EXPORT_FAILPOINTS"] = "notification.before=kill"
     done = subprocess.run(
@@ -397,7 +397,7 @@ def test_a_sender_killed_between_sending_and_recording_leaves_the_event_to_be_se
 def test_two_senders_never_work_for_one_subscription_and_a_late_one_records_nothing(
     webhook: Subscription, destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    cancel(an_export(destination))
+    cancel(ExportFactory.create(destination=destination))
     answered: list[Any] = []
 
     def send_meanwhile(*_: Any) -> None:

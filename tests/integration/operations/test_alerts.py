@@ -24,9 +24,8 @@ from exports.worker.writes import FinalWrite
 from reconciliation.recovery import Result
 from reconciliation.tasks import visit_due_destinations
 from tests.integration.operations.test_health import database_unavailable
-from tests.support.factories import DestinationFactory, ExportFactory
+from tests.support.factories import DestinationFactory, ExportFactory, TenantFactory
 from tests.support.heartbeats import ALL_COMPONENTS, seen
-from tests.support.people import a_tenant
 from tests.support.rewinds import rewind_database
 from tests.support.routing import RoleClient, run_as
 
@@ -170,21 +169,21 @@ def test_what_a_worker_counts_fires_once_it_has_happened(alert: str, scrape: Scr
 
 
 def unknown() -> None:
-    ExportFactory(status=Status.OUTCOME_UNKNOWN)
+    ExportFactory.create(status=Status.OUTCOME_UNKNOWN)
 
 
 def expired() -> None:
-    ExportFactory(status=Status.RUNNING)
+    ExportFactory.create(status=Status.RUNNING)
     ExportJob.objects.update(lease_expires_at=ClockTimestamp())
 
 
 def waiting() -> None:
-    ExportFactory(status=Status.QUEUED)
+    ExportFactory.create(status=Status.QUEUED)
     ExportJob.objects.update(created_at=ClockTimestamp() - timedelta(hours=2))
 
 
 def guarded() -> None:
-    Hold.objects.create(tenant=a_tenant(), cause="Guard", reason="why", created_by="user:ann")
+    Hold.objects.create(tenant=TenantFactory.create(), cause="Guard", reason="why", created_by="user:ann")
 
 
 def refused() -> None:

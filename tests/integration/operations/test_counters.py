@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 import pytest
 
 from exports.models import Destination, DestinationContract, ExportJob
@@ -12,14 +10,11 @@ from exports.queue import dispatcher, sweeper
 from exports.states import Status
 from exports.worker.lease_renewer import HeldLease
 from reconciliation import recovery
-from tests.support.attempts import running
 from tests.support.counters import Moved
+from tests.support.factories import ExportFactory, Recipient
+from tests.support.queries import reload
 from tests.support.routing import run_as
-from tests.support.world import now
-
-if TYPE_CHECKING:
-    from tests.support.worker import Waking
-    from tests.support.world import World
+from tests.support.worker import LocalWorker
 
 pytestmark = [
     pytest.mark.usefixtures("spool"),
@@ -32,13 +27,15 @@ def moved() -> Moved:
     return Moved()
 
 
-def test_a_delivered_export_is_counted_at_every_step(world: World, waking: Waking, moved: Moved) -> None:
-    job = world.queued()
+def test_a_delivered_export_is_counted_at_every_step(
+    recipient: Recipient, local_worker: LocalWorker, moved: Moved
+) -> None:
+    job = ExportFactory.create(destination=recipient.destination)
 
-    waking.run(job)
+    local_worker.run(job)
 
-    size = len(world.final(job).read_bytes())
-    assert now(job).status == Status.COMPLETED
+    size = len(recipient.file_path(job).read_bytes())
+    assert reload(job).status == Status.COMPLETED
     assert moved.by("policy_decisions_total", decision="Allow") == 1
     assert moved.by("claims_total", result="Claimed") == 1
     assert moved.by("authorizations_total", result="Authorized") == 1
@@ -49,42 +46,46 @@ def test_a_delivered_export_is_counted_at_every_step(world: World, waking: Wakin
     assert moved.by("delivered_bytes_total") == size
 
 
-def test_an_export_that_policy_refuses_is_counted_as_refused(world: World, waking: Waking, moved: Moved) -> None:
-    job = world.queued()
+def test_an_export_that_policy_refuses_is_counted_as_refused(
+    recipient: Recipient, local_worker: LocalWorker, moved: Moved
+) -> None:
+    job = ExportFactory.create(destination=recipient.destination)
     Destination.objects.update(is_enabled=False)
 
-    waking.run(job)
+    local_worker.run(job)
 
-    assert now(job).status == Status.REJECTED
+    assert reload(job).status == Status.REJECTED
     assert moved.by("policy_decisions_total", decision="Reject") == 1
     assert moved.by("rejections_total", reason="destination_disabled") == 1
     assert moved.by("claims_total", result="Claimed") == 0
 
 
-def test_a_partner_that_cannot_be_reached_is_counted_by_its_kind(world: World, waking: Waking, moved: Moved) -> None:
-    terms = world.contract.terms | {"port": 1}
-    DestinationContract.objects.filter(id=world.contract.id).update(terms=terms)
+def test_a_partner_that_cannot_be_reached_is_counted_by_its_kind(
+    recipient: Recipient, local_worker: LocalWorker, moved: Moved
+) -> None:
+    terms = recipient.contract.terms | {"port": 1}
+    DestinationContract.objects.filter(id=recipient.contract.id).update(terms=terms)
 
-    waking.run(world.queued())
+    local_worker.run(ExportFactory.create(destination=recipient.destination))
 
     assert moved.by("sftp_errors_total", step="connect", kind="no_answer") == 1
     assert moved.by("terminal_writes_total", status="Running", reason="", result="Applied") == 1
 
 
-def test_a_takeover_is_counted_by_its_case_and_the_renewal_it_beat_as_lost(world: World, moved: Moved) -> None:
-    attempted = running(world.destination)
-    ExportJob.objects.filter(id=attempted.job.id).update(lease_expires_at=ClockTimestamp())
+def test_a_takeover_is_counted_by_its_case_and_the_renewal_it_beat_as_lost(recipient: Recipient, moved: Moved) -> None:
+    export = ExportFactory.create(destination=recipient.destination, running=True)
+    ExportJob.objects.filter(id=export.id).update(lease_expires_at=ClockTimestamp())
 
     run_as("worker", recovery.recover)
-    run_as("worker", HeldLease(attempted.job.id, attempted.attempt_id, lambda: None, 0.0).renew)
+    run_as("worker", HeldLease(export.id, export.attempt_id, lambda: None, 0.0).renew)
 
     assert moved.by("takeovers_total", result="requeued") == 1
     assert moved.by("renewals_failed_total", reason="lost") == 1
 
 
 @pytest.mark.usefixtures("empty_broker")
-def test_what_was_swept_and_dispatched_is_counted(world: World, moved: Moved) -> None:
-    job = world.queued()
+def test_what_was_swept_and_dispatched_is_counted(recipient: Recipient, moved: Moved) -> None:
+    job = ExportFactory.create(destination=recipient.destination)
     run_as("dispatcher", dispatcher.run_once, 10)
     ExportJob.objects.filter(id=job.id).update(woken_at="2020-01-01T00:00:00Z", sweep_count=2)
 

@@ -12,10 +12,10 @@ from structlog.contextvars import bound_contextvars
 
 from exports.models import Contact
 from exports.states import Status
-from tests.support.people import an_export
-from tests.support.processes import a_dispatcher, a_worker, worker_environment
-from tests.support.waiting import until
-from tests.support.world import now
+from tests.support.factories import ExportFactory, Recipient
+from tests.support.processes import running_dispatcher, running_worker, worker_environment
+from tests.support.queries import reload
+from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -23,7 +23,6 @@ if TYPE_CHECKING:
     from config.dev.partner import PartnerAccount
     from config.dev.stack import Stack
     from exports.models import ExportJob
-    from tests.support.world import World
 
 pytestmark = [
     pytest.mark.processes,
@@ -36,18 +35,18 @@ WEB_REQUEST = "a-web-request"
 
 
 @pytest.fixture
-def lines(stack: Stack, spool: Path, world: World) -> tuple[ExportJob, str]:
+def lines(stack: Stack, spool: Path, recipient: Recipient) -> tuple[ExportJob, str]:
     """Return an export as it ended, and everything that worker and dispatcher wrote meanwhile."""
     with bound_contextvars(request_id=WEB_REQUEST):
-        job = an_export(world.destination)
+        job = ExportFactory.create(destination=recipient.destination)
     logs = [spool.parent / "worker.log", spool.parent / "dispatcher.log"]
     with (
-        a_worker(worker_environment(stack.broker.url(), spool), logs[0]),
-        a_dispatcher(worker_environment(stack.broker.url(), spool, "dispatcher"), logs[1]),
+        running_worker(worker_environment(stack.broker.url(), spool), logs[0]),
+        running_dispatcher(worker_environment(stack.broker.url(), spool, "dispatcher"), logs[1]),
     ):
-        until(lambda: now(job).status == Status.COMPLETED, 40)
-        until(lambda: STORY[-1] in logs[0].read_text())
-    return now(job), "".join(log.read_text() for log in logs)
+        wait_until(lambda: reload(job).status == Status.COMPLETED, 40)
+        wait_until(lambda: STORY[-1] in logs[0].read_text())
+    return reload(job), "".join(log.read_text() for log in logs)
 
 
 def test_every_line_is_an_object_with_a_name_and_an_exports_story_is_told_once_under_its_ids(

@@ -12,16 +12,16 @@ from psycopg import sql
 from exports.contacts.store import save_contacts
 from exports.models import Hold
 from exports.states import FailureReason, Status
-from tests.support.attempts import cancel
 from tests.support.console.pages import one_of
+from tests.support.factories import ExportFactory, Recipient, RecipientFactory
+from tests.support.queries import reload
 from tests.support.routing import RoleClient
-from tests.support.world import a_world, now
+from tests.support.transitions import cancel
+from tests.support.worker import LocalWorker
 
 if TYPE_CHECKING:
     from config.dev.partner import PartnerAccount
     from exports.models import ExportJob
-    from tests.support.worker import Waking
-    from tests.support.world import World
 
 pytestmark = [
     pytest.mark.usefixtures("spool", "web_process"),
@@ -32,12 +32,12 @@ VALUES = ("zinnia.quill@private.example", "Zinnia\u200b", "Qüill-Ω\U0001f98e",
 FIELDS = ("email", "given_name", "family_name", "phone", "notes")
 
 
-def planted(account: PartnerAccount, **parts: Any) -> World:
+def planted(account: PartnerAccount, **parts: Any) -> Recipient:
     """Return a world in which each contact has values that occur nowhere else."""
-    world = a_world(account, **parts)
+    recipient = RecipientFactory.create(account=account, terms=parts)
     values = dict(zip(FIELDS, VALUES, strict=True))
-    save_contacts(world.tenant.id, {str(contact): values for contact in world.tenant.contacts.all()})
-    return world
+    save_contacts(recipient.tenant.id, {str(contact): values for contact in recipient.tenant.contacts.all()})
+    return recipient
 
 
 def everything_kept() -> str:
@@ -67,39 +67,39 @@ def leaks(places: dict[str, str]) -> list[str]:
 
 
 def test_a_delivered_export_tells_no_contact(
-    partner: PartnerAccount, waking: Waking, caplog: pytest.LogCaptureFixture
+    partner: PartnerAccount, local_worker: LocalWorker, caplog: pytest.LogCaptureFixture
 ) -> None:
-    world = planted(partner)
-    job = world.queued()
+    recipient = planted(partner)
+    job = ExportFactory.create(destination=recipient.destination)
 
     with caplog.at_level("DEBUG"):
-        waking.run(job)
+        local_worker.run(job)
 
-    assert now(job).status == Status.COMPLETED
-    assert VALUES[0] in world.final(job).read_text()  # it was there to be told
+    assert reload(job).status == Status.COMPLETED
+    assert VALUES[0] in recipient.file_path(job).read_text()  # it was there to be told
     assert leaks(collect_traces(job, caplog)) == []
 
 
 def test_a_value_that_the_file_cannot_hold_is_not_told_with_the_failure(
-    partner: PartnerAccount, waking: Waking, caplog: pytest.LogCaptureFixture
+    partner: PartnerAccount, local_worker: LocalWorker, caplog: pytest.LogCaptureFixture
 ) -> None:
-    job = planted(partner, encoding="latin-1").queued()
+    job = ExportFactory.create(destination=planted(partner, encoding="latin-1").destination)
 
     with caplog.at_level("DEBUG"):
-        waking.run(job)
+        local_worker.run(job)
 
-    assert now(job).failure_reason == FailureReason.BUILD_FAILED
+    assert reload(job).failure_reason == FailureReason.BUILD_FAILED
     assert leaks(collect_traces(job, caplog)) == []
 
 
 def test_a_file_that_a_guard_holds_and_an_export_that_is_cancelled_tell_no_contact(
-    partner: PartnerAccount, waking: Waking, caplog: pytest.LogCaptureFixture
+    partner: PartnerAccount, local_worker: LocalWorker, caplog: pytest.LogCaptureFixture
 ) -> None:
-    world = planted(partner, max_contacts=1)
-    job = world.queued()
+    recipient = planted(partner, max_contacts=1)
+    job = ExportFactory.create(destination=recipient.destination)
 
     with caplog.at_level("DEBUG"):
-        waking.run(job)
+        local_worker.run(job)
         cancel(job)
 
     assert Hold.objects.filter(job_id=job.id).exists()
@@ -107,7 +107,7 @@ def test_a_file_that_a_guard_holds_and_an_export_that_is_cancelled_tell_no_conta
 
 
 def test_what_would_be_told_is_seen(partner: PartnerAccount, caplog: pytest.LogCaptureFixture) -> None:
-    job = planted(partner).queued()
+    job = ExportFactory.create(destination=planted(partner).destination)
     Hold.objects.create(tenant=job.tenant, reason=f"{VALUES[0]} complained", created_by="user:ann")
 
     with caplog.at_level("DEBUG"):

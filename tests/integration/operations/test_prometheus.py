@@ -21,12 +21,11 @@ from exports.states import Status
 from exports.worker.lease_renewer import RenewalFailure
 from reconciliation.recovery import Result
 from tests.integration.operations.test_health import database_unavailable
-from tests.support.factories import ExportFactory
+from tests.support.factories import ExportFactory, Recipient
 from tests.support.heartbeats import seen
-from tests.support.processes import a_dispatcher, a_worker, worker_environment
+from tests.support.processes import running_dispatcher, running_worker, worker_environment
 from tests.support.routing import RoleClient
-from tests.support.waiting import until
-from tests.support.world import World
+from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "dispatcher"])
 
@@ -49,7 +48,7 @@ def test_metrics_require_token(browser: RoleClient, settings: Any, token: str, s
 
 def test_exports_holds_outbox_and_processes_are_shown_as_they_are(browser: RoleClient) -> None:
     for status in (Status.QUEUED, Status.QUEUED, Status.RUNNING, Status.OUTCOME_UNKNOWN, Status.COMPLETED):
-        job = ExportFactory(status=status)
+        job = ExportFactory.create(status=status)
     Hold.objects.create(tenant_id=job.tenant_id, cause="Paused", reason="moving", created_by="user:ann")
     seen("worker:x:1:a", seconds_ago=30)
     seen("worker:x:2:b", "exports")
@@ -93,22 +92,22 @@ def scrape(port: int) -> str:
 @pytest.mark.processes
 @pytest.mark.usefixtures("empty_broker")
 def test_workers_and_dispatchers_show_what_they_counted_and_work_when_their_port_is_taken(
-    stack: Stack, spool: Path, world: World
+    stack: Stack, spool: Path, recipient: Recipient
 ) -> None:
     port, taken = find_free_port(), find_free_port()
     worker = worker_environment(stack.broker.url(), spool, EXPORT_METRICS_PORT=str(port))
     dispatcher = worker_environment(stack.broker.url(), spool, "dispatcher", EXPORT_METRICS_PORT=str(taken))
     with (
         socket.create_server(("127.0.0.1", taken)),
-        a_worker(worker, spool.parent / "worker.log"),
-        a_dispatcher(dispatcher, spool.parent / "dispatcher.log") as blocked,
+        running_worker(worker, spool.parent / "worker.log"),
+        running_dispatcher(dispatcher, spool.parent / "dispatcher.log") as blocked,
     ):
         blocked.wait_for("metrics_server_failed")
         # No rate sees the first of a series that begins above zero.
         first = [f'renewals_failed_total{{reason="{why}"}}' for why in RenewalFailure]
         first += [f'takeovers_total{{result="{result}"}}' for result in Result]
-        until(lambda: scrape(port) != "", 40)
+        wait_until(lambda: scrape(port) != "", 40)
         assert [each for each in first if f"exports_{each} 0.0" not in scrape(port)] == []
 
-        world.queued()
-        until(lambda: 'exports_claims_total{result="Claimed"} 1.0' in scrape(port), 40)
+        ExportFactory.create(destination=recipient.destination)
+        wait_until(lambda: 'exports_claims_total{result="Claimed"} 1.0' in scrape(port), 40)

@@ -12,10 +12,12 @@ from exports.operations.pruning import remove_expired
 from exports.queries.evidence_text import describe_evidence
 from exports.queries.history import load_history
 from exports.states import EventKind
-from tests.support import decisions, valid_histories
+from tests.support import valid_histories
 from tests.support.audit import run_audit
+from tests.support.constants import ALIASES
+from tests.support.factories import DestinationFactory, ExportFactory
+from tests.support.queries import get_attempt_id
 from tests.support.routing import run_as
-from tests.support.stages import ALIASES, a_place, attempt_of
 
 if TYPE_CHECKING:
     from exports.models import ExportJob
@@ -38,14 +40,20 @@ def age(job: ExportJob, days: int) -> None:
 def kept(job: ExportJob) -> tuple[bool, set[bool]]:
     """Return whether the list of contacts is there, and whether the evidence has its text."""
     events = ExportAttemptEvent.objects.filter(job_id=job.id, kind=EventKind.DELIVERY_EVIDENCE)
-    has_list = ExportedContacts.objects.filter(attempt_id=attempt_of(job)).exists()
+    has_list = ExportedContacts.objects.filter(attempt_id=get_attempt_id(job)).exists()
     return has_list, {detail is not None for detail in events.values_list("detail", flat=True)}
 
 
 def test_evidence_and_lists_live_as_long_as_the_contract_says() -> None:
-    short, long = a_place(keep_days=30), a_place()
-    expired, successor, recent, agreed = map(decisions.delivered, (short, short, short, long))
-    unsettled = decisions.unknown(short)
+    short, long = (
+        DestinationFactory.create(approved=True, terms={"keep_days": 30}),
+        DestinationFactory.create(approved=True),
+    )
+    expired, successor, recent, agreed = (
+        ExportFactory.create(destination=destination, completed_without_proof=True)
+        for destination in (short, short, short, long)
+    )
+    unsettled = ExportFactory.create(destination=short, unknown=True)
     for job, days in ((expired, 31), (successor, 31), (recent, 29), (agreed, 31), (unsettled, 31)):
         age(job, days)
 
@@ -60,8 +68,8 @@ def test_evidence_and_lists_live_as_long_as_the_contract_says() -> None:
 
 
 def test_every_history_passes_the_audit_after_its_evidence_is_gone() -> None:
-    place = a_place(keep_days=30)
-    jobs = [history(place) for history in valid_histories.HISTORIES]
+    destination = DestinationFactory.create(approved=True, terms={"keep_days": 30})
+    jobs = [history(destination) for history in valid_histories.HISTORIES]
     for job in jobs:
         age(job, 31)
     assert run_as("retention", remove_expired)["evidence"] > 0

@@ -8,17 +8,13 @@ import pytest
 
 from config.dev.stack import Stack
 from tests.support.oracle.driver import Servers
-from tests.support.plugins.fixtures import _no_session_outlives_its_test, waking
-from tests.support.plugins.web import web_process
-from tests.support.worker import Waking
-
-__all__ = ["_no_session_outlives_its_test", "waking", "web_process"]
+from tests.support.worker import LocalWorker
 
 
 @pytest.fixture
-def servers(stack: Stack, waking: Waking, monkeypatch: pytest.MonkeyPatch) -> Iterator[Servers]:
+def servers(stack: Stack, local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch) -> Iterator[Servers]:
     """Provide a worker and two SFTP accounts. Routine log lines are dropped, because they would bury a failure."""
     monkeypatch.setattr("exports.privacy.processing.COMMIT_MARGIN", timedelta(0))  # steps never overlap
     logging.disable(logging.WARNING)
-    yield Servers(waking, tuple(stack.partner.add_account(f"oracle-{number}") for number in range(2)))
+    yield Servers(local_worker, tuple(stack.partner.add_account(f"oracle-{number}") for number in range(2)))
     logging.disable(logging.NOTSET)

@@ -27,7 +27,14 @@ from exports.models import (
 )
 from reconciliation.recovery import recover
 from tests.support.console.pages import signed_in, text_of
-from tests.support.people import a_destination, a_person
+from tests.support.factories import (
+    ContractFactory,
+    DestinationFactory,
+    ExportFactory,
+    Recipient,
+    RecipientFactory,
+    UserFactory,
+)
 from tests.support.privacy import (
     ALIASES,
     OFFICER,
@@ -38,8 +45,7 @@ from tests.support.privacy import (
     suppress,
 )
 from tests.support.routing import role, run_as
-from tests.support.worker import Waking, standing_at
-from tests.support.world import World, a_world, agree
+from tests.support.worker import LocalWorker, paused_at
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
@@ -68,9 +74,9 @@ def make_csv(**changes: str) -> io.BytesIO:
     return io.BytesIO(f"{','.join(PERSON)}\n{','.join((PERSON | changes).values())}\n".encode())
 
 
-def import_person(world: World, **changes: str) -> ContactImport:
+def import_person(recipient: Recipient, **changes: str) -> ContactImport:
     with role("api"):
-        return import_file(world.tenant.id, make_csv(**changes), mode=ImportMode.MERGE, created_by=OFFICER)
+        return import_file(recipient.tenant.id, make_csv(**changes), mode=ImportMode.MERGE, created_by=OFFICER)
 
 
 def find_in_dump(stack: Stack) -> set[str]:
@@ -83,15 +89,25 @@ def find_in_dump(stack: Stack) -> set[str]:
 
 
 @pytest.mark.usefixtures("audited")
-def test_dump_contains_no_value_after_erasure(stack: Stack, partner: PartnerAccount, waking: Waking) -> None:
-    full = a_world(partner, columns=list(PERSON), notices_to="/privacy", max_invalid_percent=100)
-    account, destination = stack.partner.add_account(f"{partner.username}-delta"), a_destination(full.tenant)
-    deltas = World(full.tenant, destination, agree(destination, account, **DELTAS), account.directory)
+def test_dump_contains_no_value_after_erasure(stack: Stack, partner: PartnerAccount, local_worker: LocalWorker) -> None:
+    full = RecipientFactory.create(
+        account=partner, terms={"columns": list(PERSON), "notices_to": "/privacy", "max_invalid_percent": 100}
+    )
+    account, destination = (
+        stack.partner.add_account(f"{partner.username}-delta"),
+        DestinationFactory.create(tenant=full.tenant),
+    )
+    deltas = Recipient(
+        full.tenant,
+        destination,
+        ContractFactory.create(destination=destination, account=account, active=True, terms=DELTAS),
+        account.directory,
+    )
     (deltas.inbox / "privacy").mkdir()
     for address in (FORMER_ADDRESS, PERSON["email"]):
         import_person(full, email=address)
-        deliver(full, waking)
-    deliver(deltas, waking)
+        deliver(full, local_worker)
+    deliver(deltas, local_worker)
     condition = {"field": "phone", "operator": "is", "values": [PERSON["phone"]]}
     run_as(
         "api",
@@ -106,7 +122,7 @@ def test_dump_contains_no_value_after_erasure(stack: Stack, partner: PartnerAcco
     )
     assert find_in_dump(stack) == VALUES
 
-    officer = signed_in(a_person(full.tenant, group="Privacy officers"))
+    officer = signed_in(UserFactory.create(tenants=[full.tenant], role="Privacy officers"))
     form = {
         "email": FORMER_ADDRESS,
         "external_id": PERSON["external_id"],
@@ -121,62 +137,66 @@ def test_dump_contains_no_value_after_erasure(stack: Stack, partner: PartnerAcco
     assert find_in_dump(stack) == {DIGEST}
     assert "key is kept until" in text_of(officer.get(page))
 
-    assert deltas.final(deliver(deltas, waking)).read_text() == f"email,op\n{DIGEST},r\n"
+    assert deltas.file_path(deliver(deltas, local_worker)).read_text() == f"email,op\n{DIGEST},r\n"
     assert import_person(full).skipped == import_person(full, external_id="other").skipped == 1
     process_requests()
     assert find_in_dump(stack) == set()
     assert PrivacyRequest.objects.get().status == "Completed"
 
 
-def test_dismissed_removal_row_completes_the_erasure(stack: Stack, partner: PartnerAccount, waking: Waking) -> None:
-    world = a_world(partner, **DELTAS)
-    import_person(world)
-    deliver(world, waking)
-    request = erase(world.tenant, email=PERSON["email"])
-    collect_notices(world)
+def test_dismissed_removal_row_completes_the_erasure(
+    stack: Stack, partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
+    recipient = RecipientFactory.create(account=partner, terms=DELTAS)
+    import_person(recipient)
+    deliver(recipient, local_worker)
+    request = erase(recipient.tenant, email=PERSON["email"])
+    collect_notices(recipient)
     assert PrivacyRequest.objects.get().status == "InProgress"
-    officer = signed_in(a_person(world.tenant, group="Privacy officers"))
+    officer = signed_in(UserFactory.create(tenants=[recipient.tenant], role="Privacy officers"))
     officer.post(
-        f"/admin/privacy-requests/{request.id}/partners/{world.destination.id}/dismiss-removal/",
+        f"/admin/privacy-requests/{request.id}/partners/{recipient.destination.id}/dismiss-removal/",
         {"reason": "Contract ended"},
     )
     process_requests()
     assert find_in_dump(stack) == set()
 
 
-def test_erasure_cleans_drafts_and_lists_contracts_with_personal_values(world: World, partner: PartnerAccount) -> None:
-    import_person(world)
+def test_erasure_cleans_drafts_and_lists_contracts_with_personal_values(
+    recipient: Recipient, partner: PartnerAccount
+) -> None:
+    import_person(recipient)
     phones = {"field": "phone", "operator": "one_of", "values": [PERSON["phone"], "+49 30 1234567"]}
-    agree(world.destination, partner, filters=[phones])
-    ContractDraft.objects.create(destination=world.destination, base_version=2, changes={"filters": [phones]})
-    officer = signed_in(a_person(world.tenant, group="Privacy officers"))
+    ContractFactory.create(destination=recipient.destination, account=partner, active=True, terms={"filters": [phones]})
+    ContractDraft.objects.create(destination=recipient.destination, base_version=2, changes={"filters": [phones]})
+    officer = signed_in(UserFactory.create(tenants=[recipient.tenant], role="Privacy officers"))
     form = {"external_id": PERSON["external_id"], "kind": "Erasure", "request_id": uuid.uuid4()}
 
     page = text_of(officer.post("/admin/privacy-requests/search/", form, follow=True))
 
     assert ContractDraft.objects.get().changes == {"filters": [phones | {"values": ["+49 30 1234567"]}]}
-    assert f"{world.destination}, version 2 Active" in page
+    assert f"{recipient.destination}, version 2 Active" in page
     assert "version 1" not in page
 
 
-def test_erasure_waits_for_a_running_build(stack: Stack, partner: PartnerAccount, waking: Waking) -> None:
-    world = a_world(partner, **DELTAS)
-    import_person(world)
-    with standing_at("build.after") as stand:
-        attempt = waking.start(world.queued())
+def test_erasure_waits_for_a_running_build(stack: Stack, partner: PartnerAccount, local_worker: LocalWorker) -> None:
+    recipient = RecipientFactory.create(account=partner, terms=DELTAS)
+    import_person(recipient)
+    with paused_at("build.after") as stand:
+        attempt = local_worker.start(ExportFactory.create(destination=recipient.destination))
         stand.wait()
-        erase(world.tenant, email=PERSON["email"])
+        erase(recipient.tenant, email=PERSON["email"])
         process_requests()
         assert PrivacyRequest.objects.get().erased_at is None
     attempt.result()
     run_as("worker", recover)
-    assert collect_notices(world) == []
+    assert collect_notices(recipient) == []
     assert find_in_dump(stack) == set()
 
 
 @pytest.mark.parametrize("alias", ["api", "worker"])
-def test_erase_function_refuses_without_an_erasure_request(world: World, alias: str) -> None:
-    objection = suppress(world.tenant, external_id=ID)
+def test_erase_function_refuses_without_an_erasure_request(recipient: Recipient, alias: str) -> None:
+    objection = suppress(recipient.tenant, external_id=ID)
     process_requests()
     with pytest.raises(DatabaseError, match=r"may not erase|no rows"), connections[alias].cursor() as cursor:
         cursor.execute("SELECT exports_erase(%s)", [objection.id])

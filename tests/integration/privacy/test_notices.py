@@ -18,6 +18,7 @@ from exports.models.base import ClockTimestamp
 from exports.notifications.subscribe import issue_secret
 from exports.states import Status
 from tests.support import decisions
+from tests.support.factories import ContractFactory, ExportFactory, RecipientFactory
 from tests.support.privacy import (
     ALIASES,
     collect_notices,
@@ -27,10 +28,10 @@ from tests.support.privacy import (
     process_requests,
     suppress,
 )
+from tests.support.queries import reload
 from tests.support.routing import run_as
 from tests.support.subscriptions import a_subscription
-from tests.support.worker import Waking, standing_at
-from tests.support.world import a_world, agree, now
+from tests.support.worker import LocalWorker, paused_at
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
@@ -44,59 +45,68 @@ def read_encrypted(message: bytes) -> Any:
     return json.loads(decrypt(message, decryptor=KEY.decryptor()).bytes or b"")["data"]
 
 
-def test_notice_uses_the_values_and_formats_that_were_sent(partner: PartnerAccount, waking: Waking) -> None:
-    world = a_world(partner, columns=[HASHED, "notes"])
+def test_notice_uses_the_values_and_formats_that_were_sent(partner: PartnerAccount, local_worker: LocalWorker) -> None:
+    recipient = RecipientFactory.create(account=partner, terms={"columns": [HASHED, "notes"]})
     for address in ("never@example.org", ADDRESS):
-        save_contacts(world.tenant.id, {ID: {"email": address, "notes": "private"}})
-    job = deliver(world, waking)
-    save_contacts(world.tenant.id, {ID: {"email": "later@example.org"}})
-    agree(world.destination, partner, columns=["external_id", "email"], notices_to="/privacy")
-    erase(world.tenant, external_id=ID)
+        save_contacts(recipient.tenant.id, {ID: {"email": address, "notes": "private"}})
+    job = deliver(recipient, local_worker)
+    save_contacts(recipient.tenant.id, {ID: {"email": "later@example.org"}})
+    ContractFactory.create(
+        destination=recipient.destination,
+        account=partner,
+        active=True,
+        terms={"columns": ["external_id", "email"], "notices_to": "/privacy"},
+    )
+    erase(recipient.tenant, external_id=ID)
     digest = sha256(ADDRESS.encode()).hexdigest()
-    assert collect_notices(world) == [{"identifiers": [{"Hash": digest}], "files": [job.expected_file_name]}]
-    assert collect_notices(world) == []
+    assert collect_notices(recipient) == [{"identifiers": [{"Hash": digest}], "files": [job.expected_file_name]}]
+    assert collect_notices(recipient) == []
 
 
-def test_notice_to_a_mailing_house_needs_name_and_street(partner: PartnerAccount, waking: Waking) -> None:
+def test_notice_to_a_mailing_house_needs_name_and_street(partner: PartnerAccount, local_worker: LocalWorker) -> None:
     postal = {"family_name": "Weiß", "street": "Hof 1", "city": "Ulm"}
-    world = a_world(partner, columns=[*postal, "notes"], notices_to="/privacy")
-    save_contacts(world.tenant.id, {ID: postal | {"notes": "private"}, "vague": {"city": "Ulm"}})
-    deliver(world, waking)
-    vague = erase(world.tenant, external_id="vague")
-    erase(world.tenant, external_id=ID)
-    assert [each["identifiers"] for each in collect_notices(world)] == [[postal]]
+    recipient = RecipientFactory.create(
+        account=partner, terms={"columns": [*postal, "notes"], "notices_to": "/privacy"}
+    )
+    save_contacts(recipient.tenant.id, {ID: postal | {"notes": "private"}, "vague": {"city": "Ulm"}})
+    deliver(recipient, local_worker)
+    vague = erase(recipient.tenant, external_id="vague")
+    erase(recipient.tenant, external_id=ID)
+    assert [each["identifiers"] for each in collect_notices(recipient)] == [[postal]]
     assert "Contact the partner" in vague.notices.get().problem
 
 
-def test_export_that_is_being_sent_counts_as_received(partner: PartnerAccount, waking: Waking) -> None:
-    world = a_world(partner, notices_to="/privacy")
-    with standing_at("delivery.before_write") as stand:
-        waking.start(world.queued())
+def test_export_that_is_being_sent_counts_as_received(partner: PartnerAccount, local_worker: LocalWorker) -> None:
+    recipient = RecipientFactory.create(account=partner, terms={"notices_to": "/privacy"})
+    with paused_at("delivery.before_write") as stand:
+        local_worker.start(ExportFactory.create(destination=recipient.destination))
         stand.wait()
-        suppress(world.tenant, external_id=ID)
-        assert len(collect_notices(world)) == 1
+        suppress(recipient.tenant, external_id=ID)
+        assert len(collect_notices(recipient)) == 1
 
 
-def test_late_correction_triggers_a_notice_or_a_task(partner: PartnerAccount, waking: Waking) -> None:
-    world = a_world(partner, columns=["email"], notices_to="/privacy")
-    job = deliver_unknown(world, waking)
+def test_late_correction_triggers_a_notice_or_a_task(partner: PartnerAccount, local_worker: LocalWorker) -> None:
+    recipient = RecipientFactory.create(account=partner, terms={"columns": ["email"], "notices_to": "/privacy"})
+    job = deliver_unknown(recipient, local_worker)
     decisions.reconcile(job, Status.FAILED)
-    suppress(world.tenant, external_id=ID)
-    erasure = erase(world.tenant, external_id="000004")
-    assert collect_notices(world) == []
+    suppress(recipient.tenant, external_id=ID)
+    erasure = erase(recipient.tenant, external_id="000004")
+    assert collect_notices(recipient) == []
     PrivacyRequest.objects.update(process_at=None)  # as after COMMIT_MARGIN
-    decisions.correct_to_delivered(now(job))
-    assert [each["identifiers"] for each in collect_notices(world)] == [[{"email": ADDRESS}]]
+    decisions.correct_to_delivered(reload(job))
+    assert [each["identifiers"] for each in collect_notices(recipient)] == [[{"email": ADDRESS}]]
     assert erasure.status == "NeedsAttention"
 
 
 @pytest.mark.parametrize("pgp_keys", ["", PUBLIC_KEY], ids=["plain", "encrypted"])
 def test_email_notice_is_encrypted_if_files_are(
-    partner: PartnerAccount, waking: Waking, settings: Any, pgp_keys: str
+    partner: PartnerAccount, local_worker: LocalWorker, settings: Any, pgp_keys: str
 ) -> None:
-    world = a_world(partner, columns=["email"], notices_to="dpo@example.com", pgp_keys=pgp_keys)
-    deliver(world, waking)
-    erase(world.tenant, external_id=ID)
+    recipient = RecipientFactory.create(
+        account=partner, terms={"columns": ["email"], "notices_to": "dpo@example.com", "pgp_keys": pgp_keys}
+    )
+    deliver(recipient, local_worker)
+    erase(recipient.tenant, external_id=ID)
     settings.EMAIL_BACKEND = "exports.notifications.connections.BoundedEmailBackend"
     with MailServer() as server:
         for name, value in mail_options(server.url).items():
@@ -110,12 +120,14 @@ def test_email_notice_is_encrypted_if_files_are(
         assert read_encrypted(attachment.get_content())["identifiers"] == [{"email": ADDRESS}]
 
 
-def test_webhook_notice_is_signed_and_encrypted(partner: PartnerAccount, waking: Waking) -> None:
+def test_webhook_notice_is_signed_and_encrypted(partner: PartnerAccount, local_worker: LocalWorker) -> None:
     with WebhookReceiver() as receiver:
-        world = a_world(partner, columns=["email"], notices_to=receiver.url, pgp_keys=PUBLIC_KEY)
-        receiver.secret = run_as("api", issue_secret, a_subscription(world.tenant, url=receiver.url))
-        deliver(world, waking)
-        erase(world.tenant, external_id=ID)
+        recipient = RecipientFactory.create(
+            account=partner, terms={"columns": ["email"], "notices_to": receiver.url, "pgp_keys": PUBLIC_KEY}
+        )
+        receiver.secret = run_as("api", issue_secret, a_subscription(recipient.tenant, url=receiver.url))
+        deliver(recipient, local_worker)
+        erase(recipient.tenant, external_id=ID)
         process_requests()
     (event,) = receiver.events
     assert (event["type"], list(event["data"])) == ("person.Erasure", ["pgp_message"])
@@ -123,13 +135,13 @@ def test_webhook_notice_is_signed_and_encrypted(partner: PartnerAccount, waking:
 
 
 def test_notice_with_an_expired_key_becomes_a_task(
-    partner: PartnerAccount, waking: Waking, monkeypatch: pytest.MonkeyPatch
+    partner: PartnerAccount, local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    world = a_world(partner, notices_to="/privacy", pgp_keys=PUBLIC_KEY)
-    deliver(world, waking)
+    recipient = RecipientFactory.create(account=partner, terms={"notices_to": "/privacy", "pgp_keys": PUBLIC_KEY})
+    deliver(recipient, local_worker)
     monkeypatch.setattr("exports.files.encryption.find_usable_keys", lambda _keys: [])
-    request = suppress(world.tenant, external_id=ID)
-    assert collect_notices(world) == []
+    request = suppress(recipient.tenant, external_id=ID)
+    assert collect_notices(recipient) == []
     assert "PGP key" in request.notices.get().problem
 
 
@@ -141,12 +153,12 @@ class Unavailable(BaseHTTPRequestHandler):
         self.send_error(503)
 
 
-def test_failing_partner_is_tried_once_per_round(partner: PartnerAccount, waking: Waking) -> None:
+def test_failing_partner_is_tried_once_per_round(partner: PartnerAccount, local_worker: LocalWorker) -> None:
     with WebhookReceiver(Unavailable) as receiver:
-        world = a_world(partner, notices_to=receiver.url)
-        deliver(world, waking)
+        recipient = RecipientFactory.create(account=partner, terms={"notices_to": receiver.url})
+        deliver(recipient, local_worker)
         for person in (ID, "000004", "000005"):
-            suppress(world.tenant, external_id=person)
+            suppress(recipient.tenant, external_id=person)
         for tries in (1, 2):
             PrivacyNotice.objects.update(due_at=ClockTimestamp())
             process_requests()

@@ -6,8 +6,7 @@ from typing import Any
 import pytest
 
 from exports.models import Contact, PrivacyRequest
-from tests.support.factories import ContactFactory, TenantFactory
-from tests.support.people import Caller, a_caller
+from tests.support.factories import Caller, CallerFactory, ContactFactory, Recipient, TenantFactory
 from tests.support.privacy import (
     ALIASES,
     deliver,
@@ -15,8 +14,7 @@ from tests.support.privacy import (
     suppress,
 )
 from tests.support.routing import RoleClient
-from tests.support.worker import Waking
-from tests.support.world import World
+from tests.support.worker import LocalWorker
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
@@ -25,8 +23,8 @@ URL = "/api/v1/privacy-requests/"
 
 
 @pytest.fixture
-def crm(world: World) -> Caller:
-    return a_caller(world.tenant, verbs=["privacy"])
+def crm(recipient: Recipient) -> Caller:
+    return CallerFactory.create(tenants=[recipient.tenant], verbs=["privacy"])
 
 
 def post(caller: Caller, path: str = "", **body: Any) -> Any:
@@ -39,14 +37,14 @@ def get(caller: Caller, path: str = "") -> Any:
 
 @pytest.mark.parametrize("kind", ["Objection", "Erasure"])
 def test_request_suppresses_and_returns_the_disclosure_list(
-    world: World, waking: Waking, crm: Caller, kind: str
+    recipient: Recipient, local_worker: LocalWorker, crm: Caller, kind: str
 ) -> None:
-    job = deliver(world, waking)
+    job = deliver(recipient, local_worker)
     body = {"id": str(uuid.uuid4()), "kind": kind, "email": ADDRESS.upper()}
     created = post(crm, **body)
     assert created.status_code == 201
     assert [each["export_id"] for each in created.json()["disclosures"]] == [str(job.id)]
-    assert ADDRESS not in world.final(deliver(world, waking)).read_text()
+    assert ADDRESS not in recipient.file_path(deliver(recipient, local_worker)).read_text()
     assert Contact.objects.filter(external_id=ID).exists() == (kind == "Objection")
 
     replay = post(crm, **body)
@@ -58,8 +56,8 @@ def test_request_suppresses_and_returns_the_disclosure_list(
     assert [each["id"] for each in get(crm).json()["results"]] == [body["id"]]
 
 
-def test_erasure_by_shared_address_needs_confirmation(world: World, crm: Caller) -> None:
-    spouse = ContactFactory.create(tenant=world.tenant, email=ADDRESS)
+def test_erasure_by_shared_address_needs_confirmation(recipient: Recipient, crm: Caller) -> None:
+    spouse = ContactFactory.create(tenant=recipient.tenant, email=ADDRESS)
     refused = post(crm, kind="Erasure", email=ADDRESS).json()
     assert refused["code"] == "ConfirmationRequired"
     assert [each["external_id"] for each in refused["matches"]] == [ID, spouse.external_id]
@@ -80,12 +78,15 @@ def test_invalid_requests_record_nothing(crm: Caller) -> None:
     assert not PrivacyRequest.objects.exists()
 
 
-def test_endpoints_check_scope_and_tenant(world: World) -> None:
-    request = suppress(world.tenant, external_id=ID)
-    unscoped, outsider = a_caller(world.tenant), a_caller(TenantFactory.create(), verbs=["privacy"])
+def test_endpoints_check_scope_and_tenant(recipient: Recipient) -> None:
+    request = suppress(recipient.tenant, external_id=ID)
+    unscoped, outsider = (
+        CallerFactory.create(tenants=[recipient.tenant]),
+        CallerFactory.create(tenants=[TenantFactory.create()], verbs=["privacy"]),
+    )
     responses = get(unscoped), get(unscoped, f"{request.id}/"), post(unscoped), post(unscoped, "search/")
     assert {each.status_code for each in responses} == {403}
     assert get(outsider).json()["results"] == []
     assert get(outsider, f"{request.id}/").status_code == 404
     assert post(outsider, "search/", email=ADDRESS).json()["matches"] == []
-    assert post(outsider, f"?tenant={world.tenant.slug}", kind="Erasure", email=ADDRESS).status_code == 404
+    assert post(outsider, f"?tenant={recipient.tenant.slug}", kind="Erasure", email=ADDRESS).status_code == 404

@@ -9,8 +9,14 @@ from django.contrib.auth.models import Permission
 from config.dev.partner import PartnerAccount
 from exports.models import AuditEntry, Contact
 from tests.support.console.pages import signed_in, text_of
-from tests.support.factories import ContactFactory, TenantFactory
-from tests.support.people import a_destination, a_person
+from tests.support.factories import (
+    ContactFactory,
+    ContractFactory,
+    DestinationFactory,
+    Recipient,
+    TenantFactory,
+    UserFactory,
+)
 from tests.support.privacy import (
     ALIASES,
     collect_notices,
@@ -19,8 +25,7 @@ from tests.support.privacy import (
     suppress,
 )
 from tests.support.routing import RoleClient
-from tests.support.worker import Waking
-from tests.support.world import World, agree
+from tests.support.worker import LocalWorker
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
@@ -30,18 +35,20 @@ SEARCH = f"{LIST}search/"
 
 
 @pytest.fixture
-def officer(world: World) -> RoleClient:
-    return signed_in(a_person(world.tenant, group="Privacy officers"))
+def officer(recipient: Recipient) -> RoleClient:
+    return signed_in(UserFactory.create(tenants=[recipient.tenant], role="Privacy officers"))
 
 
-def test_search_shows_and_downloads_disclosures(world: World, waking: Waking, officer: RoleClient) -> None:
-    deliver(world, waking)
+def test_search_shows_and_downloads_disclosures(
+    recipient: Recipient, local_worker: LocalWorker, officer: RoleClient
+) -> None:
+    deliver(recipient, local_worker)
     page = text_of(officer.post(SEARCH, {"email": ADDRESS}))
-    assert world.destination.name in page
+    assert recipient.destination.name in page
     number = Contact.objects.get(external_id=ID).id
     file = officer.post(SEARCH, {"email": ADDRESS, "request_id": uuid.uuid4(), "contacts": number})
     (line,) = csv.DictReader(file.content.decode().splitlines())
-    assert (line["Recipient"], line["Delivery"]) == (world.destination.name, "Delivered")
+    assert (line["Recipient"], line["Delivery"]) == (recipient.destination.name, "Delivered")
     assert line["Data"].startswith("external_id, email")
     assert [each.detail for each in AuditEntry.objects.filter(action__contains="disclosure")] == [
         f"Contact numbers: [{number}]"
@@ -50,9 +57,9 @@ def test_search_shows_and_downloads_disclosures(world: World, waking: Waking, of
     assert "Enter a valid email address" in text_of(officer.post(SEARCH, {"email": "n/a"}))
 
 
-def test_only_confirmed_contacts_are_erased(world: World, officer: RoleClient) -> None:
-    ContactFactory.create(tenant=world.tenant, external_id="spouse", email=ADDRESS)
-    duplicate = ContactFactory.create(tenant=world.tenant, external_id="duplicate", email=ADDRESS)
+def test_only_confirmed_contacts_are_erased(recipient: Recipient, officer: RoleClient) -> None:
+    ContactFactory.create(tenant=recipient.tenant, external_id="spouse", email=ADDRESS)
+    duplicate = ContactFactory.create(tenant=recipient.tenant, external_id="duplicate", email=ADDRESS)
     page = text_of(officer.post(SEARCH, {"external_id": ID}))
     assert all(name in page for name in (ID, "spouse", "duplicate"))
     form = {"external_id": ID, "request_id": uuid.uuid4(), "contacts": duplicate.id, "kind": "Erasure"}
@@ -64,10 +71,10 @@ def test_only_confirmed_contacts_are_erased(world: World, officer: RoleClient) -
 
 
 def test_objection_becomes_an_erasure_that_waits_for_its_notices(
-    world: World, waking: Waking, partner: PartnerAccount, officer: RoleClient
+    recipient: Recipient, local_worker: LocalWorker, partner: PartnerAccount, officer: RoleClient
 ) -> None:
-    deliver(world, waking)
-    objection = f"{LIST}{suppress(world.tenant, external_id=ID).id}/"
+    deliver(recipient, local_worker)
+    objection = f"{LIST}{suppress(recipient.tenant, external_id=ID).id}/"
     assert ID in text_of(officer.get(f"{objection}erase/"))
     erasure = officer.post(f"{objection}erase/")["Location"]
     assert officer.post(f"{objection}erase/")["Location"] == erasure
@@ -77,33 +84,37 @@ def test_objection_becomes_an_erasure_that_waits_for_its_notices(
     assert "identifiers are kept until" in page
     assert ADDRESS in page
 
-    dismiss = f"{objection}partners/{world.destination.id}/dismiss-notice/"
+    dismiss = f"{objection}partners/{recipient.destination.id}/dismiss-notice/"
     assert officer.post(dismiss).status_code == 400
     officer.post(dismiss, {"reason": "Superseded"})
-    agree(world.destination, partner, notices_to="/privacy")
+    ContractFactory.create(
+        destination=recipient.destination, account=partner, active=True, terms={"notices_to": "/privacy"}
+    )
     officer.post(erasure)  # Retry now
-    assert len(collect_notices(world)) == 1
+    assert len(collect_notices(recipient)) == 1
     assert "All values and identifiers were deleted" in text_of(officer.get(erasure))
     assert text_of(officer.get(LIST)).count("Completed") == 2
 
 
-def test_lifting_needs_a_reason(world: World, waking: Waking, officer: RoleClient) -> None:
-    lift = f"{LIST}{suppress(world.tenant, external_id=ID).id}/lift/"
+def test_lifting_needs_a_reason(recipient: Recipient, local_worker: LocalWorker, officer: RoleClient) -> None:
+    lift = f"{LIST}{suppress(recipient.tenant, external_id=ID).id}/lift/"
     assert officer.post(lift).status_code == 400
     assert "Consented again" in text_of(officer.post(lift, {"reason": "Consented again"}, follow=True))
-    assert ADDRESS in world.final(deliver(world, waking)).read_text()
+    assert ADDRESS in recipient.file_path(deliver(recipient, local_worker)).read_text()
 
 
-def test_pages_check_permission_and_tenant(world: World, officer: RoleClient) -> None:
-    page, other = f"{LIST}{suppress(world.tenant, external_id=ID).id}/", TenantFactory.create()
-    user = a_person(world.tenant, group="Export operators")
+def test_pages_check_permission_and_tenant(recipient: Recipient, officer: RoleClient) -> None:
+    page, other = f"{LIST}{suppress(recipient.tenant, external_id=ID).id}/", TenantFactory.create()
+    user = UserFactory.create(tenants=[recipient.tenant], role="Export operators")
     assert {signed_in(user).get(url).status_code for url in (LIST, SEARCH, page)} == {403}
     user.user_permissions.add(Permission.objects.get(codename="view_privacyrequest"))
-    reader, outsider = signed_in(user), signed_in(a_person(other, group="Privacy officers"))
+    reader, outsider = signed_in(user), signed_in(UserFactory.create(tenants=[other], role="Privacy officers"))
     assert reader.post(SEARCH, {"external_id": ID, "request_id": uuid.uuid4(), "kind": "Erasure"}).status_code == 403
-    dismiss = f"partners/{world.destination.id}/dismiss"
+    dismiss = f"partners/{recipient.destination.id}/dismiss"
     for action in ("", "lift/", "erase/", f"{dismiss}-notice/", f"{dismiss}-removal/"):
         assert reader.post(page + action, {"reason": "x"}).status_code == 403
         assert outsider.post(page + action, {"reason": "x"}).status_code == 404
-    assert officer.get(f"{page}partners/{a_destination(other).id}/dismiss-notice/").status_code == 404
+    assert (
+        officer.get(f"{page}partners/{DestinationFactory.create(tenant=other).id}/dismiss-notice/").status_code == 404
+    )
     assert "No requests yet" in text_of(outsider.get(LIST))

@@ -13,10 +13,10 @@ from config.celery import BoundedScheduler, app
 from config.dev.stack import Stack
 from exports.models import ExportJob, Schedule
 from tests.integration.queue.test_heartbeats import a_celery
+from tests.support.factories import DestinationFactory, ScheduleFactory
 from tests.support.faults.relay import Doors, Relay
-from tests.support.people import a_destination, a_schedule, a_tenant
 from tests.support.processes import behind, worker_environment
-from tests.support.waiting import blocked_by, held_tables, until
+from tests.support.waiting import blocked_by, lock_export_tables, wait_until
 
 
 @pytest.mark.processes
@@ -25,7 +25,7 @@ def test_beat_goes_on_after_an_outage_of_the_broker(stack: Stack, spool: Path, e
     with Relay("127.0.0.1", stack.broker.port) as relay:
         environment = worker_environment(behind(relay, stack.broker.url()), spool)
         with a_celery(environment, spool.parent / "beat.log", "beat", "--pidfile=", ready="beat_started") as beat:
-            until(lambda: empty_broker.llen("maintenance") > 0)
+            wait_until(lambda: empty_broker.llen("maintenance") > 0)
             relay.set_doors(Doors.RESET)
             relay.cut()
             beat.until(lambda: beat.read_output().count("periodic_task_not_sent") > 1)
@@ -39,7 +39,7 @@ def test_beat_goes_on_after_an_outage_of_the_broker(stack: Stack, spool: Path, e
 @pytest.mark.usefixtures("empty_broker")
 def test_two_beats_and_three_restarts_across_a_due_time_make_one_export(stack: Stack, spool: Path) -> None:
     due_at = timezone.now() + timedelta(seconds=5)
-    schedule = a_schedule(a_destination(a_tenant()), next_run_at=due_at)
+    schedule = ScheduleFactory.create(destination=DestinationFactory.create(), next_run_at=due_at)
     environment, logs = worker_environment(stack.broker.url(), spool, "api"), spool.parent
     a_beat = partial(a_celery, environment, ready="beat_started")
     a_worker = partial(a_celery, environment, ready="ready.")
@@ -48,7 +48,7 @@ def test_two_beats_and_three_restarts_across_a_due_time_make_one_export(stack: S
     with a_beat(logs / "beat-1", "beat", "--pidfile="), a_beat(logs / "beat-2", "beat", "--pidfile="):
         with a_worker(logs / "1", *on_bulk):
             pass  # killed before the time has come
-        with held_tables() as holder, a_worker(logs / "2", *on_bulk) as worker:
+        with lock_export_tables() as holder, a_worker(logs / "2", *on_bulk) as worker:
             worker.until(lambda: bool(blocked_by(holder)))  # killed while it creates the export
         with a_worker(logs / "3", *on_bulk) as worker:
             worker.until(schedule.runs.exists)

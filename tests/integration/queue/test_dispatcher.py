@@ -15,11 +15,13 @@ from exports.sql import STATEMENTS
 from exports.states import Status
 from tests.support.broker.apps import publishing_to
 from tests.support.broker.messages import queued
+from tests.support.constants import ACTOR
+from tests.support.factories import ExportFactory, Recipient
 from tests.support.faults.relay import Doors, Relay
 from tests.support.processes import behind
+from tests.support.queries import reload
 from tests.support.routing import run_as
-from tests.support.worker import standing_at
-from tests.support.world import BY, now
+from tests.support.worker import LocalWorker, paused_at
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -28,8 +30,6 @@ if TYPE_CHECKING:
     import redis
 
     from config.dev.stack import Stack
-    from tests.support.worker import Waking
-    from tests.support.world import World
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "dispatcher"])
 
@@ -55,9 +55,9 @@ def ids(broker: redis.Redis) -> list[uuid.UUID]:
 
 
 def test_each_wake_up_is_published_under_its_outbox_rows_id_and_then_marked(
-    world: World, empty_broker: redis.Redis
+    recipient: Recipient, empty_broker: redis.Redis
 ) -> None:
-    jobs = [world.queued() for _ in range(3)]
+    jobs = [ExportFactory.create(destination=recipient.destination) for _ in range(3)]
     rows = {row.message_id: row.job_id for row in OutboxMessage.objects.all()}
 
     assert dispatch() == 3
@@ -68,9 +68,9 @@ def test_each_wake_up_is_published_under_its_outbox_rows_id_and_then_marked(
     assert dispatch() == 0
 
 
-def test_a_batch_is_bounded_and_the_rest_follows(world: World, empty_broker: redis.Redis) -> None:
+def test_a_batch_is_bounded_and_the_rest_follows(recipient: Recipient, empty_broker: redis.Redis) -> None:
     for _ in range(5):
-        world.queued()
+        ExportFactory.create(destination=recipient.destination)
 
     assert [dispatch(2), dispatch(2), dispatch(2), dispatch(2)] == [2, 2, 1, 0]
     assert len(set(ids(empty_broker))) == 5
@@ -78,9 +78,9 @@ def test_a_batch_is_bounded_and_the_rest_follows(world: World, empty_broker: red
 
 @pytest.mark.parametrize("doors", [Doors.CLOSED, Doors.RESET, Doors.SILENT])
 def test_a_broker_that_is_down_leaves_every_wake_up_unpublished_for_the_next_try(
-    doors: Doors, world: World, relay: Relay, empty_broker: redis.Redis
+    doors: Doors, recipient: Recipient, relay: Relay, empty_broker: redis.Redis
 ) -> None:
-    world.queued()
+    ExportFactory.create(destination=recipient.destination)
     waiting = unpublished()
     relay.set_doors(doors)
     relay.cut()
@@ -95,11 +95,11 @@ def test_a_broker_that_is_down_leaves_every_wake_up_unpublished_for_the_next_try
 
 
 def test_a_broker_too_slow_to_answer_is_published_to_again_under_the_same_ids(
-    world: World, relay: Relay, empty_broker: redis.Redis
+    recipient: Recipient, relay: Relay, empty_broker: redis.Redis
 ) -> None:
-    world.queued()
+    ExportFactory.create(destination=recipient.destination)
     assert dispatch() == 1
-    job = world.queued()
+    job = ExportFactory.create(destination=recipient.destination)
     waiting = unpublished()
     relay.mute()  # the line stays open, and no answer comes
     with pytest.raises(dispatcher.UNREACHABLE):
@@ -112,9 +112,9 @@ def test_a_broker_too_slow_to_answer_is_published_to_again_under_the_same_ids(
 
 
 def test_a_publish_whose_answer_was_lost_is_a_duplicate_with_the_same_id_and_the_job_runs_once(
-    world: World, relay: Relay, empty_broker: redis.Redis, waking: Waking
+    recipient: Recipient, relay: Relay, empty_broker: redis.Redis, local_worker: LocalWorker
 ) -> None:
-    job = world.queued()
+    job = ExportFactory.create(destination=recipient.destination)
     (message_id,) = unpublished()
     assert dispatch() == 1
     OutboxMessage.objects.filter(message_id=message_id).update(published_at=None)  # as if the mark had been lost
@@ -122,17 +122,17 @@ def test_a_publish_whose_answer_was_lost_is_a_duplicate_with_the_same_id_and_the
     assert dispatch() == 1
 
     assert ids(empty_broker) == [message_id, message_id]
-    waking.run(job)
-    waking.run(job)
-    assert now(job).attempt_count == 1
-    assert now(job).status == Status.COMPLETED
+    local_worker.run(job)
+    local_worker.run(job)
+    assert reload(job).attempt_count == 1
+    assert reload(job).status == Status.COMPLETED
     del relay
 
 
 def test_a_broker_that_accepts_and_forgets_is_made_good_by_the_sweeper(
-    world: World, empty_broker: redis.Redis, waking: Waking
+    recipient: Recipient, empty_broker: redis.Redis, local_worker: LocalWorker
 ) -> None:
-    job = world.queued()
+    job = ExportFactory.create(destination=recipient.destination)
     assert dispatch() == 1
     empty_broker.flushdb()
     assert dispatch() == 0  # it was told that the message arrived
@@ -142,20 +142,20 @@ def test_a_broker_that_accepts_and_forgets_is_made_good_by_the_sweeper(
     assert run_as("worker", sweeper.run_once, 10, time_budget_seconds=10).woken == 1
     assert dispatch() == 1
     assert [message.job_id for message in queued(empty_broker)] == [job.id]
-    waking.run(job)
-    assert now(job).status == Status.COMPLETED
+    local_worker.run(job)
+    assert reload(job).status == Status.COMPLETED
 
 
 def test_two_dispatchers_at_once_publish_each_wake_up_once(
-    world: World, empty_broker: redis.Redis, waking: Waking
+    recipient: Recipient, empty_broker: redis.Redis, local_worker: LocalWorker
 ) -> None:
     for _ in range(4):
-        world.queued()
-    with standing_at("dispatch.publish.before") as first:
-        one = waking.call(lambda: dispatch(2), using="dispatcher")
+        ExportFactory.create(destination=recipient.destination)
+    with paused_at("dispatch.publish.before") as first:
+        one = local_worker.call(lambda: dispatch(2), using="dispatcher")
         first.wait()  # it holds its rows
         other = dispatch(10)
-        first.let_go()
+        first.resume()
         assert (one.result(), other) == (2, 2)
 
     assert len(ids(empty_broker)) == len(set(ids(empty_broker))) == 4
@@ -163,12 +163,12 @@ def test_two_dispatchers_at_once_publish_each_wake_up_once(
 
 
 def test_a_wake_up_that_commits_late_with_an_earlier_time_is_not_skipped(
-    world: World, empty_broker: redis.Redis
+    recipient: Recipient, empty_broker: redis.Redis
 ) -> None:
     late_id = uuid.uuid4()
     with psycopg.connect(**connections["api"].get_connection_params()) as late:
-        late.execute(STATEMENTS["create_export"].text, a_creation(world, late_id))
-        job = world.queued()  # later by its time, earlier by its commit
+        late.execute(STATEMENTS["create_export"].text, a_creation(recipient, late_id))
+        job = ExportFactory.create(destination=recipient.destination)  # later by its time, earlier by its commit
         assert dispatch() == 1
         assert [message.job_id for message in queued(empty_broker)] == [job.id]
         late.commit()
@@ -178,32 +178,36 @@ def test_a_wake_up_that_commits_late_with_an_earlier_time_is_not_skipped(
     assert ExportJob.objects.get(id=late_id).created_at < ExportJob.objects.get(id=job.id).created_at
 
 
-def a_creation(world: World, job_id: uuid.UUID) -> dict[str, Any]:
+def a_creation(recipient: Recipient, job_id: uuid.UUID) -> dict[str, Any]:
     return {
         "job_id": job_id,
-        "tenant_id": world.tenant.id,
-        "destination_id": world.destination.id,
+        "tenant_id": recipient.tenant.id,
+        "destination_id": recipient.destination.id,
         "delivery_key": "late",
         "web_request_id": None,
         "selection_id": None,
         "not_before": None,
         "window_seconds": 0,
-        "created_by": BY,
+        "created_by": ACTOR,
     }
 
 
 @pytest.mark.parametrize("point", ["dispatch.publish.before", "dispatch.publish.after", "dispatch.commit.before"])
 def test_a_database_session_ended_while_dispatching_marks_nothing_and_publishes_again(
-    point: str, world: World, empty_broker: redis.Redis, waking: Waking, admin: psycopg.Connection[Any]
+    point: str,
+    recipient: Recipient,
+    empty_broker: redis.Redis,
+    local_worker: LocalWorker,
+    superuser_connection: psycopg.Connection[Any],
 ) -> None:
-    world.queued()
+    ExportFactory.create(destination=recipient.destination)
     waiting = unpublished()
-    with standing_at(point) as stand:
-        lost = waking.call(dispatch, using="dispatcher")
+    with paused_at(point) as stand:
+        lost = local_worker.call(dispatch, using="dispatcher")
         stand.wait()
         ended = "SELECT pg_terminate_backend(pid, 5000) FROM pg_stat_activity WHERE usename = 'exports_dispatcher'"
-        assert set(admin.execute(ended).fetchall()) == {(True,)}
-        stand.let_go()
+        assert set(superuser_connection.execute(ended).fetchall()) == {(True,)}
+        stand.resume()
         with pytest.raises(DatabaseError):
             lost.result()
 

@@ -9,9 +9,10 @@ import pytest
 
 from exports.models import OutboxMessage
 from tests.support.broker.messages import queued
+from tests.support.factories import ExportFactory, Recipient
 from tests.support.faults.relay import Doors, Relay
-from tests.support.processes import a_dispatcher, behind, worker_environment
-from tests.support.waiting import until
+from tests.support.processes import behind, running_dispatcher, worker_environment
+from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -22,7 +23,6 @@ if TYPE_CHECKING:
     from config.dev.stack import Stack
     from tests.support.faults.wire_proxy import WireProxy
     from tests.support.processes import Process
-    from tests.support.world import World
 
 pytestmark = [
     pytest.mark.processes,
@@ -43,7 +43,7 @@ def dispatching(stack: Stack, spool: Path, relay: Relay, proxy: WireProxy) -> It
     environment = worker_environment(stack.broker.url(), spool, "dispatcher")
     environment["BROKER_URL"] = behind(relay, environment["BROKER_URL"])
     environment["DISPATCHER_DATABASE_URL"] = behind(proxy, environment["DISPATCHER_DATABASE_URL"])
-    with a_dispatcher(environment, spool.parent / "dispatcher.log") as process:
+    with running_dispatcher(environment, spool.parent / "dispatcher.log") as process:
         yield process
 
 
@@ -53,44 +53,44 @@ def all_published() -> bool:
 
 @pytest.mark.parametrize("doors", [Doors.CLOSED, Doors.RESET])
 def test_an_outage_of_the_broker_is_waited_out(
-    doors: Doors, dispatching: Process, relay: Relay, world: World, empty_broker: redis.Redis
+    doors: Doors, dispatching: Process, relay: Relay, recipient: Recipient, empty_broker: redis.Redis
 ) -> None:
-    world.queued()
-    until(all_published)
+    ExportFactory.create(destination=recipient.destination)
+    wait_until(all_published)
     relay.set_doors(doors)
     relay.cut()
-    job = world.queued()
+    job = ExportFactory.create(destination=recipient.destination)
     dispatching.wait_for("dispatch_failed")
     assert not all_published()
 
     relay.set_doors(Doors.OPEN)
-    until(all_published)
+    wait_until(all_published)
     assert dispatching.is_running
     assert job.id in {message.job_id for message in queued(empty_broker)}
 
 
 @pytest.mark.parametrize("doors", [Doors.CLOSED, Doors.RESET])
 def test_an_outage_of_the_database_is_waited_out(
-    doors: Doors, dispatching: Process, proxy: WireProxy, world: World, empty_broker: redis.Redis
+    doors: Doors, dispatching: Process, proxy: WireProxy, recipient: Recipient, empty_broker: redis.Redis
 ) -> None:
-    world.queued()
-    until(all_published)
+    ExportFactory.create(destination=recipient.destination)
+    wait_until(all_published)
     proxy.set_doors(doors)
     proxy.cut()
-    job = world.queued()
+    job = ExportFactory.create(destination=recipient.destination)
     dispatching.wait_for("dispatch_failed")
     assert not all_published()
 
     proxy.set_doors(Doors.OPEN)
-    until(all_published)
+    wait_until(all_published)
     assert job.id in {message.job_id for message in queued(empty_broker)}
 
 
 def test_a_signal_ends_it_with_success_after_the_batch_in_hand_and_a_second_one_changes_nothing(
-    dispatching: Process, world: World
+    dispatching: Process, recipient: Recipient
 ) -> None:
-    world.queued()
-    until(all_published)
+    ExportFactory.create(destination=recipient.destination)
+    wait_until(all_published)
     dispatching.send(signal.SIGTERM)
     if dispatching.is_running:
         dispatching.send(signal.SIGTERM)
@@ -98,18 +98,18 @@ def test_a_signal_ends_it_with_success_after_the_batch_in_hand_and_a_second_one_
 
 
 def test_one_killed_between_publishing_and_marking_only_publishes_again(
-    stack: Stack, spool: Path, world: World, empty_broker: redis.Redis
+    stack: Stack, spool: Path, recipient: Recipient, empty_broker: redis.Redis
 ) -> None:
-    world.queued()
+    ExportFactory.create(destination=recipient.destination)
     environment = worker_environment(
         stack.broker.url(), spool, "dispatcher", EXPORT_FAILPOINTS="dispatch.publish.after=kill"
     )
-    with a_dispatcher(environment, spool.parent / "killed.log") as process:
+    with running_dispatcher(environment, spool.parent / "killed.log") as process:
         assert process.wait(60) == -signal.SIGKILL
     assert not all_published()
 
     again = worker_environment(stack.broker.url(), spool, "dispatcher")
-    with a_dispatcher(again, spool.parent / "again.log"):
-        until(all_published)
+    with running_dispatcher(again, spool.parent / "again.log"):
+        wait_until(all_published)
     one, other = queued(empty_broker)
     assert one.message_id == other.message_id

@@ -14,16 +14,14 @@ from exports.models.exports import NO_TENANT
 from exports.queue import dispatcher
 from exports.sql import STATEMENTS
 from tests.support.broker.messages import queued
+from tests.support.factories import ExportFactory, Recipient, RecipientFactory
 from tests.support.routing import run_as
-from tests.support.worker import standing_at
-from tests.support.world import a_world
+from tests.support.worker import LocalWorker, paused_at
 
 if TYPE_CHECKING:
     import redis
 
     from config.dev.partner import PartnerAccount
-    from tests.support.worker import Waking
-    from tests.support.world import World
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "dispatcher"])
 
@@ -70,10 +68,10 @@ def work_off(broker: redis.Redis, count: int) -> None:
 
 
 def test_one_export_behind_ten_thousand_of_another_tenant_is_among_the_first_two(
-    world: World, empty_broker: redis.Redis
+    recipient: Recipient, empty_broker: redis.Redis
 ) -> None:
     add_wake_ups(uuid.uuid4())
-    job = world.queued()
+    job = ExportFactory.create(destination=recipient.destination)
 
     assert dispatch(100).published > 1
 
@@ -81,10 +79,13 @@ def test_one_export_behind_ten_thousand_of_another_tenant_is_among_the_first_two
 
 
 def test_in_one_batch_every_tenant_has_its_first_before_any_has_its_second(
-    world: World, partner: PartnerAccount, empty_broker: redis.Redis
+    recipient: Recipient, partner: PartnerAccount, empty_broker: redis.Redis
 ) -> None:
-    worlds = [world, a_world(partner), a_world(partner)]
-    jobs = [[each.queued() for _ in range(count)] for each, count in zip(worlds, (4, 2, 1), strict=True)]
+    recipients = [recipient, RecipientFactory.create(account=partner), RecipientFactory.create(account=partner)]
+    jobs = [
+        [ExportFactory.create(destination=each.destination) for _ in range(count)]
+        for each, count in zip(recipients, (4, 2, 1), strict=True)
+    ]
 
     while dispatch(12).published:
         pass
@@ -112,10 +113,10 @@ def test_where_a_batch_is_smaller_than_the_number_of_tenants_the_next_goes_on_be
 
 
 def test_a_queue_as_deep_as_allowed_is_added_to_only_as_it_is_emptied(
-    depth: int, world: World, empty_broker: redis.Redis
+    depth: int, recipient: Recipient, empty_broker: redis.Redis
 ) -> None:
     for _ in range(depth + 3):
-        world.queued()
+        ExportFactory.create(destination=recipient.destination)
     assert dispatch(100).published == depth
     assert dispatch(100).is_throttled
     assert unpublished() == 3
@@ -128,11 +129,11 @@ def test_a_queue_as_deep_as_allowed_is_added_to_only_as_it_is_emptied(
 
 
 def test_while_the_broker_is_deep_another_tenant_is_next_and_waits_for_its_depth_alone(
-    depth: int, world: World, empty_broker: redis.Redis
+    depth: int, recipient: Recipient, empty_broker: redis.Redis
 ) -> None:
     add_wake_ups(uuid.uuid4(), 500)
     dispatch(100)
-    job = world.queued()
+    job = ExportFactory.create(destination=recipient.destination)
     assert dispatch(100).is_throttled
 
     work_off(empty_broker, 4)
@@ -142,11 +143,11 @@ def test_while_the_broker_is_deep_another_tenant_is_next_and_waits_for_its_depth
 
 
 def test_several_dispatchers_at_once_publish_each_wake_up_once_and_starve_nobody(
-    world: World, empty_broker: redis.Redis, waking: Waking
+    recipient: Recipient, empty_broker: redis.Redis, local_worker: LocalWorker
 ) -> None:
     add_wake_ups(uuid.UUID(int=1), 200)
     add_wake_ups(uuid.UUID(int=2), 3)
-    job = world.queued()
+    job = ExportFactory.create(destination=recipient.destination)
 
     def all_of_it() -> int:
         published = 0
@@ -154,10 +155,10 @@ def test_several_dispatchers_at_once_publish_each_wake_up_once_and_starve_nobody
             published += done
         return published
 
-    with standing_at("dispatch.publish.before") as first:
-        several = [waking.call(all_of_it, using="dispatcher") for _ in range(3)]
+    with paused_at("dispatch.publish.before") as first:
+        several = [local_worker.call(all_of_it, using="dispatcher") for _ in range(3)]
         first.wait()  # it holds its rows while the others go on
-        first.let_go()
+        first.resume()
         assert sum(each.result() for each in several) == 204
 
     published = ids(empty_broker)
@@ -165,27 +166,27 @@ def test_several_dispatchers_at_once_publish_each_wake_up_once_and_starve_nobody
     assert job.id in published[:80]  # in the first batches of each at the latest
 
 
-def test_a_wake_up_that_names_no_tenant_has_its_turn_too(world: World, empty_broker: redis.Redis) -> None:
-    job = world.queued()
+def test_a_wake_up_that_names_no_tenant_has_its_turn_too(recipient: Recipient, empty_broker: redis.Redis) -> None:
+    job = ExportFactory.create(destination=recipient.destination)
     with connection.cursor() as cursor:
         cursor.execute("UPDATE outbox SET tenant_id = DEFAULT")  # as of a release before rounds
     assert dispatch(1).published == 1
     assert ids(empty_broker) == [job.id]
 
 
-def test_every_statement_that_wakes_says_whose_wake_up_it_is(world: World) -> None:
-    job = world.queued()
-    assert OutboxMessage.objects.get(job_id=job.id).tenant_id == world.tenant.id
-    waking = {name: s.text for name, s in STATEMENTS.items() if "INTO outbox" in s.text}
-    assert len(waking) == 6
-    for name, text in waking.items():
+def test_every_statement_that_wakes_says_whose_wake_up_it_is(recipient: Recipient) -> None:
+    job = ExportFactory.create(destination=recipient.destination)
+    assert OutboxMessage.objects.get(job_id=job.id).tenant_id == recipient.tenant.id
+    local_worker = {name: s.text for name, s in STATEMENTS.items() if "INTO outbox" in s.text}
+    assert len(local_worker) == 6
+    for name, text in local_worker.items():
         assert "INTO outbox (message_id, kind, job_id, tenant_id, created_at)" in text, name
 
 
-def test_a_batch_touches_its_own_wake_ups_and_the_index_however_many_wait_or_went(world: World) -> None:
+def test_a_batch_touches_its_own_wake_ups_and_the_index_however_many_wait_or_went(recipient: Recipient) -> None:
     add_wake_ups(uuid.uuid4())
     add_wake_ups(uuid.uuid4(), published="2020-01-01")
-    world.queued()
+    ExportFactory.create(destination=recipient.destination)
     with connection.cursor() as cursor:
         cursor.execute("ANALYZE outbox")
         explain = f"EXPLAIN (ANALYZE, FORMAT JSON) {STATEMENTS['take_outbox'].text}"

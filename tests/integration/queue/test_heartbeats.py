@@ -16,11 +16,12 @@ from exports.models import ProcessHeartbeat
 from exports.queue import dispatcher, heartbeats
 from exports.queue.heartbeats import delete_old_heartbeats, get_process_name, read_heartbeats, record_heartbeats
 from exports.states import Status
+from tests.support.factories import ExportFactory, Recipient
 from tests.support.heartbeats import seen
-from tests.support.processes import Process, a_dispatcher, worker_environment
+from tests.support.processes import Process, running_dispatcher, worker_environment
+from tests.support.queries import reload
 from tests.support.routing import run_as
-from tests.support.waiting import held_contacts, until
-from tests.support.world import World, now
+from tests.support.waiting import lock_contacts, wait_until
 
 pytestmark = pytest.mark.django_db(
     transaction=True, databases=["default", "api", "worker", "dispatcher", "acknowledger"]
@@ -56,7 +57,9 @@ def everything(stack: Stack, spool: Path, slots: int) -> Iterator[str]:
     with (
         a_celery(worker, spool.parent / "worker.log", *options, ready="ready."),
         a_celery(worker, spool.parent / "beat.log", "beat", "--pidfile=", ready="beat_started"),
-        a_dispatcher(worker_environment(stack.broker.url(), spool, "dispatcher"), spool.parent / "dispatcher.log"),
+        running_dispatcher(
+            worker_environment(stack.broker.url(), spool, "dispatcher"), spool.parent / "dispatcher.log"
+        ),
     ):
         yield name
 
@@ -72,22 +75,22 @@ def impatient(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.mark.processes
-@pytest.mark.usefixtures("empty_broker", "impatient")
+@pytest.mark.usefixtures("empty_broker", "short_timeouts")
 def test_a_worker_that_lives_and_takes_nothing_and_a_dispatcher_that_gets_nothing_through_are_missed(
-    stack: Stack, spool: Path, world: World
+    stack: Stack, spool: Path, recipient: Recipient
 ) -> None:
     with everything(stack, spool, slots=2) as name:
-        until(lambda: missing() == set(), 40)
+        wait_until(lambda: missing() == set(), 40)
 
         app.control.cancel_consumer("exports", destination=[name])
-        until(lambda: missing() == {"exports"}, 40)
+        wait_until(lambda: missing() == {"exports"}, 40)
         app.control.add_consumer("exports", destination=[name])
-        until(lambda: missing() == set(), 40)
+        wait_until(lambda: missing() == set(), 40)
 
         with dispatcher_without_its_right():
-            world.queued()
-            until(lambda: missing() == {"dispatcher"}, 40)
-        until(lambda: missing() == set(), 40)
+            ExportFactory.create(destination=recipient.destination)
+            wait_until(lambda: missing() == {"dispatcher"}, 40)
+        wait_until(lambda: missing() == set(), 40)
 
 
 @contextmanager
@@ -102,20 +105,20 @@ def dispatcher_without_its_right() -> Iterator[None]:
 
 
 @pytest.mark.processes
-@pytest.mark.usefixtures("empty_broker", "impatient")
+@pytest.mark.usefixtures("empty_broker", "short_timeouts")
 def test_a_queue_whose_exports_fill_every_slot_of_its_worker_is_not_missed(
-    stack: Stack, spool: Path, world: World
+    stack: Stack, spool: Path, recipient: Recipient
 ) -> None:
-    with held_contacts() as holder, everything(stack, spool, slots=1):
-        until(lambda: missing() == set(), 40)
-        job = world.queued()
-        until(lambda: now(job).status == Status.RUNNING, 40)
+    with lock_contacts() as holder, everything(stack, spool, slots=1):
+        wait_until(lambda: missing() == set(), 40)
+        job = ExportFactory.create(destination=recipient.destination)
+        wait_until(lambda: reload(job).status == Status.RUNNING, 40)
         # Nothing that beat sends can start in the one slot; a worker of `maintenance` alone would take the other queue.
-        until(lambda: missing() == {"beat", "maintenance"}, 40)
+        wait_until(lambda: missing() == {"beat", "maintenance"}, 40)
         time.sleep(heartbeats.HEARTBEAT_SECONDS)  # one more heartbeat must not change it
         assert missing() == {"beat", "maintenance"}
         holder.commit()
-        until(lambda: now(job).status == Status.COMPLETED, 40)
+        wait_until(lambda: reload(job).status == Status.COMPLETED, 40)
 
 
 @pytest.mark.parametrize("alias", ["api", "worker", "dispatcher", "acknowledger"])

@@ -14,18 +14,18 @@ from exports.database.sessions import ANSWER_SECONDS
 from exports.queue import broker, dispatcher
 from exports.states import Role, Status
 from exports.worker.writes import CLAIM_RETRY_SECONDS
+from tests.support.factories import ExportFactory, Recipient
 from tests.support.faults.relay import Doors, Relay
-from tests.support.processes import a_worker, behind, worker_environment
+from tests.support.processes import behind, running_worker, worker_environment
+from tests.support.queries import reload
 from tests.support.routing import run_as
-from tests.support.waiting import held_contacts
-from tests.support.world import now
+from tests.support.waiting import lock_contacts
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
     from pathlib import Path
 
     from config.dev.stack import Stack
-    from tests.support.world import World
 
 pytestmark = [
     pytest.mark.processes,
@@ -42,34 +42,34 @@ def relay(stack: Stack) -> Iterator[Relay]:
 
 
 def test_a_worker_started_before_its_broker_begins_to_work_when_it_comes(
-    stack: Stack, spool: Path, world: World, relay: Relay
+    stack: Stack, spool: Path, recipient: Recipient, relay: Relay
 ) -> None:
     relay.set_doors(Doors.RESET)
     environment = worker_environment(behind(relay, stack.broker.url()), spool)
-    job = world.queued()
+    job = ExportFactory.create(destination=recipient.destination)
     run_as("dispatcher", dispatcher.run_once, 10)
-    with a_worker(environment, spool.parent / "worker.log", wait=False) as worker:
+    with running_worker(environment, spool.parent / "worker.log", wait=False) as worker:
         worker.until(lambda: relay.accepted >= 2)
-        assert now(job).status == Status.QUEUED
+        assert reload(job).status == Status.QUEUED
         relay.set_doors(Doors.OPEN)
-        worker.until(lambda: now(job).status == Status.COMPLETED)
+        worker.until(lambda: reload(job).status == Status.COMPLETED)
 
 
 def test_a_worker_told_to_go_while_its_broker_is_away_finishes_its_build_and_ends(
-    stack: Stack, spool: Path, world: World, relay: Relay
+    stack: Stack, spool: Path, recipient: Recipient, relay: Relay
 ) -> None:
-    job = world.queued()
+    job = ExportFactory.create(destination=recipient.destination)
     run_as("dispatcher", dispatcher.run_once, 10)
     environment = worker_environment(behind(relay, stack.broker.url()), spool)
-    with a_worker(environment, spool.parent / "worker.log") as worker:
-        with held_contacts():
-            worker.until(lambda: now(job).status == Status.RUNNING)
+    with running_worker(environment, spool.parent / "worker.log") as worker:
+        with lock_contacts():
+            worker.until(lambda: reload(job).status == Status.RUNNING)
             relay.set_doors(Doors.RESET)
             relay.cut()
             tried = relay.accepted
             worker.until(lambda: relay.accepted > tried)
             worker.send(signal.SIGTERM)
-        worker.until(lambda: now(job).status == Status.COMPLETED)
+        worker.until(lambda: reload(job).status == Status.COMPLETED)
         assert worker.wait() == 0
 
 

@@ -12,11 +12,8 @@ import pytest
 from config.dev.stack import Stack
 from exports.files.spool import file_name
 from exports.periodic import PeriodicThread
-from tests.support.plugins.fixtures import _no_session_outlives_its_test, empty_broker, pytest_configure
-from tests.support.processes import a_worker, worker_environment
-from tests.support.waiting import until
-
-__all__ = ["_no_session_outlives_its_test", "empty_broker", "pytest_configure"]
+from tests.support.processes import running_worker, worker_environment
+from tests.support.waiting import wait_until
 
 
 def test_work_that_fails_is_logged_and_done_again(caplog: pytest.LogCaptureFixture) -> None:
@@ -59,8 +56,8 @@ def test_stopping_waits_for_the_work_in_hand() -> None:
 def test_two_workers_with_spools_of_their_own_each_clean_theirs_without_beat(stack: Stack, tmp_path: Path) -> None:
     left = [a_leftover(tmp_path / host) for host in ("one", "other")]
     first, second = (worker_environment(stack.broker.url(), each.parent) for each in left)
-    with a_worker(first, tmp_path / "first.log"), a_worker(second, tmp_path / "second.log"):
-        until(lambda: not any(each.exists() for each in left), 60)
+    with running_worker(first, tmp_path / "first.log"), running_worker(second, tmp_path / "second.log"):
+        wait_until(lambda: not any(each.exists() for each in left), 60)
 
 
 def a_leftover(spool: Path) -> Path:

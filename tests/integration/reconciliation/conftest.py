@@ -2,7 +2,6 @@
 
 from collections.abc import Callable, Iterator
 from dataclasses import replace
-from functools import partial
 from typing import Any
 
 import pytest
@@ -10,9 +9,10 @@ import pytest
 from config.dev.partner import PartnerAccount
 from exports import failpoints
 from exports.credentials import new_key
-from tests.support.stages import Place, a_place
+from exports.models import Destination
+from tests.support.factories import DestinationFactory
 
-MakePlace = Callable[..., Place]
+MakePlace = Callable[..., Destination]
 
 
 @pytest.fixture(autouse=True)
@@ -22,9 +22,9 @@ def _disarmed() -> Iterator[None]:
 
 
 @pytest.fixture
-def place() -> Place:
+def destination() -> Destination:
     """Return a destination whose partner nobody can reach."""
-    return a_place()
+    return DestinationFactory.create(approved=True)
 
 
 @pytest.fixture
@@ -37,12 +37,14 @@ def key(settings: Any) -> str:
 
 
 @pytest.fixture
-def make_place(partner: PartnerAccount, key: str) -> MakePlace:
-    """Return what makes destinations at the partner of this test, with further fields of the contract."""
-    return partial(a_place, partner, sealed_under=key)
+def make_destination(partner: PartnerAccount, key: str) -> MakePlace:  # noqa: ARG001 - the key encrypts the credential
+    """Return a function that creates a destination on the test's SFTP account. Its arguments are contract terms."""
+    return lambda **terms: DestinationFactory.create(
+        approved=True, contract__account=partner, terms={"may_read": False} | terms
+    )
 
 
 @pytest.fixture
-def reachable(make_place: MakePlace) -> Place:
+def reachable(make_destination: MakePlace) -> Destination:
     """Return a destination at the partner of this test."""
-    return make_place()
+    return make_destination()

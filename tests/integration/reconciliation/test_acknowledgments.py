@@ -15,21 +15,17 @@ from exports.queries.delivery_case import load_evidence
 from exports.states import Authorization, EventKind, Status
 from reconciliation.polling import visit_destination
 from tests.integration.reconciliation.conftest import MakePlace
-from tests.support.people import replacement_of
+from tests.support.constants import ALIASES, CONTENT
+from tests.support.factories import ExportFactory
+from tests.support.queries import get_file_hash, reload
 from tests.support.routing import run_as
-from tests.support.stages import (
-    ALIASES,
-    CONTENT,
-    SOMETHING,
-    Place,
+from tests.support.transitions import (
+    INCONCLUSIVE_EVIDENCE,
     about_to_publish,
-    append,
+    append_evidence,
     authorize,
     claim,
-    delivering,
     finish,
-    hash_of,
-    now,
     published,
 )
 
@@ -42,11 +38,11 @@ REBUILT = hashlib.sha256(CONTENT + b"2,b@example.org\n")
 class Partner:
     """A partner that acknowledges, with its folder."""
 
-    def __init__(self, account: PartnerAccount, make_place: MakePlace) -> None:
+    def __init__(self, account: PartnerAccount, make_destination: MakePlace) -> None:
         self.folder = account.directory
-        self._make_place = make_place
+        self._make_place = make_destination
 
-    def place(self, **contract: Any) -> Place:
+    def place(self, **contract: Any) -> Destination:
         """Return a destination there; by default `NAME.ack` says yes, `NAME.nak` says no, and yes completes."""
         agreed = {"acknowledgment_name": "{name}.ack", "rejection_name": "{name}.nak", "acknowledgment_completes": True}
         return self._make_place(**{"may_read": True} | agreed | contract)
@@ -56,23 +52,23 @@ class Partner:
 
 
 @pytest.fixture
-def there(partner: PartnerAccount, make_place: MakePlace) -> Partner:
-    return Partner(partner, make_place)
+def there(partner: PartnerAccount, make_destination: MakePlace) -> Partner:
+    return Partner(partner, make_destination)
 
 
-def unknown(place: Place, **file: Any) -> ExportJob:
+def unknown(destination: Destination, **file: Any) -> ExportJob:
     """Return an export that was renamed and never heard what came of it."""
-    return without_answer(delivering(place, **file))
+    return without_answer(ExportFactory.create(destination=destination, delivering=True, **file))
 
 
 def without_answer(job: ExportJob) -> ExportJob:
-    append(job, about_to_publish(job), published(job, Reply.NO_RESPONSE, StatResult(found=Found.NO_RESPONSE)))
+    append_evidence(job, about_to_publish(job), published(job, Reply.NO_RESPONSE, StatResult(found=Found.NO_RESPONSE)))
     return finish(job, Status.OUTCOME_UNKNOWN)
 
 
-def completed(place: Place) -> ExportJob:
-    job = delivering(place)
-    append(job, about_to_publish(job), published(job))
+def completed(destination: Destination) -> ExportJob:
+    job = ExportFactory.create(destination=destination, delivering=True)
+    append_evidence(job, about_to_publish(job), published(job))
     return finish(job)
 
 
@@ -80,7 +76,7 @@ def visit(*jobs: ExportJob) -> list[str]:
     """Visit the partner and return what these exports are then."""
     Destination.objects.update(visited_at=None)
     run_as("acknowledger", visit_destination, jobs[0].destination_id)
-    return [now(job.id).status for job in jobs]
+    return [reload(job).status for job in jobs]
 
 
 def acknowledgments_of(job: ExportJob) -> list[tuple[Binding, bool]]:
@@ -114,11 +110,13 @@ def test_a_file_moved_to_another_folder_is_an_acknowledgment(there: Partner) -> 
 
 
 def test_a_control_file_that_disappears_is_an_acknowledgment_only_where_it_was_published(there: Partner) -> None:
-    place = there.place(acknowledgment_name="{name}.ready", **TAKEN)
-    job = delivering(place)
+    destination = there.place(acknowledgment_name="{name}.ready", **TAKEN)
+    job = ExportFactory.create(destination=destination, delivering=True)
     ready = published(job).files[0].model_copy(update={"final": f"{job.expected_file_name}.ready"})
-    append(job, about_to_publish(job), published(job, Reply.NO_RESPONSE).model_copy(update={"files": (ready,)}))
-    placed, never_placed = finish(job, Status.OUTCOME_UNKNOWN), unknown(place)
+    append_evidence(
+        job, about_to_publish(job), published(job, Reply.NO_RESPONSE).model_copy(update={"files": (ready,)})
+    )
+    placed, never_placed = finish(job, Status.OUTCOME_UNKNOWN), unknown(destination)
     there.write(f"{placed.expected_file_name}.ready")
     assert visit(placed, never_placed) == [Status.OUTCOME_UNKNOWN] * 2
     (there.folder / f"{placed.expected_file_name}.ready").unlink()
@@ -127,8 +125,11 @@ def test_a_control_file_that_disappears_is_an_acknowledgment_only_where_it_was_p
 
 
 def test_a_file_that_is_gone_after_the_agreed_time_acknowledges_nothing(there: Partner) -> None:
-    job = delivering(there.place(acknowledgment_name="{name}", acknowledged_by=AcknowledgedBy.DISAPPEARS))
-    append(job, about_to_publish(job), published(job, Reply.NO_RESPONSE))
+    job = ExportFactory.create(
+        destination=there.place(acknowledgment_name="{name}", acknowledged_by=AcknowledgedBy.DISAPPEARS),
+        delivering=True,
+    )
+    append_evidence(job, about_to_publish(job), published(job, Reply.NO_RESPONSE))
     job = finish(job, Status.OUTCOME_UNKNOWN)
     authorize_earlier(job, hours=25)
 
@@ -146,8 +147,11 @@ def authorize_earlier(job: ExportJob, hours: int) -> None:
 
 
 def test_a_missing_folder_makes_no_file_disappear(there: Partner) -> None:
-    job = delivering(there.place(acknowledgment_name="{name}", acknowledged_by=AcknowledgedBy.DISAPPEARS))
-    append(job, about_to_publish(job), published(job, Reply.NO_RESPONSE))
+    job = ExportFactory.create(
+        destination=there.place(acknowledgment_name="{name}", acknowledged_by=AcknowledgedBy.DISAPPEARS),
+        delivering=True,
+    )
+    append_evidence(job, about_to_publish(job), published(job, Reply.NO_RESPONSE))
     job = finish(job, Status.OUTCOME_UNKNOWN)
     there.folder.rename(there.folder.with_suffix(".elsewhere"))
 
@@ -156,8 +160,8 @@ def test_a_missing_folder_makes_no_file_disappear(there: Partner) -> None:
 
 
 def test_a_rejection_is_kept_and_leaves_the_outcome_to_people_also_beside_an_acknowledgment(there: Partner) -> None:
-    place = there.place()
-    rejected, both = unknown(place), unknown(place)
+    destination = there.place()
+    rejected, both = unknown(destination), unknown(destination)
     for job in (rejected, both):
         there.write(f"{job.expected_file_name}.nak", b"row 2: no such country")
     there.write(f"{both.expected_file_name}.ack")
@@ -176,8 +180,8 @@ def test_a_contract_that_does_not_let_it_complete_gets_the_evidence_and_nothing_
 
 
 def test_a_delivered_file_is_looked_for_until_the_partner_has_answered_or_its_time_is_over(there: Partner) -> None:
-    place = there.place()
-    fresh, late, rejected = completed(place), completed(place), completed(place)
+    destination = there.place()
+    fresh, late, rejected = completed(destination), completed(destination), completed(destination)
     authorize_earlier(late, hours=25)
     there.write(f"{fresh.expected_file_name}.ack")
     there.write(f"{late.expected_file_name}.ack")
@@ -199,17 +203,17 @@ def test_a_folder_of_that_name_acknowledges_nothing(there: Partner) -> None:
 # Whose file it is: an original and its replacement share a name
 
 
-def replaced(original: ExportJob, place: Place, sha256: bytes = REBUILT.digest()) -> ExportJob:
-    job = replacement_of(original)
-    claim(job, place)
-    assert authorize(now(job.id), place, sha256=sha256, size=99) is Authorization.AUTHORIZED
-    return without_answer(now(job.id))
+def replaced(original: ExportJob, destination: Destination, sha256: bytes = REBUILT.digest()) -> ExportJob:
+    job = ExportFactory.create(original=original)
+    claim(job, destination)
+    assert authorize(reload(job), destination, sha256=sha256, size=99) is Authorization.AUTHORIZED
+    return without_answer(reload(job))
 
 
 def test_an_acknowledgment_that_names_no_content_settles_neither(there: Partner) -> None:
-    place = there.place()
-    original = unknown(place)
-    again = replaced(original, place)
+    destination = there.place()
+    original = unknown(destination)
+    again = replaced(original, destination)
     there.write(f"{original.expected_file_name}.ack", b"ok")
 
     assert visit(original, again) == [Status.OUTCOME_UNKNOWN] * 2
@@ -220,10 +224,10 @@ def test_an_acknowledgment_that_names_no_content_settles_neither(there: Partner)
 def test_an_acknowledgment_that_names_a_hash_settles_the_delivery_of_that_content(
     there: Partner, *, is_the_originals: bool
 ) -> None:
-    place = there.place()
-    original = unknown(place)
-    again = replaced(original, place)
-    named = hash_of(original if is_the_originals else again)
+    destination = there.place()
+    original = unknown(destination)
+    again = replaced(original, destination)
+    named = get_file_hash(original if is_the_originals else again)
     there.write(f"{original.expected_file_name}.ack", f"sha256={named.upper()}".encode())
 
     statuses = visit(original, again)
@@ -245,7 +249,7 @@ def test_an_acknowledgment_of_another_content_completes_nothing(there: Partner) 
 def test_evidence_that_comes_while_it_decides_leaves_the_decision_to_the_next_visit(there: Partner) -> None:
     job = unknown(there.place())
     there.write(f"{job.expected_file_name}.ack")
-    failpoints.arm("acknowledgment.complete.before", lambda: append(job, SOMETHING))
+    failpoints.arm("acknowledgment.complete.before", lambda: append_evidence(job, INCONCLUSIVE_EVIDENCE))
     assert visit(job) == [Status.OUTCOME_UNKNOWN]
     failpoints.disarm()
 

@@ -11,11 +11,14 @@ from django.db import DatabaseError, IntegrityError, connections
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.states import EventKind, Status
 from reconciliation.actions import DecisionResult, add_evidence, correct_outcome, reconcile_outcome
-from tests.support import decisions, stages
+from tests.support import decisions, transitions
+from tests.support.constants import ALIASES
 from tests.support.database.sessions import Background, run, session, wait_until_blocked_by
+from tests.support.factories import DestinationFactory, ExportFactory
+from tests.support.queries import get_attempt_id, get_event_kinds, reload
 from tests.support.recovery import recover
 
-pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 REFUSED = r"permission denied|may not|may change"
 
@@ -27,18 +30,18 @@ def event_of(job: ExportJob, kind: EventKind) -> ExportAttemptEvent:
 
 @pytest.mark.parametrize("status", [Status.COMPLETED, Status.FAILED])
 def test_what_recovery_left_unknown_is_reconciled_and_both_events_survive(status: Status) -> None:
-    job = stages.delivering(stages.a_place())
-    stages.append(job, stages.about_to_publish(job))
-    stages.expire(job, seconds=10_000)
+    job = ExportFactory.create(delivering=True)
+    transitions.append_evidence(job, transitions.about_to_publish(job))
+    transitions.expire_lease(job, seconds=10_000)
     assert recover().outcome_unknown == 1
 
-    assert decisions.reconcile(stages.now(job.id), status) is DecisionResult.RECORDED
-    assert stages.now(job.id).status == status
-    assert {EventKind.RESOLVED_BY_RECOVERY, EventKind.RECONCILED} <= set(stages.events_of(job))
+    assert decisions.reconcile(reload(job), status) is DecisionResult.RECORDED
+    assert reload(job).status == status
+    assert {EventKind.RESOLVED_BY_RECOVERY, EventKind.RECONCILED} <= set(get_event_kinds(job))
 
 
 def test_an_attempt_is_reconciled_once() -> None:
-    job = decisions.unknown(stages.a_place())
+    job = ExportFactory.create(unknown=True)
     assert decisions.reconcile(job) is DecisionResult.RECORDED
     assert decisions.reconcile(job, Status.FAILED, decided_by=decisions.RUDI) is DecisionResult.DECIDED_BEFORE
     with pytest.raises(IntegrityError, match="uq_attempt_transition"), connections["reconciliation"].cursor() as cursor:
@@ -50,7 +53,7 @@ def test_an_attempt_is_reconciled_once() -> None:
 
 @pytest.mark.parametrize(("status", "reason"), [("Failed", None), ("Completed", "NotDelivered")])
 def test_a_failed_row_without_a_reason_and_any_other_with_one_are_refused(status: str, reason: str | None) -> None:
-    job = decisions.unknown(stages.a_place())
+    job = ExportFactory.create(unknown=True)
     with pytest.raises(IntegrityError, match="ck_export_jobs_failure"), connections["default"].cursor() as cursor:
         cursor.execute(
             "UPDATE export_jobs SET status = %s, failure_reason = %s WHERE id = %s", [status, reason, job.id]
@@ -58,18 +61,18 @@ def test_a_failed_row_without_a_reason_and_any_other_with_one_are_refused(status
 
 
 def test_a_record_is_corrected_once_with_who_and_why() -> None:
-    job = decisions.delivered(stages.a_place())
+    job = ExportFactory.create(completed_without_proof=True)
     assert decisions.correct(job, evidence_ref="ticket 8", reason="late evidence") is DecisionResult.RECORDED
     event = event_of(job, EventKind.CORRECTED)
     assert event.observed_by == decisions.RUDI
     assert event.detail == "Completed to Failed: ticket 8; late evidence"
-    assert decisions.correct(stages.now(job.id), Status.COMPLETED) is DecisionResult.DECIDED_BEFORE
+    assert decisions.correct(reload(job), Status.COMPLETED) is DecisionResult.DECIDED_BEFORE
 
 
 @pytest.mark.parametrize("alias", ["worker", "api"])
 def test_the_workers_and_the_apis_roles_may_not_decide(alias: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("reconciliation.actions.ALIAS", alias)
-    delivered, unknown = decisions.delivered(stages.a_place()), decisions.unknown(stages.a_place())
+    delivered, unknown = ExportFactory.create(completed_without_proof=True), ExportFactory.create(unknown=True)
     for decide, job in ((correct_outcome, delivered), (reconcile_outcome, unknown)):
         with pytest.raises(DatabaseError, match=REFUSED):
             decide(decisions.decision(job, Status.FAILED), **({"why_against": "x"} if job is unknown else {}))
@@ -78,22 +81,22 @@ def test_the_workers_and_the_apis_roles_may_not_decide(alias: str, monkeypatch: 
 
 
 def test_deciding_against_the_evidence_needs_a_reason_and_keeps_it() -> None:
-    job = decisions.unknown(stages.a_place())
+    job = ExportFactory.create(unknown=True)
     assert decisions.reconcile(job, why_against=" ") is DecisionResult.AGAINST_EVIDENCE
-    assert stages.now(job.id).status == Status.OUTCOME_UNKNOWN
+    assert reload(job).status == Status.OUTCOME_UNKNOWN
     assert decisions.reconcile(job, why_against="I saw the file myself") is DecisionResult.RECORDED
     detail = str(event_of(job, EventKind.RECONCILED).detail)
     assert "[The evidence proves OutcomeUnknown. I saw the file myself]" in detail
 
 
 def test_what_the_evidence_proves_needs_no_further_reason() -> None:
-    job = decisions.unknown(stages.a_place())
-    stages.append(job, decisions.proof(job))
+    job = ExportFactory.create(unknown=True)
+    transitions.append_evidence(job, decisions.proof(job))
     assert decisions.reconcile(job, why_against="") is DecisionResult.RECORDED
 
 
 def test_of_two_people_who_decide_at_once_the_second_is_told_that_it_is_decided() -> None:
-    job = decisions.unknown(stages.a_place())
+    job = ExportFactory.create(unknown=True)
     decided = decisions.decision(job, Status.FAILED)
     with session("reconciliation") as first:
         first.execute("BEGIN")
@@ -119,10 +122,10 @@ def test_of_two_people_who_decide_at_once_the_second_is_told_that_it_is_decided(
 def as_not_delivered(verb: str) -> tuple[ExportJob, Callable[[], Any]]:
     """Return an export, and the decision of a person who has looked at it now that it was not delivered."""
     if verb == "reconcile":
-        job = decisions.unknown(stages.a_place())
+        job = ExportFactory.create(unknown=True)
         decision = decisions.decision(job, Status.FAILED)
         return job, lambda: reconcile_outcome(decision, "nothing came")
-    job = decisions.delivered(stages.a_place())
+    job = ExportFactory.create(completed_without_proof=True)
     decision = decisions.decision(job, Status.FAILED)
     return job, lambda: correct_outcome(decision)
 
@@ -130,9 +133,9 @@ def as_not_delivered(verb: str) -> tuple[ExportJob, Callable[[], Any]]:
 @pytest.mark.parametrize("verb", ["reconcile", "correct"])
 def test_evidence_that_nobody_looked_at_is_not_decided_against(verb: str) -> None:
     job, decide = as_not_delivered(verb)
-    stages.append(job, decisions.proof(job))
+    transitions.append_evidence(job, decisions.proof(job))
     assert decide() is DecisionResult.NEW_EVIDENCE
-    assert stages.now(job.id).status == job.status
+    assert reload(job).status == job.status
 
 
 @pytest.mark.parametrize("verb", ["reconcile", "correct"])
@@ -143,24 +146,24 @@ def test_evidence_that_is_committed_while_the_decision_waits_for_the_row_is_coun
         run(click, "lock_for_cancellation", tenant_id=job.tenant_id, job_id=job.id)
         waiting = Background(decide)
         wait_until_blocked_by(click)
-        stages.append(job, decisions.proof(job))
+        transitions.append_evidence(job, decisions.proof(job))
         click.execute("COMMIT")
     assert waiting.result() is DecisionResult.NEW_EVIDENCE
-    assert stages.now(job.id).status == job.status
+    assert reload(job).status == job.status
 
 
 def test_another_tenants_export_looks_missing() -> None:
-    job = decisions.unknown(stages.a_place())
-    foreign = stages.a_place().tenant.id
+    job = ExportFactory.create(unknown=True)
+    foreign = DestinationFactory.create(approved=True).tenant.id
     assert decisions.reconcile(job, tenant_id=foreign) is DecisionResult.NOT_FOUND
     assert decisions.correct(job, tenant_id=foreign) is DecisionResult.NOT_FOUND
-    assert not add_evidence(foreign, job.id, stages.attempt_of(job), decisions.proof(job))
+    assert not add_evidence(foreign, job.id, get_attempt_id(job), decisions.proof(job))
 
 
 def test_who_reconciled_does_not_correct_unless_a_setting_allows_it_and_that_is_recorded(settings: Any) -> None:
-    job = decisions.unknown(stages.a_place())
+    job = ExportFactory.create(unknown=True)
     decisions.reconcile(job)
-    completed = stages.now(job.id)
+    completed = reload(job)
     assert decisions.correct(completed, decided_by=decisions.ROSA) is DecisionResult.SAME_PERSON
     settings.EXPORTS = replace(settings.EXPORTS, allow_same_person_correction=True)
     assert decisions.correct(completed, decided_by=decisions.ROSA) is DecisionResult.RECORDED
@@ -169,19 +172,19 @@ def test_who_reconciled_does_not_correct_unless_a_setting_allows_it_and_that_is_
 
 
 def test_a_correction_to_completed_needs_evidence_that_identifies_the_file() -> None:
-    job = decisions.unknown(stages.a_place())
+    job = ExportFactory.create(unknown=True)
     decisions.reconcile(job, Status.FAILED)
-    failed = stages.now(job.id)
+    failed = reload(job)
     assert decisions.correct(failed, Status.COMPLETED) is DecisionResult.NOT_PROVED
-    assert add_evidence(job.tenant_id, job.id, stages.attempt_of(failed), decisions.proof(failed))
-    assert stages.now(job.id).status == Status.FAILED
+    assert add_evidence(job.tenant_id, job.id, get_attempt_id(failed), decisions.proof(failed))
+    assert reload(job).status == Status.FAILED
     assert decisions.correct(failed, Status.COMPLETED) is DecisionResult.RECORDED
 
 
 def test_a_record_without_an_authorized_delivery_is_not_corrected() -> None:
-    job = stages.running(stages.a_place())
+    job = ExportFactory.create(running=True)
     with connections["default"].cursor() as cursor:
         cursor.execute(
             "UPDATE export_jobs SET status = 'Failed', failure_reason = 'BuildFailed' WHERE id = %s", [job.id]
         )
-    assert decisions.correct(stages.now(job.id), Status.COMPLETED) is DecisionResult.NOT_AUTHORIZED
+    assert decisions.correct(reload(job), Status.COMPLETED) is DecisionResult.NOT_AUTHORIZED

@@ -7,32 +7,34 @@ from collections.abc import Callable
 import pytest
 
 from config.dev.partner import PartnerAccount
-from exports.models import ExportJob
+from exports.models import Destination, ExportJob
 from reconciliation import recovery
 from tests.support.audit import run_audit
-from tests.support.many_exports import Kind, ManyExports, gather
+from tests.support.constants import ALIASES, CONTENT
+from tests.support.factories import BatchState, DestinationFactory, ExportBatchFactory
 from tests.support.recovery import recover
-from tests.support.stages import ALIASES, CONTENT, Place, a_place
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
 @pytest.mark.parametrize("size", [1_000, pytest.param(5_000, marks=pytest.mark.soak)])
 def test_expired_attempts_of_all_kinds_are_taken_over_in_one_run(
-    reachable: Place,
+    reachable: Destination,
     partner: PartnerAccount,
     record_property: Callable[[str, object], None],
     monkeypatch: pytest.MonkeyPatch,
     size: int,
 ) -> None:
     monkeypatch.setattr(recovery, "RUN_SECONDS", 2 * recovery.RUN_SECONDS)  # the machine that runs tests is shared
-    away, tenth = a_place(), size // 10
-    gather(ManyExports(away, Kind.RUNNING, 3 * tenth))
-    gather(ManyExports(away, Kind.STOP_REQUESTED, 2 * tenth))
-    gather(ManyExports(away, Kind.AT_THE_CAP, tenth))
-    gather(ManyExports(away, Kind.RECEIPT, tenth))
-    gather(ManyExports(away, Kind.ABOUT_TO_PUBLISH, tenth, expired_seconds=10_000))
-    for _, name in gather(ManyExports(reachable, Kind.ABOUT_TO_PUBLISH, 2 * tenth))[:tenth]:
+    away, tenth = DestinationFactory.create(approved=True), size // 10
+    ExportBatchFactory.create(destination=away, state=BatchState.RUNNING, count=3 * tenth)
+    ExportBatchFactory.create(destination=away, state=BatchState.STOP_REQUESTED, count=2 * tenth)
+    ExportBatchFactory.create(destination=away, state=BatchState.LAST_ATTEMPT, count=tenth)
+    ExportBatchFactory.create(destination=away, state=BatchState.PUBLISHED, count=tenth)
+    ExportBatchFactory.create(destination=away, state=BatchState.ABOUT_TO_PUBLISH, count=tenth, expired_seconds=10_000)
+    for _, name in ExportBatchFactory.create(destination=reachable, state=BatchState.ABOUT_TO_PUBLISH, count=2 * tenth)[
+        :tenth
+    ]:
         (partner.directory / name).write_bytes(CONTENT)
 
     began = time.monotonic()

@@ -11,11 +11,8 @@ from config.dev.stack import Stack
 from exports.contracts.connection_report import ConnectionReport
 from exports.models import ConnectionTest, DestinationContract
 from tests.integration.reconciliation.conftest import MakePlace
-from tests.support.plugins.fixtures import empty_broker
+from tests.support.constants import ALIASES
 from tests.support.processes import Process, worker_environment
-from tests.support.stages import ALIASES
-
-__all__ = ["empty_broker"]
 
 pytestmark = [pytest.mark.processes, pytest.mark.django_db(transaction=True, databases=ALIASES)]
 
@@ -29,9 +26,9 @@ def environment(stack: Stack, key: str, tmp_path: Path) -> dict[str, str]:
 
 @pytest.mark.usefixtures("empty_broker")
 def test_a_worker_runs_requested_connection_tests_without_beat(
-    environment: dict[str, str], make_place: MakePlace, tmp_path: Path
+    environment: dict[str, str], make_destination: MakePlace, tmp_path: Path
 ) -> None:
-    contract = DestinationContract.objects.get(destination=make_place().destination)
+    contract = DestinationContract.objects.get(destination=make_destination())
     command = [sys.executable, "-m", "celery", "-A", "config", "--quiet", "worker", "-Q", "acknowledgments", "-c", "2"]
     worker = Process(command, environment, tmp_path / "log")
     try:
@@ -45,10 +42,10 @@ def test_a_worker_runs_requested_connection_tests_without_beat(
         worker.end()
 
 
-def test_the_command_visits_without_a_worker(environment: dict[str, str], make_place: MakePlace) -> None:
-    place = make_place()
+def test_the_command_visits_without_a_worker(environment: dict[str, str], make_destination: MakePlace) -> None:
+    destination = make_destination()
     command = [sys.executable, "manage.py", "visit_partners", "--once"]
     subprocess.run(command, cwd=PROJECT, env=environment, check=True, timeout=60)
 
-    place.destination.refresh_from_db()
-    assert place.destination.visited_at is not None
+    destination.refresh_from_db()
+    assert destination.visited_at is not None

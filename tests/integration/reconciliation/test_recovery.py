@@ -18,41 +18,34 @@ from exports import failpoints
 from exports.contracts.delivery import Looking
 from exports.delivery.connections import open_session
 from exports.delivery.verdicts.evidence import Found, LaterCheck, Reply, StatResult
-from exports.models import DestinationContract, ExportAttemptEvent, ExportJob
+from exports.models import Destination, DestinationContract, ExportAttemptEvent, ExportJob
 from exports.queries.delivery_case import load_evidence
 from exports.states import Authorization, EventKind, Status
 from reconciliation import recovery, remote_file_checks
 from reconciliation.managers import Takeovers
+from tests.support.constants import ALIASES, CONTENT
 from tests.support.database.sessions import Background, run, session, wait_until_blocked_by
-from tests.support.people import replacement_of
+from tests.support.factories import DestinationFactory, ExportFactory
+from tests.support.queries import get_contract_version, get_event_kinds, get_terms, get_wake_up_ids, reload
 from tests.support.recovery import recover
 from tests.support.sftp.silent_server import SilentPartner
-from tests.support.stages import (
-    ALIASES,
-    CONTENT,
-    Place,
-    a_place,
+from tests.support.transitions import (
     about_to_publish,
-    append,
+    append_evidence,
     authorize,
     claim,
-    delivering,
-    events_of,
-    expire,
+    expire_lease,
     finish,
-    now,
     published,
-    running,
-    wake_ups_of,
 )
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
-def announced(place: Place, **file: Any) -> ExportJob:
+def announced(destination: Destination, **file: Any) -> ExportJob:
     """Return an export whose worker died right after it recorded that it is about to publish."""
-    job = delivering(place, **file)
-    append(job, about_to_publish(job))
+    job = ExportFactory.create(destination=destination, delivering=True, **file)
+    append_evidence(job, about_to_publish(job))
     return job
 
 
@@ -68,89 +61,93 @@ def looks_at(job: ExportJob) -> list[Found]:
 # What it concludes
 
 
-def test_a_file_found_at_the_partner_completes_an_announced_delivery(reachable: Place, partner: PartnerAccount) -> None:
+def test_a_file_found_at_the_partner_completes_an_announced_delivery(
+    reachable: Destination, partner: PartnerAccount
+) -> None:
     job = announced(reachable)
     arrives(partner, job)
-    expire(job)
+    expire_lease(job)
 
     assert recover().completed == 1
-    assert (now(job.id).status, looks_at(job)) == (Status.COMPLETED, [Found.PRESENT])
+    assert (reload(job).status, looks_at(job)) == (Status.COMPLETED, [Found.PRESENT])
     written = ExportAttemptEvent.objects.filter(job_id=job.id, kind__in=["DeliveryEvidence", "ResolvedByRecovery"])
     observers = list(written.order_by("id").values_list("observed_by", flat=True))
     assert observers[1:] == [observers[1]] * 2
     assert str(observers[1]).startswith("recovery:")
 
 
-def test_evidence_that_suffices_completes_it_and_nobody_is_asked(place: Place) -> None:
-    job = announced(place)
-    append(job, published(job))
-    expire(job)
+def test_evidence_that_suffices_completes_it_and_nobody_is_asked(destination: Destination) -> None:
+    job = announced(destination)
+    append_evidence(job, published(job))
+    expire_lease(job)
 
     assert recover().completed == 1
-    assert (now(job.id).status, looks_at(job)) == (Status.COMPLETED, [])
+    assert (reload(job).status, looks_at(job)) == (Status.COMPLETED, [])
 
 
 @pytest.mark.parametrize("content", [None, CONTENT + b"more"])
 def test_a_free_name_and_another_file_leave_the_outcome_unknown(
-    reachable: Place, partner: PartnerAccount, content: bytes | None
+    reachable: Destination, partner: PartnerAccount, content: bytes | None
 ) -> None:
     job = announced(reachable)
     if content is not None:
         arrives(partner, job, content)
-    expire(job)
+    expire_lease(job)
 
     assert recover().outcome_unknown == 1
-    assert now(job.id).status == Status.OUTCOME_UNKNOWN
+    assert reload(job).status == Status.OUTCOME_UNKNOWN
     assert looks_at(job) == [Found.PRESENT if content else Found.ABSENT]
 
 
-def test_a_refused_rename_is_left_to_people(place: Place) -> None:
-    job = announced(place)
-    append(job, published(job, Reply.REFUSED, StatResult(found=Found.ABSENT)))
-    expire(job, seconds=10_000)
+def test_a_refused_rename_is_left_to_people(destination: Destination) -> None:
+    job = announced(destination)
+    append_evidence(job, published(job, Reply.REFUSED, StatResult(found=Found.ABSENT)))
+    expire_lease(job, seconds=10_000)
 
     assert recover().outcome_unknown == 1
 
 
 def test_a_replacement_is_not_completed_by_a_file_that_may_be_the_originals(
-    reachable: Place, partner: PartnerAccount
+    reachable: Destination, partner: PartnerAccount
 ) -> None:
     original = finish(announced(reachable), Status.OUTCOME_UNKNOWN)
-    job = replacement_of(original)
+    job = ExportFactory.create(original=original)
     claim(job, reachable)
-    assert authorize(now(job.id), reachable) is Authorization.AUTHORIZED
-    append(now(job.id), about_to_publish(now(job.id), before=Found.PRESENT))
+    assert authorize(reload(job), reachable) is Authorization.AUTHORIZED
+    append_evidence(reload(job), about_to_publish(reload(job), before=Found.PRESENT))
     arrives(partner, original)
-    expire(job)
+    expire_lease(job)
 
     assert recover().outcome_unknown == 1
 
 
-def test_a_partner_that_shows_nothing_is_not_asked(reachable: Place) -> None:
-    place = a_place(tenant=reachable.tenant, looking=Looking.NOT_ALLOWED, accepted_is_delivered=True)
-    job = announced(place)
-    expire(job)
+def test_a_partner_that_shows_nothing_is_not_asked(reachable: Destination) -> None:
+    destination = DestinationFactory.create(
+        approved=True, tenant=reachable.tenant, terms={"looking": Looking.NOT_ALLOWED, "accepted_is_delivered": True}
+    )
+    job = announced(destination)
+    expire_lease(job)
 
     assert (recover().outcome_unknown, looks_at(job)) == (1, [])
 
 
-def test_a_delivery_is_judged_by_the_contract_of_its_claim(reachable: Place, partner: PartnerAccount) -> None:
+def test_a_delivery_is_judged_by_the_contract_of_its_claim(reachable: Destination, partner: PartnerAccount) -> None:
     job = announced(reachable)
     arrives(partner, job)
-    elsewhere = reachable.contract.model_copy(update={"port": 9}).model_dump(mode="json")
-    reachable.destination.active_contract = DestinationContract.objects.create(
-        destination=reachable.destination, version=2, terms=elsewhere, reason="moved", created_by="user:test"
+    elsewhere = get_terms(reachable).model_copy(update={"port": 9}).model_dump(mode="json")
+    reachable.active_contract = DestinationContract.objects.create(
+        destination=reachable, version=2, terms=elsewhere, reason="moved", created_by="user:test"
     )
-    reachable.destination.save()
-    expire(job)
+    reachable.save()
+    expire_lease(job)
 
     assert recover().completed == 1
 
 
-def test_a_contract_that_cannot_be_read_leaves_the_outcome_unknown_at_once(place: Place) -> None:
-    DestinationContract.objects.filter(id=place.contract_id).update(terms={})
-    job = announced(place)
-    expire(job)
+def test_a_contract_that_cannot_be_read_leaves_the_outcome_unknown_at_once(destination: Destination) -> None:
+    DestinationContract.objects.filter(id=get_contract_version(destination).id).update(terms={})
+    job = announced(destination)
+    expire_lease(job)
 
     assert recover().outcome_unknown == 1
     event = ExportAttemptEvent.objects.get(job_id=job.id, kind=EventKind.RESOLVED_BY_RECOVERY)
@@ -160,29 +157,29 @@ def test_a_contract_that_cannot_be_read_leaves_the_outcome_unknown_at_once(place
 # Partners that do not answer
 
 
-def test_without_an_answer_a_delivery_waits_until_its_time_is_over(place: Place, settings: Any) -> None:
-    waiting, overdue = announced(place), announced(place)
-    expire(waiting, seconds=settings.EXPORTS.resolve_after_seconds - 30)
-    expire(overdue, seconds=settings.EXPORTS.resolve_after_seconds + 1)
+def test_without_an_answer_a_delivery_waits_until_its_time_is_over(destination: Destination, settings: Any) -> None:
+    waiting, overdue = announced(destination), announced(destination)
+    expire_lease(waiting, seconds=settings.EXPORTS.resolve_after_seconds - 30)
+    expire_lease(overdue, seconds=settings.EXPORTS.resolve_after_seconds + 1)
 
     recovered = recover()
 
     assert (recovered.waiting, recovered.outcome_unknown) == (1, 1)
-    assert (now(waiting.id).status, now(overdue.id).status) == (Status.DELIVERING, Status.OUTCOME_UNKNOWN)
+    assert (reload(waiting).status, reload(overdue).status) == (Status.DELIVERING, Status.OUTCOME_UNKNOWN)
 
 
-def test_a_file_is_found_also_when_recovery_comes_late(reachable: Place, partner: PartnerAccount) -> None:
+def test_a_file_is_found_also_when_recovery_comes_late(reachable: Destination, partner: PartnerAccount) -> None:
     job = announced(reachable)
     arrives(partner, job)
-    expire(job, seconds=10_000)
+    expire_lease(job, seconds=10_000)
 
     assert recover().completed == 1
 
 
-def test_evidence_appended_while_the_partner_is_looked_at_counts(reachable: Place) -> None:
+def test_evidence_appended_while_the_partner_is_looked_at_counts(reachable: Destination) -> None:
     job = announced(reachable)
-    expire(job)
-    failpoints.arm("recover.look.after", lambda: append(job, published(job)))
+    expire_lease(job)
+    failpoints.arm("recover.look.after", lambda: append_evidence(job, published(job)))
 
     assert recover().completed == 1
     assert looks_at(job) == [Found.ABSENT]  # the partner had taken the file by then
@@ -198,19 +195,25 @@ def silent() -> Iterator[SilentPartner]:
 
 
 @pytest.fixture
-def hanging(silent: SilentPartner, key: str, monkeypatch: pytest.MonkeyPatch) -> Place:
+def hanging(silent: SilentPartner, monkeypatch: pytest.MonkeyPatch) -> Destination:
     """Return a destination whose partner never answers, for runs that do not wait long."""
     monkeypatch.setattr(remote_file_checks, "WAIT_SECONDS", 1.0)
-    return a_place(sealed_under=key, port=silent.port, timeout_seconds=300)
+    return DestinationFactory.create(
+        approved=True, contract__password="unused", terms={"port": silent.port, "timeout_seconds": 300}
+    )
 
 
 def test_a_partner_that_hangs_delays_nobody_and_is_asked_once(
-    reachable: Place, partner: PartnerAccount, hanging: Place, silent: SilentPartner
+    reachable: Destination, partner: PartnerAccount, hanging: Destination, silent: SilentPartner
 ) -> None:
-    stuck, delivered, built = announced(hanging), announced(reachable), running(reachable)
+    stuck, delivered, built = (
+        announced(hanging),
+        announced(reachable),
+        ExportFactory.create(destination=reachable, running=True),
+    )
     arrives(partner, delivered)
-    expire(stuck, seconds=60)
-    expire(delivered, built)
+    expire_lease(stuck, seconds=60)
+    expire_lease(delivered, built)
 
     began = time.monotonic()
     first, second = recover(), recover()
@@ -220,8 +223,10 @@ def test_a_partner_that_hangs_delays_nobody_and_is_asked_once(
     assert len(silent.connections) == 1
 
 
-def test_no_session_waits_in_a_transaction_while_a_partner_is_looked_at(hanging: Place, silent: SilentPartner) -> None:
-    expire(announced(hanging))
+def test_no_session_waits_in_a_transaction_while_a_partner_is_looked_at(
+    hanging: Destination, silent: SilentPartner
+) -> None:
+    expire_lease(announced(hanging))
     recovering = Background(recover)
     assert silent.called.wait(10)
 
@@ -235,14 +240,14 @@ def test_no_session_waits_in_a_transaction_while_a_partner_is_looked_at(hanging:
 
 
 def test_all_files_at_a_destination_are_looked_at_over_one_connection(
-    reachable: Place, partner: PartnerAccount, monkeypatch: pytest.MonkeyPatch
+    reachable: Destination, partner: PartnerAccount, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     opened = Mock(side_effect=open_session)
     monkeypatch.setattr(remote_file_checks, "open_session", opened)
     jobs = [announced(reachable) for _ in range(8)]
     for job in jobs:
         arrives(partner, job)
-    expire(*jobs)
+    expire_lease(*jobs)
 
     assert (recover().completed, opened.call_count) == (len(jobs), 1)
 
@@ -250,21 +255,24 @@ def test_all_files_at_a_destination_are_looked_at_over_one_connection(
 # Runs
 
 
-def test_two_runs_at_once_take_each_attempt_over_once(place: Place) -> None:
-    jobs = [running(place) for _ in range(60)]
-    expire(*jobs)
+def test_two_runs_at_once_take_each_attempt_over_once(destination: Destination) -> None:
+    jobs = [ExportFactory.create(destination=destination, running=True) for _ in range(60)]
+    expire_lease(*jobs)
 
     recovered = [each.result() for each in [Background(recover) for _ in range(2)]]
 
     assert sum(each.requeued for each in recovered) == len(jobs)
-    assert {tuple(events_of(job)) for job in jobs} == {("Claimed", "RequeuedByRecovery")}
-    assert {len(wake_ups_of(job)) for job in jobs} == {2}
+    assert {tuple(get_event_kinds(job)) for job in jobs} == {("Claimed", "RequeuedByRecovery")}
+    assert {len(get_wake_up_ids(job)) for job in jobs} == {2}
 
 
-def test_rows_that_are_locked_are_left_to_the_next_run_and_delay_nobody(place: Place) -> None:
-    held, free = [running(place) for _ in range(10)], running(place)
-    expire(*held, seconds=60)
-    expire(free)
+def test_rows_that_are_locked_are_left_to_the_next_run_and_delay_nobody(destination: Destination) -> None:
+    held, free = (
+        [ExportFactory.create(destination=destination, running=True) for _ in range(10)],
+        ExportFactory.create(destination=destination, running=True),
+    )
+    expire_lease(*held, seconds=60)
+    expire_lease(free)
     with session("api") as api, api.transaction():
         for job in held:
             run(api, "lock_for_cancellation", tenant_id=job.tenant_id, job_id=job.id)
@@ -276,11 +284,14 @@ def test_rows_that_are_locked_are_left_to_the_next_run_and_delay_nobody(place: P
 
 @pytest.mark.parametrize("refusal", ["statement cancelled", "serialization failure"])
 def test_a_refusal_that_passes_skips_that_attempt_alone(
-    place: Place, refusal: str, admin_url: str, monkeypatch: pytest.MonkeyPatch
+    destination: Destination, refusal: str, admin_url: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    stuck, free = running(place), running(place)
-    expire(stuck, seconds=60)
-    expire(free)
+    stuck, free = (
+        ExportFactory.create(destination=destination, running=True),
+        ExportFactory.create(destination=destination, running=True),
+    )
+    expire_lease(stuck, seconds=60)
+    expire_lease(free)
     monkeypatch.setattr(recovery, "LOCK_TIMEOUT_MS", 60_000)
     if refusal == "serialization failure":
         failpoints.arm("recover.requeued.before", _read_repeatably)
@@ -305,10 +316,15 @@ def _read_repeatably() -> None:
         cursor.execute("SET default_transaction_isolation = 'repeatable read'")
 
 
-def test_a_refusal_for_good_is_counted_and_stops_nothing_else(place: Place, monkeypatch: pytest.MonkeyPatch) -> None:
-    broken, free = running(place), running(place)
-    expire(broken, seconds=60)
-    expire(free)
+def test_a_refusal_for_good_is_counted_and_stops_nothing_else(
+    destination: Destination, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    broken, free = (
+        ExportFactory.create(destination=destination, running=True),
+        ExportFactory.create(destination=destination, running=True),
+    )
+    expire_lease(broken, seconds=60)
+    expire_lease(free)
     requeue = Takeovers.requeue
 
     def refuse_one(self: Any, **params: Any) -> Any:
@@ -322,15 +338,17 @@ def test_a_refusal_for_good_is_counted_and_stops_nothing_else(place: Place, monk
 
 
 @pytest.mark.parametrize("point", ["recover.requeued.before", "recover.requeued.after"])
-def test_a_lost_database_ends_the_run_and_the_next_one_does_the_rest(place: Place, admin_url: str, point: str) -> None:
-    jobs = [running(place) for _ in range(3)]
-    expire(*jobs)
+def test_a_lost_database_ends_the_run_and_the_next_one_does_the_rest(
+    destination: Destination, admin_url: str, point: str
+) -> None:
+    jobs = [ExportFactory.create(destination=destination, running=True) for _ in range(3)]
+    expire_lease(*jobs)
     failpoints.arm(point, end_own_session(admin_url))
 
     assert recover().unvisited == 1
     failpoints.disarm()
     recover()
-    assert {tuple(events_of(job)) for job in jobs} == {("Claimed", "RequeuedByRecovery")}
+    assert {tuple(get_event_kinds(job)) for job in jobs} == {("Claimed", "RequeuedByRecovery")}
 
 
 def end_own_session(admin_url: str) -> Callable[[], None]:
@@ -342,15 +360,20 @@ def end_own_session(admin_url: str) -> Callable[[], None]:
     return end
 
 
-def test_a_run_without_time_left_says_that_attempts_are_left(place: Place, monkeypatch: pytest.MonkeyPatch) -> None:
-    expire(running(place))
+def test_a_run_without_time_left_says_that_attempts_are_left(
+    destination: Destination, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    expire_lease(ExportFactory.create(destination=destination, running=True))
     monkeypatch.setattr(recovery, "RUN_SECONDS", 0.0)
 
     assert (recover().requeued, recover().unvisited) == (0, 1)
 
 
-def test_recover_once_prints_its_counts(place: Place) -> None:
-    expire(running(place), delivering(place))
+def test_recover_once_prints_its_counts(destination: Destination) -> None:
+    expire_lease(
+        ExportFactory.create(destination=destination, running=True),
+        ExportFactory.create(destination=destination, delivering=True),
+    )
     out = StringIO()
 
     call_command("recover", "--once", stdout=out)

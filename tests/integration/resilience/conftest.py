@@ -6,11 +6,7 @@ from pathlib import Path
 import pytest
 
 from config.dev.stack import Stack
-from tests.support.plugins.fixtures import empty_broker, spool, waking, world
-from tests.support.plugins.web import browser, web_process
 from tests.support.services import Services
-
-__all__ = ["browser", "empty_broker", "spool", "waking", "web_process", "world"]
 
 
 @pytest.fixture

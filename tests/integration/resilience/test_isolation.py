@@ -4,7 +4,6 @@ import asyncio
 import signal
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
-from datetime import timedelta
 from pathlib import Path
 
 import asyncssh
@@ -16,14 +15,14 @@ from config.dev.partner import PartnerAccount
 from exports.models import ExportAttemptEvent, ExportJob, Hold, OutboxMessage
 from exports.queue import broker_loss, dispatcher, holds
 from exports.states import HoldCause, Status
+from tests.support import transitions
 from tests.support.console.pages import one_of, text_of
-from tests.support.factories import ExportFactory
-from tests.support.people import a_caller
+from tests.support.factories import CallerFactory, ExportFactory, Recipient, RecipientFactory
+from tests.support.queries import reload
 from tests.support.routing import role, run_as
 from tests.support.services import Services
 from tests.support.sftp.flaky_server import PASSWORD, Behaviour, Files, run_flaky_server
-from tests.support.waiting import until
-from tests.support.world import World, a_world, now
+from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "dispatcher"])
 
@@ -34,7 +33,7 @@ NO_SPACE = "No space left on device"
 class FullDisk:
     """A partner whose server rejects every write until `free` is called."""
 
-    world: World
+    recipient: Recipient
     behaviour: Behaviour
 
     def free(self) -> None:
@@ -42,10 +41,10 @@ class FullDisk:
 
     def stall_four_exports(self) -> list[ExportJob]:
         """Start one export for each thread of the worker, and reject their writes once all four are authorized."""
-        jobs = [self.world.queued() for _ in range(4)]
+        jobs = [ExportFactory.create(destination=self.recipient.destination) for _ in range(4)]
         run_as("dispatcher", dispatcher.run_once, 10)
         refused = ExportAttemptEvent.objects.filter(detail__contains=NO_SPACE).values("job_id").distinct()
-        until(lambda: refused.count() == 4 and Hold.objects.filter(cause=HoldCause.REFUSED).exists())
+        wait_until(lambda: refused.count() == 4 and Hold.objects.filter(cause=HoldCause.REFUSED).exists())
         return jobs
 
 
@@ -62,31 +61,36 @@ def full_disk(tmp_path: Path, partner: PartnerAccount) -> Iterator[FullDisk]:
     behaviour = Behaviour(before=refuse_writes)
     with run_flaky_server(tmp_path / "full", behaviour) as server:
         account = replace(partner, password=PASSWORD, directory=server.root)
-        yield FullDisk(a_world(account, port=server.contract.port, host_keys=server.contract.host_keys), behaviour)
+        yield FullDisk(
+            RecipientFactory.create(
+                account=account, terms={"port": server.contract.port, "host_keys": server.contract.host_keys}
+            ),
+            behaviour,
+        )
 
 
 @pytest.mark.processes
 def test_full_disk_is_reported_and_does_not_block_other_partners(
-    full_disk: FullDisk, world: World, services: Services
+    full_disk: FullDisk, recipient: Recipient, services: Services
 ) -> None:
     worker = services.start("worker")
     stalled = full_disk.stall_four_exports()
 
-    other = world.queued()
+    other = ExportFactory.create(destination=recipient.destination)
     run_as("dispatcher", dispatcher.run_once, 10)
-    until(world.final(other).exists, 10)
+    wait_until(recipient.file_path(other).exists, 10)
 
-    crm = a_caller(full_disk.world.tenant)
+    crm = CallerFactory.create(tenants=[full_disk.recipient.tenant])
     assert NO_SPACE in crm.get(f"{stalled[0].id}/").json()["held"]["reason"]
     assert [NO_SPACE in row["held"]["reason"] for row in crm.get().json()["results"]] == [True] * 4
-    assert NO_SPACE in text_of(one_of("Export viewers", full_disk.world.tenant).get("/admin/"))
+    assert NO_SPACE in text_of(one_of("Export viewers", full_disk.recipient.tenant).get("/admin/"))
 
     # A shutdown waits for the deliveries outside the pool, too.
     worker.send(signal.SIGTERM)
     full_disk.free()
     assert worker.wait(60) == 0
-    assert {now(job).status for job in stalled} == {Status.COMPLETED}
-    assert full_disk.behaviour.published == {world.final(job).name: 1 for job in stalled}
+    assert {reload(job).status for job in stalled} == {Status.COMPLETED}
+    assert full_disk.behaviour.published == {recipient.file_path(job).name: 1 for job in stalled}
 
 
 @pytest.mark.soak
@@ -94,7 +98,7 @@ def test_full_disk_is_reported_and_does_not_block_other_partners(
 def test_exports_resume_within_a_minute_after_a_worker_restart(full_disk: FullDisk, services: Services) -> None:
     worker = services.start("worker", "beat", "dispatcher", EXPORT_DRAIN_SECONDS="1")
     full_disk.stall_four_exports()
-    waiting = full_disk.world.queued()
+    waiting = ExportFactory.create(destination=full_disk.recipient.destination)
     worker.wait_for("export_held")
     worker.send(signal.SIGTERM)
     assert worker.wait() == 0
@@ -102,13 +106,13 @@ def test_exports_resume_within_a_minute_after_a_worker_restart(full_disk: FullDi
 
     full_disk.free()
 
-    until(full_disk.world.final(waiting).exists, 60)
+    wait_until(full_disk.recipient.file_path(waiting).exists, 60)
 
 
 @pytest.mark.parametrize(("renewed_seconds_ago", "is_open"), [(5, True), (35, False)])
 def test_refused_hold_lasts_only_while_a_worker_retries(renewed_seconds_ago: int, *, is_open: bool) -> None:
-    lease = timezone.now() + timedelta(seconds=60 - renewed_seconds_ago)
-    job = ExportFactory.create(status=Status.DELIVERING, lease_expires_at=lease)
+    job = ExportFactory.create(delivering=True)
+    transitions.expire_lease(job, seconds=renewed_seconds_ago - 60)
     run_as("worker", holds.hold_destination, job.destination_id, HoldCause.REFUSED, NO_SPACE, "worker")
     Hold.objects.update(until=timezone.now())
 
@@ -118,14 +122,16 @@ def test_refused_hold_lasts_only_while_a_worker_retries(renewed_seconds_ago: int
 
 
 @pytest.mark.parametrize("loss", [("FLUSHALL",), ("SET", broker_loss.RUN_ID_KEY, "the previous server")])
-def test_broker_loss_wakes_queued_exports_once(loss: tuple[str, ...], world: World, empty_broker: redis.Redis) -> None:
+def test_broker_loss_wakes_queued_exports_once(
+    loss: tuple[str, ...], recipient: Recipient, empty_broker: redis.Redis
+) -> None:
     def count_wake_ups() -> int:
         with role("worker"):
             broker_loss.wake_after_broker_loss()
         return OutboxMessage.objects.count()
 
     assert count_wake_ups() == 0
-    world.queued()
+    ExportFactory.create(destination=recipient.destination)
     assert count_wake_ups() == 1
     empty_broker.execute_command(*loss)  # type: ignore[no-untyped-call]
     assert count_wake_ups() == 2
@@ -135,15 +141,15 @@ def test_broker_loss_wakes_queued_exports_once(loss: tuple[str, ...], world: Wor
 @pytest.mark.soak
 @pytest.mark.processes
 def test_exports_are_delivered_within_30_seconds_after_redis_loses_its_data(
-    world: World, services: Services, empty_broker: redis.Redis
+    recipient: Recipient, services: Services, empty_broker: redis.Redis
 ) -> None:
     worker = services.start("worker", "beat", "dispatcher")
-    until(lambda: empty_broker.get(broker_loss.RUN_ID_KEY) not in (None, b"waking"))
+    wait_until(lambda: empty_broker.get(broker_loss.RUN_ID_KEY) not in (None, b"waking"))
     worker.send(signal.SIGSTOP)
-    jobs = [world.queued() for _ in range(12)]
-    until(lambda: not OutboxMessage.objects.filter(published_at=None).exists())
+    jobs = [ExportFactory.create(destination=recipient.destination) for _ in range(12)]
+    wait_until(lambda: not OutboxMessage.objects.filter(published_at=None).exists())
 
     empty_broker.flushall()
     worker.send(signal.SIGCONT)
 
-    until(lambda: all(world.final(job).exists() for job in jobs), 30)
+    wait_until(lambda: all(recipient.file_path(job).exists() for job in jobs), 30)

@@ -25,13 +25,12 @@ from exports.models import (
 from exports.notifications.feed import number_events
 from exports.operations.pruning import prune
 from exports.states import Approval, EventKind, HoldCause
-from tests.support import decisions, stages
 from tests.support.audit import run_audit
-from tests.support.factories import ContractFactory, DestinationFactory
-from tests.support.people import a_person
+from tests.support.constants import ALIASES
+from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory, UserFactory
 from tests.support.services import Services
 
-pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 Expectations = dict[Model, bool]
 """For each row, whether it must survive."""
@@ -42,18 +41,20 @@ def days_ago(days: int) -> datetime:
 
 
 def add_exports() -> Expectations:
-    place = stages.a_place()
-    old, unsent, retried, abandoned = (decisions.delivered(place) for _ in range(4))
-    queued = stages.queued(place)
+    destination = DestinationFactory.create(approved=True)
+    old, unsent, retried, abandoned = (
+        ExportFactory.create(destination=destination, completed_without_proof=True) for _ in range(4)
+    )
+    queued = ExportFactory.create(destination=destination)
     ExportJob.objects.update(created_at=days_ago(91))
     OutboxMessage.objects.exclude(job_id=unsent.id).update(published_at=days_ago(8))
     FeedEvent.objects.update(recorded_at=days_ago(91))
-    recent = decisions.delivered(place)
+    recent = ExportFactory.create(destination=destination, completed_without_proof=True)
     OutboxMessage.objects.filter(job_id=recent.id).update(published_at=days_ago(6))
     number_events()
     events = {event.job_id: event for event in FeedEvent.objects.all()}
     messages = {message.job_id: message for message in OutboxMessage.objects.all()}
-    webhook = Subscription.objects.create(tenant=place.tenant, channel="webhook", url="https://crm.example/hook")
+    webhook = Subscription.objects.create(tenant=destination.tenant, channel="webhook", url="https://crm.example/hook")
     Subscription.objects.update(cursor=events[old.id].number, newest=events[unsent.id].number)
     RefusedEvent.objects.create(subscription=webhook, event=events[retried.id], since=days_ago(91), due_at=days_ago(0))
     RefusedEvent.objects.create(subscription=webhook, event=events[abandoned.id], since=days_ago(91))
@@ -75,7 +76,7 @@ def add_sessions() -> Expectations:
     rows: Expectations = {}
     for key, days in (("expired", 1), ("current", -1)):
         rows[Session.objects.create(session_key=key, expire_date=days_ago(days))] = key == "current"
-        rows[UserSession.objects.create(session_key=key, user=a_person(), ip="127.0.0.1")] = key == "current"
+        rows[UserSession.objects.create(session_key=key, user=UserFactory.create(), ip="127.0.0.1")] = key == "current"
     return rows
 
 
@@ -96,7 +97,7 @@ def add_contracts() -> Expectations:
         return contract, secret
 
     contract, of_unknown_export = approve(300)
-    unknown = decisions.unknown(stages.a_place())
+    unknown = ExportFactory.create(unknown=True)
     ExportAttemptEvent.objects.filter(job_id=unknown.id, kind=EventKind.CLAIMED).update(detail=str(contract.id))
     return {
         of_unknown_export: True,

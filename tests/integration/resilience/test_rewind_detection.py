@@ -19,20 +19,22 @@ from exports.actions.holds import Ending, NotByPeople, end_hold
 from exports.database.rewinds import MARK_KEY, check_for_rewind
 from exports.models import DatabaseIdentity, DatabaseRewind, ExportJob
 from exports.states import Authorization, Status
-from tests.support import stages
+from tests.support import transitions
+from tests.support.constants import ALIASES
+from tests.support.factories import DestinationFactory, ExportFactory, Recipient, ScheduleFactory
 from tests.support.heartbeats import ALL_COMPONENTS, seen
-from tests.support.people import a_schedule
+from tests.support.queries import reload
 from tests.support.recovery import recover
 from tests.support.rewinds import lose_an_hour, rewind_database
 from tests.support.routing import RoleClient, run_as
 from tests.support.servers.sentinel import MASTER_NAME, run_sentinel
 from tests.support.servers.tls import make_certificate, terminate_tls
 from tests.support.services import Services
-from tests.support.waiting import until
-from tests.support.worker import Waking, standing_at
-from tests.support.world import World, expire, now
+from tests.support.transitions import expire_lease
+from tests.support.waiting import wait_until
+from tests.support.worker import LocalWorker, paused_at
 
-pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
 @pytest.fixture(autouse=True)
@@ -132,50 +134,50 @@ def test_frozen_installation_counts_as_started_although_it_is_not_ready(services
     port = find_free_port()
     lose_an_hour()
     services.start("web", GUNICORN_CMD_ARGS=f"--bind {LOOPBACK}:{port}")
-    until(lambda: not is_ready(LOOPBACK, port) and DatabaseRewind.objects.exists())
+    wait_until(lambda: not is_ready(LOOPBACK, port) and DatabaseRewind.objects.exists())
 
     seen(*ALL_COMPONENTS)
 
-    until(lambda: is_ready(LOOPBACK, port))
+    wait_until(lambda: is_ready(LOOPBACK, port))
     assert RoleClient().get("/healthz/ready").status_code == 503
 
 
-def test_running_attempt_is_not_authorized(world: World, waking: Waking) -> None:
-    job = world.queued()
-    with standing_at("authorize.before") as stand:
-        running = waking.start(job)
+def test_running_attempt_is_not_authorized(recipient: Recipient, local_worker: LocalWorker) -> None:
+    job = ExportFactory.create(destination=recipient.destination)
+    with paused_at("authorize.before") as stand:
+        running = local_worker.start(job)
         stand.wait()
         rewind_database()
     running.result()
 
-    assert now(job).delivery_authorized_at is None
-    assert world.arrived() == []
+    assert reload(job).delivery_authorized_at is None
+    assert recipient.list_files() == []
 
 
 def test_tables_restored_under_an_open_session_refuse_authorization() -> None:
-    place = stages.a_place()
-    job = stages.running(place)
+    destination = DestinationFactory.create(approved=True)
+    job = ExportFactory.create(destination=destination, running=True)
     DatabaseIdentity.objects.update(table_oid=F("table_oid") + 1)
-    assert stages.authorize(job, place) is Authorization.FROZEN
+    assert transitions.authorize(job, destination) is Authorization.FROZEN
 
 
 @pytest.mark.parametrize(("is_rewound", "status"), [(False, Status.FAILED), (True, Status.OUTCOME_UNKNOWN)])
 def test_missing_publish_record_proves_nothing_after_a_rewind(
-    world: World, waking: Waking, status: Status, *, is_rewound: bool
+    recipient: Recipient, local_worker: LocalWorker, status: Status, *, is_rewound: bool
 ) -> None:
-    job = world.queued()
-    with standing_at("delivery.before_write") as stand:
-        waking.start(job)
+    job = ExportFactory.create(destination=recipient.destination)
+    with paused_at("delivery.before_write") as stand:
+        local_worker.start(job)
         stand.wait()
         if is_rewound:
             rewind_database()
-        expire(job)
+        expire_lease(job)
         recover()
-        assert now(job).status == status
+        assert reload(job).status == status
 
 
-def test_schedules_do_not_run_while_frozen(world: World) -> None:
-    schedule = a_schedule(world.destination)
+def test_schedules_do_not_run_while_frozen(recipient: Recipient) -> None:
+    schedule = ScheduleFactory.create(destination=recipient.destination)
     rewind_database()
     assert not run_as("api", run_schedules.run_next, schedule.id)
     assert not ExportJob.objects.exists()

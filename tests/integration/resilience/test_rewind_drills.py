@@ -14,13 +14,20 @@ from config.dev.stack import Stack
 from exports.models import DatabaseRewind, ExportJob, OutboxMessage, RewindScan, Schedule
 from exports.states import Status
 from tests.support.console.pages import signed_in, text_of
-from tests.support.people import a_caller, a_person, a_schedule, an_export
+from tests.support.factories import (
+    CallerFactory,
+    ContractFactory,
+    ExportFactory,
+    Recipient,
+    ScheduleFactory,
+    UserFactory,
+)
+from tests.support.queries import reload
 from tests.support.rewinds import REVIEW_URL, decide, finish
 from tests.support.routing import RoleClient
 from tests.support.servers.clusters import Cluster, run_program, use_cluster
 from tests.support.services import Services
-from tests.support.waiting import until
-from tests.support.world import World, agree, now
+from tests.support.waiting import wait_until
 
 pytestmark = [pytest.mark.processes, pytest.mark.django_db(transaction=True, databases=["default", "api"])]
 
@@ -29,7 +36,7 @@ Backup = Callable[[Cluster, Path], Restore]
 
 
 @pytest.fixture
-def cluster(stack: Stack, world: World) -> Iterator[Cluster]:  # noqa: ARG001 - the copy must contain the world
+def cluster(stack: Stack, recipient: Recipient) -> Iterator[Cluster]:  # noqa: ARG001 - the copy must contain the world
     with use_cluster(stack) as cluster:
         yield cluster
 
@@ -37,7 +44,7 @@ def cluster(stack: Stack, world: World) -> Iterator[Cluster]:  # noqa: ARG001 - 
 def lagging_replica(cluster: Cluster, _directory: Path) -> Restore:
     standby = cluster.add_standby()
     standby.configure("primary_conninfo", "")
-    until(lambda: cluster.primary.query("SELECT count(*) FROM pg_stat_replication") == 0)
+    wait_until(lambda: cluster.primary.query("SELECT count(*) FROM pg_stat_replication") == 0)
 
     def promote() -> None:
         cluster.primary.crash()
@@ -65,11 +72,11 @@ def data_directory_copy(cluster: Cluster, _directory: Path) -> Restore:
     return restore
 
 
-def count_publications(stack: Stack, world: World) -> Counter[str]:
+def count_publications(stack: Stack, recipient: Recipient) -> Counter[str]:
     """Return how often the partner's server saw each final name appear."""
     events = [json.loads(line) for line in stack.partner.journal.read_text().splitlines()]
     paths = [Path(event["path"]) for event in events if event["did"] in ("renamed", "replaced")]
-    return Counter(path.name for path in paths if path.parent == world.inbox)
+    return Counter(path.name for path in paths if path.parent == recipient.inbox)
 
 
 def count_completed() -> int:
@@ -85,24 +92,26 @@ def count_completed() -> int:
     ],
 )
 def test_rewind_freezes_before_anything_is_sent(
-    back_up: Backup, signals: list[str], *, world: World, cluster: Cluster, services: Services, tmp_path: Path
+    back_up: Backup, signals: list[str], *, recipient: Recipient, cluster: Cluster, services: Services, tmp_path: Path
 ) -> None:
-    delivered = an_export(world.destination)
-    cancelled = an_export(world.destination)
+    delivered = ExportFactory.create(destination=recipient.destination)
+    cancelled = ExportFactory.create(destination=recipient.destination)
     restore = back_up(cluster, tmp_path)
-    crm = a_caller(world.tenant, verbs=["cancel"])
+    crm = CallerFactory.create(tenants=[recipient.tenant], verbs=["cancel"])
     assert crm.post({"request_id": uuid.uuid4()}, f"{cancelled.id}/cancellation-requests/").status_code == 201
     worker = services.start("worker", "dispatcher")
-    worker.until(lambda: now(delivered).status == Status.COMPLETED)
-    world.final(delivered).unlink()  # The partner collects the file, so its name no longer prevents a second one.
+    worker.until(lambda: reload(delivered).status == Status.COMPLETED)
+    recipient.file_path(
+        delivered
+    ).unlink()  # The partner collects the file, so its name no longer prevents a second one.
 
     restore()
 
     worker.wait_for("database_rewind_detected")
-    until(lambda: not OutboxMessage.objects.filter(published_at=None).exists())
+    wait_until(lambda: not OutboxMessage.objects.filter(published_at=None).exists())
     worker.until(lambda: worker.read_output().count("export_held") >= 2)
-    assert world.arrived() == []
-    assert {now(delivered).status, now(cancelled).status} == {Status.QUEUED}
+    assert recipient.list_files() == []
+    assert {reload(delivered).status, reload(cancelled).status} == {Status.QUEUED}
     assert DatabaseRewind.objects.get().signals == signals
     assert RoleClient().get("/healthz/ready").json()["checks"]["database_history"] == "unavailable"
     status, output = services.manage("auditor", "audit_exports")
@@ -112,66 +121,68 @@ def test_rewind_freezes_before_anything_is_sent(
 
 @pytest.mark.soak
 def test_review_after_failover_repeats_no_run_and_reuses_no_number(
-    stack: Stack, partner: PartnerAccount, world: World, *, cluster: Cluster, services: Services, tmp_path: Path
+    stack: Stack, partner: PartnerAccount, recipient: Recipient, *, cluster: Cluster, services: Services, tmp_path: Path
 ) -> None:
-    agree(world.destination, partner, file_name="people-{nnn}.csv")
-    a_schedule(world.destination)
+    ContractFactory.create(
+        destination=recipient.destination, account=partner, active=True, terms={"file_name": "people-{nnn}.csv"}
+    )
+    ScheduleFactory.create(destination=recipient.destination)
     restore = lagging_replica(cluster, tmp_path)
     worker = services.start("worker", "dispatcher", "beat", "bulk", "partners")
     worker.until(lambda: count_completed() == 1)
 
     restore()
 
-    until(RewindScan.objects.filter(files=["people-001.csv"]).exists)
-    (world.inbox / "people-001.csv").unlink()
-    new = an_export(world.destination)
-    administrator = signed_in(a_person(is_superuser=True))
+    wait_until(RewindScan.objects.filter(files=["people-001.csv"]).exists)
+    (recipient.inbox / "people-001.csv").unlink()
+    new = ExportFactory.create(destination=recipient.destination)
+    administrator = signed_in(UserFactory.create(is_superuser=True))
     assert "Scheduled run" in text_of(administrator.get(REVIEW_URL))
     decide(administrator, {"others": "drop"})
     assert finish(administrator).status_code == 302
 
     worker.until(lambda: count_completed() == 1 and Schedule.objects.filter(next_run_at__gt=Now()).exists())
     assert ExportJob.objects.get() == new
-    assert count_publications(stack, world) == {"people-001.csv": 1, "people-002.csv": 1}
+    assert count_publications(stack, recipient) == {"people-001.csv": 1, "people-002.csv": 1}
     assert services.manage("auditor", "audit_exports")[0] == 0
 
 
 @pytest.mark.soak
-def test_restart_and_crash_do_not_freeze(world: World, cluster: Cluster, services: Services) -> None:
+def test_restart_and_crash_do_not_freeze(recipient: Recipient, cluster: Cluster, services: Services) -> None:
     worker = services.start("worker", "dispatcher", "beat")
     for count, interrupt in enumerate((cluster.primary.stop, cluster.primary.crash, cluster.primary.crash), start=1):
         interrupt()
         cluster.primary.start()
         cluster.switch_to(cluster.primary)
-        an_export(world.destination)
+        ExportFactory.create(destination=recipient.destination)
         worker.until(lambda: count_completed() == count)  # noqa: B023 - called within the iteration
 
-    assert len(world.arrived()) == 3
+    assert len(recipient.list_files()) == 3
     assert not DatabaseRewind.objects.exists()
 
 
 @pytest.mark.soak
 def test_synchronous_failover_under_load_delivers_each_export_once(
-    stack: Stack, world: World, cluster: Cluster, services: Services
+    stack: Stack, recipient: Recipient, cluster: Cluster, services: Services
 ) -> None:
     standby = cluster.add_standby()
     cluster.primary.configure("synchronous_standby_names", "*")
-    until(lambda: cluster.primary.query("SELECT sync_state FROM pg_stat_replication") == "sync")
+    wait_until(lambda: cluster.primary.query("SELECT sync_state FROM pg_stat_replication") == "sync")
     timings = {"EXPORT_LEASE_SECONDS": "15", "EXPORT_RENEW_SECONDS": "3", "EXPORT_RECOVER_EVERY_SECONDS": "1"}
     services.start("worker", "beat", EXPORT_SYNCHRONOUS_REPLICATION="true", **timings)
-    jobs = [an_export(world.destination) for _ in range(200)]
+    jobs = [ExportFactory.create(destination=recipient.destination) for _ in range(200)]
     services.start("dispatcher")
-    until(lambda: count_completed() >= 30, 60)
+    wait_until(lambda: count_completed() >= 30, 60)
 
     cluster.primary.crash()
     assert standby.query("SELECT pg_promote()")
-    assert len(world.arrived()) < len(jobs)
+    assert len(recipient.list_files()) < len(jobs)
     cluster.switch_to(standby)
 
     unfinished = ExportJob.objects.filter(status__in=(Status.QUEUED, Status.RUNNING, Status.DELIVERING))
-    until(lambda: not unfinished.exists(), 120)
+    wait_until(lambda: not unfinished.exists(), 120)
     assert list(ExportJob.objects.exclude(status=Status.COMPLETED).values_list("status", "failure_reason")) == []
-    assert count_publications(stack, world) == {world.final(job).name: 1 for job in jobs}
-    assert all(world.arrived_as_recorded(job) for job in jobs)
+    assert count_publications(stack, recipient) == {recipient.file_path(job).name: 1 for job in jobs}
+    assert all(recipient.has_authorized_file(job) for job in jobs)
     assert not DatabaseRewind.objects.exists()
     assert services.manage("auditor", "audit_exports")[0] == 0

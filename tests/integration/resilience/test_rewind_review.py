@@ -10,22 +10,29 @@ from exports.models import CancellationRequest, ExportJob, RewindScan, RunOutcom
 from exports.queries.rewinds import find_open_rewind
 from exports.states import FailureReason, Status, derive_delivery_key
 from reconciliation.polling import visit_due_destinations
-from tests.support import stages
 from tests.support.console.pages import fields_of, one_of, signed_in, text_of
-from tests.support.factories import ExportFactory, TenantFactory
-from tests.support.people import a_caller, a_person, a_schedule, an_export
+from tests.support.constants import ALIASES, CONTACT_COUNT
+from tests.support.factories import (
+    CallerFactory,
+    ExportFactory,
+    Recipient,
+    RecipientFactory,
+    ScheduleFactory,
+    TenantFactory,
+    UserFactory,
+)
 from tests.support.privacy import process_requests, suppress
+from tests.support.queries import reload
 from tests.support.rewinds import REVIEW_URL, decide, finish, rewind_database
 from tests.support.routing import RoleClient, run_as
-from tests.support.worker import Waking
-from tests.support.world import CONTACTS, World, a_world, now
+from tests.support.worker import LocalWorker
 
-pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
 @pytest.fixture
 def administrator() -> RoleClient:
-    return signed_in(a_person(is_superuser=True))
+    return signed_in(UserFactory.create(is_superuser=True))
 
 
 def rewind_and_scan() -> None:
@@ -33,20 +40,22 @@ def rewind_and_scan() -> None:
     run_as("acknowledger", visit_due_destinations)
 
 
-def run_queued(waking: Waking) -> None:
+def run_queued(local_worker: LocalWorker) -> None:
     for job in ExportJob.objects.filter(status=Status.QUEUED).order_by("created_at"):
-        waking.run(job)
+        local_worker.run(job)
 
 
-def test_only_released_and_new_exports_are_sent(world: World, waking: Waking, administrator: RoleClient) -> None:
-    recorded, sent, cancelled, wanted = (an_export(world.destination) for _ in range(4))
-    waking.run(recorded)
-    world.final(sent).write_text("sent in the lost period")
-    (world.inbox / "unrelated.txt").touch()
+def test_only_released_and_new_exports_are_sent(
+    recipient: Recipient, local_worker: LocalWorker, administrator: RoleClient
+) -> None:
+    recorded, sent, cancelled, wanted = (ExportFactory.create(destination=recipient.destination) for _ in range(4))
+    local_worker.run(recorded)
+    recipient.file_path(sent).write_text("sent in the lost period")
+    (recipient.inbox / "unrelated.txt").touch()
     rewind_and_scan()
-    new = an_export(world.destination)
+    new = ExportFactory.create(destination=recipient.destination)
 
-    assert RewindScan.objects.get().files == [world.final(sent).name]
+    assert RewindScan.objects.get().files == [recipient.file_path(sent).name]
     assert REVIEW_URL in administrator.get("/admin/").content.decode()
     assert "All exports are frozen" in text_of(administrator.get("/admin/attention/"))
     assert "3 undecided" in text_of(administrator.get(REVIEW_URL))
@@ -55,15 +64,15 @@ def test_only_released_and_new_exports_are_sent(world: World, waking: Waking, ad
     assert "Decide on every" in text_of(finish(administrator))
     decide(administrator, {sent.id: "drop"})
     assert finish(administrator, privacy_requests="").status_code == 400
-    for file in world.inbox.iterdir():
+    for file in recipient.inbox.iterdir():
         file.unlink()
-    run_queued(waking)
-    assert world.arrived() == []
+    run_queued(local_worker)
+    assert recipient.list_files() == []
 
     assert finish(administrator).status_code == 302
-    run_queued(waking)
+    run_queued(local_worker)
 
-    assert set(world.arrived()) == {world.final(wanted).name, world.final(new).name}
+    assert set(recipient.list_files()) == {recipient.file_path(wanted).name, recipient.file_path(new).name}
     assert "was found at the partner" in str(CancellationRequest.objects.get(job_id=sent.id).reason)
     for job, warning in ((sent, "was found at the partner after"), (cancelled, "may have been sent in the period")):
         page = text_of(administrator.get(f"/admin/exports/exportjob/{job.id}/change/"))
@@ -87,14 +96,16 @@ def test_cancellation_warns_if_the_export_predates_a_rewind(
     assert ("nothing was sent" in page) is not predates_rewind
 
 
-def test_missed_runs_start_only_by_decision(world: World, waking: Waking, administrator: RoleClient) -> None:
-    schedule = a_schedule(world.destination)
+def test_missed_runs_start_only_by_decision(
+    recipient: Recipient, local_worker: LocalWorker, administrator: RoleClient
+) -> None:
+    schedule = ScheduleFactory.create(destination=recipient.destination)
     assert schedule.next_run_at is not None
     due = [schedule.next_run_at.replace(year=schedule.next_run_at.year - years) for years in (2, 1, 0)]
     schedule.next_run_at = due[0]
     schedule.save()
     skipped, wanted, sent = map(schedule.export_id, due)
-    file = world.inbox / f"contacts-{derive_delivery_key(sent)}.csv"
+    file = recipient.inbox / f"contacts-{derive_delivery_key(sent)}.csv"
     file.touch()
     rewind_and_scan()
     file.unlink()
@@ -103,36 +114,40 @@ def test_missed_runs_start_only_by_decision(world: World, waking: Waking, admini
     decide(administrator, {skipped: "drop", sent: "drop", "others": "send"})
     assert finish(administrator).status_code == 302
     run_as("api", run_schedules.run)
-    run_queued(waking)
+    run_queued(local_worker)
 
-    assert world.arrived() == [f"contacts-{derive_delivery_key(wanted)}.csv"]
+    assert recipient.list_files() == [f"contacts-{derive_delivery_key(wanted)}.csv"]
     assert schedule.runs.filter(outcome=RunOutcome.MISSED).count() == 2
 
 
-def test_retry_of_a_lost_request_is_not_sent_again(world: World, waking: Waking, administrator: RoleClient) -> None:
+def test_retry_of_a_lost_request_is_not_sent_again(
+    recipient: Recipient, local_worker: LocalWorker, administrator: RoleClient
+) -> None:
     during_freeze, after_freeze = uuid4(), uuid4()
     for export_id in (during_freeze, after_freeze):
-        (world.inbox / f"contacts-{derive_delivery_key(export_id)}.csv").touch()
+        (recipient.inbox / f"contacts-{derive_delivery_key(export_id)}.csv").touch()
     rewind_and_scan()
-    crm = a_caller(world.tenant)
+    crm = CallerFactory.create(tenants=[recipient.tenant])
 
-    crm.post({"id": during_freeze, "destination_id": world.destination.id})
+    crm.post({"id": during_freeze, "destination_id": recipient.destination.id})
     assert finish(administrator).status_code == 400
     decide(administrator, {during_freeze: "drop"})
     assert finish(administrator).status_code == 302
-    crm.post({"id": after_freeze, "destination_id": world.destination.id})
-    run_queued(waking)
+    crm.post({"id": after_freeze, "destination_id": recipient.destination.id})
+    run_queued(local_worker)
 
     assert ExportJob.objects.get(id=after_freeze).failure_reason == FailureReason.FINAL_NAME_OCCUPIED
-    assert [file.read_bytes() for file in world.inbox.iterdir()] == [b"", b""]
+    assert [file.read_bytes() for file in recipient.inbox.iterdir()] == [b"", b""]
 
 
-def test_later_scan_overrides_a_release_and_keeps_collected_files(world: World, administrator: RoleClient) -> None:
-    job = an_export(world.destination)
+def test_later_scan_overrides_a_release_and_keeps_collected_files(
+    recipient: Recipient, administrator: RoleClient
+) -> None:
+    job = ExportFactory.create(destination=recipient.destination)
     rewind_and_scan()
     decide(administrator, {job.id: "send"})
 
-    for change in (world.final(job).touch, world.final(job).unlink):
+    for change in (recipient.file_path(job).touch, recipient.file_path(job).unlink):
         change()
         administrator.post(REVIEW_URL, fields_of(administrator.get(REVIEW_URL), "scan-form"))
         run_as("acknowledger", visit_due_destinations)
@@ -140,13 +155,15 @@ def test_later_scan_overrides_a_release_and_keeps_collected_files(world: World, 
 
 
 def test_sequence_continues_and_delta_baseline_starts_empty(
-    partner: PartnerAccount, waking: Waking, administrator: RoleClient
+    partner: PartnerAccount, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
     delta = {"only_changes": True, "key_column": "external_id", "columns": ["external_id", "email"]}
-    world = a_world(partner, CONTACTS, file_name="delta-{nnn}.csv", **delta)
-    waking.run(an_export(world.destination))
-    (world.inbox / "delta-003.csv").touch()
-    job = an_export(world.destination)
+    recipient = RecipientFactory.create(
+        account=partner, contacts=CONTACT_COUNT, terms={"file_name": "delta-{nnn}.csv", **delta}
+    )
+    local_worker.run(ExportFactory.create(destination=recipient.destination))
+    (recipient.inbox / "delta-003.csv").touch()
+    job = ExportFactory.create(destination=recipient.destination)
     rewind_and_scan()
     page = administrator.get(REVIEW_URL)
     assert "May be one of the files above" in text_of(page)
@@ -158,26 +175,26 @@ def test_sequence_continues_and_delta_baseline_starts_empty(
     decide(administrator, {job.id: "send"})
     assert finish(administrator, **{field: "3"}).status_code == 400
     assert finish(administrator, **{field: "5"}).status_code == 302
-    waking.run(job)
+    local_worker.run(job)
 
-    assert (world.inbox / "delta-005.csv").read_text().count("@example.org") == CONTACTS
+    assert (recipient.inbox / "delta-005.csv").read_text().count("@example.org") == CONTACT_COUNT
 
 
-def test_found_file_counts_as_possibly_disclosed(world: World, administrator: RoleClient) -> None:
+def test_found_file_counts_as_possibly_disclosed(recipient: Recipient, administrator: RoleClient) -> None:
     name = f"contacts-{uuid4()}.csv"
-    (world.inbox / name).touch()
+    (recipient.inbox / name).touch()
     rewind_and_scan()
-    request = suppress(world.tenant, external_id="000003")
+    request = suppress(recipient.tenant, external_id="000003")
     process_requests()
     process_requests()
 
     assert "may contain the person" in request.notices.get().problem
     url = f"/admin/privacy-requests/{request.id}/"
 
-    assert f"Possibly disclosed {world.destination.name}: {name}" in text_of(administrator.get(url))
-    assert f"{world.destination.name},Possibly disclosed" in administrator.post(url, {"download": "yes"}).text
-    for tenant, expected in ((world.tenant, [[name]]), (TenantFactory.create(), [])):
-        headers = a_caller(tenant, verbs=["privacy"]).headers
+    assert f"Possibly disclosed {recipient.destination.name}: {name}" in text_of(administrator.get(url))
+    assert f"{recipient.destination.name},Possibly disclosed" in administrator.post(url, {"download": "yes"}).text
+    for tenant, expected in ((recipient.tenant, [[name]]), (TenantFactory.create(), [])):
+        headers = CallerFactory.create(tenants=[tenant], verbs=["privacy"]).headers
         response = RoleClient().post(
             "/api/v1/privacy-requests/search/", {"external_id": "000003"}, "application/json", headers=headers
         )
@@ -185,17 +202,19 @@ def test_found_file_counts_as_possibly_disclosed(world: World, administrator: Ro
         assert [each["file_names"] for each in gap["possible_disclosures"]] == expected
 
 
-def test_reusable_name_is_reported_although_it_is_recorded(partner: PartnerAccount, waking: Waking) -> None:
-    job = an_export(a_world(partner, file_name="people.csv").destination)
-    waking.run(job)
+def test_reusable_name_is_reported_although_it_is_recorded(partner: PartnerAccount, local_worker: LocalWorker) -> None:
+    job = ExportFactory.create(
+        destination=RecipientFactory.create(account=partner, terms={"file_name": "people.csv"}).destination
+    )
+    local_worker.run(job)
     rewind_and_scan()
-    assert (now(job).status, RewindScan.objects.get().files) == (Status.COMPLETED, ["people.csv"])
+    assert (reload(job).status, RewindScan.objects.get().files) == (Status.COMPLETED, ["people.csv"])
 
 
 def test_review_waits_for_scans_but_not_for_an_unreachable_partner(
     partner: PartnerAccount, administrator: RoleClient
 ) -> None:
-    a_world(partner, port=1)
+    RecipientFactory.create(account=partner, terms={"port": 1})
     rewind_database()
     assert "servers have been checked" in text_of(finish(administrator))
 

@@ -4,18 +4,14 @@ import pytest
 
 from config.dev.partner import PartnerAccount
 from tests.support.console.pages import one_of
-from tests.support.plugins.fixtures import spool, waking
-from tests.support.plugins.web import web_process
 from tests.support.routing import RoleClient
 from tests.support.terms import GermanList
-from tests.support.worker import Waking
-
-__all__ = ["spool", "waking", "web_process"]
+from tests.support.worker import LocalWorker
 
 
 @pytest.fixture
-def german(partner: PartnerAccount, waking: Waking) -> GermanList:
-    return GermanList(partner, waking)
+def german(partner: PartnerAccount, local_worker: LocalWorker) -> GermanList:
+    return GermanList(partner, local_worker)
 
 
 @pytest.fixture

@@ -15,17 +15,15 @@ from exports.files.selections import ERASED, MAX_LISTED_CONTACTS, SEQUENTIAL
 from exports.models import ExportJob, ExportRejection, Schedule, Selection
 from exports.states import Status
 from tests.support import decisions
-from tests.support.attempts import cancel
 from tests.support.console.pages import EXPORTS, fields_of, fill, one_of, text_of
+from tests.support.constants import ALIASES
 from tests.support.contacts import delete
 from tests.support.docs.pages import blocks
-from tests.support.factories import ContactFactory
-from tests.support.people import a_destination, a_tenant
+from tests.support.factories import ContactFactory, ContractFactory, DestinationFactory, TenantFactory
 from tests.support.privacy import erase
 from tests.support.routing import RoleClient, run_as
-from tests.support.stages import ALIASES
 from tests.support.terms import GermanList
-from tests.support.world import agree
+from tests.support.transitions import cancel
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
@@ -95,8 +93,8 @@ def test_replacement_inherits_the_selection(german: GermanList) -> None:
 
 @pytest.mark.parametrize("terms", [{"file_name": "people.csv"}, {"only_changes": True, "key_column": "external_id"}])
 def test_sequential_partner_rejects_selections(german: GermanList, operator: RoleClient, terms: dict[str, Any]) -> None:
-    selection, other = {"external_ids": ["ann"]}, a_destination(german.tenant)
-    agree(other, german.account)
+    selection, other = {"external_ids": ["ann"]}, DestinationFactory.create(tenant=german.tenant)
+    ContractFactory.create(destination=other, account=german.account, active=True)
     queued, moved = german.create(selection=selection), german.create(selection=selection, destination_id=str(other.id))
     partner_id = str(german.destination.id)
 
@@ -107,7 +105,7 @@ def test_sequential_partner_rejects_selections(german: GermanList, operator: Rol
     assert SEQUENTIAL in text_of(fill(operator, START, destination=partner_id, external_ids="ann"))
     assert [german.run(job).status for job in (queued, moved)] == [Status.REJECTED] * 2
     assert list(ExportRejection.objects.values_list("reasons", flat=True)) == [[SEQUENTIAL]] * 2
-    assert german.world.arrived() == []
+    assert german.recipient.list_files() == []
 
 
 def test_console_reviews_and_sends_a_selection(german: GermanList, operator: RoleClient) -> None:
@@ -141,7 +139,7 @@ def test_run_again_keeps_the_selection(german: GermanList, operator: RoleClient)
     fill(operator, url, confirmed="yes")
 
     assert german.receive(ExportJob.objects.exclude(id=first.id).get()) == ["ann"]
-    assert one_of("Export operators", a_tenant()).get(url).status_code == 404
+    assert one_of("Export operators", TenantFactory.create()).get(url).status_code == 404
     assert operator.get(START, {"selection": str(uuid.uuid4())}).status_code == 404
 
 
@@ -201,6 +199,6 @@ def test_condition_emptied_by_erasure_rejects_the_export(german: GermanList, ope
     erase(german.tenant, external_id="cy")
 
     assert Selection.objects.get().conditions[0]["values"] == []
-    assert (german.run(job).status, german.world.arrived()) == (Status.REJECTED, [])
+    assert (german.run(job).status, german.recipient.list_files()) == (Status.REJECTED, [])
     assert ERASED in text_of(operator.get(f"{EXPORTS}{job.id}/change/"))
     assert fill(operator, operator.get(f"{EXPORTS}{job.id}/again/")["Location"], confirmed="yes").status_code == 400

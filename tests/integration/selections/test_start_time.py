@@ -20,12 +20,11 @@ from exports.queue.holds import run_once
 from exports.queue.policy import Decision, evaluate_contract
 from exports.states import HoldCause, Status
 from tests.support.console.pages import EXPORTS, fields_of, fill, make_older, text_of
-from tests.support.people import a_destination, a_schedule
+from tests.support.constants import ALIASES
+from tests.support.factories import ContractFactory, DestinationFactory, ScheduleFactory
 from tests.support.routing import RoleClient, run_as
 from tests.support.sequences import find_violations
-from tests.support.stages import ALIASES
 from tests.support.terms import GermanList
-from tests.support.world import agree
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
@@ -58,7 +57,7 @@ def reach_start_time(job: ExportJob) -> None:
 def test_export_waits_for_its_start_time_and_is_woken_once(german: GermanList) -> None:
     job = german.run(german.create(not_before=TOMORROW.isoformat()))
 
-    assert (job.status, job.attempt_count, german.world.arrived()) == (Status.QUEUED, 0, [])
+    assert (job.status, job.attempt_count, german.recipient.list_files()) == (Status.QUEUED, 0, [])
     assert datetime.fromisoformat(german.caller.get(f"{job.id}/").json()["held"]["until"]) == TOMORROW
     assert (run_as("worker", run_once).woken, find_violations()) == (0, [])
 
@@ -71,7 +70,7 @@ def test_export_waits_for_its_start_time_and_is_woken_once(german: GermanList) -
 
 def test_windows_depend_on_the_origin_and_the_contract(german: GermanList, operator: RoleClient) -> None:
     def windows() -> list[float]:
-        schedule = a_schedule(german.destination)
+        schedule = ScheduleFactory.create(destination=german.destination)
         run_as("api", run_schedules.run)
         scheduled = ExportJob.objects.get(created_by=schedule.actor)
         through_api = german.create(not_before="2020-01-01T00:00:00Z")
@@ -90,7 +89,7 @@ def test_cancel_within_the_window_sends_nothing(german: GermanList, operator: Ro
 
     assert "no longer waiting" in text_of(operator.post(f"{EXPORTS}{job.id}/send_now/", follow=True))
     assert run_as("worker", run_once).woken == 0
-    assert (german.run(job).status, german.world.arrived()) == (Status.CANCELED, [])
+    assert (german.run(job).status, german.recipient.list_files()) == (Status.CANCELED, [])
     assert not Hold.objects.filter(released_at=None).exists()
 
 
@@ -115,8 +114,8 @@ def test_send_now_does_not_override_a_pause(german: GermanList, operator: RoleCl
 
 
 def test_start_time_survives_a_change_of_partner_and_a_custom_policy(german: GermanList, settings: Any) -> None:
-    job, other = german.create(not_before=TOMORROW.isoformat()), a_destination(german.tenant)
-    agree(other, german.account)
+    job, other = german.create(not_before=TOMORROW.isoformat()), DestinationFactory.create(tenant=german.tenant)
+    ContractFactory.create(destination=other, account=german.account, active=True)
     settings.EXPORTS = replace(settings.EXPORTS, policy=f"{__name__}.AllowEverything")
 
     edited = german.caller.post({"destination_id": str(other.id), "expected_version": 1}, f"{job.id}/terms/").json()
@@ -142,7 +141,7 @@ def test_file_is_dated_by_its_start_time(german: GermanList) -> None:
     Hold.objects.update(until=datetime(2020, 3, 4, 12, tzinfo=UTC))
 
     assert german.path(german.deliver(job)).name.startswith("c_20200304_")
-    contract = Contract.model_validate(german.world.contract.terms)
+    contract = Contract.model_validate(german.recipient.contract.terms)
     assert run_as("api", find_file_time, job, contract).day == 4, "also for an export that no worker has read"
 
 

@@ -10,32 +10,32 @@ from typing import TYPE_CHECKING
 import pytest
 
 from exports.states import Status
-from tests.support.plugins.fixtures import spool, waking
-from tests.support.samples import COLUMNS, awkward_rows, csv_file, load
-from tests.support.world import a_world, now
+from tests.support.constants import COLUMNS
+from tests.support.factories import ExportFactory, RecipientFactory
+from tests.support.queries import reload
+from tests.support.samples import awkward_rows, csv_file, load
+from tests.support.worker import LocalWorker
 
 if TYPE_CHECKING:
     from config.dev.partner import PartnerAccount
-    from tests.support.worker import Waking
 
-__all__ = ["spool", "waking"]
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 
 
 @pytest.mark.usefixtures("spool")
 def test_a_hundred_thousand_awkward_contacts_arrive_byte_exact_and_python_reads_back_equal_ones(
-    waking: Waking, partner: PartnerAccount
+    local_worker: LocalWorker, partner: PartnerAccount
 ) -> None:
-    world = a_world(partner, contacts=0)
+    recipient = RecipientFactory.create(account=partner, contacts=0)
     rows = list(awkward_rows(100_000))
-    load(world.tenant, rows)
-    job = world.queued()
-    waking.run(job)
-    done = now(job)
-    content = world.final(job).read_bytes()
+    load(recipient.tenant, rows)
+    job = ExportFactory.create(destination=recipient.destination)
+    local_worker.run(job)
+    done = reload(job)
+    content = recipient.file_path(job).read_bytes()
     assert done.status == Status.COMPLETED
-    assert world.arrived() == [world.final(job).name]
+    assert recipient.list_files() == [recipient.file_path(job).name]
     assert hashlib.sha256(content).digest() == bytes(done.expected_file_sha256 or b"")
     assert content == csv_file(rows).encode()
     assert list(csv.reader(io.StringIO(content.decode(), newline="")))[1:] == [list(row) for row in rows]

@@ -16,18 +16,19 @@ from exports.models import AuthorizedFile, Contact, DeltaFile, DeltaRow, ExportJ
 from exports.operations.pruning import remove_expired
 from exports.states import BaselineChoice, Status
 from reconciliation.actions import DecisionResult
-from tests.support import decisions, stages
-from tests.support.attempts import cancel
+from tests.support import decisions, transitions
+from tests.support.constants import ALIASES
 from tests.support.contacts import delete
-from tests.support.factories import ContactFactory
+from tests.support.factories import ContactFactory, ExportFactory
 from tests.support.privacy import suppress
+from tests.support.queries import reload
 from tests.support.recovery import recover
 from tests.support.routing import run_as
 from tests.support.sequences import Series, find_violations
-from tests.support.worker import Waking, standing_at
-from tests.support.world import now
+from tests.support.transitions import cancel
+from tests.support.worker import LocalWorker, paused_at
 
-pytestmark = pytest.mark.django_db(transaction=True, databases=[*stages.ALIASES, "retention"])
+pytestmark = pytest.mark.django_db(transaction=True, databases=[*ALIASES, "retention"])
 
 MARKER = {"value": "new/changed/gone", "header": "What", "format": "change"}
 TERMS: dict[str, Any] = {
@@ -43,9 +44,9 @@ ZERO, ONE, TWO = "000000", "000001", "000002"
 
 
 @pytest.fixture
-def series(partner: PartnerAccount, waking: Waking) -> Series:
+def series(partner: PartnerAccount, local_worker: LocalWorker) -> Series:
     """Return a delta partner that has received both contacts."""
-    series = Series(partner, waking, **TERMS)
+    series = Series(partner, local_worker, **TERMS)
     assert export(series) == ["000000,person0@example.org,new", "000001,person1@example.org,new"]
     return series
 
@@ -55,7 +56,7 @@ def export(series: Series) -> list[str]:
 
 
 def save(series: Series, external_id: str, **values: str) -> None:
-    ContactFactory.create(tenant=series.world.tenant, external_id=external_id, **values)
+    ContactFactory.create(tenant=series.recipient.tenant, external_id=external_id, **values)
 
 
 def last_job() -> ExportJob:
@@ -77,7 +78,7 @@ def erase_keys(number: int, *dismissed: UUID) -> list[UUID]:
 def test_delta_lists_removed_changed_and_added_contacts(series: Series) -> None:
     assert export(series) == []
     save(series, ZERO, email="new@example.org")
-    delete(series.world.tenant, ONE)
+    delete(series.recipient.tenant, ONE)
     save(series, TWO, email="two@example.org")
 
     assert export(series) == ["000001,,gone", "000000,new@example.org,changed", "000002,two@example.org,new"]
@@ -86,7 +87,7 @@ def test_delta_lists_removed_changed_and_added_contacts(series: Series) -> None:
 
 
 def test_suppressed_contact_is_removed_once_without_data(series: Series) -> None:
-    suppress(series.world.tenant, external_id=ONE)
+    suppress(series.recipient.tenant, external_id=ONE)
 
     assert export(series) == ["000001,,gone"]
     assert export(series) == []
@@ -109,7 +110,7 @@ def test_removal_row_has_only_key_marker_and_constants(series: Series) -> None:
 
 def test_delta_without_marker_has_no_removal_rows(series: Series) -> None:
     series.change_contract(columns=("external_id", "email"))
-    delete(series.world.tenant, ONE)
+    delete(series.recipient.tenant, ONE)
 
     assert export(series) == ["000000,person0@example.org"]
 
@@ -122,7 +123,7 @@ def test_lowest_contact_number_wins_duplicate_key(series: Series) -> None:
     counts = AuthorizedFile.objects.get(job=last_job()).counts
     assert (counts["selected"], counts["duplicate_keys"], counts["empty_keys"]) == (3, 1, 1)
 
-    delete(series.world.tenant, ZERO)
+    delete(series.recipient.tenant, ZERO)
 
     assert export(series) == ["000001,person0@example.org,changed"]
 
@@ -130,7 +131,7 @@ def test_lowest_contact_number_wins_duplicate_key(series: Series) -> None:
 def test_delta_that_would_remove_everyone_is_held(series: Series) -> None:
     series.change_contract(send_empty=False, max_removed_percent=20)
     assert export(series) == []
-    delete(series.world.tenant)
+    delete(series.recipient.tenant)
 
     held = series.run()
 
@@ -153,7 +154,7 @@ def test_keys_of_unknown_delta_are_sent_again(series: Series) -> None:
     save(series, "brief")
     series.lose()
     save(series, ONE, email="new@example.org")
-    delete(series.world.tenant, "brief")
+    delete(series.recipient.tenant, "brief")
 
     assert export(series) == ["brief,,gone", "000001,new@example.org,changed"]
 
@@ -162,7 +163,7 @@ def test_keys_of_unknown_delta_are_sent_again(series: Series) -> None:
 def test_keys_of_disputed_delta_are_sent_again_after_compaction(series: Series, cause: str) -> None:
     series.change_contract(rejection_name="{name}.nak")
     save(series, ZERO, email="new@example.org")
-    delete(series.world.tenant, ONE)
+    delete(series.recipient.tenant, ONE)
     lines, disputed = export(series), last_job()
     assert export(series) == []
 
@@ -179,11 +180,11 @@ def test_failed_delta_counts_only_once_corrected(series: Series) -> None:
     save(series, TWO)
     failed = series.lose()
     assert decisions.reconcile(failed, Status.FAILED) is DecisionResult.RECORDED
-    delete(series.world.tenant, TWO)
+    delete(series.recipient.tenant, TWO)
     assert export(series) == []
 
-    stages.append(failed, decisions.proof(failed))
-    assert decisions.correct(now(failed), Status.COMPLETED) is DecisionResult.RECORDED
+    transitions.append_evidence(failed, decisions.proof(failed))
+    assert decisions.correct(reload(failed), Status.COMPLETED) is DecisionResult.RECORDED
 
     assert export(series) == ["000002,,gone"]
 
@@ -191,9 +192,9 @@ def test_failed_delta_counts_only_once_corrected(series: Series) -> None:
 def test_key_format_change_during_build_discloses_no_old_key(series: Series) -> None:
     series.change_contract(columns=("email", MARKER), key_column="email")
     export(series)
-    delete(series.world.tenant, ONE)
-    with standing_at("authorize.before") as stand:
-        worker = series.waking.start(job := series.world.queued())
+    delete(series.recipient.tenant, ONE)
+    with paused_at("authorize.before") as stand:
+        worker = series.local_worker.start(job := ExportFactory.create(destination=series.recipient.destination))
         stand.wait()
         series.change_contract(columns=({"field": "email", "format": "sha256"}, MARKER))
     assert worker.result(60)
@@ -213,9 +214,9 @@ def test_key_format_change_during_build_discloses_no_old_key(series: Series) -> 
     ],
 )
 def test_new_location_receives_all_contacts(series: Series, choice: BaselineChoice, expected: str) -> None:
-    (live := series.world.inbox / "live").mkdir()
+    (live := series.recipient.inbox / "live").mkdir()
     series.change_contract(baseline=choice, folder="/live")
-    delete(series.world.tenant, ONE)
+    delete(series.recipient.tenant, ONE)
 
     series.deliver()
 
@@ -223,7 +224,7 @@ def test_new_location_receives_all_contacts(series: Series, choice: BaselineChoi
 
 
 def test_resend_lasts_until_a_delta_arrives(series: Series) -> None:
-    run_as("api", resend_all, series.world.destination.id)
+    run_as("api", resend_all, series.recipient.destination.id)
     assert decisions.reconcile(series.lose(), Status.FAILED) is DecisionResult.RECORDED
 
     assert len(export(series)) == 2
@@ -260,8 +261,8 @@ def test_baseline_is_compacted_and_kept_only_while_deltas_are_sent(series: Serie
 
 def test_erased_key_is_kept_until_removal_is_accepted(series: Series) -> None:
     series.change_contract(acknowledgment_name="{name}.ack", rejection_name="{name}.nak")
-    number, pending = Contact.objects.get(external_id=ONE).id, [series.world.destination.id]
-    delete(series.world.tenant, ONE)
+    number, pending = Contact.objects.get(external_id=ONE).id, [series.recipient.destination.id]
+    delete(series.recipient.tenant, ONE)
     series.lose()
     for response in (".nak", ".ack"):
         assert erase_keys(number) == pending
@@ -275,7 +276,7 @@ def test_erased_key_is_kept_until_removal_is_accepted(series: Series) -> None:
 
 
 def test_dismissed_removal_erases_key_immediately(series: Series) -> None:
-    assert erase_keys(Contact.objects.get(external_id=ONE).id, series.world.destination.id) == []
+    assert erase_keys(Contact.objects.get(external_id=ONE).id, series.recipient.destination.id) == []
     assert [row.key for row in DeltaRow.objects.all()] == [ZERO]
 
 
@@ -287,7 +288,7 @@ def test_partner_converges_after_random_history(series: Series) -> None:
     for step in range(40):
         for number in dice.sample(range(8), 3):
             if dice.random() < 0.3:
-                delete(series.world.tenant, f"{number:06}")
+                delete(series.recipient.tenant, f"{number:06}")
             else:
                 save(series, f"{number:06}", email=f"{dice.randrange(3)}@example.org")
         lines, job = export(series), last_job()
@@ -303,4 +304,4 @@ def test_partner_converges_after_random_history(series: Series) -> None:
         if unknown and dice.random() < 0.5:
             job, has_arrived = unknown.pop(dice.randrange(len(unknown)))
             status = Status.COMPLETED if has_arrived else Status.FAILED
-            assert decisions.reconcile(now(job), status) is DecisionResult.RECORDED
+            assert decisions.reconcile(reload(job), status) is DecisionResult.RECORDED

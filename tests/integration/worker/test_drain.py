@@ -17,19 +17,18 @@ from exports.models import ExportAttemptEvent
 from exports.states import FailureReason, Status
 from exports.worker.process import Drain
 from reconciliation import recovery
+from tests.support.factories import ExportFactory, Recipient
 from tests.support.faults.convergence import spooled
 from tests.support.faults.scenarios import BY_NAME
+from tests.support.queries import get_evidence, get_transitions, is_lease_expired, reload
 from tests.support.routing import run_as
-from tests.support.waiting import held_contacts, until
-from tests.support.worker import standing_at
-from tests.support.world import evidence, kinds, lease_is_over, now
+from tests.support.waiting import lock_contacts, wait_until
+from tests.support.worker import LocalWorker, paused_at
 
 if TYPE_CHECKING:
     from pathlib import Path
 
     from exports.models import ExportJob
-    from tests.support.worker import Waking
-    from tests.support.world import World
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 
@@ -48,148 +47,152 @@ def requeued_as(job: ExportJob) -> str | None:
     return event.detail
 
 
-def test_a_process_on_its_way_out_claims_nothing(world: World, waking: Waking) -> None:
-    job = world.queued()
-    waking.drain.begin()
+def test_a_process_on_its_way_out_claims_nothing(recipient: Recipient, local_worker: LocalWorker) -> None:
+    job = ExportFactory.create(destination=recipient.destination)
+    local_worker.drain.begin()
 
-    assert not waking.run(job)
+    assert not local_worker.run(job)
 
-    assert now(job).status == Status.QUEUED
-    assert waking.message.acknowledged == 0
+    assert reload(job).status == Status.QUEUED
+    assert local_worker.message.acknowledged == 0
 
 
-def test_a_worker_that_can_keep_no_file_claims_nothing(world: World, waking: Waking, settings: Any) -> None:
-    job = world.queued()
+def test_a_worker_that_can_keep_no_file_claims_nothing(
+    recipient: Recipient, local_worker: LocalWorker, settings: Any
+) -> None:
+    job = ExportFactory.create(destination=recipient.destination)
     with_space, settings.EXPORTS = settings.EXPORTS, replace(settings.EXPORTS, spool_min_free_bytes=2**62)
 
-    assert not waking.run(job)
-    assert (now(job).status, now(job).attempt_count, waking.message.acknowledged) == (Status.QUEUED, 0, 0)
+    assert not local_worker.run(job)
+    assert (reload(job).status, reload(job).attempt_count, local_worker.message.acknowledged) == (Status.QUEUED, 0, 0)
 
     settings.EXPORTS = with_space
-    assert waking.run(job)
-    assert now(job).status == Status.COMPLETED
+    assert local_worker.run(job)
+    assert reload(job).status == Status.COMPLETED
 
 
-def test_a_build_that_ends_within_the_bound_is_delivered(world: World, waking: Waking) -> None:
-    job = world.queued()
-    with standing_at("build.before") as building:
-        running = waking.start(job)
+def test_a_build_that_ends_within_the_bound_is_delivered(recipient: Recipient, local_worker: LocalWorker) -> None:
+    job = ExportFactory.create(destination=recipient.destination)
+    with paused_at("build.before") as building:
+        running = local_worker.start(job)
         building.wait()
-        waking.drain.begin()
-        building.let_go()
+        local_worker.drain.begin()
+        building.resume()
         assert running.result()
 
-    assert now(job).status == Status.COMPLETED
+    assert reload(job).status == Status.COMPLETED
 
 
 def test_a_build_at_the_bound_is_cancelled_its_file_deleted_and_its_lease_given_back(
-    brief: Path, world: World, waking: Waking
+    brief: Path, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
-    job = world.queued()
-    with held_contacts():
-        running = waking.start(job)
-        until(lambda: bool(spooled(job.id, brief)))
-        waking.drain.begin()
+    job = ExportFactory.create(destination=recipient.destination)
+    with lock_contacts():
+        running = local_worker.start(job)
+        wait_until(lambda: bool(spooled(job.id, brief)))
+        local_worker.drain.begin()
         running.result()
 
     assert spooled(job.id, brief) == []
-    assert kinds(job) == ["Claimed"]
-    assert now(job).status == Status.RUNNING
-    assert lease_is_over(job)
+    assert get_transitions(job) == ["Claimed"]
+    assert reload(job).status == Status.RUNNING
+    assert is_lease_expired(job)
     assert requeued_as(job) == "returned"
 
 
-def test_an_attempt_given_back_does_not_count_towards_the_cap(brief: Path, world: World, waking: Waking) -> None:
+def test_an_attempt_given_back_does_not_count_towards_the_cap(
+    brief: Path, recipient: Recipient, local_worker: LocalWorker
+) -> None:
     del brief
-    job = world.queued()
-    with held_contacts():
-        running = waking.start(job)
-        until(lambda: now(job).status == Status.RUNNING)
-        waking.drain.begin()
+    job = ExportFactory.create(destination=recipient.destination)
+    with lock_contacts():
+        running = local_worker.start(job)
+        wait_until(lambda: reload(job).status == Status.RUNNING)
+        local_worker.drain.begin()
         running.result()
     limits_of_one = BY_NAME["exhaust"].get_settings()
     assert limits_of_one.max_attempts == 1
 
     assert requeued_as(job) == "returned"
-    assert now(job).attempt_count == 1
-    assert now(job).status == Status.QUEUED
+    assert reload(job).attempt_count == 1
+    assert reload(job).status == Status.QUEUED
 
 
 def test_an_attempt_at_the_bound_that_somebody_asked_to_stop_is_stopped_instead(
-    brief: Path, world: World, waking: Waking, settings: Any
+    brief: Path, recipient: Recipient, local_worker: LocalWorker, settings: Any
 ) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, stop_poll_seconds=30.0)  # the watcher does not see it in time
-    job = world.queued()
-    with held_contacts():
-        running = waking.start(job)
-        until(lambda: bool(spooled(job.id, brief)))
+    job = ExportFactory.create(destination=recipient.destination)
+    with lock_contacts():
+        running = local_worker.start(job)
+        wait_until(lambda: bool(spooled(job.id, brief)))
         BY_NAME["cancel"].act(job.id, "api")
-        waking.drain.begin()
+        local_worker.drain.begin()
         running.result()
 
-    assert kinds(job) == ["Claimed", "Stopped"]
-    assert now(job).status == Status.STOPPED
+    assert get_transitions(job) == ["Claimed", "Stopped"]
+    assert reload(job).status == Status.STOPPED
 
 
 @pytest.mark.parametrize("point", ["build.after", "connect.after"])
 def test_an_attempt_at_the_bound_that_has_built_its_file_does_not_cross_cutoff_2(
-    point: str, brief: Path, world: World, waking: Waking
+    point: str, brief: Path, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
-    job = world.queued()
+    job = ExportFactory.create(destination=recipient.destination)
     calls: list[None] = []
-    with standing_at(point) as stand:
-        running = waking.start(job)
+    with paused_at(point) as stand:
+        running = local_worker.start(job)
         stand.wait()
-        waking.drain.on_drain_timeout(lambda: calls.append(None))  # after the attempt's own: they are run in turn
-        waking.drain.begin()
-        until(lambda: bool(calls))
-        stand.let_go()
+        local_worker.drain.on_drain_timeout(lambda: calls.append(None))  # after the attempt's own: they are run in turn
+        local_worker.drain.begin()
+        wait_until(lambda: bool(calls))
+        stand.resume()
         running.result()
 
-    assert kinds(job) == ["Claimed"]
-    assert lease_is_over(job)
-    assert (world.arrived(), spooled(job.id, brief)) == ([], [])
+    assert get_transitions(job) == ["Claimed"]
+    assert is_lease_expired(job)
+    assert (recipient.list_files(), spooled(job.id, brief)) == ([], [])
     assert requeued_as(job) == "returned"
 
 
 def test_an_upload_that_goes_on_long_after_the_bound_ends_without_publishing(
-    brief: Path, world: World, waking: Waking, monkeypatch: pytest.MonkeyPatch
+    brief: Path, recipient: Recipient, local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     del brief
     monkeypatch.setattr(delivery_connection, "SHUTDOWN_SECONDS", 0.1)
-    job = world.queued()
-    with standing_at("delivery.before_write") as uploading:
-        running = waking.start(job)
+    job = ExportFactory.create(destination=recipient.destination)
+    with paused_at("delivery.before_write") as uploading:
+        running = local_worker.start(job)
         uploading.wait()
-        waking.drain.begin()
-        until(lambda: waking.drain.is_over)
+        local_worker.drain.begin()
+        wait_until(lambda: local_worker.drain.is_over)
         time.sleep(1)
-        uploading.let_go()
+        uploading.resume()
         running.result()
 
-    assert not world.final(job).exists()
-    assert any('"not_published"' in each and '"shutdown"' in each for each in evidence(job))
-    assert not any('"about_to_publish"' in each for each in evidence(job))
-    assert now(job).status == Status.FAILED
-    assert now(job).failure_reason == FailureReason.NOT_DELIVERED
+    assert not recipient.file_path(job).exists()
+    assert any('"not_published"' in each and '"shutdown"' in each for each in get_evidence(job))
+    assert not any('"about_to_publish"' in each for each in get_evidence(job))
+    assert reload(job).status == Status.FAILED
+    assert reload(job).failure_reason == FailureReason.NOT_DELIVERED
 
 
 @pytest.mark.parametrize("point", ["delivery.after_announce", "delivery.before_publish", "delivery.after_publish"])
 def test_an_upload_at_the_bound_whose_publish_was_announced_waits_for_the_answer(
-    point: str, brief: Path, world: World, waking: Waking
+    point: str, brief: Path, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     del brief
-    job = world.queued()
-    with standing_at(point) as publishing:
-        running = waking.start(job)
+    job = ExportFactory.create(destination=recipient.destination)
+    with paused_at(point) as publishing:
+        running = local_worker.start(job)
         publishing.wait()
-        waking.drain.begin()
-        until(lambda: waking.drain.is_over)
-        publishing.let_go()
+        local_worker.drain.begin()
+        wait_until(lambda: local_worker.drain.is_over)
+        publishing.resume()
         running.result()
 
-    assert now(job).status == Status.COMPLETED
-    assert world.arrived_as_recorded(job)
+    assert reload(job).status == Status.COMPLETED
+    assert recipient.has_authorized_file(job)
 
 
 def test_beginning_takes_no_lock_that_the_interrupted_thread_may_hold() -> None:
@@ -210,7 +213,7 @@ def test_beginning_twice_keeps_the_first_bound() -> None:
     drain = Drain()
     drain.begin()
     ends_at = drain.ends_at
-    until(lambda: time.monotonic() > ends_at - drain_seconds())
+    wait_until(lambda: time.monotonic() > ends_at - drain_seconds())
     drain.begin()
     assert drain.ends_at == ends_at
 

@@ -9,10 +9,11 @@ import pytest
 from config.dev.partner import PartnerAccount
 from exports.contracts.contract import Contract
 from exports.worker.fencing import begin_fencing
+from tests.support.factories import ContractFactory, RecipientFactory
 from tests.support.faults.replacements import a_replacement
+from tests.support.queries import get_export
 from tests.support.routing import run_as
-from tests.support.stages import about_to_publish, append
-from tests.support.world import a_world, agree, now_of
+from tests.support.transitions import about_to_publish, append_evidence
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 
@@ -21,12 +22,14 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"
 def test_fencing_uses_folder_and_deadline_of_earlier_contract(
     partner: PartnerAccount, changes: dict[str, Any], folder: str | None
 ) -> None:
-    world = a_world(partner, deadline_seconds=1_000, may_remove=False)
-    job = a_replacement(world)
+    recipient = RecipientFactory.create(account=partner, terms={"deadline_seconds": 1_000, "may_remove": False})
+    job = a_replacement(recipient)
     assert job.replaces_job_id is not None
-    original = now_of(job.replaces_job_id)
-    append(original, about_to_publish(original))
-    version = agree(world.destination, partner, deadline_seconds=10, **changes)
+    original = get_export(job.replaces_job_id)
+    append_evidence(original, about_to_publish(original))
+    version = ContractFactory.create(
+        destination=recipient.destination, account=partner, active=True, terms={"deadline_seconds": 10, **changes}
+    )
     attempt: Any = SimpleNamespace(
         job=job, contract=Contract(**version.terms), read=lambda query: run_as("worker", query)
     )

@@ -1,7 +1,6 @@
 """File names: patterns, sequence numbers, and the one name of a delivery key (I8)."""
 
 import secrets
-from dataclasses import replace
 from datetime import UTC, date, datetime, timedelta
 from typing import Any
 
@@ -20,14 +19,15 @@ from exports.models import ExportJob, ExportRejection, FileName, Schedule
 from exports.queue import replacements
 from exports.states import Status
 from tests.support import decisions
-from tests.support.factories import DestinationFactory
+from tests.support.constants import ALIASES
+from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory
 from tests.support.faults.attempt_writes import running
+from tests.support.queries import get_attempt_id, reload
 from tests.support.recovery import recover
 from tests.support.routing import run_as
 from tests.support.sequences import Series, find_violations
-from tests.support.stages import ALIASES, attempt_of
-from tests.support.worker import Waking, standing_at
-from tests.support.world import agree, expire, now
+from tests.support.transitions import expire_lease
+from tests.support.worker import LocalWorker, paused_at
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
@@ -36,8 +36,8 @@ CREATED_AT = datetime(2026, 1, 31, 23, 30, 5, tzinfo=UTC)
 
 
 @pytest.fixture
-def series(partner: PartnerAccount, waking: Waking) -> Series:
-    return Series(partner, waking, file_name="c_{nn}.csv")
+def series(partner: PartnerAccount, local_worker: LocalWorker) -> Series:
+    return Series(partner, local_worker, file_name="c_{nn}.csv")
 
 
 @pytest.fixture
@@ -46,7 +46,7 @@ def other_account(stack: Stack) -> PartnerAccount:
 
 
 def deliver_created_at(series: Series, created_at: datetime = CREATED_AT) -> str:
-    job = series.world.queued()
+    job = ExportFactory.create(destination=series.recipient.destination)
     ExportJob.objects.filter(id=job.id).update(created_at=created_at)
     path = series.path(series.deliver(job))
     assert path.exists()
@@ -54,7 +54,7 @@ def deliver_created_at(series: Series, created_at: datetime = CREATED_AT) -> str
 
 
 def replace_export(job: ExportJob) -> ExportJob:
-    result = decisions.replacement(now(job))
+    result = decisions.replacement(reload(job))
     assert isinstance(result, Created), result
     return result.job
 
@@ -96,32 +96,32 @@ def test_scheduled_run_is_named_after_due_time(series: Series) -> None:
     series.change_contract(file_name="c_{unix}.csv")
     due_at = datetime.now(UTC) - timedelta(minutes=30)
     schedule = Schedule.objects.create(
-        destination=series.world.destination, cron_line="0 0 29 2 *", time_zone="UTC", next_run_at=due_at
+        destination=series.recipient.destination, cron_line="0 0 29 2 *", time_zone="UTC", next_run_at=due_at
     )
     assert run_as("api", run_next, schedule.id)
 
     series.deliver(ExportJob.objects.get())
 
-    assert series.world.arrived() == [f"c_{int(due_at.timestamp())}.csv"]
+    assert series.recipient.list_files() == [f"c_{int(due_at.timestamp())}.csv"]
 
 
 def test_concurrent_exports_get_consecutive_numbers(series: Series) -> None:
-    jobs = [series.world.queued() for _ in range(4)]
-    workers = [series.waking.start(job) for job in jobs]
+    jobs = [ExportFactory.create(destination=series.recipient.destination) for _ in range(4)]
+    workers = [series.local_worker.start(job) for job in jobs]
 
     assert all(worker.result(60) for worker in workers)
-    assert series.world.arrived() == ["c_01.csv", "c_02.csv", "c_03.csv", "c_04.csv"]
+    assert series.recipient.list_files() == ["c_01.csv", "c_02.csv", "c_03.csv", "c_04.csv"]
 
 
 @pytest.mark.parametrize("pattern", ["c_{nn}.csv", "c_0{n}.csv"])
 def test_destinations_with_same_location_share_no_name(series: Series, pattern: str) -> None:
-    other = DestinationFactory.create(tenant=series.world.tenant)
-    agree(other, series.account, file_name=pattern)
+    other = DestinationFactory.create(tenant=series.recipient.tenant)
+    ContractFactory.create(destination=other, account=series.account, active=True, terms={"file_name": pattern})
     series.path(series.deliver()).unlink()
 
-    series.deliver(replace(series.world, destination=other).queued())
+    series.deliver(ExportFactory.create(destination=other))
 
-    assert series.world.arrived() == ["c_02.csv"]
+    assert series.recipient.list_files() == ["c_02.csv"]
 
 
 def test_database_refuses_to_release_or_reuse_consumed_name(series: Series) -> None:
@@ -135,9 +135,9 @@ def test_database_refuses_to_release_or_reuse_consumed_name(series: Series) -> N
 
 
 def test_takeover_keeps_reserved_number(series: Series) -> None:
-    job, contract = running(series.world), Contract.model_validate(series.world.contract.terms)
-    assert run_as("worker", reserve_name, job, attempt_of(job), contract, job.created_at) == "c_01.csv"
-    expire(job)
+    job, contract = running(series.recipient), Contract.model_validate(series.recipient.contract.terms)
+    assert run_as("worker", reserve_name, job, get_attempt_id(job), contract, job.created_at) == "c_01.csv"
+    expire_lease(job)
     assert recover().requeued == 1
 
     assert series.deliver().expected_file_name == "c_02.csv"
@@ -145,10 +145,13 @@ def test_takeover_keeps_reserved_number(series: Series) -> None:
 
 
 def test_queued_export_follows_new_contract_or_destination(series: Series) -> None:
-    stays, moves = series.world.queued(), series.world.queued()
+    stays, moves = (
+        ExportFactory.create(destination=series.recipient.destination),
+        ExportFactory.create(destination=series.recipient.destination),
+    )
     series.change_contract(file_name="new_{n}.csv")
-    other = DestinationFactory.create(tenant=series.world.tenant)
-    agree(other, series.account, file_name="other_{n}.csv")
+    other = DestinationFactory.create(tenant=series.recipient.tenant)
+    ContractFactory.create(destination=other, account=series.account, active=True, terms={"file_name": "other_{n}.csv"})
     edit = TermsEdit(
         tenant_id=moves.tenant_id, job_id=moves.id, destination_id=other.id, expected_version=1, changed_by="user:ann"
     )
@@ -157,13 +160,13 @@ def test_queued_export_follows_new_contract_or_destination(series: Series) -> No
     series.deliver(stays)
     series.deliver(moves)
 
-    assert series.world.arrived() == ["new_1.csv", "other_1.csv"]
+    assert series.recipient.list_files() == ["new_1.csv", "other_1.csv"]
 
 
 def test_advanced_sequence_never_moves_back(series: Series) -> None:
-    contract = Contract.model_validate(series.world.contract.terms)
+    contract = Contract.model_validate(series.recipient.contract.terms)
     for next_number in (8, 8, 3):
-        advance_sequence(series.world.destination.id, contract, date(2026, 1, 31), next_number)
+        advance_sequence(series.recipient.destination.id, contract, date(2026, 1, 31), next_number)
 
     assert series.deliver().expected_file_name == "c_08.csv"
 
@@ -174,7 +177,7 @@ def test_replacement_keeps_name_and_fences_old_account(series: Series, other_acc
         series.deliver(replace_export(original))
 
     assert [file.name for file in other_account.directory.iterdir()] == ["c_01.csv"]
-    assert series.world.arrived() == []
+    assert series.recipient.list_files() == []
     assert find_violations() == []
 
 
@@ -190,8 +193,8 @@ def test_replacement_keeps_name_and_fences_old_account(series: Series, other_acc
 def test_replacement_is_refused_after_contract_change(series: Series, change: dict[str, Any], reason: str) -> None:
     original = series.lose()
     replacement = replace_export(original)
-    with standing_at("authorize.before") as stand:
-        worker = series.waking.start(replacement)
+    with paused_at("authorize.before") as stand:
+        worker = series.local_worker.start(replacement)
         stand.wait()
         series.change_contract(**change)
     assert worker.result(60)
@@ -199,5 +202,5 @@ def test_replacement_is_refused_after_contract_change(series: Series, change: di
 
     assert series.run(replacement).status == Status.REJECTED
     assert ExportRejection.objects.get().reasons == [reason]
-    assert decisions.replacement(now(original)) == ReplacementRefused(reason)
-    assert series.world.arrived() == []
+    assert decisions.replacement(reload(original)) == ReplacementRefused(reason)
+    assert series.recipient.list_files() == []

@@ -11,12 +11,13 @@ from exports.delivery import delivery_connection, publishing
 from exports.models import ExportAttemptEvent, Hold
 from exports.states import Status
 from reconciliation import recovery
+from tests.support.factories import ExportFactory, RecipientFactory
 from tests.support.faults.relay import Doors, Relay
 from tests.support.faults.scenarios import BY_NAME
+from tests.support.queries import get_evidence, get_transitions, is_lease_expired, reload
 from tests.support.routing import run_as
-from tests.support.waiting import until
-from tests.support.worker import standing_at
-from tests.support.world import a_world, evidence, kinds, lease_is_over, now
+from tests.support.waiting import wait_until
+from tests.support.worker import LocalWorker, paused_at
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -24,7 +25,6 @@ if TYPE_CHECKING:
 
     from config.dev.partner import PartnerAccount
     from exports.models import ExportJob
-    from tests.support.worker import Waking
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 
@@ -48,32 +48,34 @@ def stuck(
     relay: Relay,
     partner: PartnerAccount,
     transactional_db: None,  # noqa: ARG001 - the database exists first
-    waking: Waking,
+    local_worker: LocalWorker,
 ) -> tuple[ExportJob, Future[bool]]:
     """Return an export whose attempt waits for a partner that froze as it connected, or looked at the final name."""
-    job = a_world(replace(partner, port=relay.port)).queued()
+    job = ExportFactory.create(
+        destination=RecipientFactory.create(account=replace(partner, port=relay.port)).destination
+    )
     if request.param == "connecting":
         relay.set_doors(Doors.SILENT)
-        running = waking.start(job)
-        until(lambda: relay.accepted == 1)
+        running = local_worker.start(job)
+        wait_until(lambda: relay.accepted == 1)
         return job, running
-    with standing_at("connect.after") as connected:
-        running = waking.start(job)
+    with paused_at("connect.after") as connected:
+        running = local_worker.start(job)
         connected.wait()
         relay.mute()
     return job, running
 
 
 def test_an_attempt_at_the_drain_bound_leaves_it_and_is_not_burnt(
-    stuck: tuple[ExportJob, Future[bool]], waking: Waking
+    stuck: tuple[ExportJob, Future[bool]], local_worker: LocalWorker
 ) -> None:
     job, running = stuck
-    waking.drain.begin()
+    local_worker.drain.begin()
     running.result(WITHIN_SECONDS)
 
-    assert kinds(job) == ["Claimed"]
-    assert lease_is_over(job)
-    assert evidence(job) == []
+    assert get_transitions(job) == ["Claimed"]
+    assert is_lease_expired(job)
+    assert get_evidence(job) == []
     assert not Hold.objects.exists()  # that we went says nothing of the partner
     assert run_as("worker", recovery.recover)["returned"] == 1
     assert ExportAttemptEvent.objects.get(job_id=job.id, kind="RequeuedByRecovery").detail == "returned"
@@ -84,5 +86,5 @@ def test_an_attempt_that_is_to_stop_leaves_it_and_is_stopped(stuck: tuple[Export
     BY_NAME["cancel"].act(job.id, "api")
     running.result(WITHIN_SECONDS)
 
-    assert kinds(job) == ["Claimed", "Stopped"]
-    assert now(job).status == Status.STOPPED
+    assert get_transitions(job) == ["Claimed", "Stopped"]
+    assert reload(job).status == Status.STOPPED

@@ -9,23 +9,20 @@ from config.dev.partner import PartnerAccount
 from exports.models import Hold
 from exports.queue.holds import hold_destination
 from exports.states import HoldCause, Status
-from tests.support import stages
 from tests.support.console.pages import one_of, text_of
-from tests.support.plugins.web import web_process
+from tests.support.constants import ALIASES
 from tests.support.recovery import recover
 from tests.support.routing import run_as
 from tests.support.sequences import Series
 from tests.support.sftp.servers import make_key, public_line
-from tests.support.worker import Waking
+from tests.support.worker import LocalWorker
 
-__all__ = ["web_process"]
-
-pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
 @pytest.fixture
-def series(partner: PartnerAccount, waking: Waking) -> Series:
-    return Series(partner, waking, host_keys=[public_line(make_key())])
+def series(partner: PartnerAccount, local_worker: LocalWorker) -> Series:
+    return Series(partner, local_worker, host_keys=[public_line(make_key())])
 
 
 def test_export_is_delivered_after_the_new_key_is_approved(
@@ -34,7 +31,7 @@ def test_export_is_delivered_after_the_new_key_is_approved(
     monkeypatch.setattr("exports.queries.attention.MIN_WAIT", timedelta(0))
     job = series.run()
     recover()
-    author, approver = (one_of("Export administrators", series.world.tenant) for _ in range(2))
+    author, approver = (one_of("Export administrators", series.recipient.tenant) for _ in range(2))
     url = f"/admin/exports/destination/{job.destination_id}/host-key/"
     for page in ("", f"exports/exportjob/{job.id}/change/", f"exports/destination/{job.destination_id}/change/"):
         assert url in author.get(f"/admin/{page}").content.decode(), page
@@ -53,7 +50,7 @@ def test_hold_reports_a_key_that_changed_during_an_outage(series: Series) -> Non
     run_as(
         "worker",
         hold_destination,
-        series.world.destination.id,
+        series.recipient.destination.id,
         HoldCause.UNREACHABLE,
         "Connection refused.",
         "worker:1",

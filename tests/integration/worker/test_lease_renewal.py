@@ -15,22 +15,23 @@ from exports.models import ExportJob
 from exports.states import Written
 from exports.worker import lease_renewer as keeping
 from exports.worker.lease_renewer import HeldLease, LeaseRenewer
+from tests.support.factories import Recipient
 from tests.support.faults.attempt_writes import delivering, running
 from tests.support.faults.relay import Doors
 from tests.support.faults.wire_proxy import Fault
+from tests.support.queries import get_lease_expiry, is_lease_expired
 from tests.support.routing import bind_role, run_as
-from tests.support.waiting import held_row, other_sessions, until
-from tests.support.world import expire, lease_is_over, lease_of
+from tests.support.transitions import expire_lease
+from tests.support.waiting import lock_export_row, other_sessions, wait_until
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from tests.support.faults.wire_proxy import WireProxy
-    from tests.support.world import World
 
 pytestmark = [
     pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "lossy"]),
-    pytest.mark.usefixtures("short"),
+    pytest.mark.usefixtures("short_leases"),
 ]
 
 
@@ -62,58 +63,60 @@ def kept() -> Iterator[Keeping]:
 def renewals(job: ExportJob, count: int) -> None:
     """Wait until the lease was extended so many times."""
     for _ in range(count):
-        expires = lease_of(job)
-        until(lambda: lease_of(job) > expires)  # noqa: B023 - used up within the turn
+        expires = get_lease_expiry(job)
+        wait_until(lambda: get_lease_expiry(job) > expires)  # noqa: B023 - used up within the turn
 
 
 @pytest.mark.parametrize("arrange", [running, delivering])
-def test_a_lease_is_renewed_from_the_claim_through_the_delivery(arrange: object, world: World, kept: Keeping) -> None:
+def test_a_lease_is_renewed_from_the_claim_through_the_delivery(
+    arrange: object, recipient: Recipient, kept: Keeping
+) -> None:
     assert callable(arrange)
-    job = arrange(world, get_settings().lease_seconds)
+    job = arrange(recipient, get_settings().lease_seconds)
     kept.hold(job)
     renewals(job, 4)
-    assert not lease_is_over(job)
+    assert not is_lease_expired(job)
     assert kept.lost == []
 
 
-def test_a_lease_that_lapsed_without_a_takeover_is_renewed(world: World, kept: Keeping) -> None:
-    job = running(world)
-    expire(job)
+def test_a_lease_that_lapsed_without_a_takeover_is_renewed(recipient: Recipient, kept: Keeping) -> None:
+    job = running(recipient)
+    expire_lease(job)
     kept.hold(job)
-    until(lambda: not lease_is_over(job))
+    wait_until(lambda: not is_lease_expired(job))
     assert kept.lost == []
 
 
-def test_a_row_that_somebody_holds_delays_no_other_lease(world: World, kept: Keeping) -> None:
-    held, free = running(world, get_settings().lease_seconds), running(world, get_settings().lease_seconds)
-    with held_row(held):
+def test_a_row_that_somebody_holds_delays_no_other_lease(recipient: Recipient, kept: Keeping) -> None:
+    held, free = running(recipient, get_settings().lease_seconds), running(recipient, get_settings().lease_seconds)
+    with lock_export_row(held):
         kept.hold(held)
         kept.hold(free)
         renewals(free, 4)
-        assert not lease_is_over(free)
+        assert not is_lease_expired(free)
     renewals(held, 1)  # a wait that was given up is tried again
     assert kept.lost == []
 
 
-def test_a_lost_attempt_stops_alone(world: World, kept: Keeping) -> None:
-    lost, other = running(world, get_settings().lease_seconds), running(world, get_settings().lease_seconds)
+def test_a_lost_attempt_stops_alone(recipient: Recipient, kept: Keeping) -> None:
+    lost, other = running(recipient, get_settings().lease_seconds), running(recipient, get_settings().lease_seconds)
     ExportJob.objects.filter(id=lost.id).update(attempt_id=None, status="Queued")
     kept.hold(lost)
     kept.hold(other)
-    until(lambda: kept.lost == [lost])
+    wait_until(lambda: kept.lost == [lost])
     renewals(other, 2)
     assert kept.lost == [lost]
 
 
-def test_an_outage_of_the_database_is_outlived(proxy: WireProxy, lossy: str, world: World) -> None:
+def test_an_outage_of_the_database_is_outlived(proxy: WireProxy, lossy: str, recipient: Recipient) -> None:
     kept = Keeping(lossy)
-    job = running(world, get_settings().lease_seconds)
+    job = running(recipient, get_settings().lease_seconds)
     kept.hold(job)
     renewals(job, 1)
     refused = proxy.accepted
     proxy.set_doors(Doors.RESET)
     proxy.cut()
-    until(lambda: proxy.accepted >= refused + 2)
+    wait_until(lambda: proxy.accepted >= refused + 2)
     proxy.set_doors(Doors.OPEN)
     renewals(job, 2)
     assert kept.lost == []
@@ -121,25 +124,25 @@ def test_an_outage_of_the_database_is_outlived(proxy: WireProxy, lossy: str, wor
 
 
 def test_the_own_deadline_is_counted_from_before_the_renewal_was_sent(
-    proxy: WireProxy, lossy: str, world: World
+    proxy: WireProxy, lossy: str, recipient: Recipient
 ) -> None:
     kept = Keeping(lossy)
-    job = running(world, get_settings().lease_seconds)
+    job = running(recipient, get_settings().lease_seconds)
     laid = proxy.ambush("renew_lease", Fault.HOLD_REPLY)
     lease = kept.hold(job)
     laid.wait()
     answered_at = time.monotonic()  # the database has renewed; the answer is still on its way
-    expires_at = lease_of(job)
+    expires_at = get_lease_expiry(job)
     laid.release()
-    until(lambda: lease.due_at > answered_at)
+    wait_until(lambda: lease.due_at > answered_at)
 
     assert lease.current_until < answered_at + get_settings().lease_seconds
-    assert lease_of(job) >= expires_at
+    assert get_lease_expiry(job) >= expires_at
     lease.finish()
 
 
-def test_a_renewal_on_demand_answers_whether_the_attempt_still_owns_its_job(world: World) -> None:
-    own, lost = running(world), running(world)
+def test_a_renewal_on_demand_answers_whether_the_attempt_still_owns_its_job(recipient: Recipient) -> None:
+    own, lost = running(recipient), running(recipient)
     ExportJob.objects.filter(id=lost.id).update(attempt_id=None, status="Queued")
     renewer = bind_role("worker", LeaseRenewer())
     for job, owned in ((own, True), (lost, False)):
@@ -149,10 +152,10 @@ def test_a_renewal_on_demand_answers_whether_the_attempt_still_owns_its_job(worl
 
 
 def test_a_renewal_on_demand_tries_a_few_times_and_gives_up(
-    proxy: WireProxy, lossy: str, world: World, monkeypatch: pytest.MonkeyPatch
+    proxy: WireProxy, lossy: str, recipient: Recipient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(time, "sleep", lambda _seconds: None)
-    job = running(world)
+    job = running(recipient)
     lease = HeldLease(job.id, job.attempt_id, lambda: None, time.monotonic())  # type: ignore[arg-type] # claimed
     proxy.set_doors(Doors.RESET)
     assert run_as(lossy, lease.renew_now) is False
@@ -162,10 +165,10 @@ def test_a_renewal_on_demand_tries_a_few_times_and_gives_up(
     assert run_as(lossy, lease.renew) is Written.APPLIED
 
 
-def test_finishing_waits_for_the_renewal_under_way(proxy: WireProxy, lossy: str, world: World) -> None:
+def test_finishing_waits_for_the_renewal_under_way(proxy: WireProxy, lossy: str, recipient: Recipient) -> None:
     kept = Keeping(lossy)
     laid = proxy.ambush("renew_lease", Fault.HOLD_REPLY)
-    lease = kept.hold(running(world))
+    lease = kept.hold(running(recipient))
     laid.wait()
     finishing = threading.Thread(target=lease.finish)
     finishing.start()
@@ -175,18 +178,18 @@ def test_finishing_waits_for_the_renewal_under_way(proxy: WireProxy, lossy: str,
     assert lease.is_finished
 
 
-def test_without_leases_no_session_is_kept(world: World, kept: Keeping) -> None:
-    job = running(world, get_settings().lease_seconds)
+def test_without_leases_no_session_is_kept(recipient: Recipient, kept: Keeping) -> None:
+    job = running(recipient, get_settings().lease_seconds)
     lease = kept.hold(job)
     renewals(job, 1)
     connections["worker"].close()
     connections["api"].close()
     lease.finish()
-    until(lambda: not any(login == "exports_worker" for _, login, _ in other_sessions()))
+    wait_until(lambda: not any(login == "exports_worker" for _, login, _ in other_sessions()))
 
 
-def test_a_short_attempt_pays_next_to_nothing_for_being_kept(world: World, kept: Keeping) -> None:
-    job = running(world)
+def test_a_short_attempt_pays_next_to_nothing_for_being_kept(recipient: Recipient, kept: Keeping) -> None:
+    job = running(recipient)
     seconds = []
     for _ in range(50):
         began = time.perf_counter()

@@ -14,17 +14,17 @@ from exports.database import lost_response
 from exports.database.lost_response import Failure, classify_failure, retry_read, write_or_reread
 from exports.database.sessions import end_session, get_session
 from exports.models import Tenant
+from tests.support.factories import ExportFactory, Recipient
 from tests.support.faults.relay import Doors
 from tests.support.faults.wire_proxy import Fault, containing
 from tests.support.routing import run_as
-from tests.support.waiting import held_row, is_alive, until
+from tests.support.waiting import is_alive, lock_export_row, wait_until
+from tests.support.worker import LocalWorker
 
 if TYPE_CHECKING:
     import psycopg
 
     from tests.support.faults.wire_proxy import WireProxy
-    from tests.support.worker import Waking
-    from tests.support.world import World
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "lossy"])
 
@@ -92,8 +92,8 @@ def test_an_error_that_is_not_the_databases_is_raised() -> None:
         settled(write)
 
 
-def test_a_lock_that_is_held_too_long_is_a_definite_not_now(world: World, waking: Waking) -> None:
-    job = world.queued()
+def test_a_lock_that_is_held_too_long_is_a_definite_not_now(recipient: Recipient, local_worker: LocalWorker) -> None:
+    job = ExportFactory.create(destination=recipient.destination)
     failures: list[Failure] = []
 
     def waits() -> None:
@@ -103,8 +103,8 @@ def test_a_lock_that_is_held_too_long_is_a_definite_not_now(world: World, waking
         except DatabaseError as error:
             failures.append(classify_failure(error, "worker"))
 
-    with held_row(job):
-        waking.call(waits).result()
+    with lock_export_row(job):
+        local_worker.call(waits).result()
     assert failures == [Failure.NOT_APPLIED]
 
 
@@ -125,12 +125,12 @@ def test_a_lost_line_says_nothing_and_the_row_is_asked(fault: Fault, proxy: Wire
 
 
 def test_a_session_ended_by_an_administrator_says_nothing_and_the_row_is_asked(
-    admin: psycopg.Connection[Any],
+    superuser_connection: psycopg.Connection[Any],
 ) -> None:
     run("SELECT 1")
     old = get_session("worker")
     assert old is not None
-    admin.execute("SELECT pg_terminate_backend(%s, 5000)", [old.pid])
+    superuser_connection.execute("SELECT pg_terminate_backend(%s, 5000)", [old.pid])
     assert settled(lambda: run("SELECT 1")) == FROM_THE_ROW
 
 
@@ -144,7 +144,7 @@ def test_a_database_that_cannot_be_reached_leaves_it_unknown_within_the_bound(
     assert time.monotonic() - began < lost_response.REREAD_SECONDS + 2
 
 
-def test_an_idle_line_that_was_lost_is_found_out_by_asking_again(admin: psycopg.Connection[Any]) -> None:
+def test_an_idle_line_that_was_lost_is_found_out_by_asking_again(superuser_connection: psycopg.Connection[Any]) -> None:
     name = Tenant.objects.create(slug="asked", name="Asked").name
 
     def asked() -> str:
@@ -153,7 +153,7 @@ def test_an_idle_line_that_was_lost_is_found_out_by_asking_again(admin: psycopg.
     assert asked() == name
     old = get_session("worker")
     assert old is not None
-    admin.execute("SELECT pg_terminate_backend(%s, 5000)", [old.pid])
+    superuser_connection.execute("SELECT pg_terminate_backend(%s, 5000)", [old.pid])
 
     assert run_as("worker", retry_read, asked, give_up_at=time.monotonic() + 5) == name
 
@@ -185,7 +185,7 @@ def test_an_old_session_is_ended_and_then_gone() -> None:
 
     assert end_session(old, "worker")
 
-    until(lambda: not is_alive(old.pid))
+    wait_until(lambda: not is_alive(old.pid))
     line.close()
 
 

@@ -12,15 +12,15 @@ from django.core.management import call_command
 from exports.credentials import new_key
 from exports.queue import dispatcher
 from exports.states import Status
-from tests.support.processes import a_worker, worker_environment
+from tests.support.factories import ExportFactory, Recipient
+from tests.support.processes import running_worker, worker_environment
+from tests.support.queries import reload
 from tests.support.routing import run_as
-from tests.support.world import now
 
 if TYPE_CHECKING:
     from pathlib import Path
 
     from config.dev.stack import Stack
-    from tests.support.world import World
 
 pytestmark = [
     pytest.mark.processes,
@@ -29,16 +29,18 @@ pytestmark = [
 ]
 
 
-def test_the_old_key_can_go_when_the_command_says_so(stack: Stack, spool: Path, world: World, settings: Any) -> None:
+def test_the_old_key_can_go_when_the_command_says_so(
+    stack: Stack, spool: Path, recipient: Recipient, settings: Any
+) -> None:
     old, new = settings.EXPORTS.credential_keys[0], new_key()
     settings.EXPORTS = replace(settings.EXPORTS, credential_keys=(new, old))
     output = io.StringIO()
     for keys in (f"{new},{old}", new):
         environment = worker_environment(stack.broker.url(), spool, CREDENTIAL_KEYS=keys)
-        with a_worker(environment, spool.parent / f"{len(keys)}.log") as worker:
-            jobs = [world.queued() for _ in range(10)]
+        with running_worker(environment, spool.parent / f"{len(keys)}.log") as worker:
+            jobs = [ExportFactory.create(destination=recipient.destination) for _ in range(10)]
             run_as("dispatcher", dispatcher.run_once, 100)
             if keys != new:
                 call_command("reencrypt_credentials", stdout=output)
-            worker.until(lambda jobs=jobs: {now(job).status for job in jobs} == {Status.COMPLETED})  # type: ignore[misc]
+            worker.until(lambda jobs=jobs: {reload(job).status for job in jobs} == {Status.COMPLETED})  # type: ignore[misc]
     assert "The older keys can go" in output.getvalue()

@@ -8,20 +8,20 @@ from config.dev.partner import PartnerAccount
 from exports.files.counts import BuildCounts
 from exports.models import AuthorizedFile
 from exports.queries.delivery_case import load_case
-from tests.support import stages
-from tests.support.factories import ContactFactory, ContactFieldFactory
+from tests.support.constants import ALIASES
+from tests.support.factories import ContactFactory, ContactFieldFactory, ExportFactory, RecipientFactory
+from tests.support.queries import reload
 from tests.support.routing import run_as
-from tests.support.worker import Waking
-from tests.support.world import a_world, now
+from tests.support.worker import LocalWorker
 
-pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
 def sha256(text: str) -> str:
     return hashlib.sha256(text.encode()).hexdigest()
 
 
-def test_columns_are_formatted_and_hashed_by_field_type(waking: Waking, partner: PartnerAccount) -> None:
+def test_columns_are_formatted_and_hashed_by_field_type(local_worker: LocalWorker, partner: PartnerAccount) -> None:
     expected = {
         ("phone", "as_stored"): "(202) 555-0102",
         ("phone", "e164"): "+12025550102",
@@ -38,9 +38,11 @@ def test_columns_are_formatted_and_hashed_by_field_type(waking: Waking, partner:
         ("birthday", "mm/dd/yyyy"): "02/29/1984",
     }
     columns = [{"field": field, "format": name} for field, name in expected]
-    world = a_world(partner, contacts=0, columns=columns, header=False, max_invalid_percent=100)
+    recipient = RecipientFactory.create(
+        account=partner, contacts=0, terms={"columns": columns, "header": False, "max_invalid_percent": 100}
+    )
     ContactFactory.create(
-        tenant=world.tenant,
+        tenant=recipient.tenant,
         external_id="1",
         phone="(202) 555-0102",
         email=" INFO@MÜLLER.DE",
@@ -48,37 +50,41 @@ def test_columns_are_formatted_and_hashed_by_field_type(waking: Waking, partner:
         country="United States",
         birthday="1984-02-29",
     )
-    ContactFactory.create(tenant=world.tenant, external_id="2", email="n/a", birthday="soon")
+    ContactFactory.create(tenant=recipient.tenant, external_id="2", email="n/a", birthday="soon")
 
-    waking.run(job := world.queued())
+    local_worker.run(job := ExportFactory.create(destination=recipient.destination))
 
-    assert world.final(job).read_text().splitlines() == [",".join(expected.values()), "," * (len(expected) - 1)]
+    assert recipient.file_path(job).read_text().splitlines() == [",".join(expected.values()), "," * (len(expected) - 1)]
     counts = BuildCounts.model_validate(AuthorizedFile.objects.get().counts)
     assert (counts.selected, counts.blanked) == (2, {"email": 1, "birthday": 1})
 
 
-def test_file_has_records_unquoted_header_and_the_partners_words(waking: Waking, partner: PartnerAccount) -> None:
-    world = a_world(
-        partner,
+def test_file_has_records_unquoted_header_and_the_partners_words(
+    local_worker: LocalWorker, partner: PartnerAccount
+) -> None:
+    recipient = RecipientFactory.create(
+        account=partner,
         contacts=0,
-        columns=["street", {"field": "consent", "header": "OK", "format": "boolean", "value": "J/N"}],
-        delimiter="|",
-        encoding="windows-1252",
-        line_end="crlf",
-        quote_all=True,
-        unquoted_header=True,
-        line_breaks="comma",
-        header_record="HDR|{yyyy}{mm}{dd}|{rows}|{name}",
-        trailer_record="TRL{tab}{rows:5}",
+        terms={
+            "columns": ["street", {"field": "consent", "header": "OK", "format": "boolean", "value": "J/N"}],
+            "delimiter": "|",
+            "encoding": "windows-1252",
+            "line_end": "crlf",
+            "quote_all": True,
+            "unquoted_header": True,
+            "line_breaks": "comma",
+            "header_record": "HDR|{yyyy}{mm}{dd}|{rows}|{name}",
+            "trailer_record": "TRL{tab}{rows:5}",
+        },
     )
-    ContactFieldFactory.create(tenant=world.tenant, key="consent", type="boolean")
+    ContactFieldFactory.create(tenant=recipient.tenant, key="consent", type="boolean")
     for key, street, consent in (("1", "Hof 2\r\nSüd\u2028B", "yes"), ("2", "a\nb", "0"), ("3", "", "")):
-        ContactFactory.create(tenant=world.tenant, external_id=key, street=street, consent=consent)
+        ContactFactory.create(tenant=recipient.tenant, external_id=key, street=street, consent=consent)
 
-    waking.run(job := world.queued())
+    local_worker.run(job := ExportFactory.create(destination=recipient.destination))
 
-    assert world.final(job).read_bytes().decode("cp1252").split("\r\n") == [
-        f"HDR|{job.created_at:%Y%m%d}|3|{world.final(job).name}",
+    assert recipient.file_path(job).read_bytes().decode("cp1252").split("\r\n") == [
+        f"HDR|{job.created_at:%Y%m%d}|3|{recipient.file_path(job).name}",
         "street|OK",
         '"Hof 2, Süd, B"|"J"',
         '"a, b"|"N"',
@@ -88,17 +94,23 @@ def test_file_has_records_unquoted_header_and_the_partners_words(waking: Waking,
     ]
 
 
-def test_control_files_replace_the_extension_and_hold_the_row_count(waking: Waking, partner: PartnerAccount) -> None:
+def test_control_files_replace_the_extension_and_hold_the_row_count(
+    local_worker: LocalWorker, partner: PartnerAccount
+) -> None:
     controls = [{"suffix": ".cnt", "content": "row_count"}, {"suffix": ".fin", "replaces_extension": True}]
-    world = a_world(partner, contacts=7, file_name="v1.{key}.csv.gz", compression="gzip", control_files=controls)
+    recipient = RecipientFactory.create(
+        account=partner,
+        contacts=7,
+        terms={"file_name": "v1.{key}.csv.gz", "compression": "gzip", "control_files": controls},
+    )
 
-    waking.run(job := world.queued())
+    local_worker.run(job := ExportFactory.create(destination=recipient.destination))
 
     stem = f"v1.{job.delivery_key}"
-    assert world.arrived() == [f"{stem}.csv.gz", f"{stem}.csv.gz.cnt", f"{stem}.fin"]
-    assert (world.inbox / f"{stem}.csv.gz.cnt").read_bytes() == b"7\n"
+    assert recipient.list_files() == [f"{stem}.csv.gz", f"{stem}.csv.gz.cnt", f"{stem}.fin"]
+    assert (recipient.inbox / f"{stem}.csv.gz.cnt").read_bytes() == b"7\n"
     # Recovery and reconciliation must expect the same control file, without the original build.
     for role in ("api", "worker", "acknowledger", "reconciliation"):
-        case = run_as(role, load_case, now(job))
+        case = run_as(role, load_case, reload(job))
         assert case is not None
         assert case.files[1].sha256 == sha256("7\n")

@@ -6,9 +6,8 @@ import pytest
 
 from config.dev.partner import PartnerAccount
 from exports.contracts.presets import load_presets
-from tests.support.factories import ContactFactory
-from tests.support.worker import Waking
-from tests.support.world import a_world
+from tests.support.factories import ContactFactory, ExportFactory, RecipientFactory
+from tests.support.worker import LocalWorker
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 
@@ -16,10 +15,10 @@ GOLDEN = Path(__file__).with_name("presets")
 
 
 @pytest.mark.parametrize("name", load_presets())
-def test_preset_delivers_its_golden_file(waking: Waking, partner: PartnerAccount, name: str) -> None:
-    world = a_world(partner, contacts=0, **load_presets()[name].get_terms())
+def test_preset_delivers_its_golden_file(local_worker: LocalWorker, partner: PartnerAccount, name: str) -> None:
+    recipient = RecipientFactory.create(account=partner, contacts=0, terms=load_presets()[name].get_terms())
     ContactFactory.create(
-        tenant=world.tenant,
+        tenant=recipient.tenant,
         external_id="1",
         email=" Zoe@Example.ORG",
         phone="030 / 123 45 67",
@@ -32,8 +31,8 @@ def test_preset_delivers_its_golden_file(waking: Waking, partner: PartnerAccount
         country="Germany",
         notes="Never sent",
     )
-    ContactFactory.create(tenant=world.tenant, external_id="2", email="", phone="(202) 555-0102", country="USA")
+    ContactFactory.create(tenant=recipient.tenant, external_id="2", email="", phone="(202) 555-0102", country="USA")
 
-    waking.run(job := world.queued())
+    local_worker.run(job := ExportFactory.create(destination=recipient.destination))
 
-    assert world.final(job).read_bytes() == (GOLDEN / f"{name}.csv").read_bytes()
+    assert recipient.file_path(job).read_bytes() == (GOLDEN / f"{name}.csv").read_bytes()

@@ -10,11 +10,10 @@ from config.dev.partner import PartnerAccount
 from exports.contacts.store import save_contacts
 from exports.models import AuditEntry, ContractDecision
 from tests.support.console.pages import EXPORTS, one_of, signed_in, text_of
-from tests.support.people import a_caller, a_person, a_tenant
+from tests.support.constants import UNUSED_HOST_KEY
+from tests.support.factories import CallerFactory, ContractFactory, ExportFactory, Recipient, TenantFactory, UserFactory
 from tests.support.recovery import recover
-from tests.support.stages import NOBODYS_KEY
-from tests.support.worker import Waking
-from tests.support.world import World, agree
+from tests.support.worker import LocalWorker
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "lossy", "reconciliation"])
 
@@ -22,16 +21,30 @@ ICELAND = {"field": "country", "operator": "is", "values": ["IS"]}
 
 
 def test_receipt_describes_the_delivered_file_after_a_contract_change(
-    world: World, waking: Waking, partner: PartnerAccount, monkeypatch: pytest.MonkeyPatch
+    recipient: Recipient, local_worker: LocalWorker, partner: PartnerAccount, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    save_contacts(world.tenant.id, {f"R-{n}": {"country": "IS" if n % 2 else "SE"} for n in range(6)})
-    version = agree(world.destination, partner, columns=["external_id", "country"], filters=[ICELAND])
+    save_contacts(recipient.tenant.id, {f"R-{n}": {"country": "IS" if n % 2 else "SE"} for n in range(6)})
+    version = ContractFactory.create(
+        destination=recipient.destination,
+        account=partner,
+        active=True,
+        terms={"columns": ["external_id", "country"], "filters": [ICELAND]},
+    )
     approval = {"decision": "Confirmed", "proposed_by": version.created_by, "decided_by": "user:bob"}
     ContractDecision.objects.update_or_create(contract=version, defaults=approval)
-    job, caller, viewer = world.queued(), a_caller(world.tenant), one_of("Export viewers", world.tenant)
+    job, caller, viewer = (
+        ExportFactory.create(destination=recipient.destination),
+        CallerFactory.create(tenants=[recipient.tenant]),
+        one_of("Export viewers", recipient.tenant),
+    )
     assert caller.get(f"{job.id}/receipt/").json()["code"] == "NoReceipt"
-    waking.start(job).result()
-    agree(world.destination, partner, columns=["email"], folder="/moved")
+    local_worker.start(job).result()
+    ContractFactory.create(
+        destination=recipient.destination,
+        account=partner,
+        active=True,
+        terms={"columns": ["email"], "folder": "/moved"},
+    )
     (file,) = partner.directory.iterdir()
     content = file.read_bytes()
     sent_ids = [row["external_id"] for row in csv.DictReader(content.decode().splitlines())]
@@ -51,24 +64,28 @@ def test_receipt_describes_the_delivered_file_after_a_contract_change(
     assert "Contacts 3 Selection Country is IS" in text_of(viewer.get(f"{EXPORTS}{job.id}/change/"))
 
     monkeypatch.setattr("exports.admin.exports.detail.PAGE_SIZE", 2)
-    root, contacts_url = signed_in(a_person(is_superuser=True)), f"{EXPORTS}{job.id}/contacts/"
+    root, contacts_url = signed_in(UserFactory.create(is_superuser=True)), f"{EXPORTS}{job.id}/contacts/"
     first = root.get(contacts_url).context["page"]
     second = root.get(contacts_url, {"at": first.following}).context["page"]
     assert sorted(contact.external_id for contact, _values in first.rows + second.rows) == sorted(sent_ids)
     assert AuditEntry.objects.about(job).count() == 2
     assert viewer.get(contacts_url).status_code == 403
 
-    outsider = one_of("Export viewers", a_tenant())
-    assert a_caller(a_tenant()).get(f"{job.id}/receipt/").status_code == 404
+    outsider = one_of("Export viewers", TenantFactory.create())
+    assert CallerFactory.create(tenants=[TenantFactory.create()]).get(f"{job.id}/receipt/").status_code == 404
     assert {outsider.get(f"{EXPORTS}{job.id}/{page}/").status_code for page in ("receipt", "contacts")} == {404}
 
 
-def test_changed_host_key_is_named_as_the_cause(world: World, waking: Waking, partner: PartnerAccount) -> None:
-    agree(world.destination, partner, host_keys=[NOBODYS_KEY])
-    job = world.queued()
+def test_changed_host_key_is_named_as_the_cause(
+    recipient: Recipient, local_worker: LocalWorker, partner: PartnerAccount
+) -> None:
+    ContractFactory.create(
+        destination=recipient.destination, account=partner, active=True, terms={"host_keys": [UNUSED_HOST_KEY]}
+    )
+    job = ExportFactory.create(destination=recipient.destination)
 
-    waking.start(job).result()
+    local_worker.start(job).result()
     recover()
 
-    page = one_of("Export viewers", world.tenant).get(f"{EXPORTS}{job.id}/change/")
+    page = one_of("Export viewers", recipient.tenant).get(f"{EXPORTS}{job.id}/change/")
     assert "On hold: Host key changed" in text_of(page)

@@ -17,16 +17,17 @@ from exports.queue.replacements import SEQUENTIAL
 from exports.states import FeedKind, HoldCause, Status
 from reconciliation import remote_file_checks
 from reconciliation.actions import DecisionResult
-from tests.support import decisions, stages
-from tests.support.attempts import cancel
-from tests.support.factories import ContactFactory
+from tests.support import decisions, transitions
+from tests.support.constants import ALIASES
+from tests.support.factories import ContactFactory, ExportFactory
+from tests.support.queries import get_file_hash, get_transitions, reload
 from tests.support.recovery import recover
 from tests.support.routing import run_as
 from tests.support.sequences import Series, find_violations
-from tests.support.worker import Waking, standing_at
-from tests.support.world import kinds, now
+from tests.support.transitions import cancel
+from tests.support.worker import LocalWorker, paused_at
 
-pytestmark = pytest.mark.django_db(transaction=True, databases=stages.ALIASES)
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 OVERWRITE: dict[str, Any] = {"if_name_taken": "overwrite", "overwrite_agreement": "Pat, ticket 7"}
 DELTAS: dict[str, Any] = {"file_name": "d_{n}.csv", "only_changes": True, "key_column": "external_id"}
@@ -35,12 +36,12 @@ ACKNOWLEDGED: dict[str, Any] = {"acknowledgment_name": "{name}.ack", "acknowledg
 
 
 @pytest.fixture
-def series(partner: PartnerAccount, waking: Waking) -> Series:
-    return Series(partner, waking, file_name="people.csv")
+def series(partner: PartnerAccount, local_worker: LocalWorker) -> Series:
+    return Series(partner, local_worker, file_name="people.csv")
 
 
 def conclude(job: ExportJob) -> Conclusion:
-    case = load_case(now(job))
+    case = load_case(reload(job))
     assert case is not None
     return evaluate(case, Evaluator.USER).conclusion
 
@@ -60,10 +61,10 @@ def test_taken_name_holds_exports_until_collected(series: Series) -> None:
     cancel(cancelled)
     series.poll()
     assert list_waiting() == [first.id, second.id]
-    assert (series.run(first).status, series.world.arrived()) == (Status.QUEUED, ["people.csv"])
+    assert (series.run(first).status, series.recipient.list_files()) == (Status.QUEUED, ["people.csv"])
 
     file.unlink()
-    ContactFactory.create(tenant=series.world.tenant, email="late@example.org")
+    ContactFactory.create(tenant=series.recipient.tenant, email="late@example.org")
     series.poll()
 
     assert list_waiting() == [second.id]
@@ -73,18 +74,21 @@ def test_taken_name_holds_exports_until_collected(series: Series) -> None:
 
 
 def test_name_taken_during_build_holds_export(series: Series) -> None:
-    with standing_at("build.after") as stand:
-        worker = series.waking.start(job := series.world.queued())
+    with paused_at("build.after") as stand:
+        worker = series.local_worker.start(job := ExportFactory.create(destination=series.recipient.destination))
         stand.wait()
-        (series.world.inbox / "people.csv").write_text("earlier")
+        (series.recipient.inbox / "people.csv").write_text("earlier")
     assert worker.result(60)
 
-    assert (list_waiting(), series.world.arrived()) == ([job.id], ["people.csv"])
+    assert (list_waiting(), series.recipient.list_files()) == ([job.id], ["people.csv"])
 
 
 def test_waiting_export_does_not_block_other_names(series: Series) -> None:
     series.change_contract(file_name="c_{yyyy}{mm}{dd}.csv")
-    first, second = series.world.queued(), series.world.queued()
+    first, second = (
+        ExportFactory.create(destination=series.recipient.destination),
+        ExportFactory.create(destination=series.recipient.destination),
+    )
     ExportJob.objects.update(created_at=first.created_at - timedelta(days=1))
     series.deliver(first)
     series.run(second)
@@ -92,7 +96,7 @@ def test_waiting_export_does_not_block_other_names(series: Series) -> None:
 
     series.deliver()
 
-    assert (list_waiting(), len(series.world.arrived())) == ([second.id], 2)
+    assert (list_waiting(), len(series.recipient.list_files())) == ([second.id], 2)
 
 
 def test_overwrite_removes_old_marker_first_and_accepts_identical_bytes(series: Series) -> None:
@@ -103,11 +107,11 @@ def test_overwrite_removes_old_marker_first_and_accepts_identical_bytes(series: 
         identical = series.deliver()
     finally:
         failpoints.disarm("delivery.before_publish")
-    ContactFactory.create(tenant=series.world.tenant, email="late@example.org")
+    ContactFactory.create(tenant=series.recipient.tenant, email="late@example.org")
 
     assert "late@example.org" in series.path(series.deliver()).read_text()
     assert (had_marker, identical.overwrite_agreement_ref) == ([False, False], None)
-    assert series.world.arrived() == ["people.csv", "people.csv.ready"]
+    assert series.recipient.list_files() == ["people.csv", "people.csv.ready"]
 
 
 def test_worker_frozen_during_upload_leaves_later_marker(series: Series) -> None:
@@ -115,14 +119,14 @@ def test_worker_frozen_during_upload_leaves_later_marker(series: Series) -> None
     with series.freeze("delivery.before_write"):
         series.deliver()
 
-    assert series.world.arrived() == ["people.csv", "people.csv.ready"]
+    assert series.recipient.list_files() == ["people.csv", "people.csv.ready"]
 
 
 def test_numbers_follow_delivery_order_without_gaps(series: Series) -> None:
     series.change_contract(**DELTAS)
-    stopped, *jobs = (series.world.queued() for _ in range(9))
-    with standing_at("authorize.before") as stand:
-        worker = series.waking.start(stopped)
+    stopped, *jobs = (ExportFactory.create(destination=series.recipient.destination) for _ in range(9))
+    with paused_at("authorize.before") as stand:
+        worker = series.local_worker.start(stopped)
         stand.wait()
         assert series.run(jobs[0]).status == Status.QUEUED
         cancel(stopped)
@@ -135,12 +139,12 @@ def test_numbers_follow_delivery_order_without_gaps(series: Series) -> None:
 
 def test_overtaken_delta_is_not_dated_before_its_predecessor(series: Series) -> None:
     series.change_contract(**DELTAS | {"file_name": "d_{yyyy}{mm}{dd}_{n}.csv"})
-    overtaken = series.world.queued()
+    overtaken = ExportFactory.create(destination=series.recipient.destination)
     ExportJob.objects.update(created_at=F("created_at") - timedelta(days=1))
 
     names = [series.deliver(job).expected_file_name for job in (None, overtaken)]
 
-    assert names == series.world.arrived()
+    assert names == series.recipient.list_files()
 
 
 @pytest.mark.parametrize("is_reconciled", [False, True])
@@ -152,7 +156,7 @@ def test_worker_frozen_before_rename_is_fenced(series: Series, terms: dict[str, 
             assert decisions.reconcile(frozen, Status.FAILED) is DecisionResult.RECORDED
         series.path(series.deliver()).unlink()
 
-    assert series.world.arrived() == []
+    assert series.recipient.list_files() == []
     assert conclude(frozen) is Conclusion.OUTCOME_UNKNOWN
     assert find_violations() == []
 
@@ -163,29 +167,29 @@ def test_frozen_worker_publishes_late_without_fencing(series: Series, monkeypatc
     with series.freeze() as frozen:
         series.path(later := series.deliver()).unlink()
 
-    assert series.world.arrived() == ["people.csv"]
+    assert series.recipient.list_files() == ["people.csv"]
     assert find_violations() == [f"I12 sequence_out_of_order: {later.id} did not fence {frozen.id}"]
 
 
 def test_fencing_reaches_previous_folder(series: Series) -> None:
-    (series.world.inbox / "new").mkdir()
+    (series.recipient.inbox / "new").mkdir()
     with series.freeze():
         series.change_contract(folder="/new")
         series.deliver()
 
-    assert series.world.arrived() == ["new"]
+    assert series.recipient.list_files() == ["new"]
 
 
 @pytest.mark.parametrize("terms", [{"may_remove": False}, {"publishing": "direct"}], ids=["no removal", "direct"])
 def test_export_waits_out_deadline_if_nothing_can_be_removed(series: Series, terms: dict[str, Any]) -> None:
     series.change_contract(**DELTAS, **terms)
     with series.freeze() as frozen:
-        worker = series.waking.start(waiting := series.world.queued())
+        worker = series.local_worker.start(waiting := ExportFactory.create(destination=series.recipient.destination))
         with pytest.raises(TimeoutError):
             worker.result(1)
         cancel(waiting)
         assert worker.result(60)
-        assert "DeliveryAuthorized" not in kinds(waiting)
+        assert "DeliveryAuthorized" not in get_transitions(waiting)
 
         ExportJob.objects.filter(id=frozen.id).update(delivery_authorized_at=frozen.created_at - timedelta(hours=2))
         series.deliver()
@@ -195,9 +199,9 @@ def test_later_identical_file_does_not_prove_earlier_delivery(series: Series) ->
     with series.freeze() as frozen:
         later = series.deliver()
     run_as("worker", remote_file_checks.look_at_partners, [frozen], "test")
-    stages.append(frozen, decisions.proof(frozen))
+    transitions.append_evidence(frozen, decisions.proof(frozen))
 
-    assert stages.hash_of(frozen) == stages.hash_of(later)
+    assert get_file_hash(frozen) == get_file_hash(later)
     assert conclude(frozen) is Conclusion.OUTCOME_UNKNOWN
 
 
@@ -205,13 +209,13 @@ def test_marker_of_fenced_delivery_is_never_published(series: Series, monkeypatc
     series.change_contract(**DELTAS, **MARKER)
     with series.freeze("delivery.after_publish") as frozen:
         series.deliver()
-    stages.append(frozen, decisions.proof(frozen).model_copy(update={"lacks_control_files": True}))
+    transitions.append_evidence(frozen, decisions.proof(frozen).model_copy(update={"lacks_control_files": True}))
     series.poll()
     # A poll that read the evidence just before the fence was recorded must not publish either.
     monkeypatch.setattr(remote_file_checks, "are_control_files_missing", lambda _: True)
     run_as("acknowledger", remote_file_checks.look_at_partners, [frozen], "test")
 
-    assert sorted(file.name for file in series.world.inbox.glob("d_*")) == ["d_1.csv", "d_2.csv", "d_2.csv.ready"]
+    assert sorted(file.name for file in series.recipient.inbox.glob("d_*")) == ["d_1.csv", "d_2.csv", "d_2.csv.ready"]
 
 
 def test_sequential_file_cannot_be_replaced_under_any_contract(series: Series) -> None:
@@ -224,16 +228,16 @@ def test_sequential_file_cannot_be_replaced_under_any_contract(series: Series) -
 
 def test_existing_acknowledgment_counts_only_once_rewritten_with_hash(series: Series) -> None:
     series.change_contract(file_name="c_{n}.csv", **ACKNOWLEDGED)
-    acknowledgment = series.world.inbox / "c_1.csv.ack"
+    acknowledgment = series.recipient.inbox / "c_1.csv.ack"
     acknowledgment.write_text("received")
     job = series.lose()
     series.poll()
-    assert now(job).status == Status.OUTCOME_UNKNOWN
+    assert reload(job).status == Status.OUTCOME_UNKNOWN
 
-    acknowledgment.write_text(stages.hash_of(job))
+    acknowledgment.write_text(get_file_hash(job))
     series.poll()
 
-    assert now(job).status == Status.COMPLETED
+    assert reload(job).status == Status.COMPLETED
 
 
 @pytest.mark.parametrize(("has_hash", "status"), [(False, Status.OUTCOME_UNKNOWN), (True, Status.COMPLETED)])
@@ -242,13 +246,13 @@ def test_acknowledgment_of_reused_name_must_identify_delivery(
 ) -> None:
     series.change_contract(**ACKNOWLEDGED)
     first = series.lose()
-    ContactFactory.create(tenant=series.world.tenant)
+    ContactFactory.create(tenant=series.recipient.tenant)
     second = series.lose()
 
-    series.path(second, ".ack").write_text(stages.hash_of(second) if has_hash else "received")
+    series.path(second, ".ack").write_text(get_file_hash(second) if has_hash else "received")
     series.poll()
 
-    assert (now(first).status, now(second).status) == (Status.OUTCOME_UNKNOWN, status)
+    assert (reload(first).status, reload(second).status) == (Status.OUTCOME_UNKNOWN, status)
 
 
 def test_overwrites_without_read_back_complete_by_acknowledgment(series: Series) -> None:
@@ -258,19 +262,19 @@ def test_overwrites_without_read_back_complete_by_acknowledgment(series: Series)
         series.path(job, ".ack").touch()
         series.poll()
         series.path(job, ".ack").unlink()
-        assert (job.status, now(job).status) == (status, Status.COMPLETED)
+        assert (job.status, reload(job).status) == (status, Status.COMPLETED)
 
 
 def test_acknowledgment_in_new_folder_does_not_prove_old_delivery(series: Series) -> None:
     series.change_contract(**ACKNOWLEDGED)
     job = series.lose()
-    (series.world.inbox / "new").mkdir()
-    (series.world.inbox / "new/people.csv.ack").touch()
+    (series.recipient.inbox / "new").mkdir()
+    (series.recipient.inbox / "new/people.csv.ack").touch()
     series.change_contract(folder="/new")
 
     series.poll()
 
-    assert now(job).status == Status.OUTCOME_UNKNOWN
+    assert reload(job).status == Status.OUTCOME_UNKNOWN
 
 
 def test_rejection_after_acknowledgment_is_reported_once(series: Series) -> None:

@@ -13,22 +13,22 @@ from django.db import connections
 from exports.conf import get_settings
 from exports.states import Status
 from exports.worker.stop_watcher import StopWatcher
+from tests.support.factories import ExportFactory, Recipient
 from tests.support.faults.attempt_writes import running
 from tests.support.faults.relay import Doors
 from tests.support.faults.scenarios import BY_NAME
+from tests.support.queries import get_transitions, reload
 from tests.support.routing import bind_role
-from tests.support.waiting import held_contacts, other_sessions, until
-from tests.support.world import kinds, now
+from tests.support.waiting import lock_contacts, other_sessions, wait_until
+from tests.support.worker import LocalWorker
 
 if TYPE_CHECKING:
     from exports.models import ExportJob
     from tests.support.faults.wire_proxy import WireProxy
-    from tests.support.worker import Waking
-    from tests.support.world import World
 
 pytestmark = [
     pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "lossy"]),
-    pytest.mark.usefixtures("short"),
+    pytest.mark.usefixtures("short_leases"),
 ]
 SEEN_SECONDS = 10.0
 
@@ -45,9 +45,9 @@ def cancel(job: ExportJob) -> None:
     BY_NAME["cancel"].act(job.id, "api")
 
 
-def test_a_stop_request_is_seen_by_the_attempt_it_is_for_and_by_no_other(world: World) -> None:
+def test_a_stop_request_is_seen_by_the_attempt_it_is_for_and_by_no_other(recipient: Recipient) -> None:
     watcher = bind_role("worker", StopWatcher())
-    stopped, other = running(world), running(world)
+    stopped, other = running(recipient), running(recipient)
     seen, not_seen = watch(watcher, stopped), watch(watcher, other)
     cancel(stopped)
     assert seen.wait(SEEN_SECONDS)
@@ -56,9 +56,9 @@ def test_a_stop_request_is_seen_by_the_attempt_it_is_for_and_by_no_other(world: 
         watcher.forget(job.attempt_id)  # type: ignore[arg-type] # claimed
 
 
-def test_a_stop_request_for_a_later_attempt_is_not_an_earlier_ones(world: World) -> None:
+def test_a_stop_request_for_a_later_attempt_is_not_an_earlier_ones(recipient: Recipient) -> None:
     watcher = bind_role("worker", StopWatcher())
-    job = running(world)
+    job = running(recipient)
     earlier = threading.Event()
     earlier_id = uuid.uuid4()
     watcher.watch(job.id, earlier_id, earlier.set)
@@ -69,9 +69,9 @@ def test_a_stop_request_for_a_later_attempt_is_not_an_earlier_ones(world: World)
     watcher.forget(earlier_id)
 
 
-def test_an_attempt_that_was_forgotten_hears_nothing(world: World) -> None:
+def test_an_attempt_that_was_forgotten_hears_nothing(recipient: Recipient) -> None:
     watcher = bind_role("worker", StopWatcher())
-    forgotten, other = running(world), running(world)
+    forgotten, other = running(recipient), running(recipient)
     not_heard, heard = watch(watcher, forgotten), watch(watcher, other)
     watcher.forget(forgotten.attempt_id)  # type: ignore[arg-type] # claimed
     cancel(forgotten)
@@ -80,26 +80,26 @@ def test_an_attempt_that_was_forgotten_hears_nothing(world: World) -> None:
     assert not not_heard.is_set()
 
 
-def test_an_outage_of_the_database_is_outlived(proxy: WireProxy, lossy: str, world: World) -> None:
+def test_an_outage_of_the_database_is_outlived(proxy: WireProxy, lossy: str, recipient: Recipient) -> None:
     watcher = bind_role(lossy, StopWatcher())
-    job = running(world)
+    job = running(recipient)
     proxy.set_doors(Doors.RESET)
     seen = watch(watcher, job)
-    until(lambda: proxy.accepted >= 2)
+    wait_until(lambda: proxy.accepted >= 2)
     cancel(job)
     proxy.set_doors(Doors.OPEN)
     assert seen.wait(SEEN_SECONDS)
 
 
-def test_with_nobody_to_watch_no_session_is_kept(world: World) -> None:
+def test_with_nobody_to_watch_no_session_is_kept(recipient: Recipient) -> None:
     watcher = bind_role("worker", StopWatcher())
-    job = running(world)
+    job = running(recipient)
     seen = watch(watcher, job)
     cancel(job)
     assert seen.wait(SEEN_SECONDS)  # and it is forgotten by that
     for alias in ("api", "worker"):
         connections[alias].close()
-    until(lambda: not any(login == "exports_worker" for _, login, _ in other_sessions()))
+    wait_until(lambda: not any(login == "exports_worker" for _, login, _ in other_sessions()))
 
 
 def test_an_attempt_over_before_it_was_seen_leaves_nothing_that_is_kept_for_attempts() -> None:
@@ -112,16 +112,18 @@ def test_an_attempt_over_before_it_was_seen_leaves_nothing_that_is_kept_for_atte
         assert idle.acquire(timeout=SEEN_SECONDS)
 
 
-def test_a_build_that_waits_for_a_lock_is_stopped_within_the_poll_and_a_second(world: World, waking: Waking) -> None:
-    job = world.queued()
-    with held_contacts():
-        running = waking.start(job)
-        until(lambda: now(job).status == Status.RUNNING)
+def test_a_build_that_waits_for_a_lock_is_stopped_within_the_poll_and_a_second(
+    recipient: Recipient, local_worker: LocalWorker
+) -> None:
+    job = ExportFactory.create(destination=recipient.destination)
+    with lock_contacts():
+        running = local_worker.start(job)
+        wait_until(lambda: reload(job).status == Status.RUNNING)
         cancel(job)
         asked_at = time.monotonic()
         running.result()
         took = time.monotonic() - asked_at
 
-    assert now(job).status == Status.STOPPED
-    assert kinds(job) == ["Claimed", "Stopped"]
+    assert reload(job).status == Status.STOPPED
+    assert get_transitions(job) == ["Claimed", "Stopped"]
     assert took < get_settings().stop_poll_seconds + 1

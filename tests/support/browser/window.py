@@ -10,7 +10,7 @@ import axe_playwright_python  # type: ignore[import-untyped] # only the program 
 from django.contrib.auth.models import User
 from django.contrib.sessions.backends.db import SessionStore
 
-from tests.support.people import PASSWORD
+from tests.support.constants import PASSWORD
 from tests.support.routing import confirm_identity
 
 if TYPE_CHECKING:

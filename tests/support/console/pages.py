@@ -10,7 +10,7 @@ from typing import Any
 from django.db import connections
 
 from exports.models import ExportJob
-from tests.support.people import a_person
+from tests.support.factories import UserFactory
 from tests.support.routing import RoleClient
 
 EXPORTS = "/admin/exports/exportjob/"
@@ -24,7 +24,7 @@ def signed_in(user: Any) -> RoleClient:
 
 def one_of(group: str, *tenants: Any, **values: Any) -> RoleClient:
     """Return the browser of a new person of this group."""
-    return signed_in(a_person(*tenants, group=group, **values))
+    return signed_in(UserFactory.create(tenants=tenants, role=group, **values))
 
 
 def text_of(answer: Any) -> str:

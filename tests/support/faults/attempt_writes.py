@@ -13,13 +13,13 @@ from exports.models import ExportAttemptEvent, ExportJob
 from exports.states import Authorization, Claim, FailureReason, Status
 from exports.worker.recipients import Recipients
 from exports.worker.writes import AttemptWrites, FinalWrite
+from tests.support.factories import ExportFactory, Recipient
+from tests.support.queries import reload
 from tests.support.routing import bind_role
-from tests.support.world import now
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from tests.support.world import World
 
 PATIENCE_SECONDS = 3.0
 FILE = ExportFile(Path("/nowhere"), rows=1, bytes=10, sha256=b"\1" * 32)
@@ -30,13 +30,13 @@ WORKER_ID = "worker:tests"
 class Situation:
     """A job in the state before a write, and the attempt about to write."""
 
-    world: World
+    recipient: Recipient
     job: ExportJob
     writes: AttemptWrites
 
     def status(self) -> str:
         """Return the job's status now."""
-        return now(self.job).status
+        return reload(self.job).status
 
     def events(self, kind: str) -> int:
         """Count the job's events of one kind."""
@@ -53,7 +53,7 @@ class AttemptWrite:
 
     name: str
     statement: str | Callable[[str], bool]
-    arrange: Callable[[World], ExportJob]
+    arrange: Callable[[Recipient], ExportJob]
     write: Callable[[Situation], Any]
     applied: Any
     refused_once: Any
@@ -62,28 +62,28 @@ class AttemptWrite:
     after: Status
     event: str | None
 
-    def situation(self, world: World, using: str) -> Situation:
+    def situation(self, recipient: Recipient, using: str) -> Situation:
         """Bring a job to the state before this write; the writes go over `using`."""
-        job = self.arrange(world)
-        attempt_id = now(job).attempt_id or uuid.uuid4()
+        job = self.arrange(recipient)
+        attempt_id = reload(job).attempt_id or uuid.uuid4()
         writes = bind_role(
             using, AttemptWrites(job.id, attempt_id, WORKER_ID, lambda: time.monotonic() + PATIENCE_SECONDS)
         )
-        return Situation(world, job, writes)
+        return Situation(recipient, job, writes)
 
     def tries_again(self) -> bool:
         """Whether the write itself tries again after a certain refusal."""
         return bool(self.refused_once == self.applied)
 
 
-def claim(job: ExportJob, world: World, lease_seconds: float = 60.0) -> None:
+def claim(job: ExportJob, recipient: Recipient, lease_seconds: float = 60.0) -> None:
     """Claim an export for an attempt of its own."""
     claim = ExportJob.objects.db_manager("worker").claim(
         job_id=job.id,
         checked_version=job.version,
         attempt_id=uuid.uuid4(),
         worker_id=WORKER_ID,
-        contract_id=world.contract.id,
+        contract_id=recipient.contract.id,
         lease_seconds=lease_seconds,
         destination_id=job.destination_id,
         max_running=1_000,
@@ -91,28 +91,28 @@ def claim(job: ExportJob, world: World, lease_seconds: float = 60.0) -> None:
     assert claim is Claim.CLAIMED
 
 
-def running(world: World, lease_seconds: float = 60.0) -> ExportJob:
+def running(recipient: Recipient, lease_seconds: float = 60.0) -> ExportJob:
     """Return a claimed job."""
-    job = world.queued()
-    claim(job, world, lease_seconds)
-    return now(job)
+    job = ExportFactory.create(destination=recipient.destination)
+    claim(job, recipient, lease_seconds)
+    return reload(job)
 
 
-def stop_requested(world: World, lease_seconds: float = 60.0) -> ExportJob:
+def stop_requested(recipient: Recipient, lease_seconds: float = 60.0) -> ExportJob:
     """Return a claimed job somebody asked to stop."""
-    job = running(world, lease_seconds)
+    job = running(recipient, lease_seconds)
     ExportJob.objects.filter(id=job.id).update(stop_request_id=uuid.uuid4())
-    return now(job)
+    return reload(job)
 
 
-def delivering(world: World, lease_seconds: float = 60.0) -> ExportJob:
+def delivering(recipient: Recipient, lease_seconds: float = 60.0) -> ExportJob:
     """Return an authorized job."""
-    job = running(world, lease_seconds)
+    job = running(recipient, lease_seconds)
     assert job.attempt_id is not None
     word = ExportJob.objects.db_manager("worker").authorize_delivery(
         job_id=job.id,
         attempt_id=job.attempt_id,
-        final_name=world.final(job).name,
+        final_name=recipient.file_path(job).name,
         file_rows=FILE.rows,
         file_bytes=FILE.bytes,
         file_sha256=FILE.sha256,
@@ -120,15 +120,15 @@ def delivering(world: World, lease_seconds: float = 60.0) -> ExportJob:
         members=b"",
     )
     assert word is Authorization.AUTHORIZED
-    return now(job)
+    return reload(job)
 
 
 def _claim(at: Situation) -> Claim:
-    return at.writes.claim(at.job, at.world.contract.id, max_running=2)
+    return at.writes.claim(at.job, at.recipient.contract.id, max_running=2)
 
 
 def _authorize(at: Situation) -> Authorization:
-    name = at.world.final(at.job).name
+    name = at.recipient.file_path(at.job).name
     return at.writes.authorize(FILE, name, Recipients([], b""), lease_until=time.monotonic() + PATIENCE_SECONDS)
 
 
@@ -136,7 +136,7 @@ ATTEMPT_WRITES = (
     AttemptWrite(
         "claim",
         "claim",
-        lambda world: world.queued(),
+        lambda recipient: ExportFactory.create(destination=recipient.destination),
         _claim,
         Claim.CLAIMED,
         Claim.UNKNOWN,  # still queued: its message goes back, which is its wake-up

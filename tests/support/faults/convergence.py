@@ -11,16 +11,16 @@ from exports.models import ExportJob
 from exports.states import TERMINAL, Status
 from reconciliation import recovery
 from tests.support.audit import run_audit
+from tests.support.factories import Recipient
 from tests.support.faults.scenarios import wake
 from tests.support.routing import run_as
-from tests.support.world import expire
+from tests.support.transitions import expire_lease
 
 if TYPE_CHECKING:
     import uuid
     from pathlib import Path
 
     from tests.support.faults.scenarios import Scenario
-    from tests.support.world import World
 
 ROUNDS = 6
 """More than an export needs from any crash to its end."""
@@ -52,7 +52,7 @@ def go_on(scenario: Scenario, job_id: uuid.UUID) -> None:
     if job is not None and job.status == Status.QUEUED:
         wake(job_id, "worker")
     elif job is not None and job.status in LIVE:
-        expire(job)
+        expire_lease(job)
         run_as("worker", recovery.recover)
 
 
@@ -61,17 +61,17 @@ def requires_reauthentication(scenario: Scenario) -> bool:
     return scenario.role in {"api", "acknowledger"}
 
 
-def assert_promises_hold(world: World, job: ExportJob) -> None:
+def assert_promises_hold(recipient: Recipient, job: ExportJob) -> None:
     """Audit the whole database, and compare the partner's directory and the spool with the record."""
     connections["auditor"].close()
     found = [str(finding) for finding in run_audit() if finding.rule.is_violation]
     assert found == [], found
-    published = [name for name in world.arrived() if name.endswith(".csv")]
-    assert published in ([], [world.final(job).name])
+    published = [name for name in recipient.list_files() if name.endswith(".csv")]
+    assert published in ([], [recipient.file_path(job).name])
     if job.status in NOTHING_SENT:
-        assert published == [] or world.final(job).read_bytes() == b"another's"
-    elif world.final(job).exists() or job.status == Status.COMPLETED:
-        assert world.arrived_as_recorded(job)
+        assert published == [] or recipient.file_path(job).read_bytes() == b"another's"
+    elif recipient.file_path(job).exists() or job.status == Status.COMPLETED:
+        assert recipient.has_authorized_file(job)
     assert spooled(job.id, settings.EXPORTS.spool_dir) == []
 
 

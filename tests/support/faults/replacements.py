@@ -2,27 +2,23 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from exports.models import ExportJob
 from exports.states import Status, Written
 from reconciliation.actions import count_evidence
 from reconciliation.managers import Settlements
+from tests.support.constants import ACTOR
+from tests.support.factories import ExportFactory, Recipient
 from tests.support.faults.attempt_writes import WORKER_ID, delivering
-from tests.support.people import replacement_of
-from tests.support.world import BY, now_of
-
-if TYPE_CHECKING:
-    from tests.support.world import World
+from tests.support.queries import get_export
 
 
-def a_replacement(world: World) -> ExportJob:
+def a_replacement(recipient: Recipient) -> ExportJob:
     """Return a queued replacement."""
-    return replacement_of(_unknown(world))
+    return ExportFactory.create(original=_unknown(recipient))
 
 
-def _unknown(world: World) -> ExportJob:
-    original = delivering(world)
+def _unknown(recipient: Recipient) -> ExportJob:
+    original = delivering(recipient)
     assert original.attempt_id is not None
     written = ExportJob.objects.db_manager("worker").finish_delivery(
         job_id=original.id,
@@ -39,7 +35,7 @@ def _unknown(world: World) -> ExportJob:
 def complete_original_of(job: ExportJob) -> None:
     """Settle a replacement's original as Completed, as somebody from reconciliation does."""
     assert job.replaces_job_id is not None
-    original = now_of(job.replaces_job_id)
+    original = get_export(job.replaces_job_id)
     assert original.attempt_id is not None
     written = Settlements("reconciliation").reconcile(
         tenant_id=original.tenant_id,
@@ -47,7 +43,7 @@ def complete_original_of(job: ExportJob) -> None:
         attempt_id=original.attempt_id,
         resolution=Status.COMPLETED,
         judged_evidence=count_evidence(original.id, original.attempt_id),
-        reconciled_by=BY,
+        reconciled_by=ACTOR,
         evidence_ref="a letter",
         reason="it had arrived",
     )

@@ -31,15 +31,16 @@ from exports.worker.process import WorkerProcess
 from exports.worker.runner import run_wake_up
 from reconciliation import recovery
 from reconciliation.polling import visit_destination
+from tests.support.constants import ACTOR
+from tests.support.factories import ExportFactory, Recipient, RecipientFactory
 from tests.support.faults.attempt_writes import delivering, running
 from tests.support.routing import run_as
-from tests.support.world import BY, a_world, expire
+from tests.support.transitions import expire_lease
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
     from config.dev.partner import PartnerAccount
-    from tests.support.world import World
 
 ALIASES = ["default", "api", "worker", "dispatcher", "acknowledger", "auditor"]
 """The owner, and every role that acts or looks in these lives."""
@@ -53,16 +54,16 @@ class Scenario:
 
     name: str
     role: str
-    arrange: Callable[[World], uuid.UUID]
+    arrange: Callable[[Recipient], uuid.UUID]
     act: Callable[[uuid.UUID, str], Any]
     points: tuple[str, ...]
     ends: frozenset[Status] = DELIVERED
     contract: dict[str, Any] | None = None
     max_attempts: int = 5
 
-    def world(self, account: PartnerAccount) -> World:
+    def recipient(self, account: PartnerAccount) -> Recipient:
         """Make the world this life takes place in."""
-        return a_world(account, **(self.contract or {}))
+        return RecipientFactory.create(account=account, terms=self.contract or {})
 
     def limits(self) -> ExportSettings:
         """Return this process's limits with what is particular to this life."""
@@ -74,19 +75,19 @@ def wake(job_id: uuid.UUID, using: str, acknowledge: Callable[[], None] = lambda
     run_as(using, run_wake_up, job_id, acknowledge, WorkerProcess())
 
 
-def _queued(world: World) -> uuid.UUID:
-    return world.queued().id
+def _queued(recipient: Recipient) -> uuid.UUID:
+    return ExportFactory.create(destination=recipient.destination).id
 
 
 def _create(job_id: uuid.UUID, using: str) -> None:
     destination = Destination.objects.using(using).order_by("-id").latest("name")
-    run_as(using, create_export, destination, BY, job_id)
+    run_as(using, create_export, destination, ACTOR, job_id)
 
 
 def _cancel(job_id: uuid.UUID, using: str) -> None:
     job = ExportJob.objects.using(using).get(id=job_id)
     request_id = uuid.uuid5(job_id, "click")  # a client that got no answer sends the same click again
-    click = Click(tenant_id=job.tenant_id, job_id=job_id, request_id=request_id, requested_by=BY)
+    click = Click(tenant_id=job.tenant_id, job_id=job_id, request_id=request_id, requested_by=ACTOR)
     run_as(using, request_cancellation, click)
 
 
@@ -104,7 +105,7 @@ def _request_stop(job_id: uuid.UUID, using: str) -> None:
     job = ExportJob.objects.using(using).get(id=job_id)
     request = {"tenant_id": job.tenant_id, "job_id": job_id, "request_id": uuid.uuid4()}
     details = {
-        "requested_by": BY,
+        "requested_by": ACTOR,
         "reason": None,
         "outcome": "StopRequested",
         "found_status": "Running",
@@ -124,7 +125,7 @@ def _edit(job_id: uuid.UUID, using: str) -> None:
         job_id=job_id,
         destination_id=job.destination_id,
         expected_version=1,
-        changed_by=BY,
+        changed_by=ACTOR,
     )
     run_as(using, change_terms, edit)
 
@@ -153,48 +154,48 @@ def _wake_held(job_id: uuid.UUID, using: str) -> None:
     run_as(using, holds.run_once)
 
 
-def _refused_by_policy(world: World) -> uuid.UUID:
-    job = world.queued()
-    Destination.objects.filter(id=world.destination.id).update(is_enabled=False)
+def _refused_by_policy(recipient: Recipient) -> uuid.UUID:
+    job = ExportFactory.create(destination=recipient.destination)
+    Destination.objects.filter(id=recipient.destination.id).update(is_enabled=False)
     return job.id
 
 
 def _expired(job: ExportJob) -> uuid.UUID:
-    expire(job)
+    expire_lease(job)
     return job.id
 
 
-def _asked_to_stop(world: World) -> uuid.UUID:
-    job = running(world)
+def _asked_to_stop(recipient: Recipient) -> uuid.UUID:
+    job = running(recipient)
     _cancel(job.id, "api")
     return _expired(job)
 
 
-def _long_unwoken(world: World) -> uuid.UUID:
-    job = world.queued()
+def _long_unwoken(recipient: Recipient) -> uuid.UUID:
+    job = ExportFactory.create(destination=recipient.destination)
     long_ago = "UPDATE export_jobs SET woken_at = woken_at - interval '1 day' WHERE id = %s"
     with connections["default"].cursor() as cursor:
         cursor.execute(long_ago, [job.id])
     return job.id
 
 
-def _after_a_hold(world: World) -> uuid.UUID:
-    job_id = _long_unwoken(world)
+def _after_a_hold(recipient: Recipient) -> uuid.UUID:
+    job_id = _long_unwoken(recipient)
     Hold.objects.create(
-        destination=world.destination,
+        destination=recipient.destination,
         reason="a pause",
-        created_by=BY,
+        created_by=ACTOR,
         ended_at=ClockTimestamp(),
-        ended_by=BY,
+        ended_by=ACTOR,
         ended_reason="over",
     )
     return job_id
 
 
-def _taken(world: World) -> uuid.UUID:
+def _taken(recipient: Recipient) -> uuid.UUID:
     """Let another file stand under the name of this export."""
-    job = world.queued()
-    world.final(job).write_bytes(b"another's")
+    job = ExportFactory.create(destination=recipient.destination)
+    recipient.file_path(job).write_bytes(b"another's")
     return job.id
 
 
@@ -210,20 +211,20 @@ def _announce(name: str) -> str:
     return encode(AboutToPublish(files=(file,)))
 
 
-def _died_publishing(world: World) -> uuid.UUID:
+def _died_publishing(recipient: Recipient) -> uuid.UUID:
     """Return a job whose worker died when it was about to publish."""
-    job = delivering(world)
+    job = delivering(recipient)
     assert job.attempt_id is not None
     ExportAttemptEvent.objects.db_manager("worker").append_evidence(
-        job_id=job.id, attempt_id=job.attempt_id, observed_by=BY, detail=_announce(world.final(job).name)
+        job_id=job.id, attempt_id=job.attempt_id, observed_by=ACTOR, detail=_announce(recipient.file_path(job).name)
     )
     return _expired(job)
 
 
-def _acknowledged(world: World) -> uuid.UUID:
+def _acknowledged(recipient: Recipient) -> uuid.UUID:
     """Let a delivery whose answer was lost stand at the partner, with the partner's acknowledgment beside it."""
-    job, content = running(world), b"what was sent"
-    name, sha256 = world.final(job).name, hashlib.sha256(content).digest()
+    job, content = running(recipient), b"what was sent"
+    name, sha256 = recipient.file_path(job).name, hashlib.sha256(content).digest()
     named: dict[str, Any] = {"job_id": job.id, "attempt_id": job.attempt_id}
     jobs, events = ExportJob.objects.db_manager("worker"), ExportAttemptEvent.objects.db_manager("worker")
     file: dict[str, Any] = {
@@ -236,11 +237,11 @@ def _acknowledged(world: World) -> uuid.UUID:
         "revision": 0,
     }
     jobs.authorize_delivery(**named, final_name=name, **file)
-    events.append_evidence(**named, observed_by=BY, detail=_announce(name))
+    events.append_evidence(**named, observed_by=ACTOR, detail=_announce(name))
     outcome = Status.OUTCOME_UNKNOWN
-    jobs.finish_delivery(**named, worker_id=BY, outcome=outcome, reason=None, detail=f"{outcome}: no answer")
-    world.final(job).write_bytes(content)
-    world.final(job).with_name(f"{name}.ack").touch()
+    jobs.finish_delivery(**named, worker_id=ACTOR, outcome=outcome, reason=None, detail=f"{outcome}: no answer")
+    recipient.file_path(job).write_bytes(content)
+    recipient.file_path(job).with_name(f"{name}.ack").touch()
     return job.id
 
 
@@ -294,11 +295,11 @@ SCENARIOS = (
     Scenario("edit", "api", _queued, _edit, _both("terms")),
     Scenario("sweep", "worker", _long_unwoken, _sweep, _both("sweep")),
     Scenario("wake", "worker", _after_a_hold, _wake_held, _both("wake")),
-    Scenario("requeue", "worker", lambda world: _expired(running(world)), _recover, _both("recover.requeued")),
+    Scenario("requeue", "worker", lambda recipient: _expired(running(recipient)), _recover, _both("recover.requeued")),
     Scenario(
         "exhaust",
         "worker",
-        lambda world: _expired(running(world)),
+        lambda recipient: _expired(running(recipient)),
         _recover,
         _both("recover.exhausted"),
         FAILED,

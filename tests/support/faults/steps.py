@@ -16,6 +16,8 @@ import django
 from django.apps import apps
 from django.conf import settings
 
+from tests.support.waiting import wait_until
+
 if not apps.ready:  # in the process that the steps are forked from
     django.setup()
 
@@ -25,7 +27,6 @@ from exports import failpoints
 from exports.conf import ExportSettings, get_settings
 from tests.support.faults.scenarios import BY_NAME
 from tests.support.processes import is_stopped
-from tests.support.waiting import until
 
 if TYPE_CHECKING:
     import uuid
@@ -49,7 +50,7 @@ class Step:
 
     def wait_until_frozen(self) -> None:
         """Wait until it stands still at its point."""
-        until(lambda: self._process.exitcode is not None or is_stopped(self.pid))
+        wait_until(lambda: self._process.exitcode is not None or is_stopped(self.pid))
         assert self._process.exitcode is None, "it ended before its point"
 
     def go_on(self) -> None:

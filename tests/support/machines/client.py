@@ -14,29 +14,28 @@ from urllib.request import Request, urlopen
 from exports.models import ExportJob, OutboxMessage
 from exports.states import FailureReason, Status
 from tests.support.audit import run_audit
-from tests.support.world import evidence
+from tests.support.factories import Caller, Recipient
+from tests.support.queries import get_evidence
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from tests.support.people import Caller
-    from tests.support.world import World
 
 AT_ONCE = 6
 ANSWER_SECONDS = 60.0
 TRIES = 20
 
 
-def ask_for(count: int, world: World, caller: Caller, webs: Sequence[str]) -> set[uuid.UUID]:
+def ask_for(count: int, recipient: Recipient, caller: Caller, webs: Sequence[str]) -> set[uuid.UUID]:
     """Create so many exports, each by the id the client chose; an answer that is lost is asked for again."""
     ids = [uuid.uuid4() for _ in range(count)]
     with ThreadPoolExecutor(AT_ONCE) as pool:
-        list(pool.map(lambda turn: _create(ids[turn], world, caller, webs, turn), range(count)))
+        list(pool.map(lambda turn: _create(ids[turn], recipient, caller, webs, turn), range(count)))
     return set(ids)
 
 
-def _create(job_id: uuid.UUID, world: World, caller: Caller, webs: Sequence[str], turn: int) -> None:
-    body = json.dumps({"id": str(job_id), "destination_id": str(world.destination.id)}).encode()
+def _create(job_id: uuid.UUID, recipient: Recipient, caller: Caller, webs: Sequence[str], turn: int) -> None:
+    body = json.dumps({"id": str(job_id), "destination_id": str(recipient.destination.id)}).encode()
     headers = {"Content-Type": "application/json", "Authorization": caller.headers["authorization"]}
     for attempt in range(TRIES):
         web = webs[(turn + attempt) % len(webs)]
@@ -61,7 +60,7 @@ def claimed_by(pid: int) -> set[uuid.UUID]:
     return set(rows.values_list("id", flat=True))
 
 
-def nothing_lost_or_doubled(asked: set[uuid.UUID], world: World, *, interrupted_at_most: int) -> int:
+def nothing_lost_or_doubled(asked: set[uuid.UUID], recipient: Recipient, *, interrupted_at_most: int) -> int:
     """Compare the table with what was asked for and what stands at the partner; return how many are unknown.
 
     A delivery that was interrupted is unknown, or known not to have happened.
@@ -73,13 +72,13 @@ def nothing_lost_or_doubled(asked: set[uuid.UUID], world: World, *, interrupted_
     not_delivered = [job for job in jobs.values() if job.failure_reason == FailureReason.NOT_DELIVERED]
     assert len(completed) + len(unknown) + len(not_delivered) == len(asked), {job.status for job in jobs.values()}
     interrupted = [*unknown, *not_delivered]
-    assert len(interrupted) <= interrupted_at_most, [evidence(job) for job in interrupted]
+    assert len(interrupted) <= interrupted_at_most, [get_evidence(job) for job in interrupted]
 
-    delivered = {path.name for path in world.inbox.glob("contacts-*.csv")}
-    must = {world.final(job).name for job in completed}
-    may = {world.final(job).name for job in unknown}
+    delivered = {path.name for path in recipient.inbox.glob("contacts-*.csv")}
+    must = {recipient.file_path(job).name for job in completed}
+    may = {recipient.file_path(job).name for job in unknown}
     assert must <= delivered <= must | may
-    assert all(world.arrived_as_recorded(job) for job in completed)
+    assert all(recipient.has_authorized_file(job) for job in completed)
     assert not OutboxMessage.objects.filter(published_at=None).exists()
     assert [str(finding) for finding in run_audit() if finding.rule.is_violation] == []
     return len(unknown)

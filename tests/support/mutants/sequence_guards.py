@@ -9,74 +9,97 @@ from dataclasses import replace
 from typing import Any
 
 from exports.files.names import reserve_name
-from exports.models import ExportJob, FileName
+from exports.models import Destination, ExportJob, FileName
 from exports.states import Authorization, Claim
-from tests.support import decisions, stages
-from tests.support.factories import ContractFactory
-from tests.support.people import replacement_of
+from tests.support import transitions
+from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory
+from tests.support.queries import get_attempt_id, get_terms
 from tests.support.recovery import requeue
 from tests.support.routing import run_as
-from tests.support.stages import Place, a_place
 
 FIXED, KEYED, NUMBERED = "people.csv", "contacts-{key}.csv", "c_{n}.csv"
 
 
-def activate(place: Place, **changes: Any) -> Place:
-    contract = place.contract.model_copy(update=changes)
-    version = ContractFactory.create(destination=place.destination, version=2, terms=contract.model_dump(mode="json"))
-    place.destination.active_contract = version
-    place.destination.save()
-    return replace(place, contract_id=version.id, contract=contract)
+def activate(destination: Destination, **changes: Any) -> Destination:
+    contract = get_terms(destination).model_copy(update=changes)
+    version = ContractFactory.create(destination=destination, version=2, terms=contract.model_dump(mode="json"))
+    destination.active_contract = version
+    destination.save()
+    return replace(destination, contract_id=version.id, contract=contract)
 
 
-def reserve(place: Place) -> ExportJob:
-    job = stages.running(place)
-    run_as("worker", reserve_name, job, stages.attempt_of(job), place.contract, job.created_at)
+def reserve(destination: Destination) -> ExportJob:
+    job = ExportFactory.create(destination=destination, running=True)
+    run_as("worker", reserve_name, job, get_attempt_id(job), get_terms(destination), job.created_at)
     return job
 
 
 def sequential_attempt_runs_alone() -> bool:
-    place = a_place(file_name=FIXED)
-    stages.delivering(place)
-    place = activate(place, file_name=KEYED)
-    return ExportJob.objects.db_manager("worker").claim(**stages.a_claim(stages.queued(place), place)) is Claim.FULL
+    destination = DestinationFactory.create(approved=True, terms={"file_name": FIXED})
+    ExportFactory.create(destination=destination, delivering=True)
+    destination = activate(destination, file_name=KEYED)
+    return (
+        ExportJob.objects.db_manager("worker").claim(
+            **transitions.claim_arguments(ExportFactory.create(destination=destination), destination)
+        )
+        is Claim.FULL
+    )
 
 
 def contract_change_restarts_only_sequential_attempts() -> bool:
     results = []
     for old, new in ((FIXED, KEYED), (KEYED, FIXED), (KEYED, KEYED)):
-        job = stages.running(place := a_place(file_name=old))
-        activate(place, file_name=new)
-        results.append(stages.authorize(job, place))
+        job = ExportFactory.create(
+            destination=(destination := DestinationFactory.create(approved=True, terms={"file_name": old})),
+            running=True,
+        )
+        activate(destination, file_name=new)
+        results.append(transitions.authorize(job, destination))
     return results == [Authorization.CONTRACT_CHANGED, Authorization.CONTRACT_CHANGED, Authorization.AUTHORIZED]
 
 
 def contract_change_restarts_replacement() -> bool:
-    job = replacement_of(decisions.unknown(place := a_place()))
-    attempt_id = stages.claim(job, place)
-    activate(place, folder="/new")
-    return stages.authorize(job, place, attempt_id=attempt_id) is Authorization.CONTRACT_CHANGED
+    job = ExportFactory.create(
+        original=ExportFactory.create(
+            destination=(destination := DestinationFactory.create(approved=True)), unknown=True
+        )
+    )
+    attempt_id = transitions.claim(job, destination)
+    activate(destination, folder="/new")
+    return transitions.authorize(job, destination, attempt_id=attempt_id) is Authorization.CONTRACT_CHANGED
 
 
 def replacement_cannot_change_name() -> bool:
-    job = replacement_of(decisions.unknown(place := a_place()))
-    place = activate(place, file_name="new-{key}.csv")
-    return stages.authorize(job, place, attempt_id=stages.claim(job, place)) is Authorization.NAME_NOT_RESERVED
+    job = ExportFactory.create(
+        original=ExportFactory.create(
+            destination=(destination := DestinationFactory.create(approved=True)), unknown=True
+        )
+    )
+    destination = activate(destination, file_name="new-{key}.csv")
+    return (
+        transitions.authorize(job, destination, attempt_id=transitions.claim(job, destination))
+        is Authorization.NAME_NOT_RESERVED
+    )
 
 
 def name_of_another_export_is_refused() -> bool:
-    reserve(place := a_place(file_name=NUMBERED, user=uuid.uuid4().hex))
-    return stages.authorize(reserve(place), place) is Authorization.NAME_NOT_RESERVED
+    reserve(
+        destination := DestinationFactory.create(approved=True, terms={"file_name": NUMBERED, "user": uuid.uuid4().hex})
+    )
+    return transitions.authorize(reserve(destination), destination) is Authorization.NAME_NOT_RESERVED
 
 
 def authorization_consumes_only_its_name() -> bool:
-    places = [a_place(file_name=NUMBERED, user=uuid.uuid4().hex) for _ in range(3)]
-    authorized, renamed, waiting = map(reserve, places)
-    stages.authorize(authorized, places[0])
-    stages.expire(renamed)
+    destinations = [
+        DestinationFactory.create(approved=True, terms={"file_name": NUMBERED, "user": uuid.uuid4().hex})
+        for _ in range(3)
+    ]
+    authorized, renamed, waiting = map(reserve, destinations)
+    transitions.authorize(authorized, destinations[0])
+    transitions.expire_lease(renamed)
     requeue(renamed)
-    keyed = activate(places[1], file_name=KEYED)
-    stages.authorize(renamed, keyed, attempt_id=stages.claim(renamed, keyed))
+    keyed = activate(destinations[1], file_name=KEYED)
+    transitions.authorize(renamed, keyed, attempt_id=transitions.claim(renamed, keyed))
     consumed = FileName.objects.filter(job_id__in=[authorized.id, renamed.id, waiting.id], is_consumed=True)
     return [name.job_id for name in consumed] == [authorized.id]
 

@@ -51,9 +51,9 @@ from tests.support.database.cleanup import empty_tables
 from tests.support.factories import TenantFactory
 from tests.support.oracle.model import IDS, Terms, Values
 from tests.support.oracle.partner import PUBLIC_KEY
+from tests.support.queries import get_export
 from tests.support.routing import role, run_as
-from tests.support.worker import Waking
-from tests.support.world import now_of
+from tests.support.worker import LocalWorker
 
 USER = "user:oracle"
 COLUMNS = {
@@ -99,7 +99,7 @@ INTERRUPTED_AT = {
 class Servers:
     """The worker and the two SFTP accounts that all histories share."""
 
-    worker: Waking
+    worker: LocalWorker
     accounts: tuple[PartnerAccount, ...]
 
 
@@ -246,12 +246,12 @@ class Product:
 
     def create_replacement(self, job_id: UUID) -> UUID | None:
         """Create a replacement and return its ID, or None if the product refuses."""
-        created = decisions.replacement(now_of(job_id))
+        created = decisions.replacement(get_export(job_id))
         return created.job.id if isinstance(created, Created) else None
 
     def run_export(self, index: int, job_id: UUID, outcome: Outcome) -> Result:
         """Run an export to its end, releasing any safety check, and collect the file from the partner's server."""
-        job = now_of(job_id)
+        job = get_export(job_id)
         inbox = self._get_inbox(index)
         result = Result(job.delivery_key)
 
@@ -279,7 +279,7 @@ class Product:
             path.unlink()
         if outcome is Outcome.REJECTED and result.content is not None:
             self._reject(index, result.name, result.content)
-        result.status = now_of(job_id).status
+        result.status = get_export(job_id).status
         if file := AuthorizedFile.objects.filter(job_id=job_id).first():
             result.left_out = file.counts["empty_keys"] + file.counts["duplicate_keys"]
         return result
@@ -295,7 +295,7 @@ class Product:
     def reconcile(self, job_id: UUID, *, is_delivered: bool) -> str:
         """Reconcile an unknown outcome and return the new status."""
         status = Status.COMPLETED if is_delivered else Status.FAILED
-        assert decisions.reconcile(now_of(job_id), status) is DecisionResult.RECORDED
+        assert decisions.reconcile(get_export(job_id), status) is DecisionResult.RECORDED
         return status
 
     def correct(self, job_id: UUID, *, is_delivered: bool) -> str:
@@ -305,8 +305,8 @@ class Product:
         another, because no statement by the partner can then identify it.
         """
         correct = decisions.correct_to_delivered if is_delivered else decisions.correct
-        result = correct(now_of(job_id))
-        job = now_of(job_id)
+        result = correct(get_export(job_id))
+        job = get_export(job_id)
         if result is DecisionResult.NOT_PROVED:
             namesakes = ExportJob.objects.filter(expected_file_name=job.expected_file_name).exclude(id=job_id)
             assert namesakes.filter(expected_file_sha256=job.expected_file_sha256).exists(), result

@@ -15,11 +15,11 @@ from django.db import connections
 
 from exports.database import sessions
 from tests.support.audit import run_audit
+from tests.support.factories import Recipient, RecipientFactory
 from tests.support.faults.wire_proxy import WireProxy
 from tests.support.plugins.summary import TALLY
-from tests.support.waiting import other_sessions, until
-from tests.support.worker import Waking
-from tests.support.world import World, a_world
+from tests.support.waiting import other_sessions, wait_until
+from tests.support.worker import LocalWorker
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -60,9 +60,10 @@ def proxy(stack: Stack) -> Iterator[WireProxy]:
 
 
 @pytest.fixture(autouse=True)
-def _no_session_outlives_its_test(request: pytest.FixtureRequest) -> Iterator[None]:
+def _check_for_leaked_sessions(request: pytest.FixtureRequest) -> Iterator[None]:
     """Wait until no session of this test is left: the database is dropped in the end, who stays has forgotten it."""
-    if request.node.get_closest_marker("django_db") is None:
+    opens_sessions = {"local_worker", "lossy", "empty_broker"}.intersection(request.fixturenames)
+    if not opens_sessions or request.node.get_closest_marker("django_db") is None:
         yield
         return
     request.getfixturevalue("transactional_db")
@@ -71,7 +72,7 @@ def _no_session_outlives_its_test(request: pytest.FixtureRequest) -> Iterator[No
     for connection in connections.all(initialized_only=True):
         if connection.alias != "default":
             connection.close()
-    until(lambda: not _pids() - earlier)
+    wait_until(lambda: not _pids() - earlier)
 
 
 def _pids() -> set[int]:
@@ -105,7 +106,7 @@ def audited(transactional_db: None) -> Iterator[None]:  # noqa: ARG001 - asked b
 
 
 @pytest.fixture
-def impatient(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
+def short_timeouts(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
     """Let the server end statements of the lossy alias, and the worker its waits, within a part of a second."""
     monkeypatch.setattr(sessions, "ANSWER_SECONDS", 0.1)
     options = dict(connections.databases[LOSSY]["OPTIONS"])
@@ -115,22 +116,22 @@ def impatient(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
 
 
 @pytest.fixture
-def world(transactional_db: None, partner: PartnerAccount) -> World:  # noqa: ARG001 - the database exists first
+def recipient(transactional_db: None, partner: PartnerAccount) -> Recipient:  # noqa: ARG001 - the database exists first
     """Return a tenant with contacts and a partner."""
-    return a_world(partner)
+    return RecipientFactory.create(account=partner)
 
 
 @pytest.fixture
-def admin(stack: Stack) -> Iterator[psycopg.Connection[Any]]:
+def superuser_connection(stack: Stack) -> Iterator[psycopg.Connection[Any]]:
     """Return the administrator's connection, who may end anybody's session."""
     with psycopg.connect(stack.postgres.url(), autocommit=True) as connection:
         yield connection
 
 
 @pytest.fixture
-def waking(transactional_db: None) -> Iterator[Waking]:  # noqa: ARG001 - the database exists first
+def local_worker(transactional_db: None) -> Iterator[LocalWorker]:  # noqa: ARG001 - the database exists first
     """Run wake-ups in this process, and see to it that none of their sessions outlives the test."""
-    running = Waking()
+    running = LocalWorker()
     yield running
     running.end()
 
@@ -153,7 +154,7 @@ def empty_broker(stack: Stack) -> Iterator[redis.Redis]:
 
 
 @pytest.fixture
-def short(settings: Any) -> None:
+def short_leases(settings: Any) -> None:
     """Set timings that a test can wait for; the relations between them stay those of production."""
     settings.EXPORTS = replace(
         settings.EXPORTS, lease_seconds=1.5, renew_seconds=0.5, stop_poll_seconds=0.1, drain_seconds=5.0

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from django.core.cache import cache
 
-from tests.support.people import a_destination, a_tenant
+from tests.support.factories import DestinationFactory, TenantFactory
 from tests.support.routing import RoleClient
 
 if TYPE_CHECKING:
@@ -30,9 +30,15 @@ def browser() -> RoleClient:
 
 @pytest.fixture
 def tenant() -> Tenant:
-    return a_tenant()
+    return TenantFactory.create()
 
 
 @pytest.fixture
 def destination(tenant: Tenant) -> Destination:
-    return a_destination(tenant)
+    return DestinationFactory.create(tenant=tenant)
+
+
+@pytest.fixture
+def approved_destination(tenant: Tenant) -> Destination:
+    """Create a destination with an active contract and an unreachable server."""
+    return DestinationFactory.create(tenant=tenant, approved=True)

@@ -1,0 +1,22 @@
+"""Default values shared by the factories and the tests."""
+
+import hashlib
+
+ALIASES = ["default", "api", "worker", "dispatcher", "acknowledger", "reconciliation", "auditor"]
+"""Database aliases for the `django_db` marker: the owner (`default`) and the runtime roles."""
+
+ACTOR = "user:tests"
+WORKER_ID = "worker:test"
+PASSWORD = "a long password for tests"
+LEASE_SECONDS = 60.0
+EXPORTS_URL = "/api/v1/exports/"
+
+CONTACT_COUNT = 20
+COLUMNS = ("external_id", "email", "given_name", "family_name", "phone", "company", "country", "notes")
+CONTENT = b"id,email\n1,a@example.org\n"
+"""The file content that exports from `ExportFactory` are authorized to deliver."""
+SHA256 = hashlib.sha256(CONTENT).digest()
+
+CLOSED_PORT = 9
+UNUSED_HOST_KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIPGH6My0jofsro1tzF+gBXweQLA2EEhuu7Ph/hiy1I5x"
+"""A valid host key that belongs to no server."""

@@ -1,0 +1,116 @@
+"""Factories for tenants, console users and API clients."""
+
+import secrets
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import timedelta
+from typing import Any
+from uuid import uuid4
+
+import factory
+from django.contrib.auth.models import Group, User
+
+from exports.contacts.store import save_contacts
+from exports.models import Client, ClientToken, Membership, Tenant
+from tests.support.constants import EXPORTS_URL, PASSWORD
+from tests.support.routing import RoleClient
+
+
+def unique_name(prefix: str) -> factory.LazyFunction:
+    """Declare a name with a random suffix. Unlike a sequence, the name is also unique across processes."""
+    return factory.LazyFunction(lambda: f"{prefix}-{secrets.token_hex(4)}")
+
+
+class TenantFactory(factory.django.DjangoModelFactory[Tenant]):
+    """Creates a tenant. Pass `contacts=N` to add N contacts with email addresses."""
+
+    class Meta:
+        model = Tenant
+
+    slug = unique_name("tenant")
+    name = factory.LazyAttribute(lambda tenant: tenant.slug.capitalize())
+
+    @classmethod
+    def _create(cls, *_: Any, contacts: int = 0, **values: Any) -> Tenant:
+        tenant = Tenant.objects.create(**values)
+        if contacts:
+            save_contacts(tenant.id, {f"{n:06}": {"email": f"person{n}@example.org"} for n in range(contacts)})
+        return tenant
+
+
+class UserFactory(factory.django.DjangoModelFactory[User]):
+    """Creates a console user who is a member of `tenants` and of the group named by `role`."""
+
+    class Meta:
+        model = User
+
+    username = unique_name("person")
+    password = PASSWORD
+    is_staff = True
+
+    @classmethod
+    def _create(cls, *_: Any, tenants: Sequence[Tenant] = (), role: str | None = None, **values: Any) -> User:
+        user = User.objects.create_user(**values)
+        if role is not None:
+            user.groups.add(Group.objects.get(name=role))
+        Membership.objects.bulk_create(Membership(user=user, tenant=tenant) for tenant in tenants)
+        return user
+
+
+class ClientFactory(factory.django.DjangoModelFactory[Client]):
+    """Creates an API client with access to `tenants`. Use `CallerFactory` to also get a token."""
+
+    class Meta:
+        model = Client
+
+    name = unique_name("crm")
+    verbs = ("create", "view")
+
+    @classmethod
+    def _create(cls, *_: Any, tenants: Sequence[Tenant] = (), **values: Any) -> Client:
+        client = Client.objects.create(**values)
+        client.tenants.set(tenants)
+        return client
+
+
+def issue_token(client: Client, lifetime: timedelta = timedelta(days=1), approver: User | None = None) -> str:
+    """Issue a token for an API client, and return the plaintext."""
+    token = ClientToken.issue(client, lifetime, uuid4(), approver)
+    assert token is not None
+    return token
+
+
+@dataclass(frozen=True)
+class Caller:
+    """Sends authenticated requests to the exports API. Paths are relative to `EXPORTS_URL`."""
+
+    client: Client
+    token: str
+
+    @property
+    def name(self) -> str:
+        return self.client.name
+
+    @property
+    def headers(self) -> dict[str, str]:
+        return {"authorization": f"Token {self.token}"}
+
+    def get(self, path: str = "", **query: Any) -> Any:
+        return RoleClient().get(f"{EXPORTS_URL}{path}", query, headers=self.headers)
+
+    def post(self, body: Any, path: str = "", *, alias: str = "api") -> Any:
+        return RoleClient(alias).post(
+            f"{EXPORTS_URL}{path}", body, content_type="application/json", headers=self.headers
+        )
+
+
+class CallerFactory(factory.Factory[Caller]):
+    """Creates an API client with a token. Accepts the token's `approver` and the arguments of `ClientFactory`."""
+
+    class Meta:
+        model = Caller
+
+    @classmethod
+    def _create(cls, *_: Any, approver: User | None = None, **values: Any) -> Caller:
+        client = ClientFactory.create(**values)
+        return Caller(client, issue_token(client, approver=approver))

@@ -1,0 +1,80 @@
+"""Factories for contacts, custom fields, imports and database syncs."""
+
+from typing import Any
+
+import factory
+
+from exports.contacts.fields import add_field
+from exports.contacts.store import save_contacts
+from exports.models import (
+    Contact,
+    ContactField,
+    ContactImport,
+    DatabaseSync,
+)
+from exports.states import FieldType
+from tests.support.factories.accounts import TenantFactory
+
+
+class ContactFieldFactory(factory.django.DjangoModelFactory[ContactField]):
+    class Meta:
+        model = ContactField
+
+    tenant = factory.SubFactory(TenantFactory)
+    key = factory.Sequence(lambda number: f"field_{number}")
+    label = factory.LazyAttribute(lambda row: row.key.replace("_", " ").capitalize())
+    type = FieldType.TEXT
+
+    @classmethod
+    def _create(cls, *_: Any, **values: Any) -> ContactField:
+        return add_field(values["tenant"].id, values["key"], values["label"], values["type"])
+
+
+class ContactFactory(factory.django.DjangoModelFactory[Contact]):
+    """Adds or updates a contact. Further keyword arguments are values by field key."""
+
+    class Meta:
+        model = Contact
+
+    tenant = factory.SubFactory(TenantFactory)
+    external_id = factory.Sequence(lambda number: f"C-{number}")
+    email = factory.LazyAttribute(lambda row: f"{row.external_id.lower()}@example.org")
+
+    @classmethod
+    def _create(cls, *_: Any, **values: Any) -> Contact:
+        tenant, external_id = values.pop("tenant"), values.pop("external_id")
+        save_contacts(tenant.id, {external_id: values})
+        return Contact.objects.get(tenant=tenant, external_id=external_id)
+
+
+class ImportFactory(factory.django.DjangoModelFactory[ContactImport]):
+    """An import that waits for confirmation. It has no file, so it cannot run."""
+
+    class Meta:
+        model = ContactImport
+
+    tenant = factory.SubFactory(TenantFactory)
+    source = "api"
+    status = "Waiting"
+    sample = factory.LazyFunction(lambda: [["id", "email"], ["1", "zoe@example.org"]])
+    created_by = "client:crm"
+
+
+class SyncFactory(factory.django.DjangoModelFactory[DatabaseSync]):
+    """A sync whose server does not exist."""
+
+    class Meta:
+        model = DatabaseSync
+
+    tenant = factory.SubFactory(TenantFactory)
+    name = factory.Sequence(lambda number: f"CRM {number}")
+    engine = "postgresql"
+    host = "crm.example"
+    port = 5432
+    database = "crm"
+    username = "reader"
+    ciphertext = b"unusable"
+    tls_mode = "verify"
+    query = "SELECT id, email FROM people"
+    mode = "full"
+    time_zone = "UTC"

@@ -1,0 +1,127 @@
+"""The export factory. Each export gets a real history, written by the production statements and database roles."""
+
+import uuid
+from dataclasses import dataclass, fields
+from typing import Any
+
+import factory
+
+from exports.delivery.verdicts.evidence import Found, Reply, StatResult
+from exports.models import Destination, ExportJob
+from exports.states import Authorization, FailureReason, Status, Written, derive_delivery_key
+from tests.support import transitions
+from tests.support.constants import CONTENT, SHA256
+from tests.support.factories.destinations import ContractFactory, DestinationFactory
+from tests.support.queries import get_export, reload
+
+
+@dataclass(frozen=True)
+class _Target:
+    """The state that the factory advances a new export to."""
+
+    status: Status = Status.QUEUED
+    failure_reason: FailureReason = FailureReason.BUILD_FAILED
+    rejection_reason: str = "The partner is disabled."
+    size: int = len(CONTENT)
+    sha256: bytes = SHA256
+    has_publish_result: bool = True
+
+
+class ExportFactory(factory.Factory[ExportJob]):
+    """Creates an export, which is queued unless a trait or `status` selects another state.
+
+    The roles use separate connections, so the test needs `django_db(transaction=True, databases=ALIASES)`.
+
+    Args:
+        original: The export to replace. The replacement inherits its destination and delivery key.
+        failure_reason: The reason for a `failed` export.
+        rejection_reason: The reason for a `rejected` export.
+        size: The file size recorded at delivery authorization.
+        sha256: The file hash recorded at delivery authorization.
+    """
+
+    class Meta:
+        model = ExportJob
+
+    class Params:
+        canceled = factory.Trait(status=Status.CANCELED)
+        rejected = factory.Trait(status=Status.REJECTED)
+        running = factory.Trait(status=Status.RUNNING)
+        stopped = factory.Trait(status=Status.STOPPED)
+        failed = factory.Trait(status=Status.FAILED)
+        delivering = factory.Trait(status=Status.DELIVERING)
+        completed = factory.Trait(status=Status.COMPLETED)
+        # The worker recorded that the server did not respond to the rename.
+        publish_timed_out = factory.Trait(status=Status.OUTCOME_UNKNOWN)
+        # In these two, the evidence does not include the result of the rename.
+        unknown = factory.Trait(status=Status.OUTCOME_UNKNOWN, has_publish_result=False)
+        completed_without_proof = factory.Trait(status=Status.COMPLETED, has_publish_result=False)
+
+    id = factory.LazyFunction(uuid.uuid4)
+    original = None
+    destination = factory.Maybe(
+        "original", factory.SelfAttribute("original.destination"), factory.SubFactory(DestinationFactory, approved=True)
+    )
+    created_by = factory.Maybe("original", "user:ann", "client:crm")
+
+    @classmethod
+    def _create(cls, *_: Any, destination: Destination, original: ExportJob | None, **values: Any) -> ExportJob:
+        target = _Target(**{field.name: values.pop(field.name) for field in fields(_Target) if field.name in values})
+        job = _insert(values.pop("id"), destination, original, values)
+        _advance(job, destination, target)
+        return reload(job)
+
+
+def _insert(
+    job_id: uuid.UUID, destination: Destination, original: ExportJob | None, values: dict[str, Any]
+) -> ExportJob:
+    values = {"job_id": job_id, "tenant_id": destination.tenant_id, **values}
+    if original is None:
+        values.setdefault("delivery_key", derive_delivery_key(job_id))
+        written = ExportJob.objects.db_manager("api").create_export(destination_id=destination.id, **values)
+    else:
+        values.setdefault("replacement_reason", "the partner never saw it")
+        values.setdefault("overwrite_agreement_ref", None)
+        written = ExportJob.objects.db_manager("api").create_replacement(original_job_id=original.id, **values)
+    assert written is Written.APPLIED
+    return get_export(job_id)
+
+
+def _advance(job: ExportJob, destination: Destination, target: _Target) -> None:
+    if target.status is Status.CANCELED:
+        transitions.cancel(job)
+    elif target.status is Status.REJECTED:
+        transitions.reject(job, target.rejection_reason)
+    elif target.status is not Status.QUEUED:
+        if destination.active_contract_id is None and not destination.contracts.exists():
+            ContractFactory.create(destination=destination)
+        job.attempt_id = transitions.claim(job, destination)
+        _advance_running(job, destination, target)
+
+
+def _advance_running(job: ExportJob, destination: Destination, target: _Target) -> None:
+    if target.status is Status.STOPPED:
+        transitions.cancel(job)
+        transitions.stop(job)
+    elif target.status is Status.FAILED and target.failure_reason is not FailureReason.NOT_DELIVERED:
+        transitions.fail(job, target.failure_reason)
+    elif target.status is not Status.RUNNING:
+        result = transitions.authorize(job, destination, size=target.size, sha256=target.sha256)
+        assert result is Authorization.AUTHORIZED
+        if target.status is not Status.DELIVERING:
+            _finish_delivery(reload(job), target)
+
+
+def _finish_delivery(job: ExportJob, target: _Target) -> None:
+    if target.status is Status.FAILED:
+        transitions.finish(job, Status.FAILED, target.failure_reason)
+        return
+    transitions.append_evidence(job, transitions.about_to_publish(job))
+    if not target.has_publish_result:
+        transitions.finish(job, target.status)
+    elif target.status is Status.COMPLETED:
+        summary = "The file is in the partner's folder with the right content."
+        transitions.finish(job, evidence=[transitions.published(job)], summary=summary)
+    else:
+        timeout = transitions.published(job, Reply.NO_RESPONSE, StatResult(found=Found.NO_RESPONSE))
+        transitions.finish(job, target.status, evidence=[timeout])

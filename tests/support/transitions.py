@@ -1,0 +1,178 @@
+"""Advance an existing export by running the production statements under the production database roles."""
+
+import uuid
+from collections.abc import Sequence
+from datetime import UTC, datetime
+from typing import Any
+from uuid import UUID
+
+from django.db import connections
+
+from exports.actions.request_cancellation import Click, Recorded, request_cancellation
+from exports.delivery.verdicts.evidence import (
+    AboutToPublish,
+    Document,
+    Evidence,
+    FileToPublish,
+    Found,
+    Published,
+    PublishedFile,
+    Reply,
+    ServerResponse,
+    StatResult,
+    encode,
+)
+from exports.models import CancellationRequest, Destination, ExportAttemptEvent, ExportJob
+from exports.states import Authorization, Claim, FailureReason, Status, Written
+from tests.support.constants import CONTENT, LEASE_SECONDS, SHA256, WORKER_ID
+from tests.support.queries import get_attempt_id, get_contract_version, get_file_hash, get_terms, reload
+from tests.support.routing import run_as
+
+INCONCLUSIVE_EVIDENCE = Document(
+    reference="ticket 1", observed_by="user:ann", observed_at=datetime(2026, 5, 3, tzinfo=UTC)
+)
+
+
+def claim_arguments(
+    job: ExportJob, destination: Destination, *, version: int | None = None, max_running: int = 1_000
+) -> dict[str, Any]:
+    """Return the keyword arguments of the claim statement, with a new attempt ID."""
+    return {
+        "job_id": job.id,
+        "checked_version": version or job.version,
+        "attempt_id": uuid.uuid4(),
+        "worker_id": WORKER_ID,
+        "contract_id": str(get_contract_version(destination).id),
+        "lease_seconds": LEASE_SECONDS,
+        "destination_id": job.destination_id,
+        "max_running": max_running,
+    }
+
+
+def claim(job: ExportJob, destination: Destination, *, version: int | None = None) -> UUID:
+    """Claim a queued export under the destination's contract, and return the attempt ID."""
+    arguments = claim_arguments(job, destination, version=version)
+    assert ExportJob.objects.db_manager("worker").claim(**arguments) is Claim.CLAIMED
+    attempt_id: UUID = arguments["attempt_id"]
+    return attempt_id
+
+
+def authorize(
+    job: ExportJob,
+    destination: Destination,
+    *,
+    attempt_id: UUID | None = None,
+    size: int = len(CONTENT),
+    sha256: bytes = SHA256,
+) -> Authorization:
+    """Request delivery authorization, by default for the export's current attempt."""
+    return ExportJob.objects.db_manager("worker").authorize_delivery(
+        job_id=job.id,
+        attempt_id=attempt_id or get_attempt_id(job),
+        final_name=get_terms(destination).final_name(job.delivery_key),
+        file_rows=1,
+        file_bytes=size,
+        file_sha256=sha256,
+        parts=[],
+        members=b"",
+    )
+
+
+def finish(
+    job: ExportJob,
+    outcome: Status = Status.COMPLETED,
+    reason: FailureReason | None = None,
+    *,
+    evidence: Sequence[Evidence] = (INCONCLUSIVE_EVIDENCE,),
+    summary: str = "test",
+) -> ExportJob:
+    """Record the evidence and outcome of a delivery, and return the updated export."""
+    append_evidence(job, *evidence)
+    written = ExportJob.objects.db_manager("worker").finish_delivery(
+        job_id=job.id,
+        attempt_id=get_attempt_id(job),
+        worker_id=WORKER_ID,
+        outcome=outcome,
+        reason=reason,
+        detail=f"{outcome}: {summary}",
+    )
+    assert written is Written.APPLIED
+    return reload(job)
+
+
+def fail(job: ExportJob, reason: FailureReason = FailureReason.BUILD_FAILED, detail: str | None = None) -> ExportJob:
+    """Fail a running export before delivery, and return the updated export."""
+    written = ExportJob.objects.db_manager("worker").finish_failed(
+        job_id=job.id, attempt_id=get_attempt_id(job), worker_id=WORKER_ID, reason=reason, detail=detail
+    )
+    assert written is Written.APPLIED
+    return reload(job)
+
+
+def stop(job: ExportJob) -> ExportJob:
+    """Stop a running export that has a stop request, and return the updated export."""
+    written = ExportJob.objects.db_manager("worker").finish_stopped(
+        job_id=job.id, attempt_id=get_attempt_id(job), worker_id=WORKER_ID, stop_point="build"
+    )
+    assert written is Written.APPLIED
+    return reload(job)
+
+
+def reject(job: ExportJob, *reasons: str) -> ExportJob:
+    """Reject a queued export, and return the updated export."""
+    written = ExportJob.objects.db_manager("worker").reject(job_id=job.id, checked_version=job.version, reasons=reasons)
+    assert written is Written.APPLIED
+    return reload(job)
+
+
+def cancel(job: ExportJob, requested_by: str = "user:ann", reason: str | None = "wrong list") -> CancellationRequest:
+    """Request cancellation of an export, and return the recorded request."""
+    request = Click(
+        tenant_id=job.tenant_id, job_id=job.id, request_id=uuid.uuid4(), requested_by=requested_by, reason=reason
+    )
+    result = run_as("api", request_cancellation, request)
+    assert isinstance(result, Recorded)
+    return result.request
+
+
+def append_evidence(job: ExportJob, *records: Evidence | str) -> None:
+    """Append evidence to the export's current attempt. Strings are stored verbatim."""
+    for record in records:
+        detail = record if isinstance(record, str) else encode(record)
+        written = ExportAttemptEvent.objects.db_manager("worker").append_evidence(
+            job_id=job.id, attempt_id=get_attempt_id(job), observed_by=WORKER_ID, detail=detail
+        )
+        assert written is Written.APPLIED
+
+
+def about_to_publish(job: ExportJob, before: Found = Found.ABSENT) -> AboutToPublish:
+    """Build the evidence that a worker records just before renaming the uploaded file."""
+    name = str(job.expected_file_name)
+    file = FileToPublish(temporary=f".{name}.part", final=name, before=StatResult(found=before))
+    return AboutToPublish(files=(file,))
+
+
+def published(job: ExportJob, reply: Reply = Reply.ACCEPTED, after: StatResult | None = None) -> Published:
+    """Build the evidence that a worker records after the rename. The defaults prove delivery."""
+    after = after or StatResult(found=Found.PRESENT, size=job.expected_file_bytes, sha256=get_file_hash(job))
+    file = PublishedFile(final=str(job.expected_file_name), answer=ServerResponse(reply=reply), after=after)
+    return Published(files=(file,))
+
+
+def expire_lease(*jobs: ExportJob, seconds: float = 1.0) -> None:
+    """Set each export's lease expiry to `seconds` ago."""
+    _backdate("lease_expires_at", jobs, seconds)
+
+
+def backdate_wake_up(*jobs: ExportJob, seconds: float) -> None:
+    """Set each export's last wake-up time to `seconds` ago."""
+    _backdate("woken_at", jobs, seconds)
+
+
+def _backdate(column: str, jobs: Sequence[ExportJob], seconds: float) -> None:
+    # No production statement moves a timestamp back, so this runs as the table owner.
+    with connections["default"].cursor() as cursor:
+        cursor.execute(
+            f"UPDATE export_jobs SET {column} = clock_timestamp() - make_interval(secs => %s) WHERE id = ANY(%s)",
+            [seconds, [job.id for job in jobs]],
+        )
