@@ -68,12 +68,12 @@ def count_waiting(producer: Producer, queue: str = EXPORTS_QUEUE) -> int:
     return get_redis_client(producer).llen(queue)
 
 
-def publish(wake_ups: Sequence[WakeUp], producer: Producer) -> None:
+def publish(wake_ups: Sequence[WakeUp], producer: Any) -> None:
     """Publish wake-ups in one pipeline, each with the ID of its outbox row.
 
     After an exception, any of the messages may have been lost, so the caller must not mark them as published.
     """
-    with producer.batch():  # type: ignore[attr-defined] # missing from the type stubs
+    with producer.batch():  # The type stubs of Producer lack this method.
         for wake_up in wake_ups:
             current_app.send_task(
                 RUN_EXPORT,

@@ -14,6 +14,7 @@ from datetime import datetime, timedelta
 from functools import cache
 
 from celery import Task, signals
+from django.conf import settings
 from django.db import connection
 
 from exports import metrics
