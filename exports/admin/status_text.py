@@ -103,7 +103,7 @@ def describe_status(history: History, held: ActiveHold | None = None) -> StatusT
     assert_never(status)
 
 
-def describe_page_status(history: History, held: HoldInForce | None) -> StatusText:
+def describe_page_status(history: History, held: ActiveHold | None) -> StatusText:
     """Describe the status on an export's own pages, which also warn of a delivery lost in a database rewind."""
     status = describe_status(history, held)
     if warning := _describe_lost_delivery(history):
