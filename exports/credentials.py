@@ -1,32 +1,27 @@
-"""Stored sign-in secrets of destinations, encrypted under a keyring of their own. Pure: keys are passed in.
+"""Encrypts stored credentials with a keyring: a list of Fernet keys, newest first.
 
-The keyring is a list of Fernet keys, newest first: new secrets are encrypted with the first, any of them
-decrypts, and `rotate` brings an old token under the newest key. A secret's text appears in no repr, no log
-and no error message.
+The first key encrypts, and any key can decrypt. A credential never appears in a repr, a log or an error message.
 """
 
 import json
 from collections.abc import Sequence
-from dataclasses import asdict, dataclass, field
+from dataclasses import asdict, dataclass, field, fields
 from typing import Final, Self
 
 from cryptography.fernet import Fernet, InvalidToken, MultiFernet
 
 from exports.errors import ExportError
 
-_LONGEST: Final = 65_536  # characters of one secret as JSON; the longest real one, a key, is below 20,000
+_MAX_SECRET_LENGTH: Final = 65_536  # Characters of JSON. The largest real keys have fewer than 20,000.
 
 
 class SecretError(ExportError):
-    """A secret could not be encrypted or read. The message never holds any part of it."""
+    """A credential could not be encrypted or decrypted. The message contains no part of the credential."""
 
 
 @dataclass(frozen=True)
 class Secret:
-    """What signs in at one destination; which parts are needed is the contract's method.
-
-    `private_key` and `certificate` are in OpenSSH or PEM text form, `passphrase` belongs to the private key.
-    """
+    """A password, a private key, or both. Keys and certificates are OpenSSH or PEM text."""
 
     password: str = field(default="", repr=False)
     private_key: str = field(default="", repr=False)
@@ -35,58 +30,58 @@ class Secret:
 
     @classmethod
     def from_text(cls, text: str) -> Self:
-        """Read the JSON form; unknown or non-text fields are a SecretError that names the field alone."""
+        """Parse a credential from JSON, or raise SecretError."""
         try:
             plain = json.loads(text)
         except ValueError:
             plain = None
         if not isinstance(plain, dict):
-            raise SecretError("the stored secret has no known form")
-        known = set(cls.__dataclass_fields__)
+            raise SecretError("The stored credential has an unknown format.")
+        known = {declared.name for declared in fields(cls)}
         if not set(plain) <= known or not all(isinstance(value, str) for value in plain.values()):
-            raise SecretError("the stored secret has unknown fields")
+            raise SecretError("The stored credential has unknown fields.")
         return cls(**plain)
 
     def to_text(self) -> str:
-        """Return the JSON form with the parts that are set; keep it out of everything but `encrypt`."""
+        """Return the non-empty fields as unencrypted JSON. Never log or store the result."""
         return json.dumps({name: value for name, value in asdict(self).items() if value})
 
 
 def encrypt(secret: Secret, keys: Sequence[str]) -> bytes:
-    """Return the token to store, under the newest key."""
+    """Encrypt a credential with the newest key, and return the token to store."""
     text = secret.to_text()
-    if len(text) > _LONGEST:
-        raise SecretError("the secret is too long to be one")
-    return _ring(keys).encrypt(text.encode())
+    if len(text) > _MAX_SECRET_LENGTH:
+        raise SecretError("The credential is too long.")
+    return _load_keyring(keys).encrypt(text.encode())
 
 
 def decrypt(token: bytes, keys: Sequence[str]) -> Secret:
-    """Return the secret of a stored token; SecretError when no key of the ring fits."""
+    """Decrypt a stored token, or raise SecretError if none of the keys matches."""
     try:
-        text = _ring(keys).decrypt(token)
+        text = _load_keyring(keys).decrypt(token)
     except InvalidToken:
         # `from None`: the token is in the library's frames, and tracebacks are logged.
-        raise SecretError("no key of the ring decrypts this secret") from None
+        raise SecretError("No key in CREDENTIAL_KEYS decrypts the stored credential.") from None
     return Secret.from_text(text.decode())
 
 
 def rotate(token: bytes, keys: Sequence[str]) -> bytes:
-    """Return the same secret under the newest key, without ever making its text an object of ours."""
+    """Re-encrypt a stored token with the newest key, or raise SecretError if none of the keys matches."""
     try:
-        return _ring(keys).rotate(token)
+        return _load_keyring(keys).rotate(token)
     except InvalidToken:
-        raise SecretError("no key of the ring decrypts this secret") from None
+        raise SecretError("No key in CREDENTIAL_KEYS decrypts the stored credential.") from None
 
 
 def new_key() -> str:
-    """Return a fresh key for the front of the ring."""
+    """Generate a key for the keyring."""
     return Fernet.generate_key().decode()
 
 
-def _ring(keys: Sequence[str]) -> MultiFernet:
+def _load_keyring(keys: Sequence[str]) -> MultiFernet:
     if not keys:
-        raise SecretError("no credential key is set")
+        raise SecretError("CREDENTIAL_KEYS is not set.")
     try:
         return MultiFernet([Fernet(key) for key in keys])
     except ValueError:
-        raise SecretError("a credential key is no Fernet key") from None
+        raise SecretError("CREDENTIAL_KEYS contains an invalid Fernet key.") from None

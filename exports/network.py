@@ -13,7 +13,6 @@ from contextlib import suppress
 from ipaddress import IPv4Address, IPv4Network, IPv6Address, IPv6Network, ip_address, ip_network
 from typing import Final, Self
 
-from exports.conf import get_settings
 from exports.proxy import ProxyError, parse_proxy
 
 Network = IPv4Network | IPv6Network
@@ -96,8 +95,9 @@ class OutboundConnection:
     cancels the timeout and keeps the connection open.
     """
 
-    def __init__(self, timeout_seconds: float) -> None:
+    def __init__(self, timeout_seconds: float, proxy_url: str) -> None:
         self.is_aborted = False
+        self._proxy_url = proxy_url
         self._deadline = time.monotonic() + timeout_seconds
         self._socket: socket.socket | None = None
         self._timer = threading.Timer(timeout_seconds, self.abort)
@@ -116,7 +116,7 @@ class OutboundConnection:
         return max(MIN_TIMEOUT_SECONDS, self._deadline - time.monotonic())
 
     def connect(self, addresses: Sequence[str], port: int, *, tls_hostname: str = "") -> socket.socket:
-        """Connect to the first reachable address, through EXPORT_OUTBOUND_PROXY if that is set.
+        """Connect to the first reachable address, through the proxy unless `proxy_url` is empty.
 
         Args:
             addresses: IP addresses returned by `resolve()`.
@@ -127,7 +127,7 @@ class OutboundConnection:
             OSError: No address is reachable, the proxy failed (ProxyError), or the TLS handshake failed.
 
         """
-        connection = self._connect_to_any(addresses, port, self.remaining_seconds, get_settings().outbound_proxy)
+        connection = self._connect_to_any(addresses, port, self.remaining_seconds, self._proxy_url)
         connection.settimeout(self.remaining_seconds)
         if not tls_hostname:
             return connection

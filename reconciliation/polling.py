@@ -20,7 +20,7 @@ from exports.contracts.contract import Contract
 from exports.contracts.delivery import Publishing
 from exports.contracts.versions import find_contract, load_versions
 from exports.delivery.connection_test import MAX_TEST_SECONDS, run_connection_test
-from exports.delivery.connections import ConnectError, ConnectFailure, open_session
+from exports.delivery.connections import open_session
 from exports.delivery.session import SftpSession
 from exports.delivery.temporary_files import parse_temporary_name
 from exports.delivery.verdicts.evidence import Found, Reply
@@ -29,6 +29,7 @@ from exports.models.base import ClockTimestamp
 from exports.queries.delivery_case import load_cases
 from exports.queue.heartbeats import record_heartbeats
 from exports.queue.holds import is_destination_held, record_connection_error
+from exports.sftp.connection import ConnectError, ConnectFailure
 from exports.states import AUTOMATIC_HOLDS, EventKind, HoldCause, Status
 from reconciliation.acknowledgments import collect_acknowledgments, find_unacknowledged
 from reconciliation.control_files import are_control_files_missing

@@ -15,12 +15,13 @@ from typing import Any
 from django.db import DatabaseError, InterfaceError, connection
 
 from exports.contracts.delivery import Looking
-from exports.delivery.connections import ConnectError, open_session
+from exports.delivery.connections import open_session
 from exports.delivery.verdicts.evidence import AboutToPublish, Evidence, Found, LaterCheck, Published, encode
 from exports.delivery.verdicts.facts import Case
 from exports.failpoints import failpoint
 from exports.models import ExportAttemptEvent
 from exports.queries.delivery_case import load_case
+from exports.sftp.connection import ConnectError
 from exports.states import Status
 from reconciliation.control_files import are_control_files_missing, deliver_missing_files
 

@@ -14,12 +14,13 @@ from exports.contracts.contract import Contract
 from exports.contracts.delivery import Looking
 from exports.contracts.name_patterns import is_unique, list_parts, parse_name
 from exports.contracts.versions import find_contract
-from exports.delivery.connections import ConnectError, open_session
+from exports.delivery.connections import open_session
 from exports.delivery.verdicts.evidence import Found
 from exports.models import ExportJob, RewindScan
 from exports.models.base import ClockTimestamp
 from exports.queries.rewind_review import UNFINISHED, find_scanned_destinations, list_missed_runs
 from exports.queries.rewinds import find_open_rewind
+from exports.sftp.connection import ConnectError
 from exports.states import Status, derive_delivery_key
 
 SCAN_SECONDS = 60.0

@@ -5,7 +5,7 @@
 - It knows Curve25519 key exchange only by its pre-standard name, not by the name in RFC 8731.
 - It discards the server's algorithm lists, which are needed to explain a failed negotiation.
 
-The contract tests are in tests/integration/delivery/test_connecting.py.
+The contract tests are in tests/integration/delivery/test_ssh_transport.py. requirements/base.in has the upper bound.
 """
 
 import socket
@@ -15,8 +15,6 @@ from typing import Any
 import paramiko
 from paramiko.auth_handler import AuthOnlyHandler
 from paramiko.kex_curve25519 import KexCurve25519
-
-from exports.compat.joined_packets import JoinedPackets
 
 
 class _AuthHandler(AuthOnlyHandler):
@@ -31,21 +29,19 @@ class _AuthHandler(AuthOnlyHandler):
         return super().wait_for_response(self._response_received)
 
     def _parse_userauth_success(self, message: paramiko.Message) -> None:
-        super()._parse_userauth_success(message)  # type: ignore[misc] # missing in its stubs
+        super()._parse_userauth_success(message)  # type: ignore[misc] # not in the stubs
         self._response_received.set()
 
     def _parse_userauth_failure(self, message: paramiko.Message) -> None:
-        super()._parse_userauth_failure(message)  # type: ignore[misc] # missing in its stubs
+        super()._parse_userauth_failure(message)  # type: ignore[misc] # not in the stubs
         self._response_received.set()
 
 
-class Transport(paramiko.ServiceRequestingTransport):  # type: ignore[name-defined,misc] # missing in its stubs
+class Transport(paramiko.ServiceRequestingTransport):  # type: ignore[name-defined,misc] # not in the stubs
     """Requests the authentication service only once, as servers written in Go require."""
 
-    packetizer: JoinedPackets
-
     def __init__(self, sock: socket.socket) -> None:
-        super().__init__(sock, packetizer_class=JoinedPackets)
+        super().__init__(sock)
         self._kex_info: dict[str, object] = {**self._kex_info, "curve25519-sha256": KexCurve25519}
         options = self.get_security_options()
         position = options.kex.index("curve25519-sha256@libssh.org")

@@ -13,9 +13,9 @@ from collections.abc import Callable
 from exports.contracts.connection_report import ConnectionReport, Findings, Step, StepName
 from exports.contracts.contract import Contract
 from exports.contracts.delivery import Looking, Publishing
-from exports.delivery.connections import ConnectError
 from exports.delivery.session import OpenFile, SftpSession
 from exports.delivery.verdicts.evidence import Found, Reply, ServerResponse
+from exports.sftp.connection import ConnectError
 
 MAX_TEST_SECONDS = 60.0
 """A test that takes longer is broken off; a near server needs less than three seconds."""

@@ -7,11 +7,12 @@ from contextlib import contextmanager, suppress
 from typing import Final, Protocol, TypeVar
 
 from exports.contracts.contract import Contract
-from exports.delivery.connections import ConnectError, Partner
+from exports.delivery.connections import Partner
 from exports.delivery.session import SftpSession
 from exports.delivery.verdicts.evidence import AboutToPublish, Evidence, Interrupted, NotPublishedReason
 from exports.errors import BuildStopped
 from exports.failpoints import failpoint
+from exports.sftp.connection import ConnectError
 from exports.states import HoldCause
 from exports.stop_signal import StopSignal
 

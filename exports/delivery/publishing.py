@@ -11,7 +11,7 @@ from typing import BinaryIO, Final
 from uuid import UUID
 
 from exports.contracts.delivery import Publishing
-from exports.delivery.connections import ConnectError, ConnectFailure, Partner
+from exports.delivery.connections import Partner
 from exports.delivery.delivery_connection import (
     PAUSES,
     SHUTDOWN_SECONDS,
@@ -56,6 +56,7 @@ from exports.delivery.verdicts.proof_rules import (
 )
 from exports.errors import BuildStopped, ExportError
 from exports.failpoints import failpoint
+from exports.sftp.connection import ConnectError, ConnectFailure
 from exports.sftp.packets import PERMISSION_DENIED, UNSUPPORTED
 from exports.sftp.upload import Progress
 from exports.states import HoldCause

@@ -4,8 +4,6 @@ A session is used by one thread and raises nothing for what the world can break.
 reports that there was no answer; close the session then and open another.
 """
 
-import math
-import socket
 import time
 from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
@@ -13,15 +11,12 @@ from dataclasses import dataclass
 from functools import cache
 from typing import BinaryIO, Final
 
-import paramiko
-
-from exports.contracts.checks import fingerprint
 from exports.contracts.contract import Contract
 from exports.contracts.delivery import Looking
 from exports.delivery.verdicts.evidence import Found, Reply, ServerResponse, StatResult
 from exports.periodic import PeriodicThread
-from exports.printable import make_printable
-from exports.sftp.channel import Lost, SftpStatus, Wire
+from exports.sftp.channel import ConnectionLostError, StatusError
+from exports.sftp.connection import SftpConnection
 from exports.sftp.packets import (
     NO_SUCH_FILE,
     OPEN_WRITE_NEW,
@@ -30,7 +25,7 @@ from exports.sftp.packets import (
     PERMISSION_DENIED,
     Attributes,
 )
-from exports.sftp.requests import FSYNC, OPENSSH_ONLY, POSIX_RENAME, Requests
+from exports.sftp.requests import FSYNC, POSIX_RENAME, Requests
 from exports.sftp.upload import Progress, begin_write
 
 DEADLINE_SECONDS: Final = 0.2
@@ -50,29 +45,30 @@ class OpenFile:
 class SftpSession:
     """Asks one server. `folder` is a path; empty means the contract's folder, where final names stand."""
 
-    def __init__(self, contract: Contract, transport: paramiko.Transport, wire: Wire) -> None:
-        self.server: Final = make_printable(transport.remote_version, 255)
-        self.host_key: Final = fingerprint(transport.get_remote_server_key().asbytes())
+    def __init__(self, contract: Contract, connection: SftpConnection) -> None:
+        self.server: Final = connection.server_version
+        self.host_key: Final = connection.host_key.fingerprint
         self._contract: Final = contract
-        self._transport: Final = transport
-        self._wire: Final = wire
-        self._requests: Final = Requests(wire)
-        wire.is_sequential = self.server.startswith("SSH-2.0-OpenSSH") and OPENSSH_ONLY in wire.extensions
+        self._connection: Final = connection
+        self._channel: Final = connection.channel
+        self._requests: Final = Requests(connection.channel)
         # Some servers (Erlang) close the channel on an unknown extension. ProFTPD supports this one unannounced.
-        self._has_hashes = "mod_sftp" in self.server or any(name.startswith("check-file") for name in wire.extensions)
-        self._ends_at = math.inf
+        self._has_hashes = "mod_sftp" in self.server or any(
+            name.startswith("check-file") for name in self._channel.extensions
+        )
+        self._ends_at = time.monotonic() + contract.deadline_seconds
         _open.add(self)
         _watch_deadlines()
 
     @property
     def is_broken(self) -> bool:
         """Whether an answer was lost or the server has gone, so that nothing more can be asked here."""
-        return self._wire.lost is not None or not self._transport.is_active()
+        return self._connection.is_broken
 
     @property
     def has_posix_rename(self) -> bool:
         """Whether the server offers a rename that is one step and replaces what stands under the new name."""
-        return POSIX_RENAME in self._wire.extensions
+        return POSIX_RENAME in self._channel.extensions
 
     def inspect(self, name: str, folder: str = "") -> StatResult:
         """Look at one name; with the content's hash where the contract lets us read."""
@@ -95,14 +91,14 @@ class SftpSession:
 
     def open_early(self, names: Sequence[str], folder: str = "") -> dict[str, Callable[[], bytes]]:
         """Open files to read them once they were looked at, in the same round trip; none where that saves none."""
-        if not (self._contract.may_read and self._contract.looking is Looking.STAT and self._wire.is_sequential):
+        if not (self._contract.may_read and self._contract.looking is Looking.STAT and self._channel.is_sequential):
             return {}
         return {name: self._requests.begin_open(self._path(name, folder)) for name in names}
 
     def close_unread(self, opened: Iterable[Callable[[], bytes]]) -> None:
         """Close what was opened early and is not wanted: a file that is open keeps its space when it is removed."""
         for wait in opened:
-            with suppress(SftpStatus, Lost):
+            with suppress(StatusError, ConnectionLostError):
                 self._requests.begin_close(wait())
 
     def stat_many(self, names: Sequence[str], folder: str = "") -> dict[str, StatResult]:
@@ -125,7 +121,7 @@ class SftpSession:
         """Begin to look at several names, after all that was asked before; return how to wait for what is seen."""
         if self._contract.looking is not Looking.STAT:
             return lambda: self.stat_many(names, folder)
-        self._wire.settle()
+        self._channel.barrier()
         waits = {name: self._begin_look(self._path(name, folder)) for name in names}
 
         def collect() -> dict[str, StatResult]:
@@ -139,12 +135,12 @@ class SftpSession:
         listed = self._list(folder)
         return None if isinstance(listed, StatResult) else listed
 
-    def read(self, name: str, folder: str, most_bytes: int) -> bytes | None:
-        """Read a small file; None where we may not, it cannot be read, or it has more than `most_bytes`."""
+    def read(self, name: str, folder: str, max_bytes: int) -> bytes | None:
+        """Read a small file; None where we may not, it cannot be read, or it has more than `max_bytes`."""
         if not self._contract.may_read:
             return None
-        with suppress(SftpStatus, Lost):
-            return self._requests.download(self._path(name, folder), most_bytes)
+        with suppress(StatusError, ConnectionLostError):
+            return self._requests.download(self._path(name, folder), max_bytes)
         return None
 
     def create(self, name: str, folder: str = "", *, replace: bool = False) -> OpenFile | ServerResponse:
@@ -181,8 +177,8 @@ class SftpSession:
         Returns how to wait for the answer: the first refusal, if there is one. Raises OSError when `source` cannot be
         read or has another size: that is our own disk, not the partner.
         """
-        steps = [begin_write(self._wire, file.handle, source, size, progress)]
-        if FSYNC in self._wire.extensions:
+        steps = [begin_write(self._channel, file.handle, source, size, progress)]
+        if FSYNC in self._channel.extensions:
             steps.append(self._requests.begin_fsync(file.handle))
         steps.append(self._requests.begin_close(file.handle))  # some servers say only here that they refuse the file
 
@@ -225,19 +221,17 @@ class SftpSession:
         """Break the connection if its time is over."""
         if time.monotonic() >= self._ends_at:
             _open.discard(self)
-            self._wire.lose("its time was over")  # first, so that this is the reason its user reads
-            break_off(self._transport)
+            self._connection.close("the deadline passed")
 
     def flush(self) -> None:
         """Send what nobody waits for, such as that a file was read to its end."""
-        with suppress(Lost):  # `is_broken` says so
-            self._wire.flush()
+        with suppress(ConnectionLostError):  # `is_broken` says so
+            self._channel.flush()
 
     def close(self) -> None:
         """End the connection, whatever state it is in. Never raises."""
         _open.discard(self)
-        self._wire.lose("the connection was closed")
-        break_off(self._transport)
+        self._connection.close("the connection was closed")
 
     def _path(self, name: str, folder: str) -> str:
         where = folder or self._contract.folder
@@ -267,9 +261,9 @@ class SftpSession:
     def _probe(self, path: str) -> StatResult:
         try:
             self._requests.begin_close(self._requests.begin_open(path)())
-        except SftpStatus as status:
+        except StatusError as status:
             return StatResult(found=Found.ABSENT if status.code == NO_SUCH_FILE else Found.HIDDEN, text=status.text)
-        except Lost as lost:
+        except ConnectionLostError as lost:
             return StatResult(found=Found.NO_RESPONSE, text=lost.text)
         return StatResult(found=Found.PRESENT)
 
@@ -288,10 +282,10 @@ class SftpSession:
         """Return a folder's files by name, or why it shows none."""
         try:
             found = self._requests.list_names(folder or self._contract.folder)
-        except SftpStatus as status:
+        except StatusError as status:
             hidden = status.code == PERMISSION_DENIED
             return StatResult(found=Found.HIDDEN if hidden else Found.NO_RESPONSE, text=status.text)
-        except Lost as lost:
+        except ConnectionLostError as lost:
             return StatResult(found=Found.NO_RESPONSE, text=lost.text)
         if found is None:
             return StatResult(found=Found.NO_RESPONSE, text="the folder holds too many files to be listed")
@@ -303,17 +297,17 @@ class SftpSession:
             digest = self._ask_hash(path)
             if digest is None:
                 digest = self._requests.download_sha256(opened or self._requests.begin_open(path), seen.size)
-        except SftpStatus as status:
+        except StatusError as status:
             is_absent = seen.found is Found.HIDDEN and status.code == NO_SUCH_FILE
             return StatResult(found=Found.ABSENT) if is_absent else seen
-        except Lost:
+        except ConnectionLostError:
             return seen
         return StatResult(found=Found.PRESENT, size=seen.size, sha256=digest)
 
     def _ask_hash(self, path: str) -> str | None:
         """Ask the server for a hash; None where it tells none, which is then remembered."""
         if self._has_hashes:
-            with suppress(SftpStatus):
+            with suppress(StatusError):
                 if digest := self._requests.sha256(path):
                     return digest
             self._has_hashes = False
@@ -335,34 +329,25 @@ def _break_overdue() -> None:
         session.break_if_overdue()
 
 
-def break_off(transport: paramiko.Transport) -> None:
-    """End a connection at once, from any thread; every wait on it returns."""
-    # Shutting the socket down first wakes a thread that is inside a system call on it.
-    with suppress(OSError):
-        transport.sock.shutdown(socket.SHUT_RDWR)
-    transport.close()
-    transport.sock.close()
-
-
-def _ask(ask: Callable[[], object]) -> ServerResponse:
+def _ask(call: Callable[[], object]) -> ServerResponse:
     try:
-        ask()
-    except SftpStatus as status:
+        call()
+    except StatusError as status:
         return ServerResponse(reply=Reply.REFUSED, code=status.code, text=status.text)
-    except Lost as lost:
+    except ConnectionLostError as lost:
         return ServerResponse(reply=Reply.NO_RESPONSE, text=lost.text)
     return _ACCEPTED
 
 
-def _look(ask: Callable[[], Attributes]) -> StatResult:
+def _look(call: Callable[[], Attributes]) -> StatResult:
     try:
-        return _describe(ask())
-    except SftpStatus as status:
+        return _describe(call())
+    except StatusError as status:
         found = {NO_SUCH_FILE: Found.ABSENT, PERMISSION_DENIED: Found.HIDDEN}.get(status.code, Found.NO_RESPONSE)
         return StatResult(found=found, text="" if found is Found.ABSENT else status.text)
-    except Lost as lost:
+    except ConnectionLostError as lost:
         return StatResult(found=Found.NO_RESPONSE, text=lost.text)
 
 
 def _describe(attributes: Attributes) -> StatResult:
-    return StatResult(found=Found.PRESENT, size=attributes.size, is_file=attributes.regular is not False)
+    return StatResult(found=Found.PRESENT, size=attributes.size, is_file=attributes.is_regular is not False)

@@ -121,7 +121,7 @@ def _send_request(url: str, body: bytes, headers: dict[str, str]) -> tuple[int, 
         headers |= make_headers(basic_auth=unquote(f"{username}:{password}", encoding="latin-1"))
     protocol = h11.Connection(h11.CLIENT)
     request = h11.Request(method="POST", target=parts.request_uri, headers=list(headers.items()))
-    with OutboundConnection(SECONDS) as connection, closing(connection):
+    with OutboundConnection(SECONDS, get_settings().outbound_proxy) as connection, closing(connection):
         stream = connection.connect(find_addresses(url), port, tls_hostname=host if parts.scheme == "https" else "")
         stream.sendall(protocol.send(request) + protocol.send(h11.Data(body)) + protocol.send(h11.EndOfMessage()))
         # Stop after the headers: the response body is not needed, and could be endless.

@@ -19,11 +19,11 @@ from exports import metrics, sql
 from exports.conf import get_settings
 from exports.contracts.contract import Contract
 from exports.contracts.versions import find_contract
-from exports.delivery.connections import ConnectError, ConnectFailure
 from exports.failpoints import failpoint
 from exports.files.safety import Finding
 from exports.models import Destination, ExportJob, Hold
 from exports.models.base import ClockTimestamp
+from exports.sftp.connection import ConnectError, ConnectFailure
 from exports.states import HoldCause, Status
 
 logger = logging.getLogger(__name__)

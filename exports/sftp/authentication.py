@@ -1,7 +1,7 @@
-"""Signs in with what the stored credential holds: a key, a certificate, a password, or several of them.
+"""SSH authentication with a stored credential: a key, a certificate, a password, or a combination.
 
-No agent and no key from a home directory is ever offered: they exhaust a server's patience and would let a delivery
-depend on who started the worker.
+Keys from an SSH agent or a home directory are never offered. They would count against the server's limit of
+authentication attempts, and make deliveries depend on the account that started the worker.
 """
 
 from collections.abc import Callable, Iterator, Sequence
@@ -15,69 +15,71 @@ from exports.printable import make_printable
 from exports.sftp.keys import InvalidCredentialError, load_private_key
 
 Step = Callable[[], Sequence[str]]
-"""Tries one method; returns the methods the server wants besides, none when it is satisfied."""
+"""Tries one authentication method, and returns the methods that the server still requires."""
 
 
 class AuthenticationError(ExportError):
-    """The server did not let us in with anything that is stored."""
+    """The server did not accept the stored credential."""
 
 
-def sign_in(transport: Transport, user: str, secret: Secret) -> None:
-    """Sign in, in the order in which the server wants the methods.
+def authenticate(transport: Transport, user: str, secret: Secret) -> None:
+    """Authenticate, trying the credential's methods in the order that the server requires.
 
-    Raises InvalidCredentialError or AuthenticationError. Timeouts and lost connections pass through.
+    Raises:
+        InvalidCredentialError: The credential is empty or cannot be loaded.
+        AuthenticationError: The server refused the credential, or requires another method.
     """
     steps = dict(_list_steps(transport, user, secret))
     refused: list[str] = []
-    wanted: Sequence[str] = ()
+    required: Sequence[str] = ()
     while steps:
         for method, step in list(steps.items()):
             try:
-                wanted = step()
+                required = step()
             except paramiko.BadAuthenticationType as error:
-                wanted = error.allowed_types
-                continue  # its turn may come once another method was accepted
+                required = error.allowed_types
+                continue  # The server may allow this method after another has succeeded.
             except paramiko.AuthenticationException:
                 if not transport.is_active():
                     raise
                 refused.append(method)
                 del steps[method]
                 continue
-            if not wanted:
+            if not required:
                 return
             del steps[method]
             break
         else:
             break
-    raise AuthenticationError(_explain_refusal(user, refused, wanted))
+    raise AuthenticationError(_explain_refusal(user, refused, required))
 
 
-def _explain_refusal(user: str, refused: Sequence[str], wanted: Sequence[str]) -> str:
+def _explain_refusal(user: str, refused: Sequence[str], required: Sequence[str]) -> str:
     if refused:
         return f"the server refused the user name {user} or the {' and the '.join(refused)}"
-    return f"the server asks {user} for {make_printable(', '.join(wanted))}, which the stored credential does not hold"
+    return f"the server requires {make_printable(', '.join(required))}, which the stored credential does not provide"
 
 
 def _list_steps(transport: Transport, user: str, secret: Secret) -> Iterator[tuple[str, Step]]:
     if not (secret.private_key or secret.password):
-        raise InvalidCredentialError("The stored credential holds neither a password nor a key.")
+        raise InvalidCredentialError("The stored credential contains neither a password nor a key.")
     if secret.private_key:
         key = load_private_key(secret)
         yield ("certificate" if secret.certificate else "key"), lambda: transport.auth_publickey(user, key)
     if secret.password:
-        yield "password", lambda: _give_password(transport, user, secret.password)
+        yield "password", lambda: _send_password(transport, user, secret.password)
 
 
-def _give_password(transport: Transport, user: str, password: str) -> Sequence[str]:
-    """Send the password, or type it where the server asks for it interactively."""
-    more: Sequence[str]
+def _send_password(transport: Transport, user: str, password: str) -> Sequence[str]:
+    """Send the password, falling back to keyboard-interactive authentication."""
+    required: Sequence[str]
     try:
-        more = transport.auth_password(user, password, fallback=False)
+        required = transport.auth_password(user, password, fallback=False)
     except paramiko.BadAuthenticationType as error:
         if "keyboard-interactive" not in error.allowed_types:
             raise
-        # A question whose answer is shown while typing is not the one for the password.
-        more = transport.auth_interactive(
-            user, lambda _title, _text, questions: ["" if shown else password for _question, shown in questions]
+        # A password prompt does not echo its input.
+        required = transport.auth_interactive(
+            user, lambda _title, _text, prompts: ["" if is_echoed else password for _prompt, is_echoed in prompts]
         )
-    return more
+    return required

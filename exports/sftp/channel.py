@@ -1,47 +1,49 @@
-"""Sends SFTP requests over one channel and gives each its own answer, whatever order answers come in.
+"""Sends SFTP requests over one SSH channel, and matches responses to them in any order.
 
-Anything that breaks the stream makes it `lost` for good: after a timeout or a garbled packet nobody can tell which
-answer belongs to which request.
+A timeout or a malformed packet fails the channel permanently, because packet boundaries are then unknown.
 """
 
 from collections.abc import Callable
 from contextlib import suppress
+from functools import partial
 from typing import Final, TypeVar
 
 import paramiko
 
-from exports.compat.joined_packets import JoinedPackets
 from exports.printable import make_printable
-from exports.sftp.packets import EOF, OK, Garbled, Kind, Reader, number
+from exports.sftp.packets import OK, MalformedPacketError, PacketReader, PacketType, uint32
 
-LONGEST_ANSWER: Final = 512 * 1024
-"""Bytes of one answer that are read at all; listings are the longest real ones, at most 256 KiB."""
+MAX_RESPONSE_BYTES: Final = 512 * 1024
+"""The largest legitimate responses are directory listings of up to 256 KiB."""
 
 PROTOCOL_VERSION: Final = 3
 
+_HEADER_BYTES: Final = 5
+"""The packet type and the request ID."""
 _RECEIVE_BYTES: Final = 64 * 1024
-_JOINED_BYTES: Final = 16 * 1024
-"""Requests shorter than this together wait for each other, and travel in one packet."""
+_BUFFER_BYTES: Final = 16 * 1024
+"""Requests are buffered up to this size, so that small requests share one SSH packet."""
 _SEND_BYTES: Final = 32_600
-"""What is sent in one SSH packet, of which servers take 32 KiB.
+"""The payload of one SSH packet.
 
-Not more: what fills eight pages of memory but for a few bytes is copied ten times slower (AMD EPYC, glibc 2.36).
+Servers accept 32 KiB, but buffers just under that size are copied ten times slower (AMD EPYC, glibc 2.36).
 """
-_MOST_EXTENSIONS: Final = 64
+_MAX_EXTENSIONS: Final = 64
 
 T = TypeVar("T")
+ResponseHandler = Callable[[PacketType, PacketReader], None]
 
 
-class Lost(Exception):  # noqa: N818 - says what happened to the connection
-    """The connection cannot be used any more; nothing is known of requests that were not answered."""
+class ConnectionLostError(Exception):
+    """The connection is unusable, and the result of every pending request is unknown."""
 
     def __init__(self, text: str) -> None:
         self.text: Final = make_printable(text)
         super().__init__(self.text)
 
 
-class SftpStatus(Exception):  # noqa: N818 - the protocol's own word
-    """The server answered one request with an error. The connection is fine."""
+class StatusError(Exception):
+    """The server responded to a request with an error status. The connection remains usable."""
 
     def __init__(self, code: int, raw: bytes) -> None:
         self.code: Final = code
@@ -49,168 +51,162 @@ class SftpStatus(Exception):  # noqa: N818 - the protocol's own word
         super().__init__(f"status {code}: {self.text}")
 
 
-Sink = Callable[[Kind, Reader], None]
+class SftpChannel:
+    """An SFTP stream. `timeout_seconds` limits each wait for the server; the caller enforces the overall deadline."""
 
-
-class Wire:
-    """One SFTP stream. `timeout_seconds` bounds each wait for the server; the owner bounds their sum."""
-
-    def __init__(self, channel: paramiko.Channel, packets: JoinedPackets, timeout_seconds: float) -> None:
-        self.lost: Lost | None = None
+    def __init__(self, channel: paramiko.Channel, timeout_seconds: float) -> None:
+        self.error: ConnectionLostError | None = None
         self.extensions: dict[str, bytes] = {}
         self.is_sequential = False
-        """Whether the server does one thing after the other, in the order it was asked."""
+        """Whether the server is known to process requests strictly in order."""
         self._channel: Final = channel
-        self._packets: Final = packets
         self._timeout_seconds: Final = timeout_seconds
         self._unsent: list[bytes] = []
         self._received = bytearray()
-        self._sinks: dict[int, Sink] = {}
-        self._last = 0
+        self._handlers: dict[int, ResponseHandler] = {}
+        self._request_id = 0
         channel.settimeout(timeout_seconds)
 
     def start(self) -> None:
-        """Agree on the protocol's version and keep the names of the server's extensions."""
-        self._send(number(5) + bytes([Kind.INIT]) + number(PROTOCOL_VERSION))
-        kind, reader = self._packet()
+        """Negotiate the protocol version and store the server's extensions."""
+        self._buffer(uint32(_HEADER_BYTES) + bytes([PacketType.INIT]) + uint32(PROTOCOL_VERSION))
+        kind, reader = self._receive_packet()
         try:
-            version = reader.number() if kind is Kind.VERSION else 0
-            while not reader.done and len(self.extensions) < _MOST_EXTENSIONS:
-                name = make_printable(reader.text(), 64)
-                self.extensions[name] = reader.text()[:64]
-        except Garbled as error:
-            raise self.lose(str(error)) from error
+            version = reader.uint32() if kind is PacketType.VERSION else 0
+            while not reader.is_at_end and len(self.extensions) < _MAX_EXTENSIONS:
+                name = make_printable(reader.string(), 64)
+                self.extensions[name] = reader.string()[:64]
+        except MalformedPacketError as error:
+            raise self.fail(str(error)) from error
         if version < PROTOCOL_VERSION:
-            raise self.lose("the server offers no usable version of SFTP")
+            raise self.fail("the server offers no usable version of SFTP")
 
-    def request(self, sink: Sink, kind: Kind, *fields: bytes) -> None:
-        """Send a request; its answer will go to `sink`."""
-        self._last = (self._last + 1) & 0xFFFFFFFF
-        self._sinks[self._last] = sink
-        length = 5 + sum(map(len, fields))
-        # One join, because a write request carries 32 KB that should be copied once.
-        self._send(b"".join((number(length), bytes([kind]), number(self._last), *fields)))
+    def request(self, handler: ResponseHandler, kind: PacketType, *fields: bytes) -> None:
+        """Send a request, and register `handler` for its response."""
+        self._request_id = (self._request_id + 1) & 0xFFFFFFFF
+        self._handlers[self._request_id] = handler
+        length = _HEADER_BYTES + sum(map(len, fields))
+        # A single join copies the payload of a write request only once.
+        self._buffer(b"".join((uint32(length), bytes([kind]), uint32(self._request_id), *fields)))
 
-    def send(self, wanted: Kind, kind: Kind, *fields: bytes) -> Callable[[], Reader]:
-        """Send a request and return how to wait for its answer of the `wanted` kind: Status for an error, or Lost.
+    def send(self, expected: PacketType, kind: PacketType, *fields: bytes) -> Callable[[], PacketReader]:
+        """Send a request without waiting, so that several requests can share one round trip.
 
-        Several requests can be under way at once; they then cost one round trip together.
+        Args:
+            expected: The packet type of a successful response.
+            kind: The packet type of the request.
+            fields: The encoded fields of the request.
+
+        Returns:
+            A function that waits for the response and returns it, or raises StatusError or ConnectionLostError.
         """
-        answers: list[tuple[Kind, Reader]] = []
-        with suppress(Lost):  # waiting raises it again
-            self.request(lambda *answer: answers.append(answer), kind, *fields)
+        responses: list[tuple[PacketType, PacketReader]] = []
+        with suppress(ConnectionLostError):  # wait() raises it again.
+            self.request(lambda *response: responses.append(response), kind, *fields)
 
-        def wait() -> Reader:
-            while not answers:
-                self.take_answer()
-            return self._checked(*answers[0], wanted)
+        def wait() -> PacketReader:
+            while not responses:
+                self.receive_response()
+            return self._validate(*responses[0], expected)
 
         return wait
 
-    def ask(self, wanted: Kind, kind: Kind, *fields: bytes) -> Reader:
-        """Send a request and wait for its answer; Status for an error, Lost for none."""
-        return self.send(wanted, kind, *fields)()
+    def call(self, expected: PacketType, kind: PacketType, *fields: bytes) -> PacketReader:
+        """Send a request and return its response, or raise StatusError or ConnectionLostError."""
+        return self.send(expected, kind, *fields)()
 
-    def settle(self) -> None:
-        """Let what was asked before be done before what is asked next.
+    def barrier(self) -> None:
+        """Ensure that the server completes all pending requests before the next request.
 
-        Most servers work on several requests at once, so all answers are awaited; a sequential one needs no round trip.
+        This waits for all responses, unless the server is known to process requests in order.
         """
-        with suppress(Lost):  # waiting for an answer raises it again
-            while self._sinks and not self.is_sequential:
-                self.take_answer()
+        with suppress(ConnectionLostError):  # The next wait for a response raises it again.
+            while self._handlers and not self.is_sequential:
+                self.receive_response()
 
-    def _checked(self, kind: Kind, reader: Reader, wanted: Kind) -> Reader:
+    def receive_response(self) -> None:
+        """Wait for the next response and pass it to the handler of its request."""
+        kind, reader = self._receive_packet()
         try:
-            if kind is Kind.STATUS:
-                raise_for_status(reader)
-        except Garbled as error:
-            raise self.lose(str(error)) from error
-        if kind is not wanted:
-            raise self.lose(f"an answer of kind {kind.name} came instead of {wanted.name}")
-        return reader
-
-    def take_answer(self) -> None:
-        """Wait for one answer, whosever it is, and give it to its sink."""
-        kind, reader = self._packet()
-        try:
-            sink = self._sinks.pop(reader.number())
-            sink(kind, reader)
+            handler = self._handlers.pop(reader.uint32())
+            handler(kind, reader)
         except KeyError:
-            raise self.lose("an answer came to a request that was never sent") from None
-        except Garbled as error:
-            raise self.lose(str(error)) from error
+            raise self.fail("a response has an unknown request ID") from None
+        except MalformedPacketError as error:
+            raise self.fail(str(error)) from error
 
     @property
-    def has_answer(self) -> bool:
-        """Whether something has come in that `take_answer` would at least begin with."""
+    def has_response(self) -> bool:
+        """Whether at least part of a response is ready to be read."""
         return len(self._received) > 0 or self._channel.recv_ready()
 
-    def lose(self, why: str) -> Lost:
-        """Give up the stream and return what to raise. The first reason stays. Any thread may call this."""
-        if self.lost is None:
-            self.lost = Lost(why)
-        return self.lost
-
-    def _packet(self) -> tuple[Kind, Reader]:
-        length = int.from_bytes(self._take(4), "big")
-        if not 1 <= length <= LONGEST_ANSWER:
-            raise self.lose(f"an answer of {length} bytes was announced")
-        data = self._take(length)
-        try:
-            return Kind(data[0]), Reader(data[1:])
-        except ValueError:
-            raise self.lose(f"an answer of unknown kind {data[0]}") from None
-
-    def _take(self, count: int) -> bytes:
-        self.flush()
-        while len(self._received) < count:
-            more = self._bounded(lambda: self._channel.recv(_RECEIVE_BYTES))
-            if not more:
-                raise self.lose("the server closed the connection")
-            self._received += more
-        taken = bytes(self._received[:count])
-        del self._received[:count]
-        return taken
-
-    def _send(self, packet: bytes) -> None:
-        """Send a packet; short ones wait for each other until an answer is wanted."""
-        self._unsent.append(packet)
-        if sum(map(len, self._unsent)) >= _JOINED_BYTES:
-            self.flush()
+    def fail(self, reason: str) -> ConnectionLostError:
+        """Mark the channel as unusable and return the error to raise. The first reason is kept. Thread-safe."""
+        if self.error is None:
+            self.error = ConnectionLostError(reason)
+        return self.error
 
     def flush(self) -> None:
-        """Send what waits; Lost when it cannot be sent."""
-        # A view, and no more of it than fits one SSH packet: a long write's rest is not copied once a packet.
-        rest = memoryview(b"".join(self._unsent))
+        """Send the buffered requests, or raise ConnectionLostError."""
+        # The view avoids copying the remainder of a large write for each SSH packet.
+        remainder = memoryview(b"".join(self._unsent))
         self._unsent.clear()
-        while rest:
-            sent = self._bounded(lambda part=bytes(rest[:_SEND_BYTES]): self._channel.send(part))  # type: ignore[misc]
+        while remainder:
+            sent = self._run_io(partial(self._channel.send, bytes(remainder[:_SEND_BYTES])))
             if sent <= 0:
-                raise self.lose("the server closed the connection")
-            rest = rest[sent:]
-            if not rest or not self._channel.out_window_size:  # no room is made before the server has what waits here
-                self._bounded(self._packets.flush)
+                raise self.fail("the server closed the connection")
+            remainder = remainder[sent:]
 
-    def _bounded(self, act: Callable[[], T]) -> T:
-        """Do one thing on the channel. Nothing but its end interrupts it, so no request is ever left half sent."""
-        if self.lost is not None:
-            raise self.lost
+    def _validate(self, kind: PacketType, reader: PacketReader, expected: PacketType) -> PacketReader:
         try:
-            return act()
+            if kind is PacketType.STATUS:
+                raise_for_status(reader)
+        except MalformedPacketError as error:
+            raise self.fail(str(error)) from error
+        if kind is not expected:
+            raise self.fail(f"a response has the type {kind.name} instead of {expected.name}")
+        return reader
+
+    def _receive_packet(self) -> tuple[PacketType, PacketReader]:
+        length = int.from_bytes(self._receive(4), "big")
+        if not 1 <= length <= MAX_RESPONSE_BYTES:
+            raise self.fail(f"a response has the invalid length {length}")
+        data = self._receive(length)
+        try:
+            return PacketType(data[0]), PacketReader(data[1:])
+        except ValueError:
+            raise self.fail(f"a response has the unknown type {data[0]}") from None
+
+    def _receive(self, count: int) -> bytes:
+        self.flush()
+        while len(self._received) < count:
+            chunk = self._run_io(partial(self._channel.recv, _RECEIVE_BYTES))
+            if not chunk:
+                raise self.fail("the server closed the connection")
+            self._received += chunk
+        data = bytes(self._received[:count])
+        del self._received[:count]
+        return data
+
+    def _buffer(self, packet: bytes) -> None:
+        self._unsent.append(packet)
+        if sum(map(len, self._unsent)) >= _BUFFER_BYTES:
+            self.flush()
+
+    def _run_io(self, operation: Callable[[], T]) -> T:
+        """Run a send or receive. Any error fails the channel, so that nothing can follow a partial request."""
+        if self.error is not None:
+            raise self.error
+        try:
+            return operation()
         except TimeoutError as error:
-            raise self.lose(f"no answer within {self._timeout_seconds:g} s") from error
-        except Exception as error:  # the transport raises many types, and each means the same here
-            raise self.lose(str(error) or type(error).__name__) from error
+            raise self.fail(f"no response within {self._timeout_seconds:g} s") from error
+        except Exception as error:  # paramiko raises many unrelated types for a broken connection.
+            raise self.fail(str(error) or type(error).__name__) from error
 
 
-def raise_for_status(reader: Reader) -> None:
-    """Read a status answer: return for success, raise Status for anything else. The text may be anything."""
-    code = reader.number()
+def raise_for_status(reader: PacketReader) -> None:
+    """Parse a status response, and raise StatusError unless the status is OK."""
+    code = reader.uint32()
     if code != OK:
-        raise SftpStatus(code, b"" if reader.done else reader.text())
-
-
-def is_end(status: SftpStatus) -> bool:
-    """Whether a status means the end of a file or listing."""
-    return status.code == EOF
+        raise StatusError(code, b"" if reader.is_at_end else reader.string())

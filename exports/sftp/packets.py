@@ -1,7 +1,4 @@
-"""SFTP version 3 in bytes: the protocol's numbers, and how its fields are read and written.
-
-Everything read here comes from a stranger, so lengths are checked; a field that does not fit is `Garbled`.
-"""
+"""The constants and field encodings of SFTP version 3. Responses are untrusted, so every length is validated."""
 
 import struct
 from dataclasses import dataclass
@@ -10,7 +7,7 @@ from typing import Final
 
 
 @unique
-class Kind(IntEnum):
+class PacketType(IntEnum):
     """Packet types (draft-ietf-secsh-filexfer-02)."""
 
     INIT = 1
@@ -45,7 +42,7 @@ OPEN_WRITE_NEW: Final = 0x02 | 0x08 | 0x20
 OPEN_WRITE_UNUSED: Final = OPEN_WRITE_NEW | 0x10
 """OPEN_WRITE_NEW with TRUNC, which node's ssh2 requires. Only for unused names, because some servers ignore EXCL."""
 OPEN_WRITE_REPLACE: Final = 0x02 | 0x08 | 0x10
-"""Write, create, and empty what stands under the name."""
+"""WRITE, CREAT and TRUNC: replace the content of an existing file."""
 
 _ATTR_SIZE: Final = 0x01
 _ATTR_OWNER: Final = 0x02
@@ -54,85 +51,85 @@ _ATTR_TIMES: Final = 0x08
 _ATTR_EXTENDED: Final = 0x80000000
 _TYPE_MASK: Final = 0o170000
 _REGULAR: Final = 0o100000
-_MOST_EXTENDED: Final = 64  # attribute extensions in one answer; nobody sends more than a few
+_MAX_EXTENDED_ATTRIBUTES: Final = 64
 
 
-class Garbled(Exception):  # noqa: N818 - says what the answer is
-    """An answer that does not follow the protocol."""
+class MalformedPacketError(Exception):
+    """A response violates the SFTP protocol."""
 
 
 @dataclass(frozen=True)
 class Attributes:
-    """What is told about a file. `size` is None where the server does not say; so is `regular`."""
+    """The attributes of a remote file. A value is None if the server omitted it."""
 
     size: int | None
-    regular: bool | None
+    is_regular: bool | None
 
 
-def text(value: str | bytes) -> bytes:
-    """Return a string field: its length, then its bytes."""
+def string(value: str | bytes) -> bytes:
+    """Encode a length-prefixed string field."""
     raw = value.encode("utf-8", "surrogateescape") if isinstance(value, str) else value
     return struct.pack(">I", len(raw)) + raw
 
 
-def number(value: int) -> bytes:
-    """Return a 32-bit field."""
+def uint32(value: int) -> bytes:
+    """Encode an unsigned 32-bit field."""
     return struct.pack(">I", value)
 
 
-def long_number(value: int) -> bytes:
-    """Return a 64-bit field."""
+def uint64(value: int) -> bytes:
+    """Encode an unsigned 64-bit field."""
     return struct.pack(">Q", value)
 
 
-NO_ATTRIBUTES: Final = number(0)
+NO_ATTRIBUTES: Final = uint32(0)
 """An attribute block that sets nothing: permissions and times are left to the partner."""
 
 
-class Reader:
+class PacketReader:
     """Reads the fields of one packet in order."""
 
     def __init__(self, data: bytes) -> None:
         self._data: Final = data
-        self._at = 0
+        self._offset = 0
 
     def raw(self, length: int) -> bytes:
-        """Take so many bytes; Garbled when they are not there."""
-        end = self._at + length
+        """Read `length` bytes, or raise MalformedPacketError if the packet is too short."""
+        end = self._offset + length
         if end > len(self._data):
-            raise Garbled("a field ends after its packet")
-        taken = self._data[self._at : end]
-        self._at = end
-        return taken
+            raise MalformedPacketError("a field extends past the end of its packet")
+        data = self._data[self._offset : end]
+        self._offset = end
+        return data
 
-    def number(self) -> int:
-        """Take a 32-bit field."""
+    def uint32(self) -> int:
+        """Read an unsigned 32-bit field."""
         return int.from_bytes(self.raw(4), "big")
 
-    def long_number(self) -> int:
-        """Take a 64-bit field."""
+    def uint64(self) -> int:
+        """Read an unsigned 64-bit field."""
         return int.from_bytes(self.raw(8), "big")
 
-    def text(self) -> bytes:
-        """Take a string field, as the bytes it is."""
-        return self.raw(self.number())
+    def string(self) -> bytes:
+        """Read a string field without decoding it."""
+        return self.raw(self.uint32())
 
     def rest(self) -> bytes:
-        """Take everything that is left."""
-        return self.raw(len(self._data) - self._at)
+        """Read the remainder of the packet."""
+        return self.raw(len(self._data) - self._offset)
 
     @property
-    def done(self) -> bool:
-        """Whether nothing is left."""
-        return self._at >= len(self._data)
+    def is_at_end(self) -> bool:
+        """Whether the whole packet has been read."""
+        return self._offset >= len(self._data)
 
     def attributes(self) -> Attributes:
-        """Take an attribute block, keeping size and type."""
-        flags = self.number()
-        size = self.long_number() if flags & _ATTR_SIZE else None
+        """Read an attribute block, and return its size and file type."""
+        flags = self.uint32()
+        size = self.uint64() if flags & _ATTR_SIZE else None
         if flags & _ATTR_OWNER:
             self.raw(8)
-        mode = self.number() if flags & _ATTR_PERMISSIONS else None
+        mode = self.uint32() if flags & _ATTR_PERMISSIONS else None
         if flags & _ATTR_TIMES:
             self.raw(8)
         if flags & _ATTR_EXTENDED:
@@ -140,14 +137,14 @@ class Reader:
         return Attributes(size, _is_regular(mode))
 
     def _skip_extended(self) -> None:
-        count = self.number()
-        if count > _MOST_EXTENDED:
-            raise Garbled("too many extended attributes")
+        count = self.uint32()
+        if count > _MAX_EXTENDED_ATTRIBUTES:
+            raise MalformedPacketError("too many extended attributes")
         for _ in range(2 * count):
-            self.text()
+            self.string()
 
 
 def _is_regular(mode: int | None) -> bool | None:
-    """Return None for permissions without a type, which some servers send: they say nothing about it."""
+    """Return whether a mode denotes a regular file, or None if the server omitted the file type."""
     kind = 0 if mode is None else mode & _TYPE_MASK
     return None if kind == 0 else kind == _REGULAR

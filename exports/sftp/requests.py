@@ -1,22 +1,23 @@
-"""The SFTP requests this client sends. Each raises Status for a server's error and Lost when no usable answer came."""
+"""SFTP requests. Each raises StatusError for an error status, and ConnectionLostError if there is no valid response."""
 
 import hashlib
 import itertools
 from collections.abc import Callable, Iterator
 from typing import Final, TypeVar
 
-from exports.sftp.channel import Lost, SftpStatus, Wire, is_end
+from exports.sftp.channel import ConnectionLostError, SftpChannel, StatusError
 from exports.sftp.packets import (
+    EOF,
     NO_ATTRIBUTES,
     OPEN_READ,
     UNSUPPORTED,
     Attributes,
-    Garbled,
-    Kind,
-    Reader,
-    long_number,
-    number,
-    text,
+    MalformedPacketError,
+    PacketReader,
+    PacketType,
+    string,
+    uint32,
+    uint64,
 )
 
 FSYNC: Final = "fsync@openssh.com"
@@ -24,178 +25,190 @@ POSIX_RENAME: Final = "posix-rename@openssh.com"
 CHECK_FILE: Final = "check-file-name"
 LIMITS: Final = "limits@openssh.com"
 OPENSSH_ONLY: Final = "lsetstat@openssh.com"
-"""Tells OpenSSH's own SFTP server from others that are run behind its name."""
+"""Distinguishes OpenSSH's own SFTP server from other subsystems that run behind sshd."""
 
-AROUND_A_WRITE_BYTES: Final = 1_024
-"""Of one request, what is not the file's: its header and the handle."""
+WRITE_OVERHEAD_BYTES: Final = 1_024
+"""The space reserved in a write request for its header and handle."""
 
-_LONGEST_HANDLE: Final = 256  # bytes, by the protocol
-_MOST_NAMES: Final = 20_000
-"""Names of one listing that are read; a partner with more gets none, which is an answer too."""
+_MAX_HANDLE_BYTES: Final = 256  # Set by the protocol.
+_MAX_LISTED_NAMES: Final = 20_000
 
 _READ_BYTES: Final = 32_256
-_SHORTEST_LIMIT: Final = 1_024
-"""A limit below this is taken for none: zero says so by the extension's words, and nobody means the others."""
+_MIN_WRITE_LIMIT: Final = 1_024
+"""Lower limits are ignored: zero means unlimited, and other small values are implausible."""
 _SHA256_BYTES: Final = 32
 
 T = TypeVar("T")
 
 
 class Requests:
-    """What can be asked over one wire. `begin_…` sends a request and returns how to wait for its answer."""
+    """The SFTP requests on one channel. Each `begin_*` method returns a function that waits for the result."""
 
-    def __init__(self, wire: Wire) -> None:
-        self._wire: Final = wire
+    def __init__(self, channel: SftpChannel) -> None:
+        self._channel: Final = channel
 
     def begin_lstat(self, path: str) -> Callable[[], Attributes]:
-        """Ask what stands under a name, not following a link."""
-        wait = self._wire.send(Kind.ATTRS, Kind.LSTAT, text(path))
-        return lambda: self._read(wait(), Reader.attributes)
+        """Request the attributes of a path, without following symbolic links."""
+        wait = self._channel.send(PacketType.ATTRS, PacketType.LSTAT, string(path))
+        return lambda: self._read(wait(), PacketReader.attributes)
 
     def begin_create(self, path: str, flags: int) -> Callable[[], bytes]:
         """Create a file with one of the OPEN_WRITE flag sets. The result is its handle."""
-        return self._begin_open(Kind.OPEN, text(path), number(flags), NO_ATTRIBUTES)
+        return self._begin_open(PacketType.OPEN, string(path), uint32(flags), NO_ATTRIBUTES)
 
     def begin_open(self, path: str) -> Callable[[], bytes]:
-        """Open a file for reading; the answer is its handle."""
-        return self._begin_open(Kind.OPEN, text(path), number(OPEN_READ), NO_ATTRIBUTES)
+        """Open a file for reading. The result is its handle."""
+        return self._begin_open(PacketType.OPEN, string(path), uint32(OPEN_READ), NO_ATTRIBUTES)
 
     def begin_close(self, handle: bytes) -> Callable[[], object]:
-        """Close a handle. A server with a quota says only here that the file is gone."""
-        return self._begin_next(Kind.CLOSE, text(handle))
+        """Close a handle. Some servers report an exceeded quota only in this response."""
+        return self._begin_ordered(PacketType.CLOSE, string(handle))
 
     def begin_fsync(self, handle: bytes) -> Callable[[], object]:
-        """Ask for the file to reach the disk, of servers that offer it; some cannot do it all the same."""
-        wait = self._begin_next(Kind.EXTENDED, text(FSYNC), text(handle))
+        """Flush a file to the server's disk. Some servers announce fsync without supporting it, which is ignored."""
+        wait = self._begin_ordered(PacketType.EXTENDED, string(FSYNC), string(handle))
 
         def flush() -> None:
             try:
                 wait()
-            except SftpStatus as status:
+            except StatusError as status:
                 if status.code != UNSUPPORTED:
                     raise
 
         return flush
 
-    def longest_write(self) -> int | None:
-        """Ask how many bytes of a file one write may carry; None when the server does not say."""
-        if LIMITS not in self._wire.extensions:
+    def query_write_limit(self) -> int | None:
+        """Return the maximum payload of a write request, or None if the server states no limit."""
+        if LIMITS not in self._channel.extensions:
             return None
         try:
-            reader = self._wire.ask(Kind.EXTENDED_REPLY, Kind.EXTENDED, text(LIMITS))
-            packet, _read, write = (self._read(reader, Reader.long_number) for _ in range(3))
-        except (SftpStatus, Lost):
+            reader = self._channel.call(PacketType.EXTENDED_REPLY, PacketType.EXTENDED, string(LIMITS))
+            packet, _read, write = (self._read(reader, PacketReader.uint64) for _ in range(3))
+        except (StatusError, ConnectionLostError):
             return None
-        stated = [limit for limit in (packet - AROUND_A_WRITE_BYTES, write) if limit >= _SHORTEST_LIMIT]
+        stated = [limit for limit in (packet - WRITE_OVERHEAD_BYTES, write) if limit >= _MIN_WRITE_LIMIT]
         return min(stated, default=None)
 
     def begin_rename(self, old: str, new: str) -> Callable[[], object]:
-        """Rename; whether it replaces an existing name depends on the server."""
-        return self._begin_next(Kind.RENAME, text(old), text(new))
+        """Rename a file. Some servers replace an existing target, and others refuse."""
+        return self._begin_ordered(PacketType.RENAME, string(old), string(new))
 
     def begin_posix_rename(self, old: str, new: str) -> Callable[[], object]:
-        """Rename in one step, replacing what stands under the new name."""
-        return self._begin_next(Kind.EXTENDED, text(POSIX_RENAME), text(old), text(new))
+        """Rename a file atomically, replacing an existing target."""
+        return self._begin_ordered(PacketType.EXTENDED, string(POSIX_RENAME), string(old), string(new))
 
     def remove(self, path: str) -> None:
-        """Remove a name."""
-        self._begin_next(Kind.REMOVE, text(path))()
+        """Remove a file."""
+        self._begin_ordered(PacketType.REMOVE, string(path))()
 
     def sha256(self, path: str) -> str | None:
-        """Ask the server for a file's hash (hex); None when its answer is none of ours."""
-        whole_file = long_number(0) + long_number(0) + number(0)
-        reader = self._wire.ask(
-            Kind.EXTENDED_REPLY, Kind.EXTENDED, text(CHECK_FILE), text(path), text("sha256"), whole_file
+        """Return a file's hexadecimal SHA-256 as computed by the server, or None if it used another algorithm."""
+        whole_file = uint64(0) + uint64(0) + uint32(0)
+        reader = self._channel.call(
+            PacketType.EXTENDED_REPLY,
+            PacketType.EXTENDED,
+            string(CHECK_FILE),
+            string(path),
+            string("sha256"),
+            whole_file,
         )
-        algorithm = self._read(reader, Reader.text)
+        algorithm = self._read(reader, PacketReader.string)
         if algorithm == b"check-file":  # some servers repeat the extension's name before the algorithm's
-            algorithm = self._read(reader, Reader.text)
+            algorithm = self._read(reader, PacketReader.string)
         digest = reader.rest()
         return digest.hex() if algorithm == b"sha256" and len(digest) == _SHA256_BYTES else None
 
     def download_sha256(self, opened: Callable[[], bytes], size: int | None) -> str:
-        """Download a file that was opened, of this size if it is known, and return its hash (hex)."""
+        """Download a file and return its hexadecimal SHA-256.
+
+        Args:
+            opened: The result of `begin_open`.
+            size: The size of the file, if known. This saves the final read.
+        """
         digest = hashlib.sha256()
         for block in self._download(opened, size):
             digest.update(block)
         return digest.hexdigest()
 
-    def download(self, path: str, most_bytes: int) -> bytes | None:
-        """Download a small file; None when it holds more than `most_bytes`, of which little more is read."""
+    def download(self, path: str, max_bytes: int) -> bytes | None:
+        """Return the content of a small file, or None if it exceeds `max_bytes`."""
         content = bytearray()
         for block in self._download(self.begin_open(path)):
             content += block
-            if len(content) > most_bytes:
+            if len(content) > max_bytes:
                 return None
         return bytes(content)
 
     def list_names(self, folder: str) -> dict[bytes, Attributes] | None:
-        """List a folder; None when it holds more names than anybody should read."""
-        handle = self._begin_open(Kind.OPENDIR, text(folder))()
-        # Counted as they come: a server that repeats one name for ever would never fill a dictionary.
-        found = list(itertools.islice(self._entries(handle), _MOST_NAMES + 1))
+        """Return a folder's entries by name, or None if there are too many."""
+        handle = self._begin_open(PacketType.OPENDIR, string(folder))()
+        # Count entries, not distinct names: a server could repeat one name forever.
+        found = list(itertools.islice(self._entries(handle), _MAX_LISTED_NAMES + 1))
         self.begin_close(handle)
-        return None if len(found) > _MOST_NAMES else dict(found)
+        return None if len(found) > _MAX_LISTED_NAMES else dict(found)
 
-    def _begin_next(self, kind: Kind, *fields: bytes) -> Callable[[], object]:
-        """Ask for a change that must come after all that was asked before."""
-        self._wire.settle()
-        return self._wire.send(Kind.STATUS, kind, *fields)
+    def _begin_ordered(self, kind: PacketType, *fields: bytes) -> Callable[[], object]:
+        """Send a request that the server must process after all earlier requests."""
+        self._channel.barrier()
+        return self._channel.send(PacketType.STATUS, kind, *fields)
 
-    def _begin_open(self, kind: Kind, *fields: bytes) -> Callable[[], bytes]:
-        wait = self._wire.send(Kind.HANDLE, kind, *fields)
+    def _begin_open(self, kind: PacketType, *fields: bytes) -> Callable[[], bytes]:
+        wait = self._channel.send(PacketType.HANDLE, kind, *fields)
 
         def handle() -> bytes:
-            opened = self._read(wait(), Reader.text)
-            if len(opened) > _LONGEST_HANDLE:
-                raise self._wire.lose("a handle longer than the protocol allows")
+            opened = self._read(wait(), PacketReader.string)
+            if len(opened) > _MAX_HANDLE_BYTES:
+                raise self._channel.fail("a handle longer than the protocol allows")
             return opened
 
         return handle
 
-    def _read(self, reader: Reader, field: Callable[[Reader], T]) -> T:
-        """Read one field of an answer; what does not follow the protocol ends the connection."""
+    def _read(self, reader: PacketReader, field: Callable[[PacketReader], T]) -> T:
+        """Read one field of a response, and fail the channel if the field is malformed."""
         try:
             return field(reader)
-        except Garbled as error:
-            raise self._wire.lose(str(error)) from error
+        except MalformedPacketError as error:
+            raise self._channel.fail(str(error)) from error
 
     def _download(self, opened: Callable[[], bytes], size: int | None = None) -> Iterator[bytes]:
-        """Yield a file's blocks in order, up to its size if that is known; close it however the reading ends."""
+        """Yield a file's blocks in order, then close the file."""
         handle = opened()
-        at = 0
+        offset = 0
         try:
-            while (size is None or at < size) and (block := self._read_block(handle, at)):
-                at += len(block)
+            while (size is None or offset < size) and (block := self._read_block(handle, offset)):
+                offset += len(block)
                 yield block
         finally:
-            if self._wire.lost is None:
-                self.begin_close(handle)  # nothing depends on the answer
+            if self._channel.error is None:
+                self.begin_close(handle)  # The response is not needed.
 
-    def _read_block(self, handle: bytes, at: int) -> bytes:
+    def _read_block(self, handle: bytes, offset: int) -> bytes:
         """Return the next block, empty at the end of the file."""
         try:
-            reader = self._wire.ask(Kind.DATA, Kind.READ, text(handle), long_number(at), number(_READ_BYTES))
-        except SftpStatus as status:
-            if is_end(status):
+            reader = self._channel.call(
+                PacketType.DATA, PacketType.READ, string(handle), uint64(offset), uint32(_READ_BYTES)
+            )
+        except StatusError as status:
+            if status.code == EOF:
                 return b""
             raise
-        block = self._read(reader, Reader.text)
+        block = self._read(reader, PacketReader.string)
         if not block:
-            raise self._wire.lose("an empty block before the end of a file")
+            raise self._channel.fail("an empty block before the end of a file")
         return block
 
     def _entries(self, handle: bytes) -> Iterator[tuple[bytes, Attributes]]:
         while True:
             try:
-                reader = self._wire.ask(Kind.NAME, Kind.READDIR, text(handle))
-            except SftpStatus as status:
-                if is_end(status):
+                reader = self._channel.call(PacketType.NAME, PacketType.READDIR, string(handle))
+            except StatusError as status:
+                if status.code == EOF:
                     return
                 raise
-            count = self._read(reader, Reader.number)
+            count = self._read(reader, PacketReader.uint32)
             if count == 0:
-                raise self._wire.lose("a listing went on without a name")
+                raise self._channel.fail("a listing response contains no names")
             for _ in range(count):
-                name, _long = self._read(reader, Reader.text), self._read(reader, Reader.text)
-                yield name, self._read(reader, Reader.attributes)
+                name = self._read(reader, PacketReader.string)
+                self._read(reader, PacketReader.string)  # Skip the `ls -l` form of the entry.
+                yield name, self._read(reader, PacketReader.attributes)

@@ -1,49 +1,55 @@
-"""Writes a file through a window of requests and sees the answer to every one, in whatever order they come.
+"""Uploads a file with a sliding window of write requests, and checks the status of every write.
 
-Waiting for each answer costs a round trip each; sending everything and looking at some answers loses errors, and with
-them the knowledge of what the server has.
+Pipelining avoids a round trip for each block. An unchecked write could leave a hole in a file of the correct size.
 """
 
 from collections.abc import Callable
 from contextlib import suppress
 from typing import BinaryIO, Final
 
-from exports.sftp.channel import Lost, SftpStatus, Wire, raise_for_status
-from exports.sftp.packets import Garbled, Kind, Reader, long_number, number, text
-from exports.sftp.requests import AROUND_A_WRITE_BYTES, Requests
+from exports.sftp.channel import ConnectionLostError, SftpChannel, StatusError, raise_for_status
+from exports.sftp.packets import MalformedPacketError, PacketReader, PacketType, string, uint32, uint64
+from exports.sftp.requests import WRITE_OVERHEAD_BYTES, Requests
 
 Progress = Callable[[int], None]
-"""Receives how many bytes of the file the server has confirmed so far; cheap, and must not raise."""
+"""Called with the number of bytes that the server has confirmed. Must be fast and must not raise."""
 
 WRITE_BYTES: Final = 32_256
-"""What every server takes in one write, and what fits one SSH packet with any handle."""
+"""The default write size, which every server accepts and which fits in one SSH packet."""
 
 MAX_WRITE_BYTES: Final = 260_000
-"""The longest write to a server that says it takes it: eight SSH packets, almost as long as OpenSSH takes."""
+"""The write size for servers that state a high limit: eight SSH packets, just under OpenSSH's limit."""
 
-WORTH_ASKING_BYTES: Final = 1024 * 1024
-"""Of a file shorter than this, longer writes would save less than asking for the server's limit costs."""
+MIN_LIMIT_QUERY_BYTES: Final = 1024 * 1024
+"""For smaller files, querying the server's write limit costs more time than larger writes save."""
 
-UNANSWERED_BYTES: Final = 2 * 1024 * 1024
-"""What OpenSSH lets a channel hold. Whoever sends more waits inside a write until the server has read another."""
+MAX_PENDING_BYTES: Final = 2 * 1024 * 1024
+"""The size of OpenSSH's channel window. Sending more would block."""
 
-MOST_UNANSWERED: Final = 64
-"""Writes under way at a time; more gained nothing at 20 ms round trip."""
+MAX_PENDING_WRITES: Final = 64
+"""A larger window was no faster at a round-trip time of 20 ms."""
 
 PROGRESS_BYTES: Final = 1024 * 1024
-"""Progress is reported once per MiB: often enough for a screen, too seldom to cost anything."""
+"""The number of bytes between progress reports."""
 
 
-def begin_write(wire: Wire, handle: bytes, source: BinaryIO, size: int, progress: Progress) -> Callable[[], object]:
-    """Write all `size` bytes of `source`; returns how to wait for the last answers.
+def begin_write(
+    channel: SftpChannel, handle: bytes, source: BinaryIO, size: int, progress: Progress
+) -> Callable[[], object]:
+    """Write all `size` bytes of `source` to an open remote file.
 
-    Waiting raises the first SftpStatus that any write was answered with, or Lost. OSError, raised here, says that the
-    source cannot be read or has another size: that is our own disk, not the partner.
+    Returns:
+        A function that waits for the remaining responses, and raises the first StatusError or ConnectionLostError.
+
+    Raises:
+        OSError: The local source is unreadable or has a different size.
     """
-    stated = Requests(wire).longest_write() if size >= WORTH_ASKING_BYTES else None
+    stated = Requests(channel).query_write_limit() if size >= MIN_LIMIT_QUERY_BYTES else None
     length = WRITE_BYTES if stated is None else min(stated, MAX_WRITE_BYTES)
-    window = _Window(wire, handle, min(MOST_UNANSWERED, UNANSWERED_BYTES // (length + AROUND_A_WRITE_BYTES)), progress)
-    with suppress(SftpStatus, Lost):  # waiting raises it again
+    window = _Window(
+        channel, handle, min(MAX_PENDING_WRITES, MAX_PENDING_BYTES // (length + WRITE_OVERHEAD_BYTES)), progress
+    )
+    with suppress(StatusError, ConnectionLostError):  # finish() raises it again.
         while block := source.read(length):
             window.write(block)
         if window.offset != size:
@@ -52,55 +58,55 @@ def begin_write(wire: Wire, handle: bytes, source: BinaryIO, size: int, progress
 
 
 class _Window:
-    """The writes to one file, of which at most `most_unanswered` wait for an answer."""
+    """A sliding window of at most `max_pending` write requests to one file."""
 
-    def __init__(self, wire: Wire, handle: bytes, most_unanswered: int, progress: Progress) -> None:
-        self._wire: Final = wire
-        self._handle: Final = text(handle)
-        self._most_unanswered: Final = most_unanswered
+    def __init__(self, channel: SftpChannel, handle: bytes, max_pending: int, progress: Progress) -> None:
+        self._channel: Final = channel
+        self._handle: Final = string(handle)
+        self._max_pending: Final = max_pending
         self._progress: Final = progress
-        self._unanswered = 0
-        self._refused: SftpStatus | None = None
+        self._pending = 0
+        self._first_error: StatusError | None = None
         self.offset = 0
         self._confirmed = 0
         self._reported = 0
 
     def write(self, block: bytes) -> None:
         """Send the next block, after waiting for room in the window."""
-        self._take_answers(self._most_unanswered - 1)
+        self._receive_responses(self._max_pending - 1)
         size = len(block)
-        self._wire.request(
-            lambda kind, reader: self._take_answer(size, kind, reader),
-            Kind.WRITE,
+        self._channel.request(
+            lambda kind, reader: self._handle_response(size, kind, reader),
+            PacketType.WRITE,
             self._handle,
-            long_number(self.offset),
-            number(size),
+            uint64(self.offset),
+            uint32(size),
             block,
         )
-        self._unanswered += 1
+        self._pending += 1
         self.offset += size
 
     def finish(self) -> None:
-        """Wait for every answer."""
-        self._take_answers(0)
+        """Wait for the responses to all writes."""
+        self._receive_responses(0)
         self._progress(self._confirmed)
 
-    def _take_answers(self, most_left: int) -> None:
-        """Read answers until few enough are missing, and any further one that is already here."""
-        while self._unanswered > most_left or (self._unanswered and self._wire.has_answer):
-            self._wire.take_answer()
-        if self._refused is not None:
-            raise self._refused
+    def _receive_responses(self, max_pending: int) -> None:
+        """Read all available responses, and wait until at most `max_pending` writes are pending."""
+        while self._pending > max_pending or (self._pending and self._channel.has_response):
+            self._channel.receive_response()
+        if self._first_error is not None:
+            raise self._first_error
         if self._confirmed - self._reported >= PROGRESS_BYTES:
             self._reported = self._confirmed
             self._progress(self._confirmed)
 
-    def _take_answer(self, size: int, kind: Kind, reader: Reader) -> None:
-        self._unanswered -= 1
-        if kind is not Kind.STATUS:
-            raise Garbled("a write was answered with something else than a status")
+    def _handle_response(self, size: int, kind: PacketType, reader: PacketReader) -> None:
+        self._pending -= 1
+        if kind is not PacketType.STATUS:
+            raise MalformedPacketError("the response to a write is not a status")
         try:
             raise_for_status(reader)
             self._confirmed += size
-        except SftpStatus as status:
-            self._refused = self._refused or status
+        except StatusError as status:
+            self._first_error = self._first_error or status

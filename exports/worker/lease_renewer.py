@@ -39,7 +39,7 @@ ON_DEMAND_TRIES = 4
 class RenewalFailure(StrEnum):
     """Why a renewal did not succeed, as it is counted and logged."""
 
-    NO_RESPONSE = "no_answer"
+    NO_RESPONSE = "no_response"
     ON_DEMAND = "on_demand"
     """It got no answer either, and cutoff 2 waited for it."""
     LOST = "lost"

@@ -10,7 +10,7 @@ from functools import partial
 from typing import assert_never
 
 from exports import metrics
-from exports.delivery.connections import ConnectError, Partner
+from exports.delivery.connections import Partner
 from exports.delivery.publishing import PartnerDelivery, PartnerRefusedError
 from exports.delivery.reused_names import stat_final_names
 from exports.delivery.verdicts.evidence import Found
@@ -22,6 +22,7 @@ from exports.files.selections import get_conditions
 from exports.files.spool import ExportFile
 from exports.queries.delivery_case import build_case
 from exports.queue.holds import hold_for_review, hold_uncollected
+from exports.sftp.connection import ConnectError
 from exports.states import Authorization, FailureReason
 from exports.stop_signal import StopReason
 from exports.worker.attempt import Attempt

@@ -13,7 +13,8 @@ from exports.admin.partners.base import PartnerMixin, version_url
 from exports.admin.views import ConsoleFormView
 from exports.contracts.contract import Contract
 from exports.contracts.versions import find_contract
-from exports.delivery.connections import ConnectError, fetch_host_key
+from exports.delivery.connections import fetch_host_key
+from exports.sftp.connection import ConnectError
 
 
 class HostKeyForm(forms.Form):

@@ -26,7 +26,7 @@ class Found(StrEnum):
     ABSENT = "absent"
     PRESENT = "present"
     HIDDEN = "hidden"
-    NO_RESPONSE = "no_answer"
+    NO_RESPONSE = "no_response"
 
 
 class Reply(StrEnum):
@@ -34,7 +34,7 @@ class Reply(StrEnum):
 
     ACCEPTED = "accepted"
     REFUSED = "refused"
-    NO_RESPONSE = "no_answer"
+    NO_RESPONSE = "no_response"
     NOT_SENT = "not_sent"
 
 

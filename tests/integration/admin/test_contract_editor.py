@@ -9,8 +9,8 @@ from exports.actions.change_contract import store_credential
 from exports.conf import get_settings
 from exports.contracts.contract import Contract
 from exports.credentials import Secret, decrypt
-from exports.delivery.connections import ConnectError, ConnectFailure
 from exports.models import ConnectionTest, ContractDraft, Destination, DestinationContract, DestinationSecret, Tenant
+from exports.sftp.connection import ConnectError, ConnectFailure
 from exports.sftp.keys import get_public_key
 from tests.support.console.pages import fields_of, fill, one_of, signed_in, text_of
 from tests.support.constants import UNUSED_HOST_KEY

@@ -18,7 +18,8 @@ from paramiko.common import AUTH_SUCCESSFUL, OPEN_SUCCEEDED
 from exports.conf import get_settings
 from exports.credentials import Secret
 from exports.delivery import connections
-from exports.delivery.connections import ConnectError, ConnectFailure, fetch_host_key
+from exports.delivery.connections import fetch_host_key
+from exports.sftp.connection import ConnectError, ConnectFailure
 from exports.stop_signal import StopReason, StopSignal
 from tests.support.sftp.flaky_server import PASSWORD, Behaviour, Login, run_asyncssh, run_flaky_server
 from tests.support.sftp.partner import TestPartner
@@ -89,7 +90,7 @@ def test_a_name_that_leads_nowhere_and_a_closed_port_are_named(partner: TestPart
     assert refuse(partner, host="no-such-partner.invalid").kind is ConnectFailure.ADDRESS
     with socket.socket() as sock:
         sock.bind(("127.0.0.1", 0))
-        assert "Nothing answers" in refuse(partner, port=sock.getsockname()[1]).words
+        assert "Connection refused" in refuse(partner, port=sock.getsockname()[1]).words
 
 
 @contextmanager

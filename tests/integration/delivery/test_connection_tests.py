@@ -140,4 +140,4 @@ def test_an_unknown_host_key_is_offered_for_comparison(openssh: TestPartner) -> 
 
 def test_a_server_that_is_not_there_is_reported(openssh: TestPartner) -> None:
     report, _ = examine(openssh, port=free_port())
-    assert "Nothing answers" in report.problem
+    assert "Connection refused" in report.problem

@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 
 from exports.contracts.delivery import Looking
-from exports.delivery.connections import ConnectError, ConnectFailure
 from exports.delivery.verdicts.evidence import Found, Reply, ServerResponse
+from exports.sftp.connection import ConnectError, ConnectFailure
 from exports.sftp.upload import MAX_WRITE_BYTES, WRITE_BYTES
 from tests.support.sftp.hostile_server import LONGEST_WRITE, Trick, run_hostile_server
 from tests.support.sftp.partner import Export, TestPartner

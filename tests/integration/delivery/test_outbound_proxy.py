@@ -13,9 +13,9 @@ from typing import Any, cast
 import pytest
 
 from config.dev.demo.receivers import WebhookReceiver
-from exports.delivery.connections import ConnectError
 from exports.notifications.connections import NotificationError, post
 from exports.proxy import parse_proxy
+from exports.sftp.connection import ConnectError
 from tests.support.sftp.partner import Export, TestPartner
 from tests.support.sftp.servers import free_port, require_program, run_openssh
 from tests.support.subscriptions import secure

@@ -106,7 +106,7 @@ def test_a_refused_sign_in_at_openssh_counts_as_no_attempt_and_the_export_is_del
 
         assert recover().returned == 1
         assert reload(job).status == Status.QUEUED
-        assert "Signing in at 127.0.0.1 failed" in Hold.objects.get(ended_at=None).reason
+        assert "Authentication at 127.0.0.1 failed" in Hold.objects.get(ended_at=None).reason
         assert not visit(job)  # the partner still refuses us
 
         withdrawn.rename(keys)

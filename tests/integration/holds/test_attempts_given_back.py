@@ -153,7 +153,7 @@ def test_a_partner_that_cannot_be_reached_holds_its_destination_and_says_what_wa
     hold = Hold.objects.get()
     assert (hold.cause, hold.destination_id) == (HoldCause.UNREACHABLE, recipient.destination.id)
     assert (reload(job).status, attempts_burnt(job)) == (Status.QUEUED, 0)
-    assert hold.reason.startswith(f"Nothing answers at {partner.host}, port 9")
+    assert hold.reason.startswith(f"Connection refused by {partner.host}, port 9")
     local_worker.run(job)
     assert reload(job).attempt_count == 1, "nobody knocks again before the pause is over"
 

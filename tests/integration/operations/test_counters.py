@@ -68,7 +68,7 @@ def test_a_partner_that_cannot_be_reached_is_counted_by_its_kind(
 
     local_worker.run(ExportFactory.create(destination=recipient.destination))
 
-    assert moved.by("sftp_errors_total", step="connect", kind="no_answer") == 1
+    assert moved.by("sftp_errors_total", step="connect", kind="no_response") == 1
     assert moved.by("terminal_writes_total", status="Running", reason="", result="Applied") == 1
 
 

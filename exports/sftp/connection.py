@@ -1,0 +1,228 @@
+"""Opens authenticated SFTP connections. The host key is verified before any credential is sent."""
+
+import base64
+import socket
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from enum import StrEnum
+from typing import Final
+
+import paramiko
+from paramiko.ssh_exception import IncompatiblePeer
+
+from exports.compat.ssh_transport import Transport
+from exports.credentials import Secret
+from exports.errors import ExportError
+from exports.network import AddressError, Network, OutboundConnection, resolve
+from exports.printable import make_printable
+from exports.sftp.authentication import AuthenticationError, authenticate
+from exports.sftp.channel import ConnectionLostError, SftpChannel
+from exports.sftp.keys import InvalidCredentialError
+from exports.sftp.requests import OPENSSH_ONLY
+
+CIPHERS: Final = ("aes128-gcm@openssh.com", "aes256-gcm@openssh.com", "aes128-ctr", "aes192-ctr", "aes256-ctr")
+"""AES-GCM comes first, because paramiko's default order costs a third of the throughput."""
+
+_RSA_SIGNATURES: Final = ("rsa-sha2-512", "rsa-sha2-256")
+_SHA_1_SIGNATURES: Final = frozenset({"ssh-rsa", "ssh-dss"})
+_KEEPALIVE_SECONDS: Final = 20  # Keeps NAT mappings open. It does not detect a dead peer.
+
+
+class ConnectFailure(StrEnum):
+    """The cause of a failure to connect."""
+
+    ADDRESS = "address"
+    NO_RESPONSE = "no_response"
+    ALGORITHMS = "algorithms"
+    HOST_KEY = "host_key"
+    AUTHENTICATION = "authentication"
+    CREDENTIAL = "credential"
+    SFTP = "sftp"
+
+
+class ConnectError(ExportError):
+    """An SFTP connection could not be opened. The message is shown to users.
+
+    If the server presented an unapproved host key, `offered_key` is that key as a public key line.
+    """
+
+    def __init__(self, kind: ConnectFailure, message: str, offered_key: str = "") -> None:
+        self.kind: Final = kind
+        self.offered_key: Final = offered_key
+        super().__init__(message)
+
+
+class SftpConnection:
+    """A connection to an SFTP server. Call either `open` or `fetch_host_key`, once.
+
+    Args:
+        timeout_seconds: The limit for connecting as a whole, and afterwards for each response.
+        allowed_networks: The private networks that `host` may resolve to.
+        proxy_url: The outbound proxy, or an empty string to connect directly.
+    """
+
+    channel: SftpChannel
+    host_key: paramiko.PKey
+    _transport: Transport
+
+    def __init__(
+        self, host: str, port: int, timeout_seconds: float, *, allowed_networks: Sequence[Network], proxy_url: str
+    ) -> None:
+        self._host: Final = host
+        self._port: Final = port
+        self._timeout_seconds: Final = timeout_seconds
+        self._allowed_networks: Final = allowed_networks
+        self._tcp: Final = OutboundConnection(timeout_seconds, proxy_url)
+
+    @property
+    def server_version(self) -> str:
+        """The server's SSH identification string."""
+        return make_printable(self._transport.remote_version, 255)
+
+    @property
+    def is_broken(self) -> bool:
+        """Whether the connection was closed or a response was lost."""
+        return self.channel.error is not None or not self._transport.is_active()
+
+    def open(self, user: str, secret: Secret, host_keys: Sequence[str]) -> None:
+        """Connect, verify that the server has one of `host_keys`, authenticate and start SFTP.
+
+        Raises:
+            ConnectError: A step failed, timed out or was aborted.
+        """
+        with self._connecting():
+            self._exchange_keys(tuple(dict.fromkeys(line.split()[0] for line in host_keys)))
+            self._verify_host_key(host_keys)
+            authenticate(self._transport, user, secret)
+            self._transport.set_keepalive(_KEEPALIVE_SECONDS)
+            self._start_sftp()
+
+    def fetch_host_key(self, key_types: Sequence[str]) -> str:
+        """Return the server's unverified host key as a public key line and disconnect, or raise ConnectError."""
+        with self._connecting():
+            self._exchange_keys(key_types)
+        self._disconnect()
+        return self._format_host_key()
+
+    def abort(self) -> None:
+        """Interrupt a connection attempt. Thread-safe."""
+        self._tcp.abort()
+
+    def close(self, reason: str) -> None:
+        """Close an open connection. Pending and later requests fail with `reason`. Thread-safe."""
+        self.channel.fail(reason)
+        self._disconnect()
+
+    def _disconnect(self) -> None:
+        self._tcp.abort()  # Wakes any thread that is blocked on the socket.
+        self._transport.close()
+        self._tcp.close()
+
+    @contextmanager
+    def _connecting(self) -> Iterator[None]:
+        """Apply the timeout to the block, and convert every failure to ConnectError."""
+        try:
+            with self._tcp:
+                yield
+        except Exception as error:
+            explained = self._explain(error)
+            self._tcp.abort()
+            self._tcp.close()
+            raise explained from error
+
+    def _open_socket(self) -> socket.socket:
+        addresses = resolve(self._host, self._port, self._allowed_networks, self._tcp.remaining_seconds)
+        connection = self._tcp.connect(addresses, self._port)
+        # Without this Linux-only option, the kernel takes 15 minutes to detect a dead route.
+        if (option := getattr(socket, "TCP_USER_TIMEOUT", None)) is not None:
+            connection.setsockopt(socket.IPPROTO_TCP, option, int(self._timeout_seconds * 1000))
+        return connection
+
+    def _exchange_keys(self, key_types: Sequence[str]) -> None:
+        self._transport = Transport(self._open_socket())
+        self._transport.banner_timeout = self._timeout_seconds
+        self._transport.handshake_timeout = self._timeout_seconds
+        # paramiko would report its own timeout as a refused credential. The overall timeout applies instead.
+        self._transport.auth_timeout = None
+        options = self._transport.get_security_options()
+        options.ciphers = CIPHERS
+        options.digests = [name for name in options.digests if "md5" not in name and not name.endswith("-96")]
+        options.key_types = [
+            name for key_type in key_types for name in (_RSA_SIGNATURES if key_type == "ssh-rsa" else (key_type,))
+        ]
+        self._transport.start_client()
+        self.host_key = self._transport.get_remote_server_key()
+
+    def _verify_host_key(self, approved: Sequence[str]) -> None:
+        if self.host_key.asbytes() not in [base64.b64decode(line.split()[1]) for line in approved]:
+            message = (
+                f"The host key of {self._host} has changed to {self.host_key.get_name()} {self.host_key.fingerprint}. "
+                "Ask the partner to confirm this fingerprint."
+            )
+            raise ConnectError(ConnectFailure.HOST_KEY, message, self._format_host_key())
+
+    def _format_host_key(self) -> str:
+        return f"{self.host_key.get_name()} {self.host_key.get_base64()}"
+
+    def _start_sftp(self) -> None:
+        ssh_channel = self._transport.open_session(timeout=self._timeout_seconds)
+        self.channel = SftpChannel(ssh_channel, self._timeout_seconds)
+        ssh_channel.invoke_subsystem("sftp")
+        self.channel.start()
+        is_openssh = self.server_version.startswith("SSH-2.0-OpenSSH")
+        self.channel.is_sequential = is_openssh and OPENSSH_ONLY in self.channel.extensions
+
+    def _explain(self, error: Exception) -> ConnectError:
+        detail = make_printable(str(error) or type(error).__name__)
+        match error:
+            case ConnectError():
+                return error
+            case IncompatiblePeer():
+                return self._explain_algorithms(detail)
+            case AddressError():
+                return ConnectError(ConnectFailure.ADDRESS, detail)
+            case InvalidCredentialError():
+                return ConnectError(ConnectFailure.CREDENTIAL, detail)
+            case AuthenticationError():
+                return ConnectError(ConnectFailure.AUTHENTICATION, f"Authentication at {self._host} failed: {detail}.")
+            case ConnectionLostError() | paramiko.ChannelException() if not self._tcp.is_aborted:
+                message = f"{self._host} accepted the credential but opened no SFTP session ({detail})."
+                return ConnectError(ConnectFailure.SFTP, f"{message} Ask the partner to allow SFTP.")
+            case _:
+                return ConnectError(ConnectFailure.NO_RESPONSE, self._describe_network_error(error, detail))
+
+    def _describe_network_error(self, error: Exception, detail: str) -> str:
+        server = f"{self._host}, port {self._port}"
+        if isinstance(error, ConnectionRefusedError):
+            return f"Connection refused by {server}. Check the address, or ask the partner about its firewall."
+        if self._tcp.is_aborted or isinstance(error, TimeoutError):
+            return f"{server}, did not respond within {self._timeout_seconds:g} seconds."
+        if isinstance(error, EOFError | ConnectionError | paramiko.SSHException):
+            return f"{server}, closed the connection ({detail}). It may allow only a few connections at a time."
+        return f"{server}, cannot be reached ({detail})."
+
+    def _explain_algorithms(self, detail: str) -> ConnectError:
+        if not self._transport.server_algorithms:
+            return ConnectError(ConnectFailure.ALGORITHMS, f"{self._host} does not support SSH 2 ({detail}).")
+        options = self._transport.get_security_options()
+        for option, label in (("kex", "key exchange"), ("ciphers", "cipher"), ("digests", "MAC")):
+            supported = getattr(options, option)
+            offered = self._transport.server_algorithms[option]
+            if set(supported).isdisjoint(offered):
+                message = (
+                    f"There is no common {label} algorithm. {self._host} offers {make_printable(', '.join(offered))}. "
+                    f"Ask the partner to enable one of {', '.join(supported)}."
+                )
+                return ConnectError(ConnectFailure.ALGORITHMS, message)
+        offered = self._transport.server_algorithms["key_types"]
+        if _SHA_1_SIGNATURES.issuperset(offered):
+            message = (
+                f"{self._host} signs only with SHA-1 (ssh-rsa), which is no longer safe. "
+                "The partner has to allow rsa-sha2-256 or add an Ed25519 host key."
+            )
+            return ConnectError(ConnectFailure.ALGORITHMS, message)
+        message = (
+            f"{self._host} offers no host key of an approved type, only {make_printable(', '.join(offered))}. "
+            "Ask the partner for its new key."
+        )
+        return ConnectError(ConnectFailure.HOST_KEY, message)
