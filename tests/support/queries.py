@@ -6,7 +6,7 @@ from uuid import UUID
 from exports.contracts.contract import Contract
 from exports.models import Destination, DestinationContract, ExportAttemptEvent, ExportJob, OutboxMessage
 from exports.models.base import ClockTimestamp
-from exports.queue.policy import Decision, PolicyHold, policy
+from exports.queue.policy import Decision, PolicyHold, get_policy
 from tests.support.routing import run_as
 
 
@@ -78,7 +78,7 @@ def get_terms(destination: Destination) -> Contract:
 
 def evaluate_policy(job: ExportJob) -> Decision:
     """Return the policy decision that a worker would get for the export."""
-    return run_as("worker", policy().evaluate, ExportJob.objects.db_manager("worker").woken(job.id))
+    return run_as("worker", get_policy().evaluate, ExportJob.objects.db_manager("worker").woken(job.id))
 
 
 def find_hold(job: ExportJob) -> str | None:

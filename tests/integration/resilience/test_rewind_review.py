@@ -83,11 +83,11 @@ def test_only_released_and_new_exports_are_sent(
 
 @pytest.mark.parametrize("predates_rewind", [True, False])
 def test_cancellation_warns_if_the_export_predates_a_rewind(
-    world: World, administrator: RoleClient, *, predates_rewind: bool
+    recipient: Recipient, administrator: RoleClient, *, predates_rewind: bool
 ) -> None:
-    older = an_export(world.destination)
+    older = ExportFactory.create(destination=recipient.destination)
     rewind_database()
-    job = older if predates_rewind else an_export(world.destination)
+    job = older if predates_rewind else ExportFactory.create(destination=recipient.destination)
 
     response = administrator.post(f"/admin/exports/exportjob/{job.id}/cancel/", {"request_id": uuid4()}, follow=True)
 
