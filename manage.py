@@ -26,7 +26,7 @@ ROLE_OF_COMMAND = {
     "recover": "worker",
     "clean_up": "worker",
     "dispatch_outbox": "dispatcher",
-    "visit_partners": "acknowledger",
+    "poll_partners": "acknowledger",
     "audit_exports": "auditor",
     "remove_expired": "retention",
 }

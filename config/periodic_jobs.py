@@ -42,7 +42,7 @@ def get_periodic_jobs(settings: ExportSettings) -> list[PeriodicJob]:
         PeriodicJob("notifications", "exports.notifications.sending.run", 1, threads_in=("worker",)),
         PeriodicJob("privacy", "exports.privacy.processing.run", 5, threads_in=("worker",)),
         # Sent by the queue's own consumer, so that nothing accumulates while it is not running.
-        PeriodicJob("poll_partners", "reconciliation.tasks.request_visits", 2, threads_in=("acknowledger",)),
+        PeriodicJob("poll_partners", "reconciliation.tasks.request_polls", 2, threads_in=("acknowledger",)),
         # Runs as `manage.py remove_expired`, under a database role that no Celery worker has.
         PeriodicJob("retention", "exports.operations.pruning.apply_retention", 86_400),
         # Liveness monitoring.

@@ -30,7 +30,7 @@ GIVE_UP_SECONDS: Final = 5.0
 """How long a locked row is tried again: a person waits for the answer."""
 
 
-Learned = PartnerStatement | AccessRevoked | Document
+UserEvidence = PartnerStatement | AccessRevoked | Document
 """What a person can put beside the worker's evidence."""
 
 
@@ -40,7 +40,7 @@ class DecisionResult(Enum):
     RECORDED = auto()
     NOT_FOUND = auto()
     """This tenant has no such export."""
-    DECIDED_BEFORE = auto()
+    ALREADY_DECIDED = auto()
     """The record is no longer the one looked at."""
     NEW_EVIDENCE = auto()
     """Evidence came that the person was not shown."""
@@ -50,11 +50,11 @@ class DecisionResult(Enum):
     """Only evidence that identifies the file corrects a record to Completed."""
     NOT_AUTHORIZED = auto()
     """Delivery was never authorized, so there is no record of one to correct."""
-    SAME_PERSON = auto()
+    SAME_USER = auto()
     """Who reconciled an attempt does not correct it."""
     REPLACEMENT_EXISTS = auto()
     """Another replacement of the same original is under way or has delivered; it has to end first."""
-    NO_ANSWER = auto()
+    NO_RESPONSE = auto()
     """The database did not answer. Ask again: it is recorded once at most."""
 
 
@@ -74,21 +74,21 @@ class Decision:
     reason: str
 
 
-def reconcile_outcome(decision: Decision, why_against: str = "") -> DecisionResult:
+def reconcile_outcome(decision: Decision, justification: str = "") -> DecisionResult:
     """Record what an unknown outcome was: Completed, or Failed as not delivered.
 
-    `why_against` is needed when the evidence does not prove it, and is kept with the reason.
+    `justification` is needed when the evidence does not prove it, and is kept with the reason.
     """
     job = find_export(decision.tenant_id, decision.job_id)
     if job is None:
         return DecisionResult.NOT_FOUND
     if (job.status, job.attempt_id) != (Status.OUTCOME_UNKNOWN, decision.attempt_id):
-        return DecisionResult.DECIDED_BEFORE
-    verdict = judge_for_person(job)
-    if (verdict is None or STATUS_OF.get(verdict.conclusion) is not decision.status) and not why_against.strip():
+        return DecisionResult.ALREADY_DECIDED
+    verdict = evaluate_for_user(job)
+    if (verdict is None or STATUS_OF.get(verdict.conclusion) is not decision.status) and not justification.strip():
         return DecisionResult.AGAINST_EVIDENCE
     proved = f"The evidence proves {verdict.conclusion}." if verdict else "The evidence cannot be judged."
-    reason = f"{decision.reason} [{f'{proved} {why_against}'.strip()}]"
+    reason = f"{decision.reason} [{f'{proved} {justification}'.strip()}]"
     return _record(replace(decision, reason=reason), EventKind.RECONCILED)
 
 
@@ -99,41 +99,41 @@ def correct_outcome(decision: Decision) -> DecisionResult:
         return DecisionResult.NOT_FOUND
     is_corrected = find_event(job, EventKind.CORRECTED) is not None
     if is_corrected or (job.status, job.attempt_id) != (decision.found_status, decision.attempt_id):
-        return DecisionResult.DECIDED_BEFORE
+        return DecisionResult.ALREADY_DECIDED
     if job.delivery_authorized_at is None:
         return DecisionResult.NOT_AUTHORIZED
     if decision.status is Status.COMPLETED:
-        verdict = judge_for_person(job)
+        verdict = evaluate_for_user(job)
         if verdict is None or verdict.conclusion is not Conclusion.COMPLETED:
             return DecisionResult.NOT_PROVED
-    assert decision.failure_reason in list_reasons(job, decision.status), "the page offers no other"  # noqa: S101
+    assert decision.failure_reason in list_failure_reasons(job, decision.status), "the page offers no other"  # noqa: S101
     reconciled = find_event(job, EventKind.RECONCILED)
     if reconciled is not None and reconciled.observed_by == decision.decided_by:
         if not get_settings().allow_same_person_correction:
-            return DecisionResult.SAME_PERSON
+            return DecisionResult.SAME_USER
         decision = replace(decision, reason=f"{decision.reason} [by the person who reconciled it, as a setting allows]")
     return _record(decision, EventKind.CORRECTED)
 
 
-def list_reasons(job: ExportJob, status: Status) -> tuple[FailureReason | None, ...]:
+def list_failure_reasons(job: ExportJob, status: Status) -> tuple[FailureReason | None, ...]:
     """Return what a correction to this status may give as the failure's reason; None with Completed."""
     if status is Status.COMPLETED:
         return (None,)
     return (FailureReason.NOT_DELIVERED, *((FailureReason.ORIGINAL_DELIVERED,) if job.replaces_job_id else ()))
 
 
-def add_evidence(tenant_id: UUID, job_id: UUID, attempt_id: UUID, record: Learned) -> bool:
+def add_evidence(tenant_id: UUID, job_id: UUID, attempt_id: UUID, record: UserEvidence) -> bool:
     """Append what a person learned about an attempt; it changes no status (I6). False: there is no such attempt."""
     return find_export(tenant_id, job_id) is not None and append_record(job_id, attempt_id, record)
 
 
-def append_record(job_id: UUID, attempt_id: UUID, record: Learned) -> bool:
+def append_record(job_id: UUID, attempt_id: UUID, record: UserEvidence) -> bool:
     """Append it for an export that was found within the person's tenants."""
-    failpoint("person_evidence.before")
+    failpoint("user_evidence.before")
     written = ExportAttemptEvent.objects.db_manager(ALIAS).append_evidence(
         job_id=job_id, attempt_id=attempt_id, observed_by=record.observed_by, detail=encode(record)
     )
-    failpoint("person_evidence.after")
+    failpoint("user_evidence.after")
     return written is Written.APPLIED
 
 
@@ -151,7 +151,7 @@ def find_export(tenant_id: UUID, job_id: UUID) -> ExportJob | None:
     return job
 
 
-def judge_for_person(job: ExportJob) -> Verdict | None:
+def evaluate_for_user(job: ExportJob) -> Verdict | None:
     """Return what the evidence proves to reconciliation staff; None where it cannot be judged."""
     case = load_case(job)
     return evaluate(case, Evaluator.USER) if case else None
@@ -175,7 +175,7 @@ def _record(decision: Decision, kind: EventKind) -> DecisionResult:
         return write_or_reread(
             lambda: _write(decision, kind),
             lambda: _read_answer(decision, kind),
-            unknown=DecisionResult.NO_ANSWER,
+            unknown=DecisionResult.NO_RESPONSE,
             give_up_at=time.monotonic() + GIVE_UP_SECONDS,
             using=ALIAS,
         )
@@ -236,6 +236,6 @@ def _read_answer(decision: Decision, kind: EventKind) -> DecisionResult:
     ):
         return DecisionResult.RECORDED
     if event is not None or job.status != decision.found_status:
-        return DecisionResult.DECIDED_BEFORE
+        return DecisionResult.ALREADY_DECIDED
     was_shown = count_evidence(decision.job_id, decision.attempt_id) == decision.judged_evidence
-    return DecisionResult.NO_ANSWER if was_shown else DecisionResult.NEW_EVIDENCE
+    return DecisionResult.NO_RESPONSE if was_shown else DecisionResult.NEW_EVIDENCE

@@ -46,11 +46,11 @@ STATUS_OF: Final = {
 PROVED: Final = frozenset({Group.DELIVERED, Group.NOT_DELIVERED})
 """Groups that the evidence settles; the others of STATUS_OF only on a person's word."""
 
-LEFT_ALONE, CHANGED, BUSY = "LeftAlone", "ChangedMeanwhile", "Busy"
+SKIPPED, CHANGED, BUSY = "Skipped", "ChangedMeanwhile", "Busy"
 """Outcomes of an export that was not settled; the others are statuses."""
 
 
-def sort_exports(action: BulkAction, listed: Mapping[str, set[ListedFile]], reference: str) -> None:
+def classify_exports(action: BulkAction, listed: Mapping[str, set[ListedFile]], reference: str) -> None:
     """Judge each export of a planned action with what the partner says, and keep the result with it."""
     items = list(action.items.order_by("id").values_list("id", "job_id"))
     for at in range(0, len(items), BATCH):
@@ -74,7 +74,7 @@ def _propose(
         if case.namesakes:  # a reused name is listed once for each delivery
             answers = {each for each in answers if not _find_difference(each, case.files[0])} or answers
         file = next(iter(answers)) if len(answers) == 1 else None
-        group, reason = judge_listed(case, answers, _state(file, action, reference) if file else None)
+        group, reason = _classify(case, answers, _state(file, action, reference) if file else None)
     return {
         "group": group,
         "reason": reason,
@@ -86,7 +86,7 @@ def _propose(
     }
 
 
-def judge_listed(case: Case, answers: set[ListedFile], statement: PartnerStatement | None) -> tuple[Group, str]:
+def _classify(case: Case, answers: set[ListedFile], statement: PartnerStatement | None) -> tuple[Group, str]:
     """Return an export's group and why, from the evidence and what the partner's list says of its file."""
     if len(answers) > 1:
         return Group.UNCLEAR, "The partner's list names this file twice, with different sizes or content."
@@ -134,7 +134,7 @@ def _state(file: ListedFile, action: BulkAction, reference: str, *, received: bo
 
 def choose_groups(action: BulkAction, groups: Sequence[Group]) -> None:
     """Leave the exports of all other groups as they are."""
-    action.items.exclude(proposal__group__in=groups).update(outcome=LEFT_ALONE)
+    action.items.exclude(proposal__group__in=groups).update(outcome=SKIPPED)
 
 
 def settle(item: BulkActionItem) -> str:
@@ -165,7 +165,7 @@ def settle(item: BulkActionItem) -> str:
         reason=action.reason,
     )
     answer = reconcile_outcome(decision, proposal["reason"])
-    return {DecisionResult.RECORDED: str(status), DecisionResult.NO_ANSWER: BUSY}.get(answer, CHANGED)
+    return {DecisionResult.RECORDED: str(status), DecisionResult.NO_RESPONSE: BUSY}.get(answer, CHANGED)
 
 
 def _make_record(group: Group, action: BulkAction, proposal: Mapping[str, Any]) -> PartnerStatement | Document:

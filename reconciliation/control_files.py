@@ -61,4 +61,4 @@ def _publish(session: SftpSession, contract: Contract, file: File, announce: Cal
         answer = session.put(file.temporary, contract.temporary_folder, source, size)
     if answer.reply is not Reply.ACCEPTED:
         return answer
-    return session.rename(file.temporary, final, replace=contract.taken_at_once) if announce() else not_sent
+    return session.rename(file.temporary, final, replace=contract.immediate_pickup) if announce() else not_sent

@@ -26,7 +26,7 @@ _SHA256: Final = re.compile(r"[0-9a-fA-F]{64}")
 _BETWEEN_WORDS: Final = re.compile(r"[\s,;|\"*]+")
 
 
-class UnusableList(ExportError):  # noqa: N818 - says what it is
+class PartnerListError(ExportError):
     """The list cannot be used; the message says what to do."""
 
 
@@ -42,22 +42,22 @@ def read_partner_list(content: bytes, names: Collection[str]) -> dict[str, set[L
     """Return what the list says of those of our files that it names, by file name.
 
     A file that is named twice in different ways has several answers. Other names are left out, but a list that has only
-    those is somebody else's. Raises UnusableList.
+    those is somebody else's. Raises PartnerListError.
     """
     wanted = frozenset(names)
     lines = _decode(content).splitlines()
     if len(lines) > MOST_LINES:
-        raise UnusableList(f"The list has more than {MOST_LINES:,} lines. Cut it into several.")
+        raise PartnerListError(f"The list has more than {MOST_LINES:,} lines. Cut it into several.")
     found: dict[str, set[ListedFile]] = {}
     try:
         rows = _read_columns(lines) or _read_words(lines, wanted)
     except csv.Error as error:
-        raise UnusableList("The list cannot be read as a table. Is a quotation mark left open?") from error
+        raise PartnerListError("The list cannot be read as a table. Is a quotation mark left open?") from error
     for name, size, sha256 in rows:
         if name in wanted:
             found.setdefault(name, set()).add(_parse_file(name, size, sha256))
     if not found:
-        raise UnusableList("The list names none of these exports. Is it the right partner's?")
+        raise PartnerListError("The list names none of these exports. Is it the right partner's?")
     return found
 
 
@@ -83,7 +83,7 @@ def _read_columns(lines: list[str]) -> list[tuple[str, str, str]] | None:
     if "name" not in positions:
         return None
     if "size" not in positions and any(map(_SIZE_HEADER.search, headers)):
-        raise UnusableList("The size column was not recognized. Give sizes in bytes, under the header “size”.")
+        raise PartnerListError("The size column was not recognized. Give sizes in bytes, under the header “size”.")
 
     def read(row: list[str], column: str) -> str:
         at = positions.get(column, len(row))
@@ -101,7 +101,7 @@ def _read_words(lines: list[str], wanted: frozenset[str]) -> Iterator[tuple[str,
         for name in {_base_name(word) for word in words} & wanted:
             # Ignoring a size could record a truncated file as delivered.
             if not (size or sha256) and any(word.isdecimal() and word != name for word in words):
-                raise UnusableList(
+                raise PartnerListError(
                     f"The line for {name} contains a number that may be its size. "
                     "Provide a table with a header row, such as “name,size”, or only the names."
                 )
@@ -116,7 +116,7 @@ def _parse_file(name: str, size: str, sha256: str) -> ListedFile:
     """Return the size and hash of a row. A value that cannot be compared is an error, never ignored (I13)."""
     digits = re.sub(r"\D", "", size)
     if size and not (_SIZE.fullmatch(size) and len(digits) <= MOST_DIGITS):
-        raise UnusableList(f"The size of {name} is not a number of bytes. Correct it, or remove the column.")
+        raise PartnerListError(f"The size of {name} is not a number of bytes. Correct it, or remove the column.")
     if sha256 and not _SHA256.fullmatch(sha256):
-        raise UnusableList(f"The checksum of {name} is not a SHA-256 hash. Correct it, or remove the column.")
+        raise PartnerListError(f"The checksum of {name} is not a SHA-256 hash. Correct it, or remove the column.")
     return ListedFile(int(digits) if size else None, sha256.lower() or None)

@@ -33,7 +33,7 @@ from exports.sftp.connection import ConnectError, ConnectFailure
 from exports.states import AUTOMATIC_HOLDS, EventKind, HoldCause, Status
 from reconciliation.acknowledgments import collect_acknowledgments, find_unacknowledged
 from reconciliation.control_files import are_control_files_missing
-from reconciliation.remote_file_checks import look_at_partners
+from reconciliation.remote_file_checks import check_remote_files
 from reconciliation.rewind_scans import create_scans, find_due_scans, run_scans
 from reconciliation.uncollected import POLL_INTERVAL, find_waiting_exports, release_waiting_exports
 
@@ -61,14 +61,14 @@ MOST_REMOVED: Final = 200
 """Temporary files removed in one visit; each is a request, and the partner has others to serve."""
 
 
-def visit_due_destinations() -> dict[str, int]:
+def poll_due_destinations() -> dict[str, int]:
     """Visit every destination that is due, one after the other; return how many."""
     record_heartbeats({"partner_poll"})
     end_interrupted_tests()
     create_scans()
     due = find_due_destinations()
     for destination_id in due:
-        visit_destination(destination_id)
+        poll_destination(destination_id)
     return {"visited": len(due)}
 
 
@@ -77,10 +77,10 @@ def find_due_destinations() -> list[UUID]:
     tests = ConnectionTest.objects.filter(contract__destination=OuterRef("pk"), started_at=None)
     scans = find_due_scans().filter(destination=OuterRef("pk"))
     due = Destination.objects.filter(Exists(tests) | Exists(scans) | _is_due())
-    return list(due.order_by(F("visited_at").asc(nulls_first=True)).values_list("id", flat=True)[:MOST_DUE])
+    return list(due.order_by(F("polled_at").asc(nulls_first=True)).values_list("id", flat=True)[:MOST_DUE])
 
 
-def visit_destination(destination_id: UUID) -> None:
+def poll_destination(destination_id: UUID) -> None:
     """Do what is due at one destination. What goes wrong there is logged, and tried again when it is due again."""
     _run_connection_tests(destination_id)
     run_scans(destination_id)
@@ -94,13 +94,13 @@ def visit_destination(destination_id: UUID) -> None:
     if not (_prolong(outage, destination.now) if outage else _claim(destination)):
         return  # another process visits it
     jobs = find_unacknowledged(destination_id, contract)
-    is_first_of_hour = destination.visited_at is None or destination.visited_at.hour != destination.now.hour
+    is_first_of_hour = destination.polled_at is None or destination.polled_at.hour != destination.now.hour
     if not (outage or jobs or is_first_of_hour or find_waiting_exports(destination_id).exists()):
         return
     try:
         session = open_session(contract)
     except ConnectError as error:
-        logger.info("partner_not_visited", extra={"destination_id": str(destination_id), "words": str(error)})
+        logger.info("partner_poll_failed", extra={"destination_id": str(destination_id), "words": str(error)})
         record_connection_error(destination_id, contract, error)
         if outage and error.kind is ConnectFailure.AUTHENTICATION:
             _prolong(outage, destination.now, LONGEST_PAUSE_IF_REFUSED)
@@ -116,7 +116,7 @@ def visit_destination(destination_id: UUID) -> None:
     finally:
         session.close()
     cases = load_cases([job for job in jobs if job.status == Status.OUTCOME_UNKNOWN])
-    look_at_partners([job for job in jobs if are_control_files_missing(cases.get(job.id))], "the visitor")
+    check_remote_files([job for job in jobs if are_control_files_missing(cases.get(job.id))], "the partner poll")
 
 
 def _is_due() -> Any:
@@ -124,7 +124,7 @@ def _is_due() -> Any:
     now = ClockTimestamp()
     outages = _find_outages(OuterRef("pk"))
     rested = (
-        Q(visited_at=None)
+        Q(polled_at=None)
         | Q(visited_at__lt=now - VISITED_EVERY)
         | Q(active_contract__terms__acknowledgment_name__gt="", visited_at__lt=now - ACKNOWLEDGED_EVERY)
         | Q(active_contract__terms__rejection_name__gt="", visited_at__lt=now - ACKNOWLEDGED_EVERY)
@@ -143,8 +143,8 @@ def _find_outages(destination_id: Any) -> QuerySet[Hold]:
 
 def _claim(destination: Destination) -> bool:
     """Record a visit; False when somebody else has begun one since the destination was read."""
-    unchanged = Destination.objects.filter(id=destination.id, visited_at=destination.visited_at)
-    return bool(unchanged.update(visited_at=ClockTimestamp()))
+    unchanged = Destination.objects.filter(id=destination.id, polled_at=destination.polled_at)
+    return bool(unchanged.update(polled_at=ClockTimestamp()))
 
 
 def _prolong(outage: Hold, now: datetime, longest: timedelta = LONGEST_PAUSE) -> bool:
@@ -160,7 +160,7 @@ def _end_outage(session: SftpSession, contract: Contract, outage: Hold) -> bool:
     if not _takes_files(session, contract):
         return False
     held = Hold.objects.filter(id=outage.id, ended_at=None)
-    held.update(ended_at=ClockTimestamp(), ended_by="the visitor", ended_reason="The destination works again.")
+    held.update(ended_at=ClockTimestamp(), ended_by="the partner poll", ended_reason="The destination works again.")
     return True
 
 
@@ -223,7 +223,7 @@ def _remove_left_files(session: SftpSession, contract: Contract, destination: De
             continue
         answer = session.remove(name, contract.temporary_folder)
         facts = {"destination_id": str(destination.id), "attempt_id": str(attempt_id), "answer": answer.reply}
-        logger.warning("left_file_found", extra=facts)
+        logger.warning("orphaned_file_found", extra=facts)
         metrics.removed_partner_files.inc(answer.reply is Reply.ACCEPTED)
         removed += 1
         if removed == MOST_REMOVED:

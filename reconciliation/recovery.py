@@ -32,7 +32,7 @@ from exports.models.base import ClockTimestamp
 from exports.queries.delivery_case import load_case
 from exports.states import Status, Written
 from reconciliation.managers import Takeovers
-from reconciliation.remote_file_checks import look_at_partners, may_look
+from reconciliation.remote_file_checks import can_check_files, check_remote_files
 
 logger = logging.getLogger(__name__)
 
@@ -71,20 +71,20 @@ for _result in Result:
 
 
 def recover() -> dict[str, int]:
-    """Visit every expired attempt once and return how many had which result; `unvisited` is 1 when some are left.
+    """Visit every expired attempt once and return how many had which result; `unfinished` is 1 when some are left.
 
     Only the loss of the database ends a run early.
     """
     run = _Run()
     try:
-        unvisited = int(not run.visit_all())
+        unfinished = int(not run.visit_all())
     except (DatabaseError, InterfaceError) as error:
         logger.warning("recovery_stopped", extra={"error": type(error).__name__, "words": str(error)})
-        unvisited = 1
+        unfinished = 1
     finally:
         connection.close()  # it has the run's own lock_timeout
-    metrics.recovery_unfinished.inc(unvisited)
-    counts = {result.value: run.results[result] for result in Result} | {"unvisited": unvisited}
+    metrics.recovery_unfinished.inc(unfinished)
+    counts = {result.value: run.results[result] for result in Result} | {"unfinished": unfinished}
     if any(counts.values()):
         logger.info("recovered", extra=counts)
     return counts
@@ -113,7 +113,7 @@ class _Run:
         with connection.cursor() as cursor:
             cursor.execute(f"SET lock_timeout = {LOCK_TIMEOUT_MS}")
         if waiting := self._visit(find_expired_attempts()):
-            look_at_partners(waiting, self._name)
+            check_remote_files(waiting, self._name)
             self._were_asked = True
             waiting = self._visit(waiting)
         self.results[Result.WAITING] = len(waiting)
@@ -178,7 +178,7 @@ class _Run:
         if verdict.conclusion is not Conclusion.OUTCOME_UNKNOWN:
             return self._end(job, Result.NOT_DELIVERED, verdict.reason)
         gives_up = self._were_asked and job.expired_for >= timedelta(seconds=get_settings().resolve_after_seconds)
-        if may_look(case) and not gives_up and not _was_looked_at(case):
+        if can_check_files(case) and not gives_up and not _was_looked_at(case):
             return Result.WAITING
         return self._end(job, Result.OUTCOME_UNKNOWN, verdict.reason)
 

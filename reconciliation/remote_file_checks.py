@@ -14,7 +14,7 @@ from typing import Any
 
 from django.db import DatabaseError, InterfaceError, connection
 
-from exports.contracts.delivery import Looking
+from exports.contracts.delivery import ExistenceCheck
 from exports.delivery.connections import open_session
 from exports.delivery.verdicts.evidence import AboutToPublish, Evidence, Found, LaterCheck, Published, encode
 from exports.delivery.verdicts.facts import Case
@@ -33,12 +33,12 @@ MOST_THREADS = 50
 """Destinations looked at at once. After an outage of everything the next runs look at the others."""
 
 
-def may_look(case: Case) -> bool:
+def can_check_files(case: Case) -> bool:
     """Whether the contract lets us look at the delivery's files at all."""
-    return case.contract.looking is not Looking.NOT_ALLOWED or case.contract.may_read
+    return case.contract.existence_check is not ExistenceCheck.NOT_ALLOWED or case.contract.may_read
 
 
-def look_at_partners(jobs: list[Any], observed_by: str) -> None:
+def check_remote_files(jobs: list[Any], observed_by: str) -> None:
     """Look for the files of these jobs' attempts; return when all looks are done or WAIT_SECONDS are over."""
     by_destination: dict[str, list[Any]] = {}
     for job in jobs:
@@ -74,17 +74,17 @@ def _look_at_partner(jobs: list[Any], observed_by: str) -> None:
             announce = partial(_announce, job, observed_by=observed_by)
             if is_asked and (published := tuple(deliver_missing_files(session, case, job.attempt_id, announce))):
                 _append(job, Published(files=published), observed_by)
-            failpoint("recover.look.before")
+            failpoint("recover.stat.before")
             files = {file.name: session.inspect(file.name) for file in case.files}
-            failpoint("recover.look.after")
+            failpoint("recover.stat.after")
             if any(seen.found is Found.NO_RESPONSE for seen in files.values()):
                 return
             _append(job, LaterCheck(files=files), observed_by)
     except (ConnectError, DatabaseError, InterfaceError) as error:
         facts = {"destination_id": str(jobs[0].destination_id), "error": type(error).__name__, "words": str(error)}
-        logger.warning("partner_not_looked_at", extra=facts)
+        logger.warning("remote_file_check_failed", extra=facts)
     except Exception:
-        logger.exception("partner_not_looked_at", extra={"destination_id": str(jobs[0].destination_id)})
+        logger.exception("remote_file_check_failed", extra={"destination_id": str(jobs[0].destination_id)})
     finally:
         if session is not None:
             session.close()

@@ -11,7 +11,7 @@ from uuid import UUID
 from django.db.models import Q, QuerySet
 
 from exports.contracts.contract import Contract
-from exports.contracts.delivery import Looking
+from exports.contracts.delivery import ExistenceCheck
 from exports.contracts.name_patterns import is_unique, list_parts, parse_name
 from exports.contracts.versions import find_contract
 from exports.delivery.connections import open_session
@@ -57,7 +57,7 @@ def _search(scan: RewindScan) -> tuple[set[str], str]:
     contract = find_contract(scan.destination.active_contract_id)
     if contract is None:
         return set(), "The contract is no longer valid."
-    if contract.looking is Looking.NOT_ALLOWED:
+    if contract.existence_check is ExistenceCheck.NOT_ALLOWED:
         return set(), "The contract does not allow listing files."
     try:
         session = open_session(contract)

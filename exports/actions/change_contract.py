@@ -9,7 +9,7 @@ from django.db import transaction
 
 from exports.conf import get_settings
 from exports.contracts.contract import Contract
-from exports.contracts.versions import Versions, decision_about, find_contract, load_versions
+from exports.contracts.versions import Versions, find_contract, get_decision, load_versions
 from exports.credentials import Secret, encrypt
 from exports.files.baseline import apply_contract_change, list_choices
 from exports.models import ConnectionTest, ContractDecision, Destination, DestinationContract, DestinationSecret, Hold
@@ -106,7 +106,7 @@ def decide_contract(
         versions = _lock_versions(version.destination)
         if versions.latest != version:
             return ContractAnswer.SUPERSEDED
-        if (earlier := decision_about(versions.all[0])) is not None:
+        if (earlier := get_decision(versions.all[0])) is not None:
             is_repeated = (earlier.decision, earlier.decided_by) == (decision, decided_by)
             return ContractAnswer.RECORDED if is_repeated else ContractAnswer.DECIDED_BEFORE
         confirms, is_one_person = decision is Approval.CONFIRMED, decided_by in versions.authors

@@ -6,7 +6,7 @@ from typing import Any, Final
 
 from exports.contracts.checks import decode_host_key, fingerprint
 from exports.contracts.contract import Contract
-from exports.contracts.delivery import ControlContent, ControlFile, Looking, Publishing
+from exports.contracts.delivery import ControlContent, ControlFile, ExistenceCheck, Publishing
 from exports.contracts.file_format import Encoding, LineBreaks, LineEnd
 from exports.contracts.pgp import describe_keys
 from exports.contracts.selection import Column, ColumnFormat, Condition, Operator
@@ -45,8 +45,8 @@ FORMAT_LABELS: Final = {
 _CHOICE_LABELS: Final[dict[StrEnum, str]] = {
     Publishing.RENAME: "Upload, then rename",
     Publishing.DIRECT: "Write directly",
-    Looking.STAT: "Check each name",
-    Looking.LIST: "List the folder",
+    ExistenceCheck.STAT: "Check each name",
+    ExistenceCheck.LIST: "List the folder",
     Encoding.UTF_8: "UTF-8",
     Encoding.UTF_8_SIG: "UTF-8 with byte order mark",
     Encoding.LATIN_1: "ISO 8859-1",
@@ -107,7 +107,7 @@ def describe_format(column: Column) -> str:
 
 def describe_column(column: Column, fields: Fields) -> str:
     """Return a column as text, such as "MAIL: Email (SHA-256)"."""
-    if not column.is_of_contact:
+    if not column.has_contact_data:
         return f"{column.header}: {describe_format(column)}"
     text = get_field_label(column.field, fields)
     if column.format is not ColumnFormat.AS_STORED:

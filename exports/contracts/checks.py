@@ -128,11 +128,11 @@ def find_missing_character(text: str, encoding: str) -> str:
     try:
         text.encode(encoding)
     except UnicodeEncodeError as error:
-        return name_character(text[error.start])
+        return describe_character(text[error.start])
     return ""
 
 
-def name_character(character: str) -> str:
+def describe_character(character: str) -> str:
     """Return a character with its code point, such as “李” (U+674E)."""
     shown = f"“{character}” " if character.isprintable() else ""
     return f"{shown}(U+{ord(character):04X})"

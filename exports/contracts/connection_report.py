@@ -6,7 +6,7 @@ from typing import Any
 from pydantic import BaseModel, ConfigDict
 
 from exports.contracts.contract import Contract
-from exports.contracts.delivery import Looking, Publishing
+from exports.contracts.delivery import ExistenceCheck, Publishing
 
 
 class StepName(StrEnum):
@@ -14,7 +14,7 @@ class StepName(StrEnum):
 
     CONNECT = "connect"
     WRITE = "write"
-    LOOK = "look"
+    STAT = "stat"
     READ = "read"
     RENAME = "rename"
     REPLACE = "replace"
@@ -38,8 +38,8 @@ class Findings(_Part):
     """How the server behaves, under the names of the contract's fields."""
 
     publishing: Publishing = Publishing.RENAME
-    taken_at_once: bool = False
-    looking: Looking = Looking.STAT
+    immediate_pickup: bool = False
+    existence_check: ExistenceCheck = ExistenceCheck.STAT
     may_read: bool = True
     may_remove: bool = True
 
@@ -61,10 +61,10 @@ class ConnectionReport(_Part):
     def suggest_changes(self, contract: Contract) -> dict[str, Any]:
         """Return the contract's fields that do not fit the server, each with the value that does."""
         found = dict(self.findings) if self.findings else {}
-        if not found.get("taken_at_once"):
-            found.pop("taken_at_once", None)  # the partner's program may not take test files
+        if not found.get("immediate_pickup"):
+            found.pop("immediate_pickup", None)  # the partner's program may not take test files
         if found.get("publishing") is Publishing.DIRECT:
             found["temporary_folder"] = ""
-        if found.get("may_read") and found["looking"] is not Looking.NOT_ALLOWED:
+        if found.get("may_read") and found["existence_check"] is not ExistenceCheck.NOT_ALLOWED:
             found.pop("may_read")  # reading every file back costs as much as sending it: people decide
         return {name: value for name, value in found.items() if getattr(contract, name) != value}

@@ -14,7 +14,7 @@ from pydantic import ValidationError
 
 from exports.contracts import checks, name_patterns
 from exports.contracts.connection import ConnectionTerms
-from exports.contracts.delivery import AcknowledgedBy, DeliveryTerms, Looking, expand_name
+from exports.contracts.delivery import AcknowledgedBy, DeliveryTerms, ExistenceCheck, expand_name
 from exports.contracts.file_format import FileTerms
 from exports.contracts.selection import SelectionTerms
 
@@ -70,8 +70,11 @@ class Contract(DeliveryTerms, FileTerms, SelectionTerms, ConnectionTerms):
             yield "if_name_taken", "Overwriting an uncollected delta would lose its changes. Choose to wait."
         elif self.overwrites and not self.has_reusable_name:
             yield "if_name_taken", "A name with {key} or a sequence number is never overwritten. Choose to wait."
-        if self.has_reusable_name and self.looking is Looking.NOT_ALLOWED and not self.may_read:
-            yield "looking", "A reusable name needs a check for the previous file. Allow one, or add {nnn} to the name."
+        if self.has_reusable_name and self.existence_check is ExistenceCheck.NOT_ALLOWED and not self.may_read:
+            yield (
+                "existence_check",
+                "A reusable name needs a check for the previous file. Allow one, or add {nnn} to the name.",
+            )
         if self.has_reusable_name and self.only_changes and self.rejection_name:
             yield "rejection_name", "A rejection must identify one delta. Add {nnn} or {key} to the file name."
 

@@ -29,7 +29,7 @@ class Publishing(StrEnum):
     DIRECT = "direct"
 
 
-class Looking(StrEnum):
+class ExistenceCheck(StrEnum):
     """How the server lets us check whether a file exists."""
 
     STAT = "stat"
@@ -89,9 +89,9 @@ class DeliveryTerms(Terms):
     """A folder for incomplete uploads, on the same file system. Leave empty to use the delivery folder."""
     temporary_name: Annotated[str, AfterValidator(checks.check_temporary_name)] = ".{name}.part"
     """The name of an incomplete upload. The partner must ignore such names."""
-    looking: Looking = Field(Looking.STAT, title="Checking for files")
+    existence_check: ExistenceCheck = Field(ExistenceCheck.STAT, title="Checking for files")
     """How to check that a file exists. Some upload-only servers allow neither method."""
-    taken_at_once: bool = Field(default=False, title="Immediate pickup")
+    immediate_pickup: bool = Field(default=False, title="Immediate pickup")
     """The partner collects files as soon as they appear."""
     may_read: bool = Field(default=False, title="Read files back")
     """Verify the content of a delivered file as well as its size."""
@@ -155,9 +155,12 @@ class DeliveryTerms(Terms):
         yield from super().find_conflicts()
         yield from self._find_overwrite_conflicts()
         acknowledges = bool(self.acknowledgment_name)
-        looks = self.looking is not Looking.NOT_ALLOWED or self.may_read
+        looks = self.existence_check is not ExistenceCheck.NOT_ALLOWED or self.may_read
         if self.needs_visible_files and not looks:
-            yield "looking", "Nothing could prove a delivery. Allow a check, or accept the server's response as proof."
+            yield (
+                "existence_check",
+                "Nothing could prove a delivery. Allow a check, or accept the server's response as proof.",
+            )
         if self.acknowledgment_completes and not acknowledges:
             yield "acknowledgment_completes", "Name the file by which the partner acknowledges."
         ours = ["{name}", *(control.pattern for control in self.control_files)]

@@ -13,7 +13,7 @@ from typing import Final
 from pysequoia import Cert, Tsk, encrypt
 from pysequoia.packet import Packet, PacketPile, PublicKeyAlgorithm, SignatureType
 
-EXPIRES_SOON: Final = timedelta(days=30)
+EXPIRY_WARNING_PERIOD: Final = timedelta(days=30)
 """Enough time to get a new key from the partner and approve it."""
 MAX_CHARACTERS: Final = 100_000
 """Keys are passed to the encryption process as arguments, whose size the operating system limits."""
@@ -151,9 +151,9 @@ def describe_keys(text: str) -> Iterator[str]:
 
 
 def find_expiry(text: str) -> datetime | None:
-    """Return when the last key expires, or None if that is more than EXPIRES_SOON away."""
+    """Return when the last key expires, or None if that is more than EXPIRY_WARNING_PERIOD away."""
     last = max((key.expires_at for key in read_keys(text)), default=_NEVER)
-    return last if last < datetime.now(UTC) + EXPIRES_SOON else None
+    return last if last < datetime.now(UTC) + EXPIRY_WARNING_PERIOD else None
 
 
 def can_sign(private_key: str) -> bool:

@@ -97,7 +97,7 @@ class Column(ContractPart):
         return self.header or self.field
 
     @property
-    def is_of_contact(self) -> bool:
+    def has_contact_data(self) -> bool:
         """Whether the column contains contact data, as opposed to text from the contract."""
         return self.format not in (ColumnFormat.CONSTANT, ColumnFormat.CHANGE)
 
@@ -115,9 +115,9 @@ class Column(ContractPart):
     @model_validator(mode="after")
     def check_field(self) -> Self:
         """Require a field for contact data, and a header for other columns."""
-        if self.is_of_contact and not self.field:
+        if self.has_contact_data and not self.field:
             raise ValueError("Choose a field.")
-        if not self.is_of_contact and (self.field or not self.header):
+        if not self.has_contact_data and (self.field or not self.header):
             raise ValueError("A constant or change marker needs a header and no field.")
         return self
 
@@ -133,7 +133,7 @@ class Column(ContractPart):
                 pass
             case ColumnFormat.CHANGE, _:
                 raise ValueError("Enter the words for added, changed and removed, such as added/changed/removed.")
-            case _ if self.value and self.is_of_contact:
+            case _ if self.value and self.has_contact_data:
                 raise ValueError("This format takes no text. Remove the text or choose another format.")
         return self
 
@@ -167,7 +167,7 @@ class SelectionTerms(Terms):
     @property
     def field_keys(self) -> set[str]:
         """The keys of all fields that the columns and conditions use."""
-        sent = {column.field for column in self.columns if column.is_of_contact}
+        sent = {column.field for column in self.columns if column.has_contact_data}
         return sent | {condition.field for condition in self.filters}
 
     @property
@@ -178,10 +178,10 @@ class SelectionTerms(Terms):
     def find_conflicts(self) -> Iterator[tuple[str, str]]:
         """Yield conflicts between the selection terms."""
         yield from super().find_conflicts()
-        if not any(column.is_of_contact for column in self.columns):
+        if not any(column.has_contact_data for column in self.columns):
             yield "columns", "Add at least one column with a contact field."
         keys = [column for column in self.columns if column.title == self.key_column]
-        if self.only_changes and not (len(keys) == 1 and keys[0].is_of_contact):
+        if self.only_changes and not (len(keys) == 1 and keys[0].has_contact_data):
             yield "key_column", "Deltas need a key. Enter the header of exactly one column with a contact field."
         if self.key_column and not self.only_changes:
             yield "key_column", "Only deltas have a key column. Leave it empty, or send deltas."

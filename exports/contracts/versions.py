@@ -65,7 +65,7 @@ class Versions:
         return [
             version
             for version in self.all
-            if version == self.active or ((made := decision_about(version)) and made.decision == Approval.CONFIRMED)
+            if version == self.active or ((made := get_decision(version)) and made.decision == Approval.CONFIRMED)
         ]
 
     def redirects_credential(self, terms: Mapping[str, Any]) -> bool:
@@ -87,7 +87,7 @@ class Versions:
         return version in (self.active, self.proposed) and not self.redirects_credential(version.terms)
 
     def _is_open(self, version: DestinationContract) -> bool:
-        return version != self.active and decision_about(version) is None
+        return version != self.active and get_decision(version) is None
 
 
 def load_versions(destination: Destination) -> Versions:
@@ -98,6 +98,6 @@ def load_versions(destination: Destination) -> Versions:
     return Versions(versions, active)
 
 
-def decision_about(version: DestinationContract) -> ContractDecision | None:
+def get_decision(version: DestinationContract) -> ContractDecision | None:
     """Return the decision about a version, None while there is none."""
     return getattr(version, "decision", None)

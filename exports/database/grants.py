@@ -113,7 +113,7 @@ GRANTS: dict[Role, dict[str, Verbs]] = {
         "api_tokens": insert("digest beginning client_id approver_id request_id created_at expires_at used_at")
         | {"UPDATE": "used_at", "DELETE": ALL},
         # A destination never changes its tenant: exports that name it would change theirs.
-        "destinations": insert("id tenant_id name is_enabled active_contract_id visited_at")
+        "destinations": insert("id tenant_id name is_enabled active_contract_id polled_at")
         | update("name is_enabled active_contract_id"),
         "contract_drafts": EDIT,
         "destination_contracts": insert("id destination_id version terms reason created_by created_at"),
@@ -233,7 +233,7 @@ GRANTS: dict[Role, dict[str, Verbs]] = {
         "export_attempt_events": insert(EVENT),
         "tenants": READ,
         "authorized_files": READ,
-        "destinations": update("visited_at"),
+        "destinations": update("polled_at"),
         "destination_contracts": READ,
         "contract_decisions": READ,
         "destination_secrets": READ,
@@ -254,7 +254,7 @@ GRANTS: dict[Role, dict[str, Verbs]] = {
         "cancellation_requests": READ,
         "tenants": READ,
         "authorized_files": READ,
-        "destinations": update("visited_at"),
+        "destinations": update("polled_at"),
         "destination_contracts": READ,
         "overwrite_agreements": READ,
     },

@@ -12,7 +12,7 @@ from collections.abc import Callable
 
 from exports.contracts.connection_report import ConnectionReport, Findings, Step, StepName
 from exports.contracts.contract import Contract
-from exports.contracts.delivery import Looking, Publishing
+from exports.contracts.delivery import ExistenceCheck, Publishing
 from exports.delivery.session import OpenFile, SftpSession
 from exports.delivery.verdicts.evidence import Found, Reply, ServerResponse
 from exports.sftp.connection import ConnectError
@@ -39,8 +39,10 @@ def run_connection_test(
 ) -> ConnectionReport:
     """Test a contract at its server over one connection. Whatever happens there ends up in the report."""
     seconds = min(contract.timeout_seconds, LONGEST_ANSWER_SECONDS)
-    # Looking and reading are tried whatever the contract says: that is what the test is to find out.
-    tried = contract.model_copy(update={"timeout_seconds": seconds, "looking": Looking.STAT, "may_read": True})
+    # ExistenceCheck and reading are tried whatever the contract says: that is what the test is to find out.
+    tried = contract.model_copy(
+        update={"timeout_seconds": seconds, "existence_check": ExistenceCheck.STAT, "may_read": True}
+    )
     if contract.test_folder:
         tried = tried.model_copy(update={"folder": contract.test_folder, "temporary_folder": ""})
     test = _Test(tried, save)
@@ -131,19 +133,19 @@ class _Test:
         """Find out how files can be looked at; False when the file was taken away as soon as it was closed."""
         found = self._find(session, self._first, self._temporary_folder)
         if found is Found.ABSENT:
-            self.findings |= {"publishing": Publishing.DIRECT, "taken_at_once": True}
+            self.findings |= {"publishing": Publishing.DIRECT, "immediate_pickup": True}
             self.add_step(
-                StepName.LOOK, "The file was gone right after it was written. Write files directly.", passed=False
+                StepName.STAT, "The file was gone right after it was written. Write files directly.", passed=False
             )
             return False
         if found is Found.PRESENT:
-            self.add_step(StepName.LOOK, "The server shows the file.")
+            self.add_step(StepName.STAT, "The server shows the file.")
         elif self._first in (session.list_names(self._temporary_folder) or {}):
-            self.findings["looking"] = Looking.LIST
-            self.add_step(StepName.LOOK, "The server shows the file only in the list of its folder.")
+            self.findings["existence_check"] = ExistenceCheck.LIST
+            self.add_step(StepName.STAT, "The server shows the file only in the list of its folder.")
         else:
-            self.findings["looking"] = Looking.NOT_ALLOWED
-            self.add_step(StepName.LOOK, "The server does not show whether a file is there.", passed=False)
+            self.findings["existence_check"] = ExistenceCheck.NOT_ALLOWED
+            self.add_step(StepName.STAT, "The server does not show whether a file is there.", passed=False)
         return True
 
     def _find(self, session: SftpSession, name: str, folder: str) -> Found:
@@ -179,7 +181,7 @@ class _Test:
         if answer.reply is not Reply.ACCEPTED:
             return self._suggest_direct(f"Files cannot be renamed: {_describe(answer)}")
         if self._can_look and self._find(session, self._renamed, "") is Found.ABSENT:
-            self.findings["taken_at_once"] = True
+            self.findings["immediate_pickup"] = True
             self.add_step(StepName.RENAME, "The file was renamed, and somebody took it away at once.")
             return False
         if session.stat_many([self._first], self._temporary_folder)[self._first].found is Found.PRESENT:
@@ -189,7 +191,7 @@ class _Test:
 
     @property
     def _can_look(self) -> bool:
-        return "looking" not in self.findings
+        return "existence_check" not in self.findings
 
     def _suggest_direct(self, words: str) -> bool:
         self.findings["publishing"] = Publishing.DIRECT

@@ -323,7 +323,7 @@ class PartnerDelivery:
         """Rename; in one step where the partner could take the file between two, or has agreed to an overwrite."""
         session, final = self._connection.session, file.expected.name
         replaces = self._before[final].found is Found.PRESENT
-        is_posix = (replaces or self._contract.taken_at_once) and self._has_posix_rename
+        is_posix = (replaces or self._contract.immediate_pickup) and self._has_posix_rename
         wait = session.begin_rename(file.temporary, final, replace=is_posix)
         if file is self._unpublished[-1]:  # the look travels with it, where the server does one thing after the other
             self._first_look = session, session.begin_stat_many([each.expected.name for each in self._unpublished])
@@ -420,7 +420,7 @@ class PartnerDelivery:
         answer = next(each.answer for each in results if each.answer.reply is not Reply.ACCEPTED)
         if answer.reply is Reply.NO_RESPONSE:
             # A rename in two steps may have happened halfway, and the partner may have taken the file between them.
-            return not self._contract.taken_at_once or self._has_posix_rename
+            return not self._contract.immediate_pickup or self._has_posix_rename
         if answer.code == UNSUPPORTED:
             self._records.hold(
                 HoldCause.PAUSED,

@@ -12,7 +12,7 @@ from functools import cache
 from typing import BinaryIO, Final
 
 from exports.contracts.contract import Contract
-from exports.contracts.delivery import Looking
+from exports.contracts.delivery import ExistenceCheck
 from exports.delivery.verdicts.evidence import Found, Reply, ServerResponse, StatResult
 from exports.periodic import PeriodicThread
 from exports.sftp.channel import ConnectionLostError, StatusError
@@ -91,7 +91,11 @@ class SftpSession:
 
     def open_early(self, names: Sequence[str], folder: str = "") -> dict[str, Callable[[], bytes]]:
         """Open files to read them once they were looked at, in the same round trip; none where that saves none."""
-        if not (self._contract.may_read and self._contract.looking is Looking.STAT and self._channel.is_sequential):
+        if not (
+            self._contract.may_read
+            and self._contract.existence_check is ExistenceCheck.STAT
+            and self._channel.is_sequential
+        ):
             return {}
         return {name: self._requests.begin_open(self._path(name, folder)) for name in names}
 
@@ -106,20 +110,20 @@ class SftpSession:
 
         A name is absent only where its folder is there: a missing folder says nothing about a name in it.
         """
-        match self._contract.looking:
-            case Looking.STAT:
+        match self._contract.existence_check:
+            case ExistenceCheck.STAT:
                 return self.begin_stat_many(names, folder)()
-            case Looking.LIST:
+            case ExistenceCheck.LIST:
                 listed = self._list(folder)
                 if isinstance(listed, StatResult):
                     return self._probe_hidden(dict.fromkeys(names, listed), folder)
                 return {name: listed.get(name, StatResult(found=Found.ABSENT)) for name in names}
-            case Looking.NOT_ALLOWED:
+            case ExistenceCheck.NOT_ALLOWED:
                 return self._probe_hidden(dict.fromkeys(names, _NOT_ALLOWED), folder)
 
     def begin_stat_many(self, names: Sequence[str], folder: str = "") -> Callable[[], dict[str, StatResult]]:
         """Begin to look at several names, after all that was asked before; return how to wait for what is seen."""
-        if self._contract.looking is not Looking.STAT:
+        if self._contract.existence_check is not ExistenceCheck.STAT:
             return lambda: self.stat_many(names, folder)
         self._channel.barrier()
         waits = {name: self._begin_look(self._path(name, folder)) for name in names}
@@ -131,7 +135,7 @@ class SftpSession:
         return collect
 
     def list_names(self, folder: str = "") -> dict[str, StatResult] | None:
-        """List a folder, whatever `looking` says; None where that tells nothing. Only ASCII names are listed."""
+        """List a folder, whatever `existence_check` says; None where that tells nothing. Only ASCII names are listed."""
         listed = self._list(folder)
         return None if isinstance(listed, StatResult) else listed
 
@@ -160,7 +164,7 @@ class SftpSession:
         self, finals: Sequence[str], temporary: str
     ) -> tuple[dict[str, StatResult], OpenFile | ServerResponse]:
         """Look at final names and create an empty temporary file, in one round trip where we may ask for names."""
-        if self._contract.looking is not Looking.STAT:
+        if self._contract.existence_check is not ExistenceCheck.STAT:
             return self.stat_many(finals), self.create_unused(temporary, self._contract.temporary_folder)
         waits = {name: self._begin_look(self._path(name, "")) for name in finals}
         created = self._begin_create(temporary, self._contract.temporary_folder, OPEN_WRITE_UNUSED)

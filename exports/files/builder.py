@@ -25,7 +25,7 @@ from psycopg.waiting import Wait
 
 from exports.conf import get_settings
 from exports.contacts.fields import get_fields
-from exports.contracts.checks import name_character
+from exports.contracts.checks import describe_character
 from exports.contracts.contract import Contract
 from exports.contracts.file_format import LineEnd
 from exports.contracts.selection import Condition
@@ -349,4 +349,4 @@ def _describe(error: Exception, contract: Contract, row: int) -> ExportError:
 def _find_character(error: psycopg.Error) -> str:
     """Return the character that the database could not write, whose bytes it names in every language."""
     found = bytes(int(byte, 16) for byte in re.findall(r"0x([0-9a-f]{2})\b", error.diag.message_primary or ""))
-    return name_character(found.decode()[0]) if found else "a character"
+    return describe_character(found.decode()[0]) if found else "a character"

@@ -71,7 +71,7 @@ def compose_cell(column: Column, fields: Fields, contract: Contract) -> sql.Comp
         SelectionError: The field is unknown, or the format does not suit its type.
 
     """
-    if not column.is_of_contact:
+    if not column.has_contact_data:
         text = column.words[0] if column.format is ColumnFormat.CHANGE else column.value
         return compose_constant(text, contract)
 

@@ -99,7 +99,7 @@ class ContactQuery:
         count = sql.SQL("count(*)")
         whole = replace(self, conditions=(), numbers=None)
         is_narrowed = bool(self.conditions) or self.numbers is not None
-        columns = [column for column in self.contract.columns if column.is_of_contact]
+        columns = [column for column in self.contract.columns if column.has_contact_data]
         return _STATISTICS.format(
             tenant=self.tenant_id,
             selected=self.select(count) if count_selected else sql.NULL,

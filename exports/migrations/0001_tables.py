@@ -322,7 +322,7 @@ class Migration(migrations.Migration):
                 ("tenant", models.ForeignKey("exports.tenant", models.PROTECT, related_name="destinations")),
                 ("name", models.CharField(max_length=200)),
                 ("is_enabled", models.BooleanField(default=True)),
-                ("visited_at", models.DateTimeField(null=True, editable=False)),
+                ("polled_at", models.DateTimeField(null=True, editable=False)),
             ],
             options={
                 "db_table": "destinations",

@@ -22,7 +22,7 @@ class Destination(models.Model):
     active_contract = models.ForeignKey(
         "exports.DestinationContract", on_delete=models.PROTECT, related_name="+", null=True, blank=True
     )
-    visited_at = models.DateTimeField(null=True, editable=False)
+    polled_at = models.DateTimeField(null=True, editable=False)
     """When somebody last looked for acknowledgments and left files there."""
 
     class Meta:

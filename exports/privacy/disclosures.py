@@ -41,7 +41,7 @@ class Disclosure:
     @property
     def columns(self) -> list[Column]:
         """The file's columns that held contact data."""
-        return [each for each in map(Column.model_validate, self.contract.terms["columns"]) if each.is_of_contact]
+        return [each for each in map(Column.model_validate, self.contract.terms["columns"]) if each.has_contact_data]
 
 
 def find_disclosures(tenant_id: UUID, contact_ids: Sequence[int]) -> list[Disclosure]:

@@ -27,7 +27,7 @@ from exports.admin.views import Notice
 from exports.delivery.verdicts.evidence import AccessRevoked, Document, PartnerStatement, encode
 from exports.models import Destination, ExportAttemptEvent, ExportJob
 from exports.states import EventKind, Status
-from reconciliation.actions import Learned, add_evidence
+from reconciliation.actions import UserEvidence, add_evidence
 from reconciliation.admin.case import AttemptCase, load_case
 from reconciliation.managers import ALIAS
 
@@ -63,7 +63,7 @@ class EvidenceForm(ActionForm):
         """Return what this kind of evidence can prove."""
         return str(self.help)
 
-    def record(self, observed_by: str) -> Learned:
+    def record(self, observed_by: str) -> UserEvidence:
         """Return the evidence in this person's name."""
         raise NotImplementedError
 
@@ -108,7 +108,7 @@ class StatementForm(EvidenceForm):
         """Return the details that the statement needs in order to prove delivery under the attempt's contract."""
         return str(self.help) if case.proven_status is Status.COMPLETED else case.missing_proof
 
-    def record(self, observed_by: str) -> Learned:
+    def record(self, observed_by: str) -> UserEvidence:
         """Return the partner's statement."""
         described = {"size": self.cleaned_data["size"], "sha256": self.cleaned_data["sha256"].lower() or None}
         says = self.cleaned_data["says"]
@@ -122,7 +122,7 @@ class RevokedForm(EvidenceForm):
     title = gettext_lazy("Access revoked")
     help = gettext_lazy("Proves that the attempt can no longer deliver its file, but not whether it already did.")
 
-    def record(self, observed_by: str) -> Learned:
+    def record(self, observed_by: str) -> UserEvidence:
         """Return that it can publish no more."""
         return AccessRevoked(**self.common(observed_by))
 
@@ -133,7 +133,7 @@ class DocumentForm(EvidenceForm):
     title = gettext_lazy("Ticket or document")
     help = gettext_lazy("Background for the decision. It proves nothing by itself.")
 
-    def record(self, observed_by: str) -> Learned:
+    def record(self, observed_by: str) -> UserEvidence:
         """Return the reference."""
         return Document(**self.common(observed_by))
 
@@ -165,14 +165,14 @@ def evidence_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
     )
 
 
-def _add(request: HttpRequest, job: ExportJob, attempt_id: UUID, learned: Learned) -> HttpResponseBase:
+def _add(request: HttpRequest, job: ExportJob, attempt_id: UUID, learned: UserEvidence) -> HttpResponseBase:
     """Append the record unless an identical one exists, which makes a double click harmless."""
     same = {"job_id": job.id, "attempt_id": attempt_id, "kind": EventKind.DELIVERY_EVIDENCE, "detail": encode(learned)}
     recorded = ExportAttemptEvent.objects.filter(**same).exists()
     if not recorded and not add_evidence(job.tenant_id, job.id, attempt_id, learned):
         return render_export_notice(request, job, str(TITLE), Notice("red", str(NOT_FOUND)), status=404)
     if isinstance(learned, PartnerStatement) and learned.lacks_control_files:  # the partner is visited at once
-        Destination.objects.using(ALIAS).filter(id=job.destination_id).update(visited_at=None)
+        Destination.objects.using(ALIAS).filter(id=job.destination_id).update(polled_at=None)
     messages.success(request, _("The evidence was added."))
     return HttpResponseRedirect(export_url(job.id, "reconcile" if job.status == Status.OUTCOME_UNKNOWN else "change"))
 

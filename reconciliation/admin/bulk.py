@@ -18,8 +18,8 @@ from exports.admin.exports.bulk import BULK_ACTION_TYPES, RESULTS, BulkActionTyp
 from exports.admin.forms import ActionForm, long_text, posted_data, radio_choice, short_text
 from exports.models import BulkAction
 from exports.states import Status
-from reconciliation.bulk_reconciliation import CHANGED, LEFT_ALONE, PROVED, Group, choose_groups, settle, sort_exports
-from reconciliation.partner_list import ListedFile, UnusableList, read_partner_list
+from reconciliation.bulk_reconciliation import CHANGED, PROVED, SKIPPED, Group, choose_groups, classify_exports, settle
+from reconciliation.partner_list import ListedFile, PartnerListError, read_partner_list
 
 LIST = "admin:exports_exportjob_changelist"
 MOST_BYTES = 20 * 1024 * 1024
@@ -68,7 +68,7 @@ class ListForm(ActionForm):
         return self.cleaned_data
 
     def read(self, names: list[str]) -> dict[str, set[ListedFile]]:
-        """Return what the partner says of these files of ours; raises UnusableList."""
+        """Return what the partner says of these files of ours; raises PartnerListError."""
         match self.cleaned_data["answer"]:
             case "all":
                 return {name: {ListedFile()} for name in names}
@@ -112,7 +112,7 @@ class DecideForm(ActionForm):
 
 
 @reauthentication_required
-def plan_settlement(request: HttpRequest, action: BulkAction) -> HttpResponseBase:
+def plan_reconciliation(request: HttpRequest, action: BulkAction) -> HttpResponseBase:
     """Take the partner's answer, then show what it proves and take the decision."""
     if action.items.values("job__destination_id").distinct().count() > 1:
         # Partners can use the same file names, so one partner's response proves nothing about another's files.
@@ -129,13 +129,13 @@ def _take_answer(request: HttpRequest, action: BulkAction) -> HttpResponseBase:
         names = action.items.values_list("job__expected_file_name", flat=True)
         try:
             listed = form.read([name for name in names if name])
-        except UnusableList as error:
+        except PartnerListError as error:
             form.add_error("file" if form.cleaned_data["file"] else "lines", str(error))
         else:
-            sort_exports(action, listed, form.cleaned_data["reference"])
+            classify_exports(action, listed, form.cleaned_data["reference"])
             return HttpResponseRedirect(bulk_url(action.id))
     status, button = 400 if form.errors else 200, _("See what that proves")
-    template, total = "admin/reconciliation/settle_many.html", action.items.count()
+    template, total = "admin/reconciliation/bulk.html", action.items.count()
     return render_bulk(
         request, action, template, status=status, form=form, button=button, total=total, back=reverse(LIST)
     )
@@ -156,7 +156,7 @@ def _take_decision(request: HttpRequest, action: BulkAction) -> HttpResponseBase
         for group in Group
         if counts[group]
     ]
-    template, status = "admin/reconciliation/settle_many.html", 400 if form.errors else 200
+    template, status = "admin/reconciliation/bulk.html", 400 if form.errors else 200
     button, total = _("Record it"), sum(counts.values())
     return render_bulk(
         request,
@@ -171,20 +171,20 @@ def _take_decision(request: HttpRequest, action: BulkAction) -> HttpResponseBase
     )
 
 
-def register_settling() -> None:
+def register_bulk_action() -> None:
     """Offer it on the list of exports, and let the server carry it out."""
-    bulk_action.VERBS["settle"] = settle
-    BULK_ACTION_TYPES["settle"] = BulkActionType(
+    bulk_action.VERBS["reconcile"] = settle
+    BULK_ACTION_TYPES["reconcile"] = BulkActionType(
         gettext_lazy("Reconcile"),
         "reconcile_exportjob",
         gettext_lazy("Reconcile exports"),
-        plan_page=plan_settlement,
+        plan_page=plan_reconciliation,
     )
     RESULTS.update(
         {
             Status.COMPLETED: gettext_lazy("Recorded as delivered"),
             Status.FAILED: gettext_lazy("Recorded as not delivered"),
-            LEFT_ALONE: gettext_lazy("Left as it was"),
+            SKIPPED: gettext_lazy("Left as it was"),
             CHANGED: gettext_lazy("It has changed meanwhile and was left as it was. Look at it alone"),
         }
     )

@@ -23,7 +23,7 @@ from exports.queries import delivery_case
 from exports.queries.delivery_case import read_expected_file
 from exports.queries.evidence_text import Side, classify_evidence, describe_evidence, name_actor
 from exports.states import EventKind, FailureReason, Status
-from reconciliation.actions import STATUS_OF, count_evidence, find_event, find_export, judge_for_person
+from reconciliation.actions import STATUS_OF, count_evidence, evaluate_for_user, find_event, find_export
 
 MOST_EVIDENCE = 500
 """Pieces of evidence shown, the latest; an attempt that has more is not read through by a person."""
@@ -99,7 +99,7 @@ def load_case(shown: ExportJob) -> AttemptCase:
         job=job,
         evidence_count=count,
         evidence=_read_evidence(job),
-        verdict=judge_for_person(job),
+        verdict=evaluate_for_user(job),
         reconciled=find_event(job, EventKind.RECONCILED),
         corrected=find_event(job, EventKind.CORRECTED),
     )

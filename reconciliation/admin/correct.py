@@ -18,7 +18,13 @@ from exports.admin.views import Notice
 from exports.conf import get_settings
 from exports.models import ExportJob
 from exports.states import FailureReason, Status
-from reconciliation.actions import Decision, DecisionResult, correct_outcome, find_other_replacement, list_reasons
+from reconciliation.actions import (
+    Decision,
+    DecisionResult,
+    correct_outcome,
+    find_other_replacement,
+    list_failure_reasons,
+)
 from reconciliation.admin.case import (
     AttemptCase,
     CaseForm,
@@ -56,7 +62,7 @@ class CorrectForm(CaseForm):
         if self.data.get("recorded_status", case.job.status) != Status.COMPLETED:
             del self.fields["failure_reason"]
             return
-        reasons = list_reasons(case.job, Status.FAILED)
+        reasons = list_failure_reasons(case.job, Status.FAILED)
         self.fields["failure_reason"].choices = [(each.value, FAILURES[each]) for each in reasons if each]  # type: ignore[attr-defined] # declared above
         if len(reasons) == 1:
             self.fields["failure_reason"].widget = forms.HiddenInput()
@@ -106,7 +112,7 @@ def _correct(request: HttpRequest, job: ExportJob, form: CorrectForm) -> HttpRes
             return HttpResponseRedirect(export_url(job.id))
         case DecisionResult.NEW_EVIDENCE:  # revalidation reports it
             return _fill_in(request, job, CorrectForm(request.POST, case=load_case(job)))
-        case DecisionResult.NO_ANSWER:
+        case DecisionResult.NO_RESPONSE:
             return render_busy(request, BUSY_UNKNOWN, export_url(job.id), seconds=1)
         case DecisionResult.NOT_FOUND:
             return render_export_notice(request, job, str(TITLE), Notice("red", str(NOT_FOUND)), status=404)

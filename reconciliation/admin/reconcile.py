@@ -79,8 +79,8 @@ def _reconcile(request: HttpRequest, job: ExportJob, form: ReconcileForm) -> Htt
         evidence_ref=form.cleaned_data["evidence_ref"] or "the recorded evidence",
         reason=form.cleaned_data["reason"] or form.case.conclusion,
     )
-    why_against = "" if form.is_proven else "Decided for the reason given."
-    match reconcile_outcome(decision, why_against):
+    justification = "" if form.is_proven else "Decided for the reason given."
+    match reconcile_outcome(decision, justification):
         case DecisionResult.RECORDED:
             messages.success(request, _("Recorded: {}.").format(BADGES[status].label))
             return HttpResponseRedirect(export_url(job.id))
@@ -88,7 +88,7 @@ def _reconcile(request: HttpRequest, job: ExportJob, form: ReconcileForm) -> Htt
             return _fill_in(request, job, ReconcileForm(request.POST, case=load_case(job)))
         case DecisionResult.NOT_FOUND:
             return render_export_notice(request, job, str(TITLE), Notice("red", str(NOT_FOUND)), status=404)
-        case DecisionResult.NO_ANSWER:
+        case DecisionResult.NO_RESPONSE:
             return render_busy(request, BUSY_UNKNOWN, export_url(job.id), seconds=1)
         case _:
             notice = _find_obstacle(load_case(job)) or Notice("amber", _("Nothing was recorded. Reload the export."))

@@ -59,11 +59,11 @@ def decision(job: ExportJob, status: Status = Status.COMPLETED, **changes: Any) 
 def reconcile(
     job: ExportJob,
     status: Status = Status.COMPLETED,
-    why_against: str = "the evidence alone does not tell",
+    justification: str = "the evidence alone does not tell",
     **changes: Any,
 ) -> DecisionResult:
     """Have Rosa reconcile an export."""
-    return reconcile_outcome(decision(job, status, **changes), why_against)
+    return reconcile_outcome(decision(job, status, **changes), justification)
 
 
 def correct(job: ExportJob, status: Status = Status.FAILED, **changes: Any) -> DecisionResult:

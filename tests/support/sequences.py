@@ -9,7 +9,7 @@ from config.dev.partner import PartnerAccount
 from exports.models import Destination, ExportJob
 from exports.states import BaselineChoice, Status, Written
 from reconciliation.managers import Takeovers
-from reconciliation.polling import visit_destination
+from reconciliation.polling import poll_destination
 from tests.support.audit import run_audit
 from tests.support.factories import ContractFactory, ExportFactory, RecipientFactory
 from tests.support.queries import get_attempt_id, reload
@@ -83,8 +83,8 @@ class Series:
 
     def poll(self) -> None:
         """Run the partner poll."""
-        Destination.objects.update(visited_at=None)
-        run_as("acknowledger", visit_destination, self.recipient.destination.id)
+        Destination.objects.update(polled_at=None)
+        run_as("acknowledger", poll_destination, self.recipient.destination.id)
 
 
 def find_violations() -> list[str]:

@@ -187,7 +187,7 @@ def make_plan(stack: Stack) -> dict[str, Any]:
                 contract=make_postal_terms("hafenbote_{yyyy}{mm}{dd}_{nnn}.csv", "DE")
                 | {
                     "contact": "data@hafenbote.example",
-                    "looking": "not_allowed",
+                    "existence_check": "not_allowed",
                     "may_read": False,
                     "acknowledgment_name": "received/{name}",
                 },

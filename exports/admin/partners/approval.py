@@ -29,7 +29,7 @@ from exports.admin.partners.effect import describe_effect
 from exports.admin.views import ConsoleFormView, Notice
 from exports.contracts.connection_report import ConnectionReport
 from exports.contracts.contract import Contract, list_problems
-from exports.contracts.versions import decision_about, find_contract, load_versions
+from exports.contracts.versions import find_contract, get_decision, load_versions
 from exports.models import ConnectionTest, Destination, DestinationContract
 from exports.queries.evidence_text import name_actor
 from exports.states import Approval, BaselineChoice
@@ -226,7 +226,7 @@ class VersionView(PartnerMixin, ConsoleFormView):
         return redirect(version_url(load_versions(self.destination).all[0]))
 
     def _describe_state(self) -> Notice:
-        if decision := decision_about(self.version):
+        if decision := get_decision(self.version):
             tone, verb = ("green", "approved") if decision.decision == Approval.CONFIRMED else ("grey", "declined")
             baseline = (_BASELINE_LABELS[BaselineChoice(decision.baseline)],) if decision.baseline else ()
             self_approval = ("They also wrote it.",) if decision.is_one_person else ()

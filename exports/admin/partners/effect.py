@@ -52,7 +52,7 @@ def _get_formats(contract: Contract, fields: Fields) -> dict[str, set[str]]:
     labels = [field.label for field in fields.values()]
     formats: dict[str, set[str]] = {}
     for column in contract.columns:
-        if column.is_of_contact:
+        if column.has_contact_data:
             label = get_field_label(column.field, fields)
             unique_label = label if labels.count(label) <= 1 else f"{label} ({column.field})"
             formats.setdefault(unique_label, set()).add(describe_format(column))

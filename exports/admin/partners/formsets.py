@@ -52,7 +52,7 @@ class ColumnForm(RowForm):
 
     def check_record(self, record: Column) -> None:
         """Check the format against the field's type."""
-        if record.is_of_contact:
+        if record.has_contact_data:
             get_column_field(record, self.contact_fields)
 
 

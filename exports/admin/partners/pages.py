@@ -23,7 +23,7 @@ from exports.admin.views import Breadcrumbs, ConsoleView
 from exports.contracts.contract import Contract
 from exports.contracts.drafts import GROUPS
 from exports.contracts.pgp import find_expiry
-from exports.contracts.versions import decision_about, find_contract
+from exports.contracts.versions import find_contract, get_decision
 from exports.models import AuditEntry, AuthorizedFile, ConnectionTest, Destination, DestinationContract, ExportJob, Hold
 from exports.queries.evidence_text import name_actor
 from exports.queries.keyset import Keyset
@@ -172,7 +172,7 @@ class DestinationContractAdmin(ConsoleAdmin):
     @admin.display(description="decision")
     def outcome(self, version: DestinationContract) -> str | None:
         """Show the decision, if there is one."""
-        if (decision := decision_about(version)) is None:
+        if (decision := get_decision(version)) is None:
             return None
         verb = "Approved" if decision.decision == Approval.CONFIRMED else "Declined"
         return f"{verb} by {name_actor(decision.decided_by)}: {decision.reason}"

@@ -100,7 +100,7 @@ class Facts:
     temporary: Temporary
     looked_in_time: bool
     accepted_is_delivered: bool
-    taken_at_once: bool
+    immediate_pickup: bool
 
 
 def identify(seen: StatResult, expected: ExpectedFile, *, size_identifies: bool) -> bool:
@@ -139,7 +139,7 @@ def read_facts(case: Case, expected: ExpectedFile) -> Facts:
         temporary=_read_temporary(results, was_kept=directly and reply is Reply.NOT_SENT),
         looked_in_time=bool(published) and published[-1].seconds <= LOOKS_COUNT_FOR_SECONDS,
         accepted_is_delivered=case.contract.accepted_is_delivered,
-        taken_at_once=case.contract.taken_at_once,
+        immediate_pickup=case.contract.immediate_pickup,
     )
 
 

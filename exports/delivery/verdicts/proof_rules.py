@@ -147,7 +147,7 @@ RULES: Final = (
         Proof.TAKEN,
         gettext_noop("The file was renamed and is gone: this partner takes files at once."),
         lambda facts: (
-            _both_gone(facts) and facts.taken_at_once and facts.looked_in_time and facts.reply is Reply.NO_RESPONSE
+            _both_gone(facts) and facts.immediate_pickup and facts.looked_in_time and facts.reply is Reply.NO_RESPONSE
         ),
     ),
     _not_delivered(

@@ -16,7 +16,7 @@ from exports.credentials import new_key
 from exports.models import Destination, ExportJob, Tenant
 from exports.worker.process import WorkerProcess
 from exports.worker.runner import run_wake_up
-from reconciliation.polling import visit_destination
+from reconciliation.polling import poll_destination
 from tests.support.browser.contract_editor import set_up_partner
 from tests.support.browser.window import Visitor
 from tests.support.constants import ALIASES
@@ -79,7 +79,7 @@ def test_two_people_come_from_an_empty_console_to_the_first_delivered_export(
     page.get_by_text("The connection is being tested.").wait_for()
     ann.shoot("partner-testing")
     destination = Destination.objects.get()
-    work(partial(run_as, "acknowledger", visit_destination, destination.id))
+    work(partial(run_as, "acknowledger", poll_destination, destination.id))
     page.get_by_text("Ask a second person to approve this version.").wait_for()
     ann.inspect("partner-tested")
 

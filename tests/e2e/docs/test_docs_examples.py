@@ -18,7 +18,7 @@ from exports.models import Destination, DestinationContract
 from exports.queue.policy import Allow, PolicyHold
 from exports.queue.policy import Reject as Refused
 from exports.states import Status
-from reconciliation.polling import visit_destination
+from reconciliation.polling import poll_destination
 from tests.support.contracts import ANN, BOB, confirm
 from tests.support.docs.pages import block_with
 from tests.support.factories import ExportFactory, Recipient
@@ -82,7 +82,7 @@ print(propose(tenant, "agency", secret, "{ANN}", **{terms!r}).id)""",
     proposed = DestinationContract.objects.get(id=printed)
     job = ExportFactory.create(destination=proposed.destination)
 
-    run_as("acknowledger", visit_destination, proposed.destination_id)
+    run_as("acknowledger", poll_destination, proposed.destination_id)
     assert confirm(proposed, ANN) is ContractAnswer.SAME_PERSON
     assert confirm(proposed, BOB) is ContractAnswer.RECORDED
     local_worker.run(job)

@@ -59,7 +59,7 @@ OF_AN_EXPORT = {
     "evidence": STAFF,
 }
 """The pages of one export's verbs, and the one group that may use each."""
-BULK_ACTION_TYPES = {"cancel": OPERATORS, "set_aside": OPERATORS, "replace": APPROVERS, "settle": STAFF}
+BULK_ACTION_TYPES = {"cancel": OPERATORS, "set_aside": OPERATORS, "replace": APPROVERS, "reconcile": STAFF}
 OF_MANY, OF_HOLDS = {"start", "many", "bulk", "bulk_table", "download"}, {"pause", "freeze", "end"}
 ADMINISTERED = {"client"}
 """Lists that only administrators have. Every role has the others."""

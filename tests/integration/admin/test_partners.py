@@ -86,7 +86,7 @@ def test_a_failed_test_keeps_a_version_from_approval_and_offers_the_new_key(
 
 def test_what_the_test_found_is_taken_over_with_one_click(ann: RoleClient, destination: Destination) -> None:
     version = propose(destination, is_tested=False)
-    found = {"publishing": "rename", "looking": "list", "may_read": True, "may_remove": True}
+    found = {"publishing": "rename", "existence_check": "list", "may_read": True, "may_remove": True}
     ConnectionTest.objects.update(finished_at=version.created_at, report={"findings": found})
     assert "Checking for files Check each name List the folder" in text_of(ann.get(version_url(version)))
 
@@ -95,13 +95,13 @@ def test_what_the_test_found_is_taken_over_with_one_click(ann: RoleClient, desti
     adapted = DestinationContract.objects.get(version=2)
     assert answer["Location"] == version_url(adapted)
     contract = read_contract(adapted)
-    assert (contract.looking, contract.may_read) == ("list", False)
+    assert (contract.existence_check, contract.may_read) == ("list", False)
 
 
 def test_what_the_test_found_may_need_a_person_to_change_more(ann: RoleClient, destination: Destination) -> None:
     version = propose(destination, is_tested=False)
     ConnectionTest.objects.update(
-        finished_at=version.created_at, report={"findings": {"looking": "not_allowed", "may_read": False}}
+        finished_at=version.created_at, report={"findings": {"existence_check": "not_allowed", "may_read": False}}
     )
 
     answer = ann.post(version_url(version), {"do": "adapt"})

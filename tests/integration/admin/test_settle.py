@@ -284,11 +284,11 @@ def test_a_partner_that_lacks_a_control_file_is_visited_at_once(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, unknown=True)
-    Destination.objects.update(visited_at=job.created_at)
+    Destination.objects.update(polled_at=job.created_at)
 
     fill(staff, f"{page_of(job, 'evidence')}?kind=statement", **STATEMENT | {"says": "incomplete"})
 
-    assert Destination.objects.get(id=job.destination_id).visited_at is None
+    assert Destination.objects.get(id=job.destination_id).polled_at is None
     assert "The partner said that only the control file is missing" in text_of(staff.get(page_of(job)))
 
 

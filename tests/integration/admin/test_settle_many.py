@@ -10,7 +10,7 @@ from exports.delivery.verdicts.evidence import Document
 from exports.models import BulkAction, BulkActionItem, Destination, ExportAttemptEvent, ExportJob
 from exports.states import EventKind, Status
 from reconciliation import bulk_reconciliation
-from reconciliation.partner_list import ListedFile, UnusableList, read_partner_list
+from reconciliation.partner_list import ListedFile, PartnerListError, read_partner_list
 from tests.support import transitions
 from tests.support.console.pages import fields_of, text_of
 from tests.support.constants import ALIASES, CONTENT, SHA256
@@ -49,7 +49,7 @@ def test_a_list_is_read_however_the_partner_wrote_it(content: bytes, expected: L
     [(b"", 100_001, "Cut it into several"), (b'name,"', 99_999, "a quotation mark left open")],
 )
 def test_a_list_that_cannot_be_read_is_refused_with_what_to_do(start: bytes, lines: int, words: str) -> None:
-    with pytest.raises(UnusableList, match=words):
+    with pytest.raises(PartnerListError, match=words):
         read_partner_list(start + b"a.csv\n" * lines, ["a.csv"])
 
 
@@ -65,12 +65,12 @@ def test_a_list_that_cannot_be_read_is_refused_with_what_to_do(start: bytes, lin
     ids=["unit", "too long", "unit in header", "other hash", "unknown headers"],
 )
 def test_list_value_that_cannot_be_compared_is_an_error(content: bytes, message: str) -> None:
-    with pytest.raises(UnusableList, match=message):
+    with pytest.raises(PartnerListError, match=message):
         read_partner_list(content, ["a.csv"])
 
 
 def plan(browser: RoleClient, *jobs: ExportJob) -> str:
-    return str(browser.post(f"{LIST}many/?verb=settle", {"job": [str(job.id) for job in jobs]})["Location"])
+    return str(browser.post(f"{LIST}many/?verb=reconcile", {"job": [str(job.id) for job in jobs]})["Location"])
 
 
 def answer(browser: RoleClient, path: str, lines: str) -> str:
@@ -114,7 +114,7 @@ def test_each_export_is_settled_as_the_partners_list_proves_and_the_others_on_a_
     assert staff.post(path, {**fields_of(staff.get(path)), **WHY, "named": "on"}).status_code == 302
     work()
 
-    assert outcomes(listed, named, missing, other) == ["Completed", "Completed", "LeftAlone", "LeftAlone"]
+    assert outcomes(listed, named, missing, other) == ["Completed", "Completed", "Skipped", "Skipped"]
     assert [reload(job).status for job in (listed, named, missing, other)] == [
         *[Status.COMPLETED] * 2,
         *[Status.OUTCOME_UNKNOWN] * 2,
@@ -163,7 +163,7 @@ def test_list_with_reused_name_proves_only_identified_delivery(
     staff.post(path, {**WHY, "named": "on"})
     work()
 
-    assert outcomes(*twins, distinct) == ["LeftAlone", "LeftAlone", "Completed"]
+    assert outcomes(*twins, distinct) == ["Skipped", "Skipped", "Completed"]
 
 
 def test_a_partner_that_received_none_leaves_all_as_not_delivered(
@@ -194,7 +194,7 @@ def test_an_export_that_changed_meanwhile_is_left_alone_and_named(
     assert reload(job).status == Status.OUTCOME_UNKNOWN
 
 
-@pytest.mark.parametrize("point", ["person_evidence.after", "decision.after", "bulk.item.after"])
+@pytest.mark.parametrize("point", ["user_evidence.after", "decision.after", "bulk.item.after"])
 def test_a_worker_that_is_lost_in_between_changes_nothing_about_the_result(
     staff: RoleClient, approved_destination: Destination, monkeypatch: pytest.MonkeyPatch, point: str
 ) -> None:
@@ -231,7 +231,7 @@ def test_five_thousand_are_settled_within_a_minute_by_a_list_of_a_hundred_thousa
         )
     ]
     ExportJob.objects.update(status=Status.OUTCOME_UNKNOWN, lease_expires_at=None)
-    path = str(staff.post(f"{LIST}many/?verb=settle&matching=yes", {"status": "OutcomeUnknown"})["Location"])
+    path = str(staff.post(f"{LIST}many/?verb=reconcile&matching=yes", {"status": "OutcomeUnknown"})["Location"])
     size, sha256 = len(CONTENT), SHA256.hex()
     others = [f"Müller-{number}.csv;1;" for number in range(99_999 - count)]
     lines = ["Name;Größe;SHA256", *others, *(f"{name};{size};{sha256}" for name in names)]
@@ -269,7 +269,7 @@ def test_settling_many_is_for_reconciliation_staff_alone(
     operator: RoleClient, approved_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, unknown=True)
-    sent = operator.post(f"{LIST}many/?verb=settle", {"job": [str(job.id)]})
+    sent = operator.post(f"{LIST}many/?verb=reconcile", {"job": [str(job.id)]})
     assert (sent.status_code, BulkAction.objects.count()) == (403, 0)
 
 

@@ -82,7 +82,7 @@ def test_contract_describes_every_field() -> None:
         ("deadline_seconds", 0),
         ("colour", "blue"),
         # Fields that contradict each other:
-        ("looking", "not_allowed"),
+        ("existence_check", "not_allowed"),
         ("acknowledgment_completes", True),
         ("acknowledgment_name", "{name}"),
         ("control_files", [{"suffix": ".a"}, {"suffix": ".a"}]),

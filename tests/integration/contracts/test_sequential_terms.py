@@ -32,7 +32,7 @@ DELTAS = {"only_changes": True, "key_column": "email"}
         (OVERWRITE | {"overwrite_agreement": " "}, "overwrite_agreement"),
         (OVERWRITE | {"if_name_taken": "wait"}, "overwrite_agreement"),
         (OVERWRITE | {"control_files": [{"suffix": ".ready"}], "may_remove": False}, "may_remove"),
-        (FIXED | {"looking": "not_allowed", "accepted_is_delivered": True}, "looking"),
+        (FIXED | {"existence_check": "not_allowed", "accepted_is_delivered": True}, "existence_check"),
         (FIXED | DELTAS | {"rejection_name": "{name}.nak"}, "rejection_name"),
         ({"only_changes": True}, "key_column"),
         ({"key_column": "email"}, "key_column"),

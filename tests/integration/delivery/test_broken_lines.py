@@ -63,5 +63,5 @@ def test_files_arrive_once_over_a_line_that_breaks(tmp_path: Path, count: int, c
 def test_files_that_are_taken_at_once_arrive_once(tmp_path: Path, count: int, chance: float) -> None:
     behaviour = Behaviour(chance=chance)
     with run_flaky_server(tmp_path, behaviour) as partner, collect_files_immediately(tmp_path) as taken:
-        outcomes = deliver_many(partner.agree(taken_at_once=True), count)
+        outcomes = deliver_many(partner.agree(immediate_pickup=True), count)
     assert_told_rightly(outcomes, taken)

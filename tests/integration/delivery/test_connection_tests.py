@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from exports.contracts.connection_report import ConnectionReport, StepName
-from exports.contracts.delivery import Looking, Publishing
+from exports.contracts.delivery import ExistenceCheck, Publishing
 from exports.delivery import connection_test, connections
 from exports.delivery.connection_test import run_connection_test
 from tests.support.sftp.flaky_server import Behaviour, Files, run_flaky_server
@@ -51,7 +51,7 @@ def test_a_folder_that_shows_nothing_suggests_not_to_look(open_path: Path) -> No
         report, changes = examine(partner)
         assert list(partner.root.iterdir()) == []
     assert report.problem == ""
-    assert changes == {"looking": Looking.NOT_ALLOWED}
+    assert changes == {"existence_check": ExistenceCheck.NOT_ALLOWED}
 
 
 def test_files_that_cannot_be_renamed_suggest_to_write_directly(open_path: Path) -> None:
@@ -80,8 +80,8 @@ async def _change(request: str, _: Files, *, after: str, change: Callable[[], No
 @pytest.mark.parametrize(
     ("taken_after", "changes"),
     [
-        ("close", {"publishing": Publishing.DIRECT, "taken_at_once": True}),
-        ("rename", {"taken_at_once": True}),
+        ("close", {"publishing": Publishing.DIRECT, "immediate_pickup": True}),
+        ("rename", {"immediate_pickup": True}),
     ],
 )
 def test_files_that_are_taken_at_once_are_noticed(

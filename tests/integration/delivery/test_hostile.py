@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from exports.contracts.delivery import Looking
+from exports.contracts.delivery import ExistenceCheck
 from exports.delivery.verdicts.evidence import Found, Reply, ServerResponse
 from exports.sftp.connection import ConnectError, ConnectFailure
 from exports.sftp.upload import MAX_WRITE_BYTES, WRITE_BYTES
@@ -98,12 +98,12 @@ def test_a_handle_longer_than_the_protocol_allows_is_no_file(play: Play) -> None
 
 
 def test_a_listing_without_end_is_cut_and_says_nothing(play: Play) -> None:
-    with play(Trick.ENDLESS_NAMES).agree(looking=Looking.LIST).session() as session:
+    with play(Trick.ENDLESS_NAMES).agree(existence_check=ExistenceCheck.LIST).session() as session:
         assert session.inspect(NAME).found is Found.NO_RESPONSE
 
 
 def test_names_that_are_not_utf8_do_not_hide_the_others(play: Play) -> None:
-    partner = play(Trick.LATIN1_NAMES).agree(looking=Looking.LIST)
+    partner = play(Trick.LATIN1_NAMES).agree(existence_check=ExistenceCheck.LIST)
     (partner.root / NAME).write_bytes(b"1234567")
     with partner.session() as session:
         assert [session.inspect(name).found for name in (NAME, "contacts-y.csv")] == [Found.PRESENT, Found.ABSENT]

@@ -235,7 +235,7 @@ def test_a_rename_is_repeated_at_a_partner_that_takes_files_only_if_it_is_one_st
             await files.drop()
 
     behaviour.before = drop_first
-    export = Export(partner.agree(taken_at_once=True))
+    export = Export(partner.agree(immediate_pickup=True))
     with collect_files_immediately(partner.root) as taken:
         verdict = export.deliver()
     assert verdict.conclusion is (Conclusion.COMPLETED if offered else Conclusion.OUTCOME_UNKNOWN)

@@ -61,10 +61,10 @@ def test_server_that_requires_trunc_receives_a_file_that_is_never_truncated(
     assert read_folder(partner) == {export.file.name: export.content}
 
 
-@pytest.mark.parametrize("looking", ["stat", "list", "not_allowed"])
-def test_hidden_file_is_proved_by_read_back_and_not_sent_twice(tmp_path: Path, looking: str) -> None:
+@pytest.mark.parametrize("existence_check", ["stat", "list", "not_allowed"])
+def test_hidden_file_is_proved_by_read_back_and_not_sent_twice(tmp_path: Path, existence_check: str) -> None:
     with run_openssh(tmp_path, HIDES_FILES) as partner:
-        export = Export(partner.agree(may_read=True, looking=looking))
+        export = Export(partner.agree(may_read=True, existence_check=looking))
         assert export.deliver_completely().proof is Proof.CONTENT
         assert export.replace().deliver().conclusion is Conclusion.ORIGINAL_DELIVERED
     assert read_folder(partner) == {export.file.name: export.content}
@@ -75,7 +75,10 @@ def test_unprovable_delivery_is_refused_before_sending(tmp_path: Path) -> None:
         with pytest.raises(PartnerRefusedError, match="could not be proved"):
             Export(partner).deliver()
         assert read_folder(partner) == {}
-        assert run_test(partner).suggest_changes(partner.contract) == {"looking": "not_allowed", "may_read": True}
+        assert run_test(partner).suggest_changes(partner.contract) == {
+            "existence_check": "not_allowed",
+            "may_read": True,
+        }
 
 
 @pytest.mark.parametrize("error", [asyncssh.SFTPOpUnsupported, asyncssh.SFTPPermissionDenied])
@@ -91,7 +94,7 @@ def test_refused_posix_rename_falls_back_to_one_plain_rename(
 
     behaviour = Behaviour(before=refuse)
     with run_flaky_server(tmp_path, behaviour) as partner:
-        verdict = Export(partner.agree(taken_at_once=True)).deliver()
+        verdict = Export(partner.agree(immediate_pickup=True)).deliver()
     assert verdict.conclusion is (Conclusion.OUTCOME_UNKNOWN if loses_response else Conclusion.COMPLETED)
     assert behaviour.requests.count("rename") == 1
 
@@ -102,7 +105,7 @@ def test_unsupported_rename_holds_the_partner(tmp_path: Path) -> None:
             raise asyncssh.SFTPOpUnsupported("Not here")
 
     with run_flaky_server(tmp_path, Behaviour(before=refuse)) as partner:
-        export = Export(partner.agree(taken_at_once=True))
+        export = Export(partner.agree(immediate_pickup=True))
         assert export.deliver().conclusion is Conclusion.NOT_DELIVERED
     assert [cause for cause, _ in export.records.holds] == [HoldCause.PAUSED]
 

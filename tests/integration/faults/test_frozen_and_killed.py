@@ -12,7 +12,7 @@ from exports.delivery.verdicts.evidence import PartnerStatement
 from exports.models import Destination
 from exports.states import FailureReason, Status
 from reconciliation.actions import DecisionResult
-from reconciliation.polling import visit_destination
+from reconciliation.polling import poll_destination
 from tests.support.decisions import reconcile
 from tests.support.factories import ExportFactory, Recipient, RecipientFactory
 from tests.support.faults.steps import stepping
@@ -101,7 +101,7 @@ def test_frozen_before_its_rename_it_still_publishes_and_its_evidence_settles_th
 
     assert get_transitions(job) == TAKEN_OVER
     assert recipient.has_authorized_file(job)
-    assert reconcile(reload(job), why_against="") is DecisionResult.RECORDED  # the evidence proves it
+    assert reconcile(reload(job), justification="") is DecisionResult.RECORDED  # the evidence proves it
 
 
 @pytest.mark.parametrize("point", ["delivery.after_publish", "finished.before"])
@@ -158,14 +158,14 @@ def test_killed_between_data_file_and_marker_its_outcome_is_unknown_until_somebo
         recipient.file_path(job).with_name(f"{recipient.file_path(job).name}.done"),
         recipient.file_path(job).stat(),
     )
-    run_as("acknowledger", visit_destination, job.destination_id)
+    run_as("acknowledger", poll_destination, job.destination_id)
     assert not marker.exists()
 
     for _ in range(2):  # said twice, it is delivered once
         append_evidence(reload(job), ONLY_DATA)
-        Destination.objects.update(visited_at=None)
-        run_as("acknowledger", visit_destination, job.destination_id)
+        Destination.objects.update(polled_at=None)
+        run_as("acknowledger", poll_destination, job.destination_id)
         assert marker.read_text().endswith(f"  {recipient.file_path(job).name}\n" if content == "checksum" else "")
         assert (marker.stat().st_size > 0) is (content == "checksum")
     assert (recipient.file_path(job).stat(), "".join(get_evidence(job)).count('"kind":"published"')) == (sent, 1)
-    assert reconcile(reload(job), why_against="") is DecisionResult.RECORDED
+    assert reconcile(reload(job), justification="") is DecisionResult.RECORDED

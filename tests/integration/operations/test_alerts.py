@@ -22,7 +22,7 @@ from exports.states import FailureReason, HoldCause, Status
 from exports.worker.lease_renewer import RenewalFailure
 from exports.worker.writes import FinalWrite
 from reconciliation.recovery import Result
-from reconciliation.tasks import visit_due_destinations
+from reconciliation.tasks import poll_due_destinations
 from tests.integration.operations.test_health import database_unavailable
 from tests.support.factories import DestinationFactory, ExportFactory, TenantFactory
 from tests.support.heartbeats import ALL_COMPONENTS, seen
@@ -133,7 +133,7 @@ def test_one_worker_that_takes_nothing_is_told_unless_beat_sends_nothing(scrape:
 def test_it_is_told_when_no_worker_visits_partners(scrape: Scrape, tmp_path: Path) -> None:
     seen("partner_poll", seconds_ago=100)
     check_firing(tmp_path, [(scrape(), 10)], {"ExportsPartnerPollStopped"})
-    visit_due_destinations()
+    poll_due_destinations()
     check_firing(tmp_path, [(scrape(), 10)], set())
 
 

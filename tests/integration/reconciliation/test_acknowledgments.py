@@ -8,12 +8,12 @@ from django.db import connections
 
 from config.dev.partner import PartnerAccount
 from exports import failpoints
-from exports.contracts.delivery import AcknowledgedBy, ControlFile, Looking
+from exports.contracts.delivery import AcknowledgedBy, ControlFile, ExistenceCheck
 from exports.delivery.verdicts.evidence import Acknowledged, Binding, Found, Reply, StatResult
 from exports.models import Destination, ExportAttemptEvent, ExportJob
 from exports.queries.delivery_case import load_evidence
 from exports.states import Authorization, EventKind, Status
-from reconciliation.polling import visit_destination
+from reconciliation.polling import poll_destination
 from tests.integration.reconciliation.conftest import MakePlace
 from tests.support.constants import ALIASES, CONTENT
 from tests.support.factories import ExportFactory
@@ -74,8 +74,8 @@ def completed(destination: Destination) -> ExportJob:
 
 def visit(*jobs: ExportJob) -> list[str]:
     """Visit the partner and return what these exports are then."""
-    Destination.objects.update(visited_at=None)
-    run_as("acknowledger", visit_destination, jobs[0].destination_id)
+    Destination.objects.update(polled_at=None)
+    run_as("acknowledger", poll_destination, jobs[0].destination_id)
     return [reload(job).status for job in jobs]
 
 
@@ -87,7 +87,7 @@ def acknowledgments_of(job: ExportJob) -> list[tuple[Binding, bool]]:
 # How a partner says it
 
 
-@pytest.mark.parametrize("contract", [{}, {"may_read": False}, {"looking": Looking.LIST}])
+@pytest.mark.parametrize("contract", [{}, {"may_read": False}, {"existence_check": ExistenceCheck.LIST}])
 def test_a_file_that_appears_completes_an_unknown_outcome(there: Partner, contract: dict[str, Any]) -> None:
     job = unknown(there.place(**contract))
     assert visit(job) == [Status.OUTCOME_UNKNOWN]

@@ -43,7 +43,7 @@ def test_what_recovery_left_unknown_is_reconciled_and_both_events_survive(status
 def test_an_attempt_is_reconciled_once() -> None:
     job = ExportFactory.create(unknown=True)
     assert decisions.reconcile(job) is DecisionResult.RECORDED
-    assert decisions.reconcile(job, Status.FAILED, decided_by=decisions.RUDI) is DecisionResult.DECIDED_BEFORE
+    assert decisions.reconcile(job, Status.FAILED, decided_by=decisions.RUDI) is DecisionResult.ALREADY_DECIDED
     with pytest.raises(IntegrityError, match="uq_attempt_transition"), connections["reconciliation"].cursor() as cursor:
         cursor.execute(
             "INSERT INTO export_attempt_events (job_id, attempt_id, kind, recorded_at) VALUES (%s, %s, %s, now())",
@@ -66,7 +66,7 @@ def test_a_record_is_corrected_once_with_who_and_why() -> None:
     event = event_of(job, EventKind.CORRECTED)
     assert event.observed_by == decisions.RUDI
     assert event.detail == "Completed to Failed: ticket 8; late evidence"
-    assert decisions.correct(reload(job), Status.COMPLETED) is DecisionResult.DECIDED_BEFORE
+    assert decisions.correct(reload(job), Status.COMPLETED) is DecisionResult.ALREADY_DECIDED
 
 
 @pytest.mark.parametrize("alias", ["worker", "api"])
@@ -75,16 +75,16 @@ def test_the_workers_and_the_apis_roles_may_not_decide(alias: str, monkeypatch: 
     delivered, unknown = ExportFactory.create(completed_without_proof=True), ExportFactory.create(unknown=True)
     for decide, job in ((correct_outcome, delivered), (reconcile_outcome, unknown)):
         with pytest.raises(DatabaseError, match=REFUSED):
-            decide(decisions.decision(job, Status.FAILED), **({"why_against": "x"} if job is unknown else {}))
+            decide(decisions.decision(job, Status.FAILED), **({"justification": "x"} if job is unknown else {}))
         with session(alias) as direct, pytest.raises(psycopg.Error, match=REFUSED):
             direct.execute("UPDATE export_jobs SET status = 'Completed' WHERE id = %s", [unknown.id])
 
 
 def test_deciding_against_the_evidence_needs_a_reason_and_keeps_it() -> None:
     job = ExportFactory.create(unknown=True)
-    assert decisions.reconcile(job, why_against=" ") is DecisionResult.AGAINST_EVIDENCE
+    assert decisions.reconcile(job, justification=" ") is DecisionResult.AGAINST_EVIDENCE
     assert reload(job).status == Status.OUTCOME_UNKNOWN
-    assert decisions.reconcile(job, why_against="I saw the file myself") is DecisionResult.RECORDED
+    assert decisions.reconcile(job, justification="I saw the file myself") is DecisionResult.RECORDED
     detail = str(event_of(job, EventKind.RECONCILED).detail)
     assert "[The evidence proves OutcomeUnknown. I saw the file myself]" in detail
 
@@ -92,7 +92,7 @@ def test_deciding_against_the_evidence_needs_a_reason_and_keeps_it() -> None:
 def test_what_the_evidence_proves_needs_no_further_reason() -> None:
     job = ExportFactory.create(unknown=True)
     transitions.append_evidence(job, decisions.proof(job))
-    assert decisions.reconcile(job, why_against="") is DecisionResult.RECORDED
+    assert decisions.reconcile(job, justification="") is DecisionResult.RECORDED
 
 
 def test_of_two_people_who_decide_at_once_the_second_is_told_that_it_is_decided() -> None:
@@ -115,7 +115,7 @@ def test_of_two_people_who_decide_at_once_the_second_is_told_that_it_is_decided(
         second = Background(lambda: decisions.reconcile(job, decided_by=decisions.RUDI))
         wait_until_blocked_by(first)
         first.execute("COMMIT")
-    assert second.result() is DecisionResult.DECIDED_BEFORE
+    assert second.result() is DecisionResult.ALREADY_DECIDED
     assert event_of(job, EventKind.RECONCILED).observed_by == decisions.ROSA
 
 
@@ -164,7 +164,7 @@ def test_who_reconciled_does_not_correct_unless_a_setting_allows_it_and_that_is_
     job = ExportFactory.create(unknown=True)
     decisions.reconcile(job)
     completed = reload(job)
-    assert decisions.correct(completed, decided_by=decisions.ROSA) is DecisionResult.SAME_PERSON
+    assert decisions.correct(completed, decided_by=decisions.ROSA) is DecisionResult.SAME_USER
     settings.EXPORTS = replace(settings.EXPORTS, allow_same_person_correction=True)
     assert decisions.correct(completed, decided_by=decisions.ROSA) is DecisionResult.RECORDED
     detail = str(event_of(job, EventKind.CORRECTED).detail)

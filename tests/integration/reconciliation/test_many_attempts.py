@@ -41,7 +41,7 @@ def test_expired_attempts_of_all_kinds_are_taken_over_in_one_run(
     recovered = recover()
     record_property("seconds", time.monotonic() - began)
 
-    assert recovered.unvisited == 0
+    assert recovered.unfinished == 0
     assert (recovered.requeued, recovered.stopped, recovered.exhausted) == (3 * tenth, 2 * tenth, tenth)
     assert (recovered.completed, recovered.outcome_unknown) == (2 * tenth, 2 * tenth)
     assert Counter(ExportJob.objects.values_list("status", flat=True)) == {

@@ -44,8 +44,8 @@ def test_a_worker_runs_requested_connection_tests_without_beat(
 
 def test_the_command_visits_without_a_worker(environment: dict[str, str], make_destination: MakePlace) -> None:
     destination = make_destination()
-    command = [sys.executable, "manage.py", "visit_partners", "--once"]
+    command = [sys.executable, "manage.py", "poll_partners", "--once"]
     subprocess.run(command, cwd=PROJECT, env=environment, check=True, timeout=60)
 
     destination.refresh_from_db()
-    assert destination.visited_at is not None
+    assert destination.polled_at is not None

@@ -15,7 +15,7 @@ from django.db import connections
 
 from config.dev.partner import PartnerAccount
 from exports import failpoints
-from exports.contracts.delivery import Looking
+from exports.contracts.delivery import ExistenceCheck
 from exports.delivery.connections import open_session
 from exports.delivery.verdicts.evidence import Found, LaterCheck, Reply, StatResult
 from exports.models import Destination, DestinationContract, ExportAttemptEvent, ExportJob
@@ -123,7 +123,9 @@ def test_a_replacement_is_not_completed_by_a_file_that_may_be_the_originals(
 
 def test_a_partner_that_shows_nothing_is_not_asked(reachable: Destination) -> None:
     destination = DestinationFactory.create(
-        approved=True, tenant=reachable.tenant, terms={"looking": Looking.NOT_ALLOWED, "accepted_is_delivered": True}
+        approved=True,
+        tenant=reachable.tenant,
+        terms={"existence_check": ExistenceCheck.NOT_ALLOWED, "accepted_is_delivered": True},
     )
     job = announced(destination)
     expire_lease(job)
@@ -179,7 +181,7 @@ def test_a_file_is_found_also_when_recovery_comes_late(reachable: Destination, p
 def test_evidence_appended_while_the_partner_is_looked_at_counts(reachable: Destination) -> None:
     job = announced(reachable)
     expire_lease(job)
-    failpoints.arm("recover.look.after", lambda: append_evidence(job, published(job)))
+    failpoints.arm("recover.stat.after", lambda: append_evidence(job, published(job)))
 
     assert recover().completed == 1
     assert looks_at(job) == [Found.ABSENT]  # the partner had taken the file by then
@@ -334,7 +336,7 @@ def test_a_refusal_for_good_is_counted_and_stops_nothing_else(
     monkeypatch.setattr(Takeovers, "requeue", refuse_one)
     recovered = recover()
 
-    assert (recovered.failed, recovered.requeued, recovered.unvisited) == (1, 1, 0)
+    assert (recovered.failed, recovered.requeued, recovered.unfinished) == (1, 1, 0)
 
 
 @pytest.mark.parametrize("point", ["recover.requeued.before", "recover.requeued.after"])
@@ -345,7 +347,7 @@ def test_a_lost_database_ends_the_run_and_the_next_one_does_the_rest(
     expire_lease(*jobs)
     failpoints.arm(point, end_own_session(admin_url))
 
-    assert recover().unvisited == 1
+    assert recover().unfinished == 1
     failpoints.disarm()
     recover()
     assert {tuple(get_event_kinds(job)) for job in jobs} == {("Claimed", "RequeuedByRecovery")}
@@ -366,7 +368,7 @@ def test_a_run_without_time_left_says_that_attempts_are_left(
     expire_lease(ExportFactory.create(destination=destination, running=True))
     monkeypatch.setattr(recovery, "RUN_SECONDS", 0.0)
 
-    assert (recover().requeued, recover().unvisited) == (0, 1)
+    assert (recover().requeued, recover().unfinished) == (0, 1)
 
 
 def test_recover_once_prints_its_counts(destination: Destination) -> None:
@@ -379,4 +381,4 @@ def test_recover_once_prints_its_counts(destination: Destination) -> None:
     call_command("recover", "--once", stdout=out)
 
     counts = json.loads(out.getvalue())
-    assert (counts["requeued"], counts["not_delivered"], counts["unvisited"]) == (1, 1, 0)
+    assert (counts["requeued"], counts["not_delivered"], counts["unfinished"]) == (1, 1, 0)

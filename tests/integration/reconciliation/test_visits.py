@@ -16,7 +16,7 @@ from exports.models import ConnectionTest, ContractDecision, Destination, Destin
 from exports.models.base import ClockTimestamp
 from exports.queue.holds import hold_destination
 from exports.states import Approval, HoldCause, Status
-from reconciliation.polling import end_interrupted_tests, find_due_destinations, visit_destination
+from reconciliation.polling import end_interrupted_tests, find_due_destinations, poll_destination
 from tests.integration.reconciliation.conftest import MakePlace
 from tests.support.constants import ALIASES
 from tests.support.contracts import confirm, propose
@@ -36,14 +36,14 @@ def find_due() -> list[uuid.UUID]:
 
 
 def visit(destination: Destination) -> None:
-    run_as("acknowledger", visit_destination, destination.id)
+    run_as("acknowledger", poll_destination, destination.id)
 
 
 def pass_time(*destinations: Destination, **passed: float) -> None:
     """Let the last visits, and the outages, be so much longer ago."""
     time = timedelta(**passed)
     visited = Destination.objects.filter(id__in=[destination.id for destination in destinations])
-    visited.update(visited_at=F("visited_at") - time)
+    visited.update(polled_at=F("polled_at") - time)
     Hold.objects.update(created_at=F("created_at") - time, until=F("until") - time)
 
 
@@ -121,7 +121,7 @@ def test_a_hold_ends_once_the_partner_takes_files_again_and_leaves_nothing_there
     pass_time(destination, seconds=16)
     visit(destination)
     hold.refresh_from_db()
-    assert (hold.ended_by, hold.ended_reason) == ("the visitor", "The destination works again.")
+    assert (hold.ended_by, hold.ended_reason) == ("the partner poll", "The destination works again.")
     assert list((partner.directory / "in").iterdir()) == []
 
 

@@ -9,7 +9,7 @@ from exports.actions import run_schedules
 from exports.models import CancellationRequest, ExportJob, RewindScan, RunOutcome
 from exports.queries.rewinds import find_open_rewind
 from exports.states import FailureReason, Status, derive_delivery_key
-from reconciliation.polling import visit_due_destinations
+from reconciliation.polling import poll_due_destinations
 from tests.support.console.pages import fields_of, one_of, signed_in, text_of
 from tests.support.constants import ALIASES, CONTACT_COUNT
 from tests.support.factories import (
@@ -37,7 +37,7 @@ def administrator() -> RoleClient:
 
 def rewind_and_scan() -> None:
     rewind_database()
-    run_as("acknowledger", visit_due_destinations)
+    run_as("acknowledger", poll_due_destinations)
 
 
 def run_queued(local_worker: LocalWorker) -> None:
@@ -150,7 +150,7 @@ def test_later_scan_overrides_a_release_and_keeps_collected_files(
     for change in (recipient.file_path(job).touch, recipient.file_path(job).unlink):
         change()
         administrator.post(REVIEW_URL, fields_of(administrator.get(REVIEW_URL), "scan-form"))
-        run_as("acknowledger", visit_due_destinations)
+        run_as("acknowledger", poll_due_destinations)
         assert "File found" in text_of(finish(administrator))
 
 
@@ -218,7 +218,7 @@ def test_review_waits_for_scans_but_not_for_an_unreachable_partner(
     rewind_database()
     assert "servers have been checked" in text_of(finish(administrator))
 
-    run_as("acknowledger", visit_due_destinations)
+    run_as("acknowledger", poll_due_destinations)
 
     assert "Ask the partner" in text_of(administrator.get(REVIEW_URL))
     assert finish(administrator).status_code == 302

@@ -42,7 +42,7 @@ def relay(partner: PartnerAccount, settings: Any, monkeypatch: pytest.MonkeyPatc
         yield between
 
 
-@pytest.fixture(params=["connecting", "looking"])
+@pytest.fixture(params=["connecting", "existence_check"])
 def stuck(
     request: pytest.FixtureRequest,
     relay: Relay,

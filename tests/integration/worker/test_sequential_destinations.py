@@ -148,7 +148,7 @@ def test_overtaken_delta_is_not_dated_before_its_predecessor(series: Series) -> 
 
 
 @pytest.mark.parametrize("is_reconciled", [False, True])
-@pytest.mark.parametrize("terms", [{"taken_at_once": True}, OVERWRITE, DELTAS], ids=["wait", "overwrite", "deltas"])
+@pytest.mark.parametrize("terms", [{"immediate_pickup": True}, OVERWRITE, DELTAS], ids=["wait", "overwrite", "deltas"])
 def test_worker_frozen_before_rename_is_fenced(series: Series, terms: dict[str, Any], *, is_reconciled: bool) -> None:
     series.change_contract(**terms)
     with series.freeze() as frozen:
@@ -198,7 +198,7 @@ def test_export_waits_out_deadline_if_nothing_can_be_removed(series: Series, ter
 def test_later_identical_file_does_not_prove_earlier_delivery(series: Series) -> None:
     with series.freeze() as frozen:
         later = series.deliver()
-    run_as("worker", remote_file_checks.look_at_partners, [frozen], "test")
+    run_as("worker", remote_file_checks.check_remote_files, [frozen], "test")
     transitions.append_evidence(frozen, decisions.proof(frozen))
 
     assert get_file_hash(frozen) == get_file_hash(later)
@@ -213,7 +213,7 @@ def test_marker_of_fenced_delivery_is_never_published(series: Series, monkeypatc
     series.poll()
     # A poll that read the evidence just before the fence was recorded must not publish either.
     monkeypatch.setattr(remote_file_checks, "are_control_files_missing", lambda _: True)
-    run_as("acknowledger", remote_file_checks.look_at_partners, [frozen], "test")
+    run_as("acknowledger", remote_file_checks.check_remote_files, [frozen], "test")
 
     assert sorted(file.name for file in series.recipient.inbox.glob("d_*")) == ["d_1.csv", "d_2.csv", "d_2.csv.ready"]
 

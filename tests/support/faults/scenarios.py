@@ -30,7 +30,7 @@ from exports.states import Status
 from exports.worker.process import WorkerProcess
 from exports.worker.runner import run_wake_up
 from reconciliation import recovery
-from reconciliation.polling import visit_destination
+from reconciliation.polling import poll_destination
 from tests.support.constants import ACTOR
 from tests.support.factories import ExportFactory, Recipient, RecipientFactory
 from tests.support.faults.attempt_writes import delivering, running
@@ -140,7 +140,7 @@ def _recover(job_id: uuid.UUID, using: str) -> None:
     del job_id
     for _ in range(3):
         done = run_as(using, recovery.recover)
-        if not (done["waiting"] or done["skipped"] or done["unvisited"]):
+        if not (done["waiting"] or done["skipped"] or done["unfinished"]):
             return
 
 
@@ -201,8 +201,8 @@ def _taken(recipient: Recipient) -> uuid.UUID:
 
 def _visit(job_id: uuid.UUID, using: str) -> None:
     job = ExportJob.objects.using(using).get(id=job_id)
-    Destination.objects.using(using).filter(id=job.destination_id).update(visited_at=None)
-    run_as(using, visit_destination, job.destination_id)
+    Destination.objects.using(using).filter(id=job.destination_id).update(polled_at=None)
+    run_as(using, poll_destination, job.destination_id)
 
 
 def _announce(name: str) -> str:
@@ -318,7 +318,7 @@ SCENARIOS = (
         "worker",
         _died_publishing,
         _recover,
-        _both("recover.look", "recover.evidence", "recover.resolved"),
+        _both("recover.stat", "recover.evidence", "recover.resolved"),
         frozenset({Status.OUTCOME_UNKNOWN}),
     ),
     Scenario(
@@ -334,7 +334,7 @@ BY_NAME = {scenario.name: scenario for scenario in SCENARIOS}
 
 BY_PEOPLE = frozenset(
     (
-        *_both("replace", "decision", "person_evidence", "feed.number", "notification"),
+        *_both("replace", "decision", "user_evidence", "feed.number", "notification"),
         "hold.open.after",
         "hold.end.after",
         "agreement.after",

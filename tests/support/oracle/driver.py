@@ -44,7 +44,7 @@ from exports.privacy.disclosures import find_disclosures
 from exports.privacy.suppressions import Subject, SubjectError, find_matches
 from exports.states import BaselineChoice, Status
 from reconciliation.actions import DecisionResult
-from reconciliation.polling import visit_destination
+from reconciliation.polling import poll_destination
 from reconciliation.recovery import recover
 from tests.support import contracts, decisions, privacy
 from tests.support.database.cleanup import empty_tables
@@ -288,8 +288,8 @@ class Product:
         """Write the partner's rejection file, and run a partner poll to collect it."""
         rejection = self._get_inbox(index) / f"{name}.rejected"
         rejection.write_bytes(content)
-        Destination.objects.update(visited_at=None)
-        run_as("acknowledger", visit_destination, self.destinations[index].id)
+        Destination.objects.update(polled_at=None)
+        run_as("acknowledger", poll_destination, self.destinations[index].id)
         rejection.unlink()
 
     def reconcile(self, job_id: UUID, *, is_delivered: bool) -> str:

@@ -60,7 +60,7 @@ def expect(facts: Facts) -> Conclusion:
         facts.after is After.OURS_BY_CONTENT and facts.before is not Before.UNKNOWN,
         facts.after is After.OURS_BY_SIZE and free,
         taken and accepted,
-        taken and facts.reply is Reply.NO_RESPONSE and facts.taken_at_once and facts.looked_in_time,
+        taken and facts.reply is Reply.NO_RESPONSE and facts.immediate_pickup and facts.looked_in_time,
     )
     untouched = facts.temporary is Temporary.THERE and (facts.after is After.AS_BEFORE or (free and gone))
     if not facts.announced or (facts.reply in (Reply.REFUSED, Reply.NOT_SENT) and untouched and not any(proofs)):
@@ -144,8 +144,8 @@ def test_recorded_evidence_proves(evidence: list[Evidence], outcome: Conclusion)
 )
 def test_fence_discounts_only_later_ambiguous_evidence(proof: Evidence, pattern: str, after_fence: Conclusion) -> None:
     fence = Fenced(by_job_id=UUID(int=1))
-    assert conclude(plan(), proof, fence, file_name=pattern, taken_at_once=True) is COMPLETED
-    assert conclude(plan(), fence, proof, file_name=pattern, taken_at_once=True) is after_fence
+    assert conclude(plan(), proof, fence, file_name=pattern, immediate_pickup=True) is COMPLETED
+    assert conclude(plan(), fence, proof, file_name=pattern, immediate_pickup=True) is after_fence
 
 
 @pytest.mark.parametrize(
@@ -164,8 +164,8 @@ def test_a_file_that_is_gone_without_an_answer_was_taken_only_where_files_are_ta
     gone: list[Evidence] = [plan(), result(Reply.NO_RESPONSE, ABSENT, ABSENT, seconds=3_600)]
     late: list[Evidence] = [plan(), result(Reply.NO_RESPONSE, ABSENT, ABSENT, seconds=3_601)]
 
-    assert conclude(*gone, taken_at_once=True) is COMPLETED
-    assert conclude(*late, taken_at_once=True) is UNKNOWN
+    assert conclude(*gone, immediate_pickup=True) is COMPLETED
+    assert conclude(*late, immediate_pickup=True) is UNKNOWN
 
 
 def test_where_nothing_may_be_looked_at_the_answer_counts_only_if_agreed() -> None:

@@ -1,4 +1,4 @@
-"""The `visit_partners` management command."""
+"""The `poll_partners` management command."""
 
 from exports.periodic import PeriodicCommand, PeriodicJob
 from reconciliation import polling
@@ -12,4 +12,4 @@ class Command(PeriodicCommand):
 
     def run_job(self, _job: PeriodicJob) -> object:
         """Poll the partners one after another instead of queuing a task for each."""
-        return polling.visit_due_destinations()
+        return polling.poll_due_destinations()
