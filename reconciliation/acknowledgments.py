@@ -108,7 +108,7 @@ def _list_awaited(job: Any, case: Case) -> Iterator[ResponseFile]:
 
 def _was_published(case: Case, name: str) -> bool:
     files = [file for each in case.evidence if isinstance(each, Published) for file in each.files if file.final == name]
-    return any(file.answer.reply is Reply.ACCEPTED or file.after.found is Found.PRESENT for file in files)
+    return any(file.response.reply is Reply.ACCEPTED or file.after.found is Found.PRESENT for file in files)
 
 
 def _append(session: SftpSession, awaited: AwaitedResponse, seen: StatResult) -> None:

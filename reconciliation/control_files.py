@@ -49,7 +49,7 @@ def deliver_missing_files(
             record = AboutToPublish(files=(planned,), directly=directly)
             answer = _publish(session, contract, file, partial(announce, record))
             left = session.inspect(file.temporary, contract.temporary_folder)
-            yield PublishedFile(final=final, answer=answer, after=session.inspect(final), temporary=left)
+            yield PublishedFile(final=final, response=answer, after=session.inspect(final), temporary=left)
 
 
 def _publish(session: SftpSession, contract: Contract, file: File, announce: Callable[[], bool]) -> ServerResponse:

@@ -1,1 +1,1 @@
-"""How a file gets to a partner over SFTP: connections, the delivery in its fixed order, and the connection test."""
+"""Delivery to a partner over SFTP: sessions, publishing, evidence, verdicts and the connection test."""

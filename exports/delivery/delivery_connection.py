@@ -1,4 +1,4 @@
-"""The connection of one delivery: opened again whenever it breaks, until the delivery's time is over."""
+"""The connection of one delivery, which reconnects with backoff until the delivery's deadline."""
 
 import threading
 import time
@@ -16,20 +16,23 @@ from exports.sftp.connection import ConnectError
 from exports.states import HoldCause
 from exports.stop_signal import StopSignal
 
-PAUSES: Final = (0.0, 1.0, 2.0, 5.0, 10.0, 20.0, 30.0)
-"""Seconds before each further try; the last pause repeats."""
+BACKOFF_SECONDS: Final = (0.0, 1.0, 2.0, 5.0, 10.0, 20.0, 30.0)
+"""The delay before each retry. The last value repeats."""
 MAX_DISCONNECTED_SECONDS: Final = 600.0
-"""A partner that cannot be reached for this long does not keep the worker."""
+"""A delivery is aborted after the partner has been unreachable for this long."""
 GRACE_SECONDS: Final = 60.0
-"""For a last look after the deadline. Nothing is published then: the database refuses to record it."""
+"""Time for a final stat after the deadline. The database refuses to allow publishing during this time."""
 SHUTDOWN_SECONDS: Final = 5.0
-"""For ending what was begun, once the process has to go. What stops a process waits longer than this."""
+"""Time for pending requests on shutdown. The process manager's kill timeout must be longer."""
 
 T = TypeVar("T")
 
 
 class RetryableError(Exception):
-    """A step did not succeed and can be tried again. `is_refusal`: the server refuses what every export needs."""
+    """A delivery step failed and can be retried.
+
+    `is_refusal` is true if the server refused an operation that every export needs, such as writing a file.
+    """
 
     def __init__(self, step: str, text: str, *, is_refusal: bool = False) -> None:
         self.step: Final = step
@@ -39,56 +42,56 @@ class RetryableError(Exception):
 
 
 class DeliveryAbortedError(Exception):
-    """The delivery cannot go on."""
+    """The delivery cannot continue."""
 
-    def __init__(self, why: NotPublishedReason, text: str = "") -> None:
-        self.why: Final = why
+    def __init__(self, reason: NotPublishedReason, text: str = "") -> None:
+        self.reason: Final = reason
         self.text: Final = text
-        super().__init__(f"{why}: {text}")
+        super().__init__(f"{reason}: {text}")
 
 
-class Records(Protocol):
-    """Where a delivery writes down what happens. No method raises."""
+class DeliveryRecorder(Protocol):
+    """Stores a delivery's evidence and holds. Its methods do not raise if the database is unreachable."""
 
     def append(self, record: Evidence) -> None:
         """Append evidence of this attempt."""
 
     def announce(self, record: AboutToPublish) -> bool:
-        """Record that the files are about to be published; False when they must not be."""
+        """Record that the files are about to be published, and return whether publishing is allowed."""
 
     def confirm_ownership(self) -> bool:
         """Return whether the attempt still owns the export."""
 
-    def hold(self, cause: HoldCause, words: str) -> None:
-        """Let other exports to this partner wait."""
+    def hold(self, cause: HoldCause, message: str) -> None:
+        """Hold the partner's other exports."""
 
     def end_hold(self) -> None:
-        """Let them go on, because this export is through."""
+        """End the partner's Refused hold after a successful delivery."""
 
 
 class DeliveryConnection:
-    """One delivery's way to its partner."""
+    """Provides one delivery with a working session, and enforces the delivery's deadline."""
 
-    def __init__(self, contract: Contract, partner: Partner, records: Records) -> None:
+    def __init__(self, contract: Contract, partner: Partner, recorder: DeliveryRecorder) -> None:
         self._contract: Final = contract
         self._partner: Final = partner
-        self._records: Final = records
+        self._recorder: Final = recorder
         self._session: SftpSession | None = None
-        self._leaving: Final = threading.Event()
+        self._shutdown: Final = threading.Event()
         self._is_publishing = False
-        self._setbacks = 0
-        self._ends_at = 0.0
+        self._retries = 0
+        self._deadline = 0.0
         self._connected_at = 0.0
         self._is_held = False
 
     @property
     def session(self) -> SftpSession:
-        """The connection that was opened last; it may have broken since."""
-        assert self._session is not None, "a delivery begins with an open connection"  # noqa: S101 - only a bug
+        """The most recently opened session, which may be broken."""
+        assert self._session is not None, "a delivery begins with an open connection"  # noqa: S101 - a caller's bug
         return self._session
 
     def open(self, stop: StopSignal) -> SftpSession:
-        """Open the first connection, before cutoff 2; raises ConnectError, or BuildStopped when `stop` is set."""
+        """Open a session before authorization. Raises ConnectError, or BuildStopped if `stop` is set."""
         failpoint("connect.before")
         try:
             self._session = self._partner.open(stop)
@@ -100,72 +103,77 @@ class DeliveryConnection:
         return self._session
 
     def start(self) -> None:
-        """Let the contract's deadline run, right after cutoff 2."""
+        """Start the delivery deadline. Call this immediately after authorization."""
         self._connected_at = time.monotonic()
-        self._ends_at = self._connected_at + self._contract.deadline_seconds + GRACE_SECONDS
-        self.session.set_deadline(self._ends_at - self._connected_at)
+        self._deadline = self._connected_at + self._contract.deadline_seconds + GRACE_SECONDS
+        self.session.set_deadline(self._deadline - self._connected_at)
 
-    def repeat(self, step: Callable[[SftpSession], T]) -> T:
+    def retry(self, step: Callable[[SftpSession], T]) -> T:
         """Retry a step until it succeeds, reconnecting if necessary. Raises DeliveryAbortedError at the deadline."""
         while True:
             try:
                 return step(self.connect())
-            except RetryableError as setback:
-                self.record(setback)
-                self.back_off(setback)
+            except RetryableError as error:
+                self.record(error)
+                self.back_off(error)
 
-    def record(self, setback: RetryableError) -> None:
+    def record(self, error: RetryableError) -> None:
         """Record a failed step as evidence. If the server refused it, hold the partner's other exports."""
-        self._records.append(Interrupted(step=setback.step, text=setback.text))
-        if setback.is_refusal:
-            self._hold(HoldCause.REFUSED, setback.text)
+        self._recorder.append(Interrupted(step=error.step, text=error.text))
+        if error.is_refusal:
+            self._hold(HoldCause.REFUSED, error.text)
 
-    def back_off(self, setback: RetryableError) -> None:
+    def back_off(self, error: RetryableError) -> None:
         """Pause before a retry, longer each time. Raises DeliveryAbortedError at the deadline or on shutdown."""
-        pause = PAUSES[min(self._setbacks, len(PAUSES) - 1)]
-        self._setbacks += 1
-        self.wait(pause, setback.text)
+        pause = BACKOFF_SECONDS[min(self._retries, len(BACKOFF_SECONDS) - 1)]
+        self._retries += 1
+        self.wait(pause, error.text)
 
     def wait(self, seconds: float, text: str) -> None:
-        """Pause; raises Ended when the delivery's time is over or the process has to go."""
-        if self._leaving.wait(max(0.0, min(seconds, self._ends_at - time.monotonic()))):
+        """Sleep for `seconds`. At the deadline or on shutdown, raise DeliveryAbortedError with `text`."""
+        if self._shutdown.wait(max(0.0, min(seconds, self._deadline - time.monotonic()))):
             raise DeliveryAbortedError(NotPublishedReason.SHUTDOWN, text)
-        if time.monotonic() >= self._ends_at:
+        if time.monotonic() >= self._deadline:
             raise DeliveryAbortedError(NotPublishedReason.DEADLINE, text)
 
     @contextmanager
     def publishing(self) -> Iterator[None]:
-        """Wait for the answers within this block even when the process has to go: they tell what was published."""
+        """Keep a shutdown from closing the session during the block, whose responses prove what was published."""
         self._is_publishing = True
         try:
             yield
         finally:
             self._is_publishing = False
 
-    def leave(self) -> None:
-        """Ask for an early end, because the process has to go. Any thread may call this."""
-        self._leaving.set()
+    def request_shutdown(self) -> None:
+        """End the delivery early because the process is shutting down. Thread-safe."""
+        self._shutdown.set()
         if not self._is_publishing:
             self.session.set_deadline(SHUTDOWN_SECONDS)
 
     def end_hold(self) -> None:
-        """Let other exports go on, if this delivery made them wait."""
+        """End the partner's Refused hold, if this delivery opened it."""
         if self._is_held:
-            self._records.end_hold()
+            self._recorder.end_hold()
 
-    def close(self, clean_up: Callable[[SftpSession], None], *, is_needed: bool) -> None:
-        """Let `clean_up` use the connection, or a new one where it is needed; keep it for the next export."""
-        if is_needed and self._ends_at and self.session.is_broken and not self._leaving.is_set():
+    def close(self, clean_up: Callable[[SftpSession], None], *, reconnect: bool) -> None:
+        """Run a final clean-up, then return the session to the pool.
+
+        Args:
+            clean_up: Called with the session, if one was ever opened.
+            reconnect: Whether to replace a broken session for the clean-up.
+        """
+        if reconnect and self._deadline and self.session.is_broken and not self._shutdown.is_set():
             with suppress(ConnectError):
                 self._session = self._partner.open()
         if self._session is not None:
-            seconds = SHUTDOWN_SECONDS if self._leaving.is_set() else self._contract.timeout_seconds
+            seconds = SHUTDOWN_SECONDS if self._shutdown.is_set() else self._contract.timeout_seconds
             self._session.set_deadline(seconds)
             clean_up(self._session)
             self._partner.keep(self._session)
 
     def connect(self) -> SftpSession:
-        """Return the session, or a new one where it is broken."""
+        """Return the current session, reconnecting first if it is broken."""
         if not self.session.is_broken:
             self._connected_at = time.monotonic()
             return self.session
@@ -177,9 +185,9 @@ class DeliveryConnection:
                 raise DeliveryAbortedError(NotPublishedReason.NO_CONNECTION, str(error)) from None
             self._hold(HoldCause.UNREACHABLE, str(error))
             raise RetryableError("connect", str(error)) from None
-        self._session.set_deadline(self._ends_at - time.monotonic())
+        self._session.set_deadline(self._deadline - time.monotonic())
         return self._session
 
-    def _hold(self, cause: HoldCause, words: str) -> None:
-        self._records.hold(cause, words)
+    def _hold(self, cause: HoldCause, message: str) -> None:
+        self._recorder.hold(cause, message)
         self._is_held = self._is_held or cause is HoldCause.REFUSED

@@ -28,7 +28,7 @@ def find_existing_responses(session: SftpSession, contract: Contract, name: str)
         if not response.disappears:
             result = session.inspect(response.name, response.folder)
             if session.is_broken:
-                raise RetryableError("look", result.text)
+                raise RetryableError("stat", result.text)
             if result.found is Found.PRESENT or (contract.has_reusable_name and result.found is not Found.ABSENT):
                 existing[response.path] = result
     return existing

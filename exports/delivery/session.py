@@ -1,7 +1,7 @@
-"""One signed-in SFTP connection under one contract: requests in, evidence out.
+"""An authenticated SFTP session under one contract, which returns its results as evidence.
 
-A session is used by one thread and raises nothing for what the world can break. Once `is_broken`, every further call
-reports that there was no answer; close the session then and open another.
+Server and network errors are returned, not raised. Once `is_broken` is true, every request results in NO_RESPONSE, and
+the caller must open a new session. Only `set_deadline` and `close_if_overdue` may be called from another thread.
 """
 
 import time
@@ -28,22 +28,21 @@ from exports.sftp.packets import (
 from exports.sftp.requests import FSYNC, POSIX_RENAME, Requests
 from exports.sftp.upload import Progress, begin_write
 
-DEADLINE_SECONDS: Final = 0.2
-"""How late a connection may be broken."""
-_NOT_ALLOWED: Final = StatResult(found=Found.HIDDEN, text="the contract allows no look at files")
+DEADLINE_POLL_SECONDS: Final = 0.2
+_NOT_ALLOWED: Final = StatResult(found=Found.HIDDEN, text="the contract does not allow checking for files")
 _ACCEPTED: Final = ServerResponse(reply=Reply.ACCEPTED)
 
 
 @dataclass(frozen=True)
 class OpenFile:
-    """A file at the partner that we created and have not closed yet."""
+    """A remote file that is open for writing."""
 
     name: str
     handle: bytes
 
 
 class SftpSession:
-    """Asks one server. `folder` is a path; empty means the contract's folder, where final names stand."""
+    """File operations at a partner's server. An empty `folder` argument means the contract's delivery folder."""
 
     def __init__(self, contract: Contract, connection: SftpConnection) -> None:
         self.server: Final = connection.server_version
@@ -56,41 +55,48 @@ class SftpSession:
         self._has_hashes = "mod_sftp" in self.server or any(
             name.startswith("check-file") for name in self._channel.extensions
         )
-        self._ends_at = time.monotonic() + contract.deadline_seconds
-        _open.add(self)
+        self._deadline = time.monotonic() + contract.deadline_seconds
+        _open_sessions.add(self)
         _watch_deadlines()
 
     @property
     def is_broken(self) -> bool:
-        """Whether an answer was lost or the server has gone, so that nothing more can be asked here."""
+        """Whether the connection was closed or a response was lost."""
         return self._connection.is_broken
 
     @property
     def has_posix_rename(self) -> bool:
-        """Whether the server offers a rename that is one step and replaces what stands under the new name."""
+        """Whether the server offers an atomic rename that replaces its target."""
         return POSIX_RENAME in self._channel.extensions
 
     def inspect(self, name: str, folder: str = "") -> StatResult:
-        """Look at one name; with the content's hash where the contract lets us read."""
+        """Stat a file, and add its SHA-256 if the contract allows reading."""
         return self.identify(name, self.stat_many([name], folder)[name], folder)
 
     def stat(self, name: str, folder: str = "") -> StatResult:
         """Send a stat request for one name, whichever check method the contract specifies."""
-        return self._begin_look(self._path(name, folder))()
+        return self._begin_stat(self._path(name, folder))()
 
     def identify(
-        self, name: str, seen: StatResult, folder: str = "", opened: Callable[[], bytes] | None = None
+        self, name: str, observed: StatResult, folder: str = "", opened: Callable[[], bytes] | None = None
     ) -> StatResult:
-        """Add the content's hash to what was just seen under a name, where the contract lets us read.
+        """Add a file's SHA-256 to its stat result, if the contract allows reading.
 
-        `opened` is what `open_early` returned for it, if it did.
+        Args:
+            name: The file name.
+            observed: The file's stat result.
+            folder: The file's folder.
+            opened: The pending handle from `open_early`, if any.
         """
-        if not self._contract.may_read or not seen.is_file or seen.found not in (Found.PRESENT, Found.HIDDEN):
-            return seen
-        return self._read_content(self._path(name, folder), seen, opened)
+        if not self._contract.may_read or not observed.is_file or observed.found not in (Found.PRESENT, Found.HIDDEN):
+            return observed
+        return self._read_content(self._path(name, folder), observed, opened)
 
     def open_early(self, names: Sequence[str], folder: str = "") -> dict[str, Callable[[], bytes]]:
-        """Open files to read them once they were looked at, in the same round trip; none where that saves none."""
+        """Open files for read-back in the same round trip as their stat, and return the pending handles by name.
+
+        The result is empty unless the contract allows reading and the server processes requests in order.
+        """
         if not (
             self._contract.may_read
             and self._contract.existence_check is ExistenceCheck.STAT
@@ -100,15 +106,15 @@ class SftpSession:
         return {name: self._requests.begin_open(self._path(name, folder)) for name in names}
 
     def close_unread(self, opened: Iterable[Callable[[], bytes]]) -> None:
-        """Close what was opened early and is not wanted: a file that is open keeps its space when it is removed."""
+        """Close unused handles from `open_early`. An open file occupies disk space even after its removal."""
         for wait in opened:
             with suppress(StatusError, ConnectionLostError):
                 self._requests.begin_close(wait())
 
     def stat_many(self, names: Sequence[str], folder: str = "") -> dict[str, StatResult]:
-        """Look at several names in one round trip, without their content.
+        """Check several names by the contract's method, and return the results by name.
 
-        A name is absent only where its folder is there: a missing folder says nothing about a name in it.
+        A name counts as absent only if its folder exists.
         """
         match self._contract.existence_check:
             case ExistenceCheck.STAT:
@@ -122,25 +128,25 @@ class SftpSession:
                 return self._probe_hidden(dict.fromkeys(names, _NOT_ALLOWED), folder)
 
     def begin_stat_many(self, names: Sequence[str], folder: str = "") -> Callable[[], dict[str, StatResult]]:
-        """Begin to look at several names, after all that was asked before; return how to wait for what is seen."""
+        """Queue `stat_many` after all pending requests, and return a function that waits for the results."""
         if self._contract.existence_check is not ExistenceCheck.STAT:
             return lambda: self.stat_many(names, folder)
         self._channel.barrier()
-        waits = {name: self._begin_look(self._path(name, folder)) for name in names}
+        waits = {name: self._begin_stat(self._path(name, folder)) for name in names}
 
         def collect() -> dict[str, StatResult]:
-            seen = {name: wait() for name, wait in waits.items()}
-            return self._check_folder(self._probe_hidden(seen, folder), folder)
+            observed = {name: wait() for name, wait in waits.items()}
+            return self._check_folder(self._probe_hidden(observed, folder), folder)
 
         return collect
 
     def list_names(self, folder: str = "") -> dict[str, StatResult] | None:
-        """List a folder, whatever `existence_check` says; None where that tells nothing. Only ASCII names are listed."""
+        """Return the stat results of a folder's ASCII names, or None if the folder cannot be listed."""
         listed = self._list(folder)
         return None if isinstance(listed, StatResult) else listed
 
     def read(self, name: str, folder: str, max_bytes: int) -> bytes | None:
-        """Read a small file; None where we may not, it cannot be read, or it has more than `max_bytes`."""
+        """Return a file's content, or None if reading is not allowed, fails, or exceeds `max_bytes`."""
         if not self._contract.may_read:
             return None
         with suppress(StatusError, ConnectionLostError):
@@ -148,7 +154,7 @@ class SftpSession:
         return None
 
     def create(self, name: str, folder: str = "", *, replace: bool = False) -> OpenFile | ServerResponse:
-        """Create an empty file and keep it open; refused when the name is taken, unless `replace`."""
+        """Create and open an empty file, or return the failure. An existing name fails unless `replace` is true."""
         created = self._begin_create(name, folder, OPEN_WRITE_REPLACE if replace else OPEN_WRITE_NEW)()
         if replace or isinstance(created, OpenFile) or created.reply is not Reply.REFUSED:
             return created
@@ -163,104 +169,109 @@ class SftpSession:
     def stat_and_create(
         self, finals: Sequence[str], temporary: str
     ) -> tuple[dict[str, StatResult], OpenFile | ServerResponse]:
-        """Look at final names and create an empty temporary file, in one round trip where we may ask for names."""
+        """Stat the final names and create an empty temporary file, in one round trip if the contract uses stat."""
         if self._contract.existence_check is not ExistenceCheck.STAT:
             return self.stat_many(finals), self.create_unused(temporary, self._contract.temporary_folder)
-        waits = {name: self._begin_look(self._path(name, "")) for name in finals}
+        waits = {name: self._begin_stat(self._path(name, "")) for name in finals}
         created = self._begin_create(temporary, self._contract.temporary_folder, OPEN_WRITE_UNUSED)
-        seen, file = {name: wait() for name, wait in waits.items()}, created()
-        seen = self._probe_hidden(seen, "")
+        observed = {name: wait() for name, wait in waits.items()}
+        file = created()
+        observed = self._probe_hidden(observed, "")
         shares_folder = isinstance(file, OpenFile) and not self._contract.temporary_folder
-        return (seen if shares_folder else self._check_folder(seen, "")), file
+        return (observed if shares_folder else self._check_folder(observed, "")), file
 
     def write(
         self, file: OpenFile, source: BinaryIO, size: int, progress: Progress = lambda _: None
     ) -> Callable[[], ServerResponse]:
-        """Write all `size` bytes of `source`, onto the disk where the server offers that, and close the file.
+        """Write all `size` bytes of `source`, fsync if the server supports it, and close the file.
 
-        Returns how to wait for the answer: the first refusal, if there is one. Raises OSError when `source` cannot be
-        read or has another size: that is our own disk, not the partner.
+        Returns:
+            A function that waits for all responses, and returns the first failure or else ACCEPTED.
+
+        Raises:
+            OSError: The local source is unreadable or has a different size.
         """
         steps = [begin_write(self._channel, file.handle, source, size, progress)]
         if FSYNC in self._channel.extensions:
             steps.append(self._requests.begin_fsync(file.handle))
-        steps.append(self._requests.begin_close(file.handle))  # some servers say only here that they refuse the file
+        steps.append(self._requests.begin_close(file.handle))  # Some servers refuse a file only on close.
 
         def wait() -> ServerResponse:
-            answers = [_ask(step) for step in steps]
-            return next((each for each in answers if each.reply is not Reply.ACCEPTED), _ACCEPTED)
+            responses = [_to_response(step) for step in steps]
+            return next((each for each in responses if each.reply is not Reply.ACCEPTED), _ACCEPTED)
 
         return wait
 
     def close_file(self, file: OpenFile) -> None:
-        """Close a file that is not written, or not to its end."""
-        _ask(self._requests.begin_close(file.handle))
+        """Close a file whose upload was abandoned."""
+        _to_response(self._requests.begin_close(file.handle))
 
     def put(self, name: str, folder: str, source: BinaryIO, size: int, *, replace: bool = False) -> ServerResponse:
-        """Create, write and close a small file; return the first refusal, if there is one."""
+        """Create, write and close a small file. Return the first failure, or else ACCEPTED."""
         file = self.create(name, folder, replace=replace)
         return file if isinstance(file, ServerResponse) else self.write(file, source, size)()
 
     def rename(self, temporary: str, final: str, *, replace: bool) -> ServerResponse:
-        """Give a temporary file its final name. `replace` uses the form that replaces a file, where there is one."""
+        """Rename a temporary file to its final name. If `replace` is true, use posix-rename where available."""
         return self.begin_rename(temporary, final, replace=replace)()
 
     def begin_rename(self, temporary: str, final: str, *, replace: bool) -> Callable[[], ServerResponse]:
-        """Begin to rename; return how to wait for the answer."""
-        old, new = self._path(temporary, self._contract.temporary_folder), self._path(final, "")
+        """Send a rename request, and return a function that waits for the response."""
+        old = self._path(temporary, self._contract.temporary_folder)
+        new = self._path(final, "")
         rename = self._requests.begin_posix_rename if replace and self.has_posix_rename else self._requests.begin_rename
         wait = rename(old, new)
-        return lambda: _ask(wait)
+        return lambda: _to_response(wait)
 
     def remove(self, name: str, folder: str = "") -> ServerResponse:
-        """Remove one of our own files; one that is gone already counts as accepted."""
-        answer = _ask(lambda: self._requests.remove(self._path(name, folder)))
-        return _ACCEPTED if answer.code == NO_SUCH_FILE else answer
+        """Remove a file. A file that is already missing counts as removed."""
+        response = _to_response(lambda: self._requests.remove(self._path(name, folder)))
+        return _ACCEPTED if response.code == NO_SUCH_FILE else response
 
     def set_deadline(self, seconds: float) -> None:
-        """Break the connection so many seconds from now, whatever it is doing then. Any thread may call this."""
-        self._ends_at = time.monotonic() + seconds
+        """Close the connection in `seconds`, even during a request. This replaces the previous deadline."""
+        self._deadline = time.monotonic() + seconds
 
-    def break_if_overdue(self) -> None:
-        """Break the connection if its time is over."""
-        if time.monotonic() >= self._ends_at:
-            _open.discard(self)
+    def close_if_overdue(self) -> None:
+        """Close the connection if its deadline has passed."""
+        if time.monotonic() >= self._deadline:
+            _open_sessions.discard(self)
             self._connection.close("the deadline passed")
 
     def flush(self) -> None:
-        """Send what nobody waits for, such as that a file was read to its end."""
-        with suppress(ConnectionLostError):  # `is_broken` says so
+        """Send buffered requests whose responses are not awaited, such as the close after a read."""
+        with suppress(ConnectionLostError):  # Reported by `is_broken`.
             self._channel.flush()
 
     def close(self) -> None:
-        """End the connection, whatever state it is in. Never raises."""
-        _open.discard(self)
+        """Close the connection. This method never raises."""
+        _open_sessions.discard(self)
         self._connection.close("the connection was closed")
 
     def _path(self, name: str, folder: str) -> str:
-        where = folder or self._contract.folder
-        return name if where == "." else f"{where.rstrip('/')}/{name}"
+        directory = folder or self._contract.folder
+        return name if directory == "." else f"{directory.rstrip('/')}/{name}"
 
-    def _begin_look(self, path: str) -> Callable[[], StatResult]:
+    def _begin_stat(self, path: str) -> Callable[[], StatResult]:
         wait = self._requests.begin_lstat(path)
-        return lambda: _look(wait)
+        return lambda: _to_stat_result(wait)
 
     def _begin_create(self, name: str, folder: str, flags: int) -> Callable[[], OpenFile | ServerResponse]:
         wait = self._requests.begin_create(self._path(name, folder), flags)
 
         def create() -> OpenFile | ServerResponse:
             handles: list[bytes] = []
-            answer = _ask(lambda: handles.append(wait()))
-            return OpenFile(name, handles[0]) if handles else answer
+            response = _to_response(lambda: handles.append(wait()))
+            return OpenFile(name, handles[0]) if handles else response
 
         return create
 
-    def _probe_hidden(self, seen: dict[str, StatResult], folder: str) -> dict[str, StatResult]:
+    def _probe_hidden(self, observed: dict[str, StatResult], folder: str) -> dict[str, StatResult]:
         """Open hidden names to find out whether they exist, if the contract allows reading."""
         if not self._contract.may_read:
-            return seen
-        hidden = [name for name, result in seen.items() if result.found is Found.HIDDEN]
-        return seen | {name: self._probe(self._path(name, folder)) for name in hidden}
+            return observed
+        hidden = [name for name, result in observed.items() if result.found is Found.HIDDEN]
+        return observed | {name: self._probe(self._path(name, folder)) for name in hidden}
 
     def _probe(self, path: str) -> StatResult:
         try:
@@ -271,19 +282,19 @@ class SftpSession:
             return StatResult(found=Found.NO_RESPONSE, text=lost.text)
         return StatResult(found=Found.PRESENT)
 
-    def _check_folder(self, seen: dict[str, StatResult], folder: str) -> dict[str, StatResult]:
-        """Take back every absence when the folder itself is gone, as where a disk is not mounted."""
-        found = {each.found for each in seen.values()}
+    def _check_folder(self, observed: dict[str, StatResult], folder: str) -> dict[str, StatResult]:
+        """Change ABSENT results to NO_RESPONSE if the folder itself is missing, as on an unmounted disk."""
+        found = {each.found for each in observed.values()}
         if Found.ABSENT not in found or Found.PRESENT in found:
-            return seen
-        where = folder or self._contract.folder
-        if self._begin_look(where)().found in (Found.PRESENT, Found.HIDDEN):
-            return seen
-        missing = StatResult(found=Found.NO_RESPONSE, text=f"the folder {where} is not there")
-        return {name: missing if each.found is Found.ABSENT else each for name, each in seen.items()}
+            return observed
+        directory = folder or self._contract.folder
+        if self._begin_stat(directory)().found in (Found.PRESENT, Found.HIDDEN):
+            return observed
+        missing = StatResult(found=Found.NO_RESPONSE, text=f"the folder {directory} does not exist")
+        return {name: missing if each.found is Found.ABSENT else each for name, each in observed.items()}
 
     def _list(self, folder: str) -> dict[str, StatResult] | StatResult:
-        """Return a folder's files by name, or why it shows none."""
+        """Return a folder's stat results by name, or a single result that describes the failure."""
         try:
             found = self._requests.list_names(folder or self._contract.folder)
         except StatusError as status:
@@ -292,24 +303,24 @@ class SftpSession:
         except ConnectionLostError as lost:
             return StatResult(found=Found.NO_RESPONSE, text=lost.text)
         if found is None:
-            return StatResult(found=Found.NO_RESPONSE, text="the folder holds too many files to be listed")
+            return StatResult(found=Found.NO_RESPONSE, text="the folder has too many files to be listed")
         return {name.decode(): _describe(each) for name, each in found.items() if name.isascii()}
 
-    def _read_content(self, path: str, seen: StatResult, opened: Callable[[], bytes] | None) -> StatResult:
-        """Add the content's hash to what was seen; a file that can be read is there, also where names are hidden."""
+    def _read_content(self, path: str, observed: StatResult, opened: Callable[[], bytes] | None) -> StatResult:
+        """Add a file's hash to its stat result. A successful read also proves that a hidden file exists."""
         try:
-            digest = self._ask_hash(path)
+            digest = self._query_hash(path)
             if digest is None:
-                digest = self._requests.download_sha256(opened or self._requests.begin_open(path), seen.size)
+                digest = self._requests.download_sha256(opened or self._requests.begin_open(path), observed.size)
         except StatusError as status:
-            is_absent = seen.found is Found.HIDDEN and status.code == NO_SUCH_FILE
-            return StatResult(found=Found.ABSENT) if is_absent else seen
+            is_absent = observed.found is Found.HIDDEN and status.code == NO_SUCH_FILE
+            return StatResult(found=Found.ABSENT) if is_absent else observed
         except ConnectionLostError:
-            return seen
-        return StatResult(found=Found.PRESENT, size=seen.size, sha256=digest)
+            return observed
+        return StatResult(found=Found.PRESENT, size=observed.size, sha256=digest)
 
-    def _ask_hash(self, path: str) -> str | None:
-        """Ask the server for a hash; None where it tells none, which is then remembered."""
+    def _query_hash(self, path: str) -> str | None:
+        """Return a server-side hash, or None. After one failure, the session stops requesting hashes."""
         if self._has_hashes:
             with suppress(StatusError):
                 if digest := self._requests.sha256(path):
@@ -318,22 +329,21 @@ class SftpSession:
         return None
 
 
-_open: Final[set[SftpSession]] = set()
-"""The sessions of this process that have a deadline."""
+_open_sessions: Final[set[SftpSession]] = set()
 
 
 @cache
 def _watch_deadlines() -> PeriodicThread:
-    """Break what is overdue, from one thread for all: a timer for each deadline costs as much as a request."""
-    return PeriodicThread("partner-deadlines", _break_overdue, DEADLINE_SECONDS).start()
+    """Start the thread that closes overdue sessions. A timer for each deadline would cost as much as a request."""
+    return PeriodicThread("partner-deadlines", _close_overdue, DEADLINE_POLL_SECONDS).start()
 
 
-def _break_overdue() -> None:
-    for session in tuple(_open):
-        session.break_if_overdue()
+def _close_overdue() -> None:
+    for session in tuple(_open_sessions):
+        session.close_if_overdue()
 
 
-def _ask(call: Callable[[], object]) -> ServerResponse:
+def _to_response(call: Callable[[], object]) -> ServerResponse:
     try:
         call()
     except StatusError as status:
@@ -343,7 +353,7 @@ def _ask(call: Callable[[], object]) -> ServerResponse:
     return _ACCEPTED
 
 
-def _look(call: Callable[[], Attributes]) -> StatResult:
+def _to_stat_result(call: Callable[[], Attributes]) -> StatResult:
     try:
         return _describe(call())
     except StatusError as status:

@@ -1,7 +1,6 @@
-"""Brings the files of one delivery to the partner under temporary names, and checks them there.
+"""Uploads the files of one delivery under temporary names, and verifies them.
 
-Nothing here touches a final name. A temporary name belongs to one attempt and one try, and is never opened a second
-time: a file whose writing was interrupted begins anew under the next one.
+A temporary name is written only once. An interrupted upload restarts under a new name.
 """
 
 import io
@@ -25,21 +24,21 @@ from exports.failpoints import failpoint
 from exports.sftp.upload import Progress
 
 _UUID: Final = "-".join(f"[0-9a-f]{{{digits}}}" for digits in (8, 4, 4, 4, 12))
-LATE_SECONDS: Final = 5.0
-"""Some servers show a new file late. One that is still missing after this is gone."""
-LOOK_AGAIN_SECONDS: Final = 0.5
+MAX_VISIBILITY_DELAY_SECONDS: Final = 5.0
+"""Some servers show a new file late. A file that is still absent after this time is considered missing."""
+STAT_INTERVAL_SECONDS: Final = 0.5
 
 
 class CollectedOnCloseError(Exception):
-    """The partner takes every file as soon as it is closed, whatever its name."""
+    """The partner collects every file as soon as it is closed, even under a temporary name."""
 
 
 @dataclass
 class File:
-    """One file of a delivery, and how far it is at the partner.
+    """One file of a delivery, and the state of its upload.
 
-    `open` opens the local content; OSError when that fails. A checked file is never written again: if it is gone, it
-    was renamed.
+    `open` opens the local content or raises OSError. A checked file is never uploaded again, because its absence means
+    that it was renamed.
     """
 
     expected: ExpectedFile
@@ -59,7 +58,7 @@ def list_local_files(
 
 
 class TemporaryFiles:
-    """The temporary files of one attempt. `upload_seconds` is how long the longest took to write."""
+    """The temporary files of one attempt. `upload_seconds` is the duration of the slowest upload."""
 
     def __init__(self, contract: Contract, attempt_id: UUID) -> None:
         self.upload_seconds = 0.0
@@ -67,99 +66,103 @@ class TemporaryFiles:
         self._attempt_id: Final = attempt_id
         self._folder: Final = contract.temporary_folder
         self._numbers: Final = itertools.count(1)
-        self._left: Final[set[str]] = set()
+        self._leftovers: Final[set[str]] = set()
         self._empty: tuple[SftpSession, OpenFile] | None = None
 
     @property
-    def are_left(self) -> bool:
-        """Whether some may lie at the partner that we can remove."""
-        return bool(self._left) and self._contract.may_remove
+    def has_leftovers(self) -> bool:
+        """Whether removable temporary files may remain on the server."""
+        return bool(self._leftovers) and self._contract.may_remove
 
     def create_first(
         self, session: SftpSession, files: Sequence[File]
     ) -> tuple[dict[str, StatResult], ServerResponse | None]:
-        """Create the first file, still empty; return what stands under all final names, and the refusal if any."""
+        """Create the empty temporary data file. Return the stat results of all final names, and any failure."""
         file = files[0]
-        file.temporary = self._take_name(file)
-        seen, created = session.stat_and_create([each.expected.name for each in files], file.temporary)
+        file.temporary = self._allocate_name(file)
+        observed, created = session.stat_and_create([each.expected.name for each in files], file.temporary)
         if isinstance(created, ServerResponse):
-            return seen, created
+            return observed, created
         self._empty = (session, created)
-        return seen, None
+        return observed, None
 
     def complete(self, session: SftpSession, files: Sequence[File], progress: Progress) -> dict[str, StatResult]:
-        """Write and check what is still missing of these files; return what stands under their final names."""
+        """Upload and verify the unfinished files, and return the stat results of the final names.
+
+        Raises:
+            RetryableError: A request failed, or an upload is damaged.
+            CollectedOnCloseError: The partner collected a temporary file.
+            OSError: A local file is unreadable.
+        """
         opened: dict[str, Callable[[], bytes]] = {}
         try:
-            seen = self._write_and_look(session, files, progress, opened)
+            observed = self._write_and_stat(session, files, progress, opened)
             for file in files:
                 if not file.is_checked:
-                    self._check(session, file, seen[file.temporary], opened.pop(file.temporary, None))
+                    self._check(session, file, observed[file.temporary], opened.pop(file.temporary, None))
         finally:
             session.close_unread(opened.values())
         finals = [file.expected.name for file in files]
         if session.is_broken:
-            raise RetryableError("look", seen[finals[-1]].text)
-        return {name: seen[name] for name in finals}
+            raise RetryableError("stat", observed[finals[-1]].text)
+        return {name: observed[name] for name in finals}
 
-    def _write_and_look(
+    def _write_and_stat(
         self,
         session: SftpSession,
         files: Sequence[File],
         progress: Progress,
         opened: dict[str, Callable[[], bytes]],
     ) -> dict[str, StatResult]:
-        """Write what is missing and look at all names, in one round trip if the server does one thing after the other.
-
-        Adds to `opened` what is open for reading by then.
-        """
-        with ExitStack() as writing:  # what was begun is finished, also when the next file is refused
+        """Upload the unwritten files and stat all names. Handles opened for read-back are added to `opened`."""
+        with ExitStack() as writing:  # Started uploads are finished even if a later file is refused.
             for file in files:
                 if not file.is_written:
                     writing.callback(self._begin_write(session, file, progress))
-            temporaries, finals = [file.temporary for file in files], [file.expected.name for file in files]
+            temporaries = [file.temporary for file in files]
+            finals = [file.expected.name for file in files]
             if self._folder:
-                looks = [session.begin_stat_many(temporaries, self._folder), session.begin_stat_many(finals)]
+                waits = [session.begin_stat_many(temporaries, self._folder), session.begin_stat_many(finals)]
             else:
-                looks = [session.begin_stat_many([*temporaries, *finals])]
+                waits = [session.begin_stat_many([*temporaries, *finals])]
             unchecked = [file.temporary for file in files if not file.is_checked]
             opened |= session.open_early(unchecked, self._folder)
-        return {name: each for look in looks for name, each in look().items()}
+        return {name: each for wait in waits for name, each in wait().items()}
 
-    def look(self, session: SftpSession, files: Sequence[File]) -> dict[str, StatResult]:
-        """Look at the temporary names of these files; of those that were written directly there are none."""
+    def stat(self, session: SftpSession, files: Sequence[File]) -> dict[str, StatResult]:
+        """Stat the temporary names of `files`. Files that are written directly are skipped."""
         names = [file.temporary for file in files if file.temporary]
         return session.stat_many(names, self._folder) if names else {}
 
-    def forget(self, file: File) -> None:
-        """Remember that a file was renamed: nothing is left to remove."""
-        self._left.discard(file.temporary)
+    def unregister(self, file: File) -> None:
+        """Exclude a renamed file from the clean-up."""
+        self._leftovers.discard(file.temporary)
 
     def remove(self, session: SftpSession) -> None:
-        """Remove every temporary file that is left, where we may."""
+        """Remove the remaining temporary files, if the contract allows removal."""
         if (empty := self._take_empty(session)) is not None:
-            session.close_file(empty)  # some servers create a file again when it is closed
-        for name in sorted(self._left):
+            session.close_file(empty)  # Close first, because some servers recreate a file on close.
+        for name in sorted(self._leftovers):
             self._remove(session, name)
 
     def _remove(self, session: SftpSession, name: str) -> None:
-        if name in self._left and self._contract.may_remove:
+        if name in self._leftovers and self._contract.may_remove:
             failpoint("delivery.before_remove")
             if session.remove(name, self._folder).reply is Reply.ACCEPTED:
-                self._left.discard(name)
+                self._leftovers.discard(name)
 
-    def _take_name(self, file: File) -> str:
+    def _allocate_name(self, file: File) -> str:
         name = make_temporary_name(self._contract, file.expected.name, self._attempt_id, next(self._numbers))
-        self._left.add(name)
+        self._leftovers.add(name)
         return name
 
     def _begin_write(self, session: SftpSession, file: File, progress: Progress) -> Callable[[], None]:
-        """Write one file from its beginning; return how to wait until it is closed."""
-        began = time.monotonic()
+        """Start an upload, and return a function that waits until the file is closed."""
+        started_at = time.monotonic()
         opened = self._take_empty(session)
         if opened is None or opened.name != file.temporary:
             self._remove(session, file.temporary)
-            file.temporary = self._take_name(file)
+            file.temporary = self._allocate_name(file)
             opened = self._create(session, file.temporary)
         try:
             with file.open() as source:
@@ -172,12 +175,12 @@ class TemporaryFiles:
         def finish() -> None:
             _require_written(wait())
             file.is_written = True
-            self.upload_seconds = max(self.upload_seconds, time.monotonic() - began)
+            self.upload_seconds = max(self.upload_seconds, time.monotonic() - started_at)
 
         return finish
 
     def _take_empty(self, session: SftpSession) -> OpenFile | None:
-        """Return the file that was created first, once, and only while its connection lives."""
+        """Consume the handle from `create_first`. Return None if it was already used or belongs to another session."""
         opened_in, opened = self._empty or (None, None)
         self._empty = None
         return opened if opened_in is session else None
@@ -188,73 +191,75 @@ class TemporaryFiles:
             raise explain_refusal("create", "The server refuses new files", created)
         return created
 
-    def _check(self, session: SftpSession, file: File, seen: StatResult, opened: Callable[[], bytes] | None) -> None:
-        """Compare a file with what was sent; raises RetryableError when it has to be sent again."""
-        if seen.found is Found.ABSENT:
-            seen, opened = self._look_for_missing(session, file), None
-        seen = session.identify(file.temporary, seen, self._folder, opened)
+    def _check(
+        self, session: SftpSession, file: File, observed: StatResult, opened: Callable[[], bytes] | None
+    ) -> None:
+        """Verify an upload's size and hash, or raise RetryableError."""
+        if observed.found is Found.ABSENT:
+            observed = self._diagnose_missing(session, file)
+            opened = None
+        observed = session.identify(file.temporary, observed, self._folder, opened)
         if session.is_broken:
-            raise RetryableError("check", seen.text or "the connection broke")
+            raise RetryableError("check", observed.text or "the connection broke")
         expected = file.expected
-        if seen.size not in (None, expected.size) or seen.sha256 not in (None, expected.sha256):
+        if observed.size not in (None, expected.size) or observed.sha256 not in (None, expected.sha256):
             file.is_written = False
-            text = f"The server has stored {seen.size} bytes instead of {expected.size}, or other content."
+            text = f"The server has stored {observed.size} bytes instead of {expected.size}, or other content."
             raise RetryableError("check", text, is_refusal=True)
         file.is_checked = True
 
-    def _look_for_missing(self, session: SftpSession, file: File) -> StatResult:
-        """Find out why a file is gone right after it was closed: shown late, refused for want of space, or taken.
+    def _diagnose_missing(self, session: SftpSession, file: File) -> StatResult:
+        """Determine whether a file that is missing after its close is delayed, over quota or collected.
 
-        A file of one byte tells. Where it stays, the other was too long.
+        If a one-byte probe file stays on the server, the missing file was over quota.
         """
-        seen = self._look_until_found(session, file.temporary)
-        if seen.found is not Found.ABSENT:
-            return seen
+        observed = self._poll_until_found(session, file.temporary)
+        if observed.found is not Found.ABSENT:
+            return observed
         file.is_written = False
-        probe = self._take_name(file)
+        probe = self._allocate_name(file)
         _require_written(session.write(self._create(session, probe), io.BytesIO(b"1"), 1)())
-        if self._look_until_found(session, probe).found is Found.ABSENT:
+        if self._poll_until_found(session, probe).found is Found.ABSENT:
             raise CollectedOnCloseError
-        text = "The server accepted the file and then deleted it. Our space there may be used up."
+        text = "The server accepted the file and then deleted it. Our quota may be exceeded."
         raise RetryableError("check", text, is_refusal=True)
 
-    def _look_until_found(self, session: SftpSession, name: str) -> StatResult:
-        give_up_at = time.monotonic() + LATE_SECONDS
+    def _poll_until_found(self, session: SftpSession, name: str) -> StatResult:
+        deadline = time.monotonic() + MAX_VISIBILITY_DELAY_SECONDS
         while True:
-            seen = session.stat_many([name], self._folder)[name]
+            observed = session.stat_many([name], self._folder)[name]
             if session.is_broken:
-                raise RetryableError("check", seen.text)
-            if seen.found is not Found.ABSENT or time.monotonic() >= give_up_at:
-                return seen
-            time.sleep(LOOK_AGAIN_SECONDS)
+                raise RetryableError("check", observed.text)
+            if observed.found is not Found.ABSENT or time.monotonic() >= deadline:
+                return observed
+            time.sleep(STAT_INTERVAL_SECONDS)
 
 
-def _require_written(answer: ServerResponse) -> None:
+def _require_written(response: ServerResponse) -> None:
     failpoint("delivery.after_close")
-    if answer.reply is not Reply.ACCEPTED:
-        raise explain_refusal("write", "The server does not take the file; its disk may be full", answer)
+    if response.reply is not Reply.ACCEPTED:
+        raise explain_refusal("write", "The server refuses the upload; its disk may be full", response)
 
 
-def explain_refusal(step: str, words: str, answer: ServerResponse) -> RetryableError:
-    """Return what to raise for a request that was refused or got no answer."""
-    if answer.reply is Reply.NO_RESPONSE:
-        return RetryableError(step, answer.text)
-    return RetryableError(step, f"{words} (“{answer.text or answer.code}”).", is_refusal=True)
+def explain_refusal(step: str, message: str, response: ServerResponse) -> RetryableError:
+    """Return the error for a failed request. `message` introduces the server's text if the server refused it."""
+    if response.reply is Reply.NO_RESPONSE:
+        return RetryableError(step, response.text)
+    return RetryableError(step, f"{message} (“{response.text or response.code}”).", is_refusal=True)
 
 
 def make_temporary_name(contract: Contract, final_name: str, attempt_id: UUID, number: int) -> str:
-    """Return what a file is called until it is complete.
+    """Return the temporary name for upload `number` of an attempt.
 
-    Every try has a number of its own: servers that forbid overwriting also forbid opening a left file again, and the
-    try before may still be writing.
+    Each retry needs a new number: some servers forbid reopening a file, and earlier writes may still be in progress.
     """
     return contract.temporary_name.replace("{name}", f"{final_name}.{attempt_id}.{number}")
 
 
 def parse_temporary_name(contract: Contract, name: str) -> UUID | None:
-    """Return the attempt that a temporary name belongs to; None for any other name.
+    """Return the attempt ID in a temporary name, or None if `name` is not a temporary name.
 
-    What stands before it may be a name that only an earlier version of the contract had.
+    Any final name is accepted, because it may come from an earlier contract version.
     """
     before, after = map(re.escape, contract.temporary_name.split("{name}"))
     found = re.fullmatch(rf"{before}[A-Za-z0-9._-]+\.({_UUID})\.[0-9]+{after}", name, re.ASCII)

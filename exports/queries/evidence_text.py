@@ -74,7 +74,7 @@ def _describe_published(file: seen.PublishedFile) -> str:
         seen.Reply.NO_RESPONSE: _("the partner's server did not respond"),
         seen.Reply.NOT_SENT: _("it was not sent"),
     }
-    answer = f"{answers[file.answer.reply]}{_quote(file.answer.text)}"
+    answer = f"{answers[file.response.reply]}{_quote(file.response.text)}"
     return _("Publishing {}: {}. Found afterwards: {}.").format(file.final, answer, _describe_sighting(file.after))
 
 
@@ -161,13 +161,13 @@ def _find_cause(history: History) -> str:
         match record:
             case seen.NotPublished(text=text) | seen.Interrupted(text=text) if text:
                 return f"{text.rstrip('.')}."
-            case seen.Published(files=(data, *_others)) if data.answer.reply is seen.Reply.NO_RESPONSE:
+            case seen.Published(files=(data, *_others)) if data.response.reply is seen.Reply.NO_RESPONSE:
                 return _("The partner's server did not respond when the file was published{}.").format(
-                    _quote(data.answer.text)
+                    _quote(data.response.text)
                 )
             case seen.Published(collected_as=str()):
                 return _("The partner collected the file before it was renamed.")
-            case seen.Published(files=(data,)) if data.answer.reply is seen.Reply.ACCEPTED:
+            case seen.Published(files=(data,)) if data.response.reply is seen.Reply.ACCEPTED:
                 return _("The server accepted the file, but its arrival could not be verified.")
             case seen.Acknowledged(accepted=False) | seen.Published():
                 return describe_evidence(record)
@@ -209,9 +209,9 @@ def classify_evidence(record: seen.Evidence, expected: ExpectedFile | None) -> S
     """Return which side a record is on; `expected` is the file that was to be delivered."""
     match record:
         case seen.Published(files=(data, *_others)):
-            if data.answer.reply is seen.Reply.ACCEPTED:
+            if data.response.reply is seen.Reply.ACCEPTED:
                 return Side.FOR
-            return Side.AGAINST if data.answer.reply is seen.Reply.REFUSED else _judge_sighting(data.after, expected)
+            return Side.AGAINST if data.response.reply is seen.Reply.REFUSED else _judge_sighting(data.after, expected)
         case seen.LaterCheck(files=looks) if expected is not None and expected.name in looks:
             return _judge_sighting(looks[expected.name], expected)
         case (

@@ -40,7 +40,7 @@ def run_attempt(attempt: Attempt, claimed_at: float) -> None:
         cleanup.callback(prepared.delivery.close)
         cleanup.callback(prepared.file.delete)
         cleanup.callback(attempt.lease.finish)
-        cleanup.callback(attempt.worker.drain.on_drain_timeout(prepared.delivery.leave))
+        cleanup.callback(attempt.worker.drain.on_drain_timeout(prepared.delivery.request_shutdown))
         cleanup.enter_context(metrics.phase_seconds.labels("deliver").time())
         attempt.progress_tracker.begin(Phase.UPLOADING, prepared.file.bytes)
         verdict = prepared.delivery.advance()

@@ -15,7 +15,7 @@ from uuid import UUID
 
 from exports.contracts.contract import Contract
 from exports.delivery.connections import open_session
-from exports.delivery.publishing import EarlierFile
+from exports.delivery.preflight import EarlierFile
 from exports.delivery.verdicts.evidence import AboutToPublish, Fenced, Reply, encode
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.queries.delivery_case import load_contract, load_evidence

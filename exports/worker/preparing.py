@@ -11,7 +11,8 @@ from typing import assert_never
 
 from exports import metrics
 from exports.delivery.connections import Partner
-from exports.delivery.publishing import PartnerDelivery, PartnerRefusedError
+from exports.delivery.preflight import PartnerRefusedError
+from exports.delivery.publishing import PartnerDelivery
 from exports.delivery.reused_names import stat_final_names
 from exports.delivery.verdicts.evidence import Found
 from exports.delivery.verdicts.facts import ExpectedFile
@@ -142,7 +143,7 @@ def _plan_delivery(attempt: Attempt, file: ExportFile) -> PartnerDelivery:
         attempt.writes.attempt_id,
         file.open,
         partner=partner,
-        records=attempt,
+        recorder=attempt,
         progress=attempt.progress_tracker.uploaded,
     )
 

@@ -111,7 +111,7 @@ def live(place: BenchDestination) -> AttemptWrites:
         writes.attempt_id,
         io.BytesIO,
         partner=NowherePartner(place.contract_id, place.contract),
-        records=Attempt(job, place.contract_id, place.contract, writes, cast("Any", None)),  # only writes,
+        recorder=Attempt(job, place.contract_id, place.contract, writes, cast("Any", None)),  # only writes,
         progress=lambda _: None,
     )
     assert delivery.prepare(StopSignal()) is None

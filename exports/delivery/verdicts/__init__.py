@@ -1,1 +1,1 @@
-"""Pure: evidence and contract in, what they prove out. Used by workers, recovery, acknowledgments and the console."""
+"""Pure functions that derive the outcome of a delivery from its evidence and contract."""

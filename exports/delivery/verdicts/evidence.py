@@ -1,7 +1,7 @@
-"""Evidence of one delivery: what its attempt did and saw, what others saw later, what the partner said (I6).
+"""The evidence of a delivery: observations by its attempt, later checks, and the partner's responses (I6).
 
-Each record states one observation and is stored as JSON in a DeliveryEvidence event. No record changes a status;
-verdicts are drawn from all of them together.
+Each record is stored as JSON in a DeliveryEvidence event. A record never changes a status; a verdict evaluates all
+records together.
 """
 
 from datetime import datetime
@@ -14,14 +14,14 @@ from pydantic import BaseModel, BeforeValidator, ConfigDict, Field, TypeAdapter,
 from exports.printable import make_printable
 
 MAX_DETAIL_LENGTH: Final = 65_536
-"""Characters of a stored detail that are parsed; every record of ours stays far below."""
+"""Longer event details are not parsed. Valid records are much shorter."""
 
 Text = Annotated[str, BeforeValidator(make_printable)]
-"""A stranger's text, bounded and printable."""
+"""Untrusted text, truncated and escaped."""
 
 
 class Found(StrEnum):
-    """What a look at a name can show. HIDDEN: the server does not tell, which says nothing about the name."""
+    """Whether a remote name exists. HIDDEN means that the server or the contract forbids the check."""
 
     ABSENT = "absent"
     PRESENT = "present"
@@ -30,7 +30,7 @@ class Found(StrEnum):
 
 
 class Reply(StrEnum):
-    """What came of a request that publishes a file. NOT_SENT: an earlier file failed, so it was never asked."""
+    """The result of an SFTP request. NOT_SENT means that publishing the file never began."""
 
     ACCEPTED = "accepted"
     REFUSED = "refused"
@@ -60,13 +60,13 @@ class Binding(StrEnum):
 
 
 class EvidenceRecord(BaseModel):
-    """Base of everything stored as evidence."""
+    """The immutable base class of evidence records and their parts."""
 
     model_config = ConfigDict(frozen=True, extra="forbid")
 
 
 class StatResult(EvidenceRecord):
-    """What one look at one name showed. Size (bytes) and hash (hex) are None where the server does not tell."""
+    """The observed state of a remote name. The size and the hexadecimal hash are None if unavailable."""
 
     found: Found
     size: int | None = None
@@ -76,7 +76,7 @@ class StatResult(EvidenceRecord):
 
 
 class ServerResponse(EvidenceRecord):
-    """What the server answered to a request, with its status code and words."""
+    """The server's response to a request, with its status code and message."""
 
     reply: Reply
     code: int | None = None
@@ -84,7 +84,7 @@ class ServerResponse(EvidenceRecord):
 
 
 class FileToPublish(EvidenceRecord):
-    """One file of a delivery, and what stood under its final name before. `temporary` is empty for direct writing."""
+    """A file's names and the prior state of its final name. `temporary` is empty for a direct write."""
 
     temporary: Text
     final: Text
@@ -92,16 +92,16 @@ class FileToPublish(EvidenceRecord):
 
 
 class PublishedFile(EvidenceRecord):
-    """What the server answered for one file, and what both its names showed afterwards."""
+    """The response to one file's publish request, and the state of both its names afterwards."""
 
     final: Text
-    answer: ServerResponse
+    response: ServerResponse
     after: StatResult
     temporary: StatResult = StatResult(found=Found.NO_RESPONSE)
 
 
 class AboutToPublish(EvidenceRecord):
-    """All files lie complete under their temporary names; the requests that publish them are about to be sent."""
+    """The attempt has verified its uploads and is about to send the publish requests."""
 
     kind: Literal["about_to_publish"] = "about_to_publish"
     files: tuple[FileToPublish, ...]
@@ -111,7 +111,7 @@ class AboutToPublish(EvidenceRecord):
 
 
 class Published(EvidenceRecord):
-    """What came of those requests. `seconds` is how long after the first of them the attempt looked."""
+    """The results of the publish requests. `seconds` is the time from the first request to the final stat."""
 
     kind: Literal["published"] = "published"
     files: tuple[PublishedFile, ...]
@@ -124,12 +124,12 @@ class NotPublished(EvidenceRecord):
     """The attempt ended before it published anything."""
 
     kind: Literal["not_published"] = "not_published"
-    why: NotPublishedReason
+    reason: NotPublishedReason
     text: Text = ""
 
 
 class Interrupted(EvidenceRecord):
-    """The connection broke or the server refused while sending; the attempt connected again and went on."""
+    """A delivery step failed because the connection broke or the server refused a request."""
 
     kind: Literal["interrupted"] = "interrupted"
     step: Text
@@ -137,13 +137,13 @@ class Interrupted(EvidenceRecord):
 
 
 class HistoryLost(EvidenceRecord):
-    """The database went back in time during the delivery, so the absence of other records proves nothing."""
+    """The database was rewound during the delivery, so the absence of other records proves nothing."""
 
     kind: Literal["history_lost"] = "history_lost"
 
 
 class LaterCheck(EvidenceRecord):
-    """What recovery or a person saw under the final names later, in the contract's order."""
+    """The state of the final names, as observed after the attempt ended."""
 
     kind: Literal["later_check"] = "later_check"
     files: dict[str, StatResult]
@@ -151,7 +151,7 @@ class LaterCheck(EvidenceRecord):
 
 
 class Fenced(EvidenceRecord):
-    """A later export began to fence this attempt. What is observed from here on may be that export's doing."""
+    """A later export began to fence this attempt, and may be the cause of any subsequent observation."""
 
     kind: Literal["fenced"] = "fenced"
     by_job_id: UUID
@@ -168,7 +168,7 @@ class Acknowledged(EvidenceRecord):
 
 
 class ManualRecord(EvidenceRecord):
-    """What a person has learned, with where it is written down."""
+    """Evidence entered by a user, with a reference to its source."""
 
     reference: Text
     observed_by: Text
@@ -177,7 +177,7 @@ class ManualRecord(EvidenceRecord):
 
 
 class PartnerStatement(ManualRecord):
-    """What a person at the partner told a person here. `lacks_control_files`: only the data file is there."""
+    """The partner's statement on whether a file arrived. `lacks_control_files` means that only the data file did."""
 
     kind: Literal["partner_statement"] = "partner_statement"
     received: bool
@@ -187,7 +187,7 @@ class PartnerStatement(ManualRecord):
 
 
 class AccessRevoked(ManualRecord):
-    """The attempt's credential can publish no more, so a paused worker cannot either."""
+    """The attempt's credential was revoked, so a frozen worker can no longer publish."""
 
     kind: Literal["access_revoked"] = "access_revoked"
 
@@ -199,7 +199,7 @@ class Document(ManualRecord):
 
 
 class Unreadable(EvidenceRecord):
-    """A stored detail of no known form: shown to people, proof of nothing."""
+    """A stored record in an unknown format. It is shown to users and proves nothing."""
 
     kind: Literal["unreadable"] = "unreadable"
     text: Text = ""
@@ -219,18 +219,18 @@ Evidence = (
     | Document
     | Unreadable
 )
-"""Every record there is; `match` over it ends in `assert_never`."""
+"""The union of all record types, for exhaustive matching."""
 
 _READER: Final[TypeAdapter[Evidence]] = TypeAdapter(Annotated[Evidence, Field(discriminator="kind")])
 
 
 def encode(record: Evidence) -> str:
-    """Return the JSON to store; `decode` gives an equal record back."""
+    """Serialize an evidence record as JSON."""
     return record.model_dump_json(exclude_none=True)
 
 
 def decode(detail: str | None) -> Evidence:
-    """Return the stored record. Reading never fails: anything else becomes `Unreadable`."""
+    """Parse a stored evidence record. Invalid input is returned as `Unreadable`."""
     text = detail or ""
     try:
         return _READER.validate_json(text if len(text) <= MAX_DETAIL_LENGTH else "")

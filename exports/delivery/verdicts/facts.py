@@ -1,4 +1,4 @@
-"""Reduces the evidence of one delivery to a few closed facts, the only thing the table of verdicts sees."""
+"""Reduces the evidence of a delivery to a finite set of facts, which are the input of the proof rules."""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
@@ -22,8 +22,8 @@ from exports.delivery.verdicts.evidence import (
     StatResult,
 )
 
-LOOKS_COUNT_FOR_SECONDS: Final = 3_600.0
-"""A file that is gone proves that it was taken only to who looked soon after publishing: others may clean up later."""
+MAX_CHECK_DELAY_SECONDS: Final = 3_600.0
+"""A missing file proves a pickup only within this time of publishing. Later, a clean-up job may have removed it."""
 
 
 @dataclass(frozen=True)
@@ -39,10 +39,14 @@ class ExpectedFile:
 
 @dataclass(frozen=True)
 class Case:
-    """Everything a verdict on one attempt rests on. `evidence` is the attempt's own, oldest first.
+    """The input for a verdict on one attempt.
 
-    `files` are the data file and its control files. `original` and `original_acknowledged` concern the delivery that
-    a replacement repeats; `may_overwrite`: the partner has agreed to an overwrite.
+    Attributes:
+        files: The data file, then its control files.
+        evidence: The attempt's records, oldest first.
+        original: For a replacement, the file of the original export.
+        original_acknowledged: Whether the partner acknowledged the original export's file.
+        may_overwrite: Whether the partner has agreed to an overwrite.
     """
 
     contract: Contract
@@ -61,36 +65,36 @@ class Case:
 
 
 class Before(StrEnum):
-    """What stood under the final name before anything was published."""
+    """The state of the final name before publishing."""
 
     FREE = "free"
-    ANOTHERS = "anothers"
+    OTHER_FILE = "other_file"
     UNKNOWN = "unknown"
 
 
 class After(StrEnum):
-    """What stood there afterwards. AS_BEFORE: the file that was there before."""
+    """The state of the final name after publishing. AS_BEFORE means that an existing file is unchanged."""
 
     OURS_BY_CONTENT = "ours_by_content"
     OURS_BY_SIZE = "ours_by_size"
     GONE = "gone"
     AS_BEFORE = "as_before"
-    ANOTHERS = "anothers"
+    OTHER_FILE = "other_file"
     HIDDEN = "hidden"
     UNKNOWN = "unknown"
 
 
 class Temporary(StrEnum):
-    """Whether our temporary file was still there afterwards: it tells whether the rename happened."""
+    """The state of the temporary name after publishing, which shows whether the rename happened."""
 
-    THERE = "there"
+    PRESENT = "present"
     GONE = "gone"
     UNKNOWN = "unknown"
 
 
 @dataclass(frozen=True)
 class Facts:
-    """What is known of one file that an attempt was to publish. The last two come from the contract."""
+    """The facts about one file of a delivery. The last two fields come from the contract."""
 
     announced: bool
     directly: bool
@@ -98,22 +102,22 @@ class Facts:
     before: Before
     after: After
     temporary: Temporary
-    looked_in_time: bool
+    checked_in_time: bool
     accepted_is_delivered: bool
     immediate_pickup: bool
 
 
-def identify(seen: StatResult, expected: ExpectedFile, *, size_identifies: bool) -> bool:
-    """Whether a file is `expected` and no other: by content, or by size where the partner agreed to that."""
-    if seen.found is not Found.PRESENT or not seen.is_file:
+def identify(observed: StatResult, expected: ExpectedFile, *, size_identifies: bool) -> bool:
+    """Return whether a stat result matches `expected` by hash, or without a hash by size if `size_identifies`."""
+    if observed.found is not Found.PRESENT or not observed.is_file:
         return False
-    if seen.sha256 is not None:
-        return seen.sha256.lower() == expected.sha256.lower()
-    return size_identifies and seen.size == expected.size
+    if observed.sha256 is not None:
+        return observed.sha256.lower() == expected.sha256.lower()
+    return size_identifies and observed.size == expected.size
 
 
 def read_facts(case: Case, expected: ExpectedFile) -> Facts:
-    """Return what the evidence says of one file. Total over any evidence, in any order."""
+    """Derive the facts about one file. Any sequence of evidence is valid input."""
     evidence = list(_discount_after_fence(case))
     announced = [each for each in evidence if isinstance(each, AboutToPublish)]
     planned = [file for each in announced for file in each.files if file.final == expected.name]
@@ -124,10 +128,10 @@ def read_facts(case: Case, expected: ExpectedFile) -> Facts:
     requests = len(planned) + (HistoryLost() in case.evidence)
     reply = _read_reply(results, requests=requests)
     may_be_partial = directly and reply is not Reply.ACCEPTED
-    seen = [each.after for each in results] + _find_later_looks(evidence, expected.name)
-    after = _read_after(seen, planned, expected, may_be_partial=may_be_partial)
+    observed = [each.after for each in results] + _find_later_checks(evidence, expected.name)
+    after = _read_after(observed, planned, expected, may_be_partial=may_be_partial)
     # An overwrite with identical bytes changes nothing visible, so it needs the server's response and a read-back.
-    is_read_back = any(identify(each, expected, size_identifies=False) for each in seen)
+    is_read_back = any(identify(each, expected, size_identifies=False) for each in observed)
     if case.contract.overwrites and reply is Reply.ACCEPTED and is_read_back:
         after = After.OURS_BY_CONTENT
     return Facts(
@@ -137,7 +141,7 @@ def read_facts(case: Case, expected: ExpectedFile) -> Facts:
         before=_read_before(planned),
         after=after,
         temporary=_read_temporary(results, was_kept=directly and reply is Reply.NOT_SENT),
-        looked_in_time=bool(published) and published[-1].seconds <= LOOKS_COUNT_FOR_SECONDS,
+        checked_in_time=bool(published) and published[-1].seconds <= MAX_CHECK_DELAY_SECONDS,
         accepted_is_delivered=case.contract.accepted_is_delivered,
         immediate_pickup=case.contract.immediate_pickup,
     )
@@ -148,7 +152,8 @@ def _discount_after_fence(case: Case) -> Iterator[Evidence]:
 
     That export removes this attempt's temporary files, and publishes its own file under a reusable name.
     """
-    unknown, is_reusable = StatResult(found=Found.NO_RESPONSE), case.contract.has_reusable_name
+    unknown = StatResult(found=Found.NO_RESPONSE)
+    is_reusable = case.contract.has_reusable_name
     discounted = {"temporary": unknown, "after": unknown} if is_reusable else {"temporary": unknown}
     is_fenced = False
     for record in case.evidence:
@@ -161,8 +166,8 @@ def _discount_after_fence(case: Case) -> Iterator[Evidence]:
 
 
 def _read_reply(results: list[PublishedFile], *, requests: int) -> Reply:
-    """Return the one reply that counts: a refusal after a request without an answer is no answer either."""
-    replies = [each.answer.reply for each in results]
+    """Combine the replies to all publish requests. A refusal after a lost response counts as no response."""
+    replies = [each.response.reply for each in results]
     if Reply.ACCEPTED in replies:
         return Reply.ACCEPTED
     if len(replies) < requests or Reply.NO_RESPONSE in replies:
@@ -172,56 +177,63 @@ def _read_reply(results: list[PublishedFile], *, requests: int) -> Reply:
 
 def _read_before(planned: list[FileToPublish]) -> Before:
     found = planned[0].before.found if planned else Found.NO_RESPONSE
-    return {Found.ABSENT: Before.FREE, Found.PRESENT: Before.ANOTHERS}.get(found, Before.UNKNOWN)
+    return {Found.ABSENT: Before.FREE, Found.PRESENT: Before.OTHER_FILE}.get(found, Before.UNKNOWN)
 
 
-def _find_later_looks(evidence: Sequence[Evidence], name: str) -> list[StatResult]:
+def _find_later_checks(evidence: Sequence[Evidence], name: str) -> list[StatResult]:
     return [each.files[name] for each in evidence if isinstance(each, LaterCheck) and name in each.files]
 
 
 def _read_after(
-    seen: list[StatResult], planned: list[FileToPublish], expected: ExpectedFile, *, may_be_partial: bool
+    observed: list[StatResult], planned: list[FileToPublish], expected: ExpectedFile, *, may_be_partial: bool
 ) -> After:
-    """Return the strongest finding: our file seen once stays proof when the partner has taken it since."""
+    """Return the strongest observation. Once our file was observed, its later collection does not undo the proof."""
     before = planned[0].before if planned else None
-    found = [_compare(each, before, expected, may_be_partial=may_be_partial) for each in seen]
+    found = [_compare(each, before, expected, may_be_partial=may_be_partial) for each in observed]
     for proof in (After.OURS_BY_CONTENT, After.OURS_BY_SIZE):
         if proof in found:
             return proof
-    answered = [each for each in found if each is not After.UNKNOWN]
-    return answered[-1] if answered else After.UNKNOWN
+    conclusive = [each for each in found if each is not After.UNKNOWN]
+    return conclusive[-1] if conclusive else After.UNKNOWN
 
 
-def _compare(seen: StatResult, before: StatResult | None, expected: ExpectedFile, *, may_be_partial: bool) -> After:
-    if seen.found is not Found.PRESENT:
-        return {Found.ABSENT: After.GONE, Found.HIDDEN: After.HIDDEN}.get(seen.found, After.UNKNOWN)
-    matches = seen.is_file and seen.sha256 is not None and seen.sha256.lower() == expected.sha256.lower()
+def _compare(observed: StatResult, before: StatResult | None, expected: ExpectedFile, *, may_be_partial: bool) -> After:
+    if observed.found is not Found.PRESENT:
+        return {Found.ABSENT: After.GONE, Found.HIDDEN: After.HIDDEN}.get(observed.found, After.UNKNOWN)
+    matches = observed.is_file and observed.sha256 is not None and observed.sha256.lower() == expected.sha256.lower()
     if before is not None and before.found is Found.PRESENT:
-        if _is_unchanged(seen, before):
+        if _is_unchanged(observed, before):
             return After.AS_BEFORE
-        return After.OURS_BY_CONTENT if matches else After.ANOTHERS  # a size alone cannot show a replaced file
+        return After.OURS_BY_CONTENT if matches else After.OTHER_FILE  # Size cannot prove an overwrite.
     if matches:
         return After.OURS_BY_CONTENT
-    if not seen.is_file or seen.sha256 is not None or seen.size not in (None, expected.size) or may_be_partial:
-        return After.ANOTHERS
+    if (
+        not observed.is_file
+        or observed.sha256 is not None
+        or observed.size not in (None, expected.size)
+        or may_be_partial
+    ):
+        return After.OTHER_FILE
     return After.OURS_BY_SIZE
 
 
-def _is_unchanged(seen: StatResult, before: StatResult) -> bool:
-    """Whether nothing that is known distinguishes the file from the one that was there before."""
-    return seen.size == before.size and (None in (seen.sha256, before.sha256) or seen.sha256 == before.sha256)
+def _is_unchanged(observed: StatResult, before: StatResult) -> bool:
+    """Return whether two stat results have the same size and, if both are hashed, the same hash."""
+    return observed.size == before.size and (
+        None in (observed.sha256, before.sha256) or observed.sha256 == before.sha256
+    )
 
 
 def _read_temporary(results: list[PublishedFile], *, was_kept: bool) -> Temporary:
-    """Return whether the file was still ours alone; written directly it is so while not a byte was sent."""
+    """Return the state of the temporary name. A direct write that never began counts as PRESENT."""
     if was_kept:
-        return Temporary.THERE
+        return Temporary.PRESENT
     found = results[-1].temporary.found if results else Found.NO_RESPONSE
-    return {Found.PRESENT: Temporary.THERE, Found.ABSENT: Temporary.GONE}.get(found, Temporary.UNKNOWN)
+    return {Found.PRESENT: Temporary.PRESENT, Found.ABSENT: Temporary.GONE}.get(found, Temporary.UNKNOWN)
 
 
 def find_acknowledgments(case: Case, binding: Binding) -> list[Acknowledged]:
-    """Return the partner's acknowledgments of this kind, where the contract has any."""
+    """Return the acknowledgments and rejections with `binding`, or none if the contract defines neither."""
     if not (case.contract.acknowledgment_name or case.contract.rejection_name):
         return []
     return [each for each in case.evidence if isinstance(each, Acknowledged) and each.binding is binding]

@@ -1,7 +1,7 @@
-"""The table of what a delivery's evidence proves, and who may conclude it.
+"""The rules that derive a verdict from a delivery's evidence.
 
-The first row that applies decides about one file. What the partner itself says stands above the table, as the
-reference has it; Completed needs every file of the delivery.
+The first matching rule decides the outcome of each file, and Completed requires all files. The partner's
+acknowledgments and statements take precedence over the rules.
 """
 
 from collections.abc import Callable, Mapping
@@ -34,7 +34,7 @@ from exports.delivery.verdicts.facts import (
 
 
 class Conclusion(StrEnum):
-    """What a delivery came to; the values are statuses and failure codes of the job."""
+    """The outcome of a delivery. Each value is a job status or a failure code."""
 
     COMPLETED = "Completed"
     OUTCOME_UNKNOWN = "OutcomeUnknown"
@@ -44,11 +44,11 @@ class Conclusion(StrEnum):
 
 
 class Proof(StrEnum):
-    """What a conclusion rests on."""
+    """The kind of evidence that supports a conclusion."""
 
     CONTENT = "content"
     SIZE = "size"
-    RESPONSE = "answer"
+    RESPONSE = "response"
     TAKEN = "taken"
     NOT_PUBLISHED = "not_published"
     REFUSED = "refused"
@@ -58,7 +58,7 @@ class Proof(StrEnum):
 
 
 class Evaluator(StrEnum):
-    """Who wants a verdict; each may conclude only what its place in the system allows."""
+    """The party that requests a verdict. Each is limited to certain conclusions."""
 
     ATTEMPT = "attempt"
     RECOVERY = "recovery"
@@ -68,7 +68,7 @@ class Evaluator(StrEnum):
 
 @dataclass(frozen=True)
 class Verdict:
-    """What is concluded, what it rests on, and why in a sentence."""
+    """A conclusion, its proof, and an explanation for users."""
 
     conclusion: Conclusion
     proof: Proof
@@ -76,8 +76,8 @@ class Verdict:
 
 
 @dataclass(frozen=True)
-class Row:
-    """One row of the table: when it applies, and its verdict."""
+class Rule:
+    """A condition on the facts about a file, and the resulting verdict."""
 
     name: str
     applies: Callable[[Facts], bool]
@@ -85,20 +85,20 @@ class Row:
 
 
 def gettext_noop(text: str) -> str:
-    """Mark a sentence for `makemessages`; whoever shows it translates it, because this package knows no Django."""
+    """Mark a message for `makemessages` without importing Django. The caller translates it."""
     return text
 
 
-def _completed(name: str, proof: Proof, reason: str, applies: Callable[[Facts], bool]) -> Row:
-    return Row(name, applies, Verdict(Conclusion.COMPLETED, proof, reason))
+def _completed(name: str, proof: Proof, reason: str, applies: Callable[[Facts], bool]) -> Rule:
+    return Rule(name, applies, Verdict(Conclusion.COMPLETED, proof, reason))
 
 
-def _not_delivered(name: str, proof: Proof, reason: str, applies: Callable[[Facts], bool]) -> Row:
-    return Row(name, applies, Verdict(Conclusion.NOT_DELIVERED, proof, reason))
+def _not_delivered(name: str, proof: Proof, reason: str, applies: Callable[[Facts], bool]) -> Rule:
+    return Rule(name, applies, Verdict(Conclusion.NOT_DELIVERED, proof, reason))
 
 
-def _shows_nothing(facts: Facts) -> bool:
-    """Whether nobody may look, or a file written directly is gone: some servers take it when it is closed."""
+def _is_invisible(facts: Facts) -> bool:
+    """Return whether the file is hidden, or was written directly and may have been collected on close."""
     return facts.after is After.HIDDEN or (facts.directly and facts.after is After.GONE)
 
 
@@ -119,10 +119,10 @@ RULES: Final = (
         lambda facts: not facts.announced,
     ),
     _completed(
-        "accepted unseen",
+        "accepted, not visible",
         Proof.RESPONSE,
         gettext_noop("The server accepted the file, which the contract takes as proof."),
-        lambda facts: facts.reply is Reply.ACCEPTED and _shows_nothing(facts) and facts.accepted_is_delivered,
+        lambda facts: facts.reply is Reply.ACCEPTED and _is_invisible(facts) and facts.accepted_is_delivered,
     ),
     _completed(
         "same content",
@@ -137,17 +137,17 @@ RULES: Final = (
         lambda facts: facts.after is After.OURS_BY_SIZE and facts.before is Before.FREE,
     ),
     _completed(
-        "accepted and taken",
+        "accepted and collected",
         Proof.TAKEN,
-        gettext_noop("The server accepted the file, and the partner has taken it away."),
+        gettext_noop("The server accepted the file, and the partner has collected it."),
         lambda facts: facts.reply is Reply.ACCEPTED and _both_gone(facts),
     ),
     _completed(
-        "taken at once",
+        "immediate pickup",
         Proof.TAKEN,
-        gettext_noop("The file was renamed and is gone: this partner takes files at once."),
+        gettext_noop("The file was renamed and is gone: this partner collects files immediately."),
         lambda facts: (
-            _both_gone(facts) and facts.immediate_pickup and facts.looked_in_time and facts.reply is Reply.NO_RESPONSE
+            _both_gone(facts) and facts.immediate_pickup and facts.checked_in_time and facts.reply is Reply.NO_RESPONSE
         ),
     ),
     _not_delivered(
@@ -157,12 +157,12 @@ RULES: Final = (
         lambda facts: facts.reply is not Reply.NO_RESPONSE and is_unpublished(facts),
     ),
 )
-"""The first row that applies decides; without one the outcome is unknown. A test walks every combination of facts."""
+"""In order of precedence. If no rule matches, the outcome is unknown."""
 
 
 def is_unpublished(facts: Facts) -> bool:
-    """Whether the file still lies under its temporary name, and its final name is as it was before."""
-    return facts.reply is not Reply.ACCEPTED and facts.temporary is Temporary.THERE and _as_before(facts)
+    """Return whether the temporary file still exists and the final name is unchanged."""
+    return facts.reply is not Reply.ACCEPTED and facts.temporary is Temporary.PRESENT and _as_before(facts)
 
 
 UNPROVEN: Final = Verdict(
@@ -173,20 +173,20 @@ UNPROVEN: Final = Verdict(
 
 
 def apply_rules(facts: Facts) -> Verdict:
-    """Return what the table says about one file."""
-    return next((row.verdict for row in RULES if row.applies(facts)), UNPROVEN)
+    """Return the verdict of the first rule that matches one file's facts."""
+    return next((rule.verdict for rule in RULES if rule.applies(facts)), UNPROVEN)
 
 
-def evaluate(case: Case, asker: Evaluator) -> Verdict:
-    """Return what the evidence proves to whoever asks. Any evidence has a verdict, at worst OutcomeUnknown (I6)."""
-    verdict = _judge_partners_word(case, evaluate_files(case))
-    if _may_conclude(asker, verdict, case):
+def evaluate(case: Case, evaluator: Evaluator) -> Verdict:
+    """Return the verdict on a delivery, or OutcomeUnknown if `evaluator` may not draw that conclusion (I6)."""
+    verdict = _apply_partner_responses(case, evaluate_files(case))
+    if _may_conclude(evaluator, verdict, case):
         return verdict
     return replace(verdict, conclusion=Conclusion.OUTCOME_UNKNOWN, proof=Proof.NONE)
 
 
 def evaluate_files(case: Case) -> Verdict:
-    """Return what the table says about all files together: Completed needs each of them."""
+    """Apply the rules to all files of a delivery. Completed requires that every file arrived."""
     verdict = apply_rules(read_facts(case, case.files[0]))
     if verdict.conclusion is Conclusion.NOT_DELIVERED:
         return _explain_not_delivered(case, verdict)
@@ -198,18 +198,18 @@ def evaluate_files(case: Case) -> Verdict:
 
 
 def find_missing_files(case: Case) -> list[ExpectedFile]:
-    """Return the control files that are not known to have arrived, though the data file has; else none."""
+    """Return the unconfirmed control files of a delivery whose data file arrived."""
     arrived = [apply_rules(read_facts(case, file)).conclusion is Conclusion.COMPLETED for file in case.files]
     return [file for file, has_arrived in zip(case.files, arrived, strict=True) if arrived[0] and not has_arrived]
 
 
 def _explain_not_delivered(case: Case, verdict: Verdict) -> Verdict:
-    """Return the failure that names what was found before anything was sent, or what came in the way."""
-    why = {each.why for each in case.evidence if isinstance(each, NotPublished)}
-    if NotPublishedReason.ORIGINAL_DELIVERED in why:
+    """Refine a NotDelivered verdict with its specific failure code or the last error."""
+    reason = {each.reason for each in case.evidence if isinstance(each, NotPublished)}
+    if NotPublishedReason.ORIGINAL_DELIVERED in reason:
         reason = gettext_noop("The original export had already delivered this file. Nothing was sent.")
         return Verdict(Conclusion.ORIGINAL_DELIVERED, verdict.proof, reason)
-    if NotPublishedReason.NAME_TAKEN in why:
+    if NotPublishedReason.NAME_TAKEN in reason:
         reason = gettext_noop("The partner's folder already has a file of this name. Nothing was sent.")
         return Verdict(Conclusion.FINAL_NAME_OCCUPIED, verdict.proof, reason)
     causes = [each.text for each in case.evidence if isinstance(each, NotPublished | Interrupted) and each.text]
@@ -217,18 +217,19 @@ def _explain_not_delivered(case: Case, verdict: Verdict) -> Verdict:
 
 
 def find_obstacle(case: Case, found: Mapping[str, StatResult]) -> NotPublishedReason | None:
-    """Return why nothing may be published, given what stands under the final names now; None to go on (I8)."""
+    """Return the reason not to publish, given the stat results of the final names, or None to proceed (I8)."""
     if case.original_acknowledged or any(each.accepted for each in find_acknowledgments(case, Binding.ORIGINAL)):
         return NotPublishedReason.ORIGINAL_DELIVERED
-    data, original = found.get(case.files[0].name), case.original
+    data = found.get(case.files[0].name)
+    original = case.original
     if data and original and identify(data, original, size_identifies=case.contract.size_identifies):
         return NotPublishedReason.ORIGINAL_DELIVERED
     is_taken = any(each.found is Found.PRESENT for each in found.values())
     return NotPublishedReason.NAME_TAKEN if is_taken and not case.may_overwrite else None
 
 
-def _judge_partners_word(case: Case, seen: Verdict) -> Verdict:
-    """Put what the partner says above what was seen; where they contradict each other, a person decides."""
+def _apply_partner_responses(case: Case, observed: Verdict) -> Verdict:
+    """Override the observed verdict with the partner's responses. A contradiction results in OutcomeUnknown."""
     acknowledged = find_acknowledgments(case, Binding.ATTEMPT)
     statements = [each for each in case.evidence if isinstance(each, PartnerStatement)]
     denied = any(not each.received for each in statements)
@@ -236,7 +237,7 @@ def _judge_partners_word(case: Case, seen: Verdict) -> Verdict:
     complete = [each for each in statements if each.received and not each.lacks_control_files]
     identified = any(_identifies(case, each) for each in complete)
     claimed = received or any(each.received for each in statements)
-    published = seen.proof is not Proof.NOT_PUBLISHED
+    published = observed.proof is not Proof.NOT_PUBLISHED
     if any(not each.accepted for each in acknowledged):
         return replace(UNPROVEN, reason=gettext_noop("The partner rejected the file. Ask what happened to it."))
     if claimed and (denied or not published):
@@ -248,22 +249,22 @@ def _judge_partners_word(case: Case, seen: Verdict) -> Verdict:
             Conclusion.COMPLETED, Proof.STATEMENT, gettext_noop("The partner confirmed that it has this file.")
         )
     if denied:
-        return _judge_denial(case, seen)
-    unclear = replace(UNPROVEN, reason=gettext_noop("The partner speaks of a file, but which one is not certain."))
-    return unclear if claimed and seen.conclusion is Conclusion.NOT_DELIVERED else seen
+        return _evaluate_denial(case, observed)
+    unclear = replace(UNPROVEN, reason=gettext_noop("The partner's statement does not identify this file."))
+    return unclear if claimed and observed.conclusion is Conclusion.NOT_DELIVERED else observed
 
 
-def _judge_denial(case: Case, seen: Verdict) -> Verdict:
-    """Accept a partner's "no" when nothing contradicts it and the attempt can publish no more."""
-    if seen.conclusion is Conclusion.COMPLETED:
-        return replace(UNPROVEN, reason=f"The partner says that it has no file, but: {seen.reason}")
+def _evaluate_denial(case: Case, observed: Verdict) -> Verdict:
+    """Accept the partner's denial of receipt if nothing contradicts it and the attempt's access is revoked."""
+    if observed.conclusion is Conclusion.COMPLETED:
+        return replace(UNPROVEN, reason=f"The partner says that it has no file, but: {observed.reason}")
     if any(isinstance(each, AccessRevoked) for each in case.evidence):
         return Verdict(
             Conclusion.NOT_DELIVERED,
             Proof.STATEMENT,
-            gettext_noop("The partner has no file, and this attempt can publish no more."),
+            gettext_noop("The partner has no file, and this attempt can no longer publish."),
         )
-    return seen
+    return observed
 
 
 def _identifies(case: Case, statement: PartnerStatement) -> bool:
@@ -275,21 +276,21 @@ def _identifies(case: Case, statement: PartnerStatement) -> bool:
     return identify(described, case.files[0], size_identifies=agreed) and not same
 
 
-def _may_conclude(asker: Evaluator, verdict: Verdict, case: Case) -> bool:
-    """Whether this asker may conclude this (DESIGN: the states).
+def _may_conclude(evaluator: Evaluator, verdict: Verdict, case: Case) -> bool:
+    """Return whether the evaluator is allowed to record this verdict.
 
-    Recovery leaves refusals and statements to others; acknowledgments complete only where the contract says so.
+    Recovery never relies on refusals or statements. An acknowledgment completes an export only if the contract agrees.
     """
     completed = verdict.conclusion is Conclusion.COMPLETED
-    match asker:
+    match evaluator:
         case Evaluator.ATTEMPT:
             return True
         case Evaluator.RECOVERY:
             return verdict.proof is Proof.NOT_PUBLISHED or (completed and verdict.proof is not Proof.STATEMENT)
         case Evaluator.ACKNOWLEDGER:
-            # Both proofs are of a completed delivery only.
+            # Both proofs imply Completed.
             return case.contract.acknowledgment_completes and verdict.proof in {Proof.ACKNOWLEDGMENT, Proof.CONTENT}
         case Evaluator.USER:
             return completed or verdict.conclusion is Conclusion.NOT_DELIVERED
         case _:
-            assert_never(asker)
+            assert_never(evaluator)

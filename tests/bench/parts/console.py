@@ -142,7 +142,9 @@ def fill(owner: psycopg.Connection, jobs: int) -> None:
     there = seen.StatResult(found=seen.Found.PRESENT, size=100_000, sha256="ab" * 32)
     absent = seen.StatResult(found=seen.Found.ABSENT)
     before = seen.FileToPublish(temporary=".temporary", final="contacts.csv", before=absent)
-    after = seen.PublishedFile(final="contacts.csv", answer=seen.ServerResponse(reply=seen.Reply.ACCEPTED), after=there)
+    after = seen.PublishedFile(
+        final="contacts.csv", response=seen.ServerResponse(reply=seen.Reply.ACCEPTED), after=there
+    )
     statement = seen.PartnerStatement(
         received=True,
         reference="ticket 7",

@@ -194,7 +194,7 @@ def looked(found: seen.StatResult) -> seen.LaterCheck:
 
 def answered(reply: seen.Reply, after: seen.StatResult | None = None) -> seen.Published:
     file = seen.PublishedFile(
-        final=OURS.name, answer=seen.ServerResponse(reply=reply), after=after or sighting(seen.Found.NO_RESPONSE)
+        final=OURS.name, response=seen.ServerResponse(reply=reply), after=after or sighting(seen.Found.NO_RESPONSE)
     )
     return seen.Published(files=(file,))
 
@@ -215,7 +215,7 @@ def answered(reply: seen.Reply, after: seen.StatResult | None = None) -> seen.Pu
         (seen.Acknowledged(binding=seen.Binding.ATTEMPT), Side.FOR),
         (seen.Acknowledged(binding=seen.Binding.ATTEMPT, accepted=False), Side.AGAINST),
         (seen.Acknowledged(binding=seen.Binding.KEY), Side.OPEN),
-        (seen.NotPublished(why=seen.NotPublishedReason.SHUTDOWN), Side.AGAINST),
+        (seen.NotPublished(reason=seen.NotPublishedReason.SHUTDOWN), Side.AGAINST),
         (seen.Unreadable(), Side.OPEN),
     ],
 )

@@ -76,7 +76,7 @@ def _canceled(there: Destination) -> ExportJob:
 def _refused(there: Destination) -> ExportJob:
     export = ExportFactory.create(destination=there, delivering=True)
     text = "The server does not let us write to /in: Permission denied. Ask the partner to allow it."
-    transitions.append_evidence(export, seen.NotPublished(why=seen.NotPublishedReason.SERVER_REFUSED, text=text))
+    transitions.append_evidence(export, seen.NotPublished(reason=seen.NotPublishedReason.SERVER_REFUSED, text=text))
     return transitions.finish(export, Status.FAILED, FailureReason.NOT_DELIVERED, evidence=[])
 
 

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from exports.delivery import delivery_connection, publishing
+from exports.delivery import delivery_connection, final_names, publishing
 from exports.delivery.verdicts.proof_rules import Conclusion
 from exports.errors import ExportError
 from tests.support.sftp.flaky_server import Behaviour, collect_files_immediately, run_flaky_server
@@ -17,9 +17,11 @@ from tests.support.sftp.partner import Export, TestPartner
 @pytest.fixture(autouse=True)
 def _hurry(monkeypatch: pytest.MonkeyPatch) -> None:
     """Pause a hundredth of the time: the server here is never still at a rename when it breaks the line."""
-    monkeypatch.setattr(delivery_connection, "PAUSES", tuple(each / 100 for each in delivery_connection.PAUSES))
-    monkeypatch.setattr(publishing, "PAUSES", delivery_connection.PAUSES)
-    monkeypatch.setattr(publishing, "MIN_RENAME_WAIT_SECONDS", 0.02)
+    monkeypatch.setattr(
+        delivery_connection, "BACKOFF_SECONDS", tuple(each / 100 for each in delivery_connection.BACKOFF_SECONDS)
+    )
+    monkeypatch.setattr(publishing, "BACKOFF_SECONDS", delivery_connection.BACKOFF_SECONDS)
+    monkeypatch.setattr(final_names, "MIN_RENAME_WAIT_SECONDS", 0.02)
 
 
 def deliver_many(partner: TestPartner, count: int) -> dict[str, Conclusion]:

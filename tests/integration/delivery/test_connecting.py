@@ -42,13 +42,13 @@ def refuse(partner: TestPartner, secret: Secret | None = None, **changes: Any) -
 
 
 @pytest.mark.parametrize(
-    ("secret", "kind", "words"),
+    ("secret", "kind", "message"),
     [
         (Secret(password="wrong"), ConnectFailure.AUTHENTICATION, "refused the user name anybody or the password"),
         (
             Secret(private_key=private_text(KEY)),
             ConnectFailure.AUTHENTICATION,
-            "which the stored credential does not hold",
+            "which the stored credential does not provide",
         ),
         (Secret(), ConnectFailure.CREDENTIAL, "neither a password nor a key"),
         (Secret(private_key="no key"), ConnectFailure.CREDENTIAL, "unreadable"),
@@ -56,19 +56,19 @@ def refuse(partner: TestPartner, secret: Secret | None = None, **changes: Any) -
     ],
 )
 def test_a_refused_credential_says_what_is_wrong_and_nothing_of_itself(
-    partner: TestPartner, secret: Secret, kind: ConnectFailure, words: str
+    partner: TestPartner, secret: Secret, kind: ConnectFailure, message: str
 ) -> None:
     error = refuse(partner, secret)
     assert error.kind is kind
-    assert words in error.words
-    assert "wrong" not in error.words.replace("is wrong", "")
+    assert message in str(error)
+    assert "wrong" not in str(error).replace("is wrong", "")
 
 
 @pytest.mark.parametrize("algorithm", ["ssh-ed25519", "ecdsa-sha2-nistp256"])
 def test_another_host_key_is_refused_and_offered_for_comparison(partner: TestPartner, algorithm: str) -> None:
     error = refuse(partner, host_keys=[public_line(make_key(algorithm))])
     assert error.kind is ConnectFailure.HOST_KEY
-    assert "Ask the partner" in error.words
+    assert "Ask the partner" in str(error)
 
 
 def test_during_a_change_of_keys_either_is_accepted(partner: TestPartner) -> None:
@@ -90,7 +90,7 @@ def test_a_name_that_leads_nowhere_and_a_closed_port_are_named(partner: TestPart
     assert refuse(partner, host="no-such-partner.invalid").kind is ConnectFailure.ADDRESS
     with socket.socket() as sock:
         sock.bind(("127.0.0.1", 0))
-        assert "Connection refused" in refuse(partner, port=sock.getsockname()[1]).words
+        assert "Connection refused" in str(refuse(partner, port=sock.getsockname()[1]))
 
 
 @contextmanager
@@ -133,7 +133,7 @@ def test_a_server_that_never_finishes_its_greeting_is_given_up_in_time(
     partner: TestPartner, serve: Callable[[socket.socket], None]
 ) -> None:
     with listen(serve) as port:
-        assert "did not answer within 1 seconds" in refuse(partner, port=port, timeout_seconds=1).words
+        assert "did not respond within 1 seconds" in str(refuse(partner, port=port, timeout_seconds=1))
 
 
 class Stuck(paramiko.ServerInterface):
@@ -310,24 +310,24 @@ def test_a_certificate_signs_in(open_path: Path) -> None:
     with run_openssh(directory / "server", f"TrustedUserCAKeys {directory}/ca.pub") as partner:
         connections.connect(partner.contract, Secret(private_key=private_text(user), certificate=certificate)).close()
         other = Secret(private_key=private_text(make_key("ssh-rsa")), certificate=certificate)
-        assert "does not belong" in refuse(partner, other).words
+        assert "does not belong" in str(refuse(partner, other))
 
 
 @pytest.mark.parametrize(
-    ("line", "words"),
+    ("line", "message"),
     [
         ("KexAlgorithms diffie-hellman-group14-sha1", "offers diffie-hellman-group14-sha1"),
         ("Ciphers chacha20-poly1305@openssh.com", "enable one of aes128-gcm@openssh.com"),
         ("MACs hmac-md5", "no common MAC algorithm"),
-        ("HostKeyAlgorithms ssh-rsa", "proves itself only with SHA-1"),
+        ("HostKeyAlgorithms ssh-rsa", "signs only with SHA-1"),
         ("MaxSessions 0", "opened no SFTP session"),
     ],
 )
 def test_what_a_server_lacks_is_said_with_what_the_partner_has_to_change(
-    open_path: Path, line: str, words: str
+    open_path: Path, line: str, message: str
 ) -> None:
     with run_openssh(open_path / line.replace("@", ""), line, host_key="ssh-rsa") as partner:
-        assert words in refuse(partner).words
+        assert message in str(refuse(partner))
 
 
 def test_no_key_of_the_home_directory_is_offered(

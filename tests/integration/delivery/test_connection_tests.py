@@ -87,7 +87,7 @@ async def _change(request: str, _: Files, *, after: str, change: Callable[[], No
 def test_files_that_are_taken_at_once_are_noticed(
     tmp_path: Path, taken_after: str, changes: dict[str, Any], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(connection_test, "LATE_SECONDS", 0.2)
+    monkeypatch.setattr(connection_test, "MAX_VISIBILITY_DELAY_SECONDS", 0.2)
 
     def take() -> None:
         for path in (tmp_path / "root").iterdir():
@@ -129,7 +129,7 @@ def test_a_connection_that_breaks_ends_the_test_with_what_was_found_until_then(t
 def test_a_missing_folder_is_named_with_the_servers_words(openssh: TestPartner) -> None:
     report, _ = examine(openssh, folder="/nowhere")
     assert failed_steps(report) == [StepName.WRITE]
-    assert "/nowhere: the server answered “No such file”" in report.problem
+    assert "/nowhere: the server responded “No such file”" in report.problem
 
 
 def test_an_unknown_host_key_is_offered_for_comparison(openssh: TestPartner) -> None:

@@ -59,9 +59,9 @@ def refuse(partner: TestPartner) -> ServerResponse:
     for name in ("t", NAME):
         (partner.root / name).write_bytes(b"1")
     with partner.session() as session:
-        answer = session.rename("t", NAME, replace=False)
+        response = session.rename("t", NAME, replace=False)
         assert not session.is_broken
-    return answer
+    return response
 
 
 @pytest.mark.parametrize(

@@ -10,23 +10,23 @@ from typing import Any
 import asyncssh
 import pytest
 
-from exports.delivery import delivery_connection, publishing, temporary_files
-from exports.delivery.publishing import EarlierFile
+from exports.delivery import delivery_connection, final_names, temporary_files
+from exports.delivery.preflight import EarlierFile
 from exports.delivery.verdicts.evidence import AboutToPublish, Published, Reply
 from exports.delivery.verdicts.proof_rules import Conclusion, Proof
 from exports.states import HoldCause
 from exports.stop_signal import StopSignal
 from tests.support.sftp.flaky_server import Behaviour, Files, collect_files_immediately, run_flaky_server
-from tests.support.sftp.partner import Export, Records, TestPartner
+from tests.support.sftp.partner import DeliveryRecorder, Export, TestPartner
 
 
 @pytest.fixture(autouse=True)
 def _hurry(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(delivery_connection, "PAUSES", (0.0, 0.05))
-    monkeypatch.setattr(publishing, "MIN_RENAME_WAIT_SECONDS", 0.3)
-    monkeypatch.setattr(publishing, "LATE_SECONDS", 0.5)
-    monkeypatch.setattr(temporary_files, "LATE_SECONDS", 0.5)
-    monkeypatch.setattr(temporary_files, "LOOK_AGAIN_SECONDS", 0.05)
+    monkeypatch.setattr(delivery_connection, "BACKOFF_SECONDS", (0.0, 0.05))
+    monkeypatch.setattr(final_names, "MIN_RENAME_WAIT_SECONDS", 0.3)
+    monkeypatch.setattr(final_names, "MAX_VISIBILITY_DELAY_SECONDS", 0.5)
+    monkeypatch.setattr(temporary_files, "MAX_VISIBILITY_DELAY_SECONDS", 0.5)
+    monkeypatch.setattr(temporary_files, "STAT_INTERVAL_SECONDS", 0.05)
 
 
 @pytest.fixture
@@ -53,7 +53,7 @@ def test_a_frozen_worker_finds_nothing_to_rename_after_its_replacement(partner: 
         (partner.root / replacement.file.name).unlink()
         return True
 
-    original.records = Records(may_publish=replace_meanwhile)
+    original.recorder = DeliveryRecorder(may_publish=replace_meanwhile)
     assert original.deliver().conclusion is Conclusion.OUTCOME_UNKNOWN
     assert partner.names() == []
 
@@ -80,7 +80,7 @@ def test_nothing_is_published_while_a_control_file_is_not_complete(partner: Test
 
     async def refuse_second(request: str, _files: Files) -> None:
         if request == "open" and next(opened):
-            delivery.leave()  # else it would try until its deadline
+            delivery.request_shutdown()  # else it would try until its deadline
             raise asyncssh.SFTPFailure("No space left on device")
 
     behaviour.before = refuse_second
@@ -109,7 +109,7 @@ def test_what_lies_complete_is_not_sent_again_when_a_control_file_is_refused(
 
 
 def test_nothing_is_renamed_without_the_record(partner: TestPartner, behaviour: Behaviour) -> None:
-    export = Export(partner, records=Records(may_publish=lambda _: False))
+    export = Export(partner, recorder=DeliveryRecorder(may_publish=lambda _: False))
     assert export.deliver().conclusion is Conclusion.NOT_DELIVERED
     assert not behaviour.published
     assert partner.names() == []
@@ -141,7 +141,7 @@ def test_a_rename_that_the_server_does_late_is_waited_for_and_not_repeated(
     partner: TestPartner, behaviour: Behaviour, monkeypatch: pytest.MonkeyPatch, shortest: float, upload: float
 ) -> None:
     """For as long as the upload took: a server that renames by copying needs about that."""
-    monkeypatch.setattr(publishing, "MIN_RENAME_WAIT_SECONDS", shortest)
+    monkeypatch.setattr(final_names, "MIN_RENAME_WAIT_SECONDS", shortest)
 
     async def be_late(request: str, files: Files) -> None:
         if request == "write":
@@ -185,7 +185,7 @@ def test_a_rename_that_never_arrived_is_sent_again_under_a_new_record(
     behaviour.before = drop_first
     export = Export(partner)
     export.deliver_completely()
-    announced = [each for each in export.records.evidence if isinstance(each, AboutToPublish)]
+    announced = [each for each in export.recorder.evidence if isinstance(each, AboutToPublish)]
     assert len(announced) == behaviour.requests.count("rename") == 2
 
 
@@ -213,7 +213,7 @@ def test_an_accepted_rename_that_left_the_old_name_is_not_sent_again(
 
     async def leave_old_name(request: str, _files: Files) -> None:
         if request == "rename":
-            (announced,) = export.records.evidence
+            (announced,) = export.recorder.evidence
             assert isinstance(announced, AboutToPublish)
             (partner.root / export.file.name).rename(partner.root / announced.files[0].temporary)
 
@@ -255,9 +255,9 @@ def test_a_full_disk_makes_the_others_wait_until_this_export_is_through(
     behaviour.before = refuse_some
     export = Export(partner)
     export.deliver_completely()
-    assert {cause for cause, _ in export.records.holds} == {HoldCause.REFUSED}
-    assert "No space left on device" in export.records.holds[0][1]
-    assert export.records.ended_holds == 1
+    assert {cause for cause, _ in export.recorder.holds} == {HoldCause.REFUSED}
+    assert "No space left on device" in export.recorder.holds[0][1]
+    assert export.recorder.ended_holds == 1
 
 
 def test_a_partner_that_takes_files_when_they_are_closed_is_held_for_a_person(
@@ -271,7 +271,7 @@ def test_a_partner_that_takes_files_when_they_are_closed_is_held_for_a_person(
     behaviour.after = take
     export = Export(partner)
     assert export.deliver().conclusion is Conclusion.OUTCOME_UNKNOWN
-    (hold,) = export.records.holds
+    (hold,) = export.recorder.holds
     assert hold[0] is HoldCause.PAUSED
     assert "write files directly" in hold[1]
     assert not behaviour.published
@@ -292,7 +292,7 @@ def test_a_file_that_is_deleted_when_it_is_closed_was_refused_for_its_size(
     behaviour.after = delete_long
     export = Export(partner)
     export.deliver_completely()
-    assert "Our space there may be used up" in export.records.holds[0][1]
+    assert "Our quota may be exceeded" in export.recorder.holds[0][1]
 
 
 def test_writing_directly_creates_nothing_before_the_record(partner: TestPartner, behaviour: Behaviour) -> None:
@@ -302,7 +302,7 @@ def test_writing_directly_creates_nothing_before_the_record(partner: TestPartner
         opened_before.append(behaviour.requests.count("open"))
         return True
 
-    export = Export(partner.agree(publishing="direct"), records=Records(may_publish=look))
+    export = Export(partner.agree(publishing="direct"), recorder=DeliveryRecorder(may_publish=look))
     export.deliver_completely()
     assert opened_before == [0]
     assert export.delivered == export.content
@@ -338,6 +338,6 @@ def test_what_a_refused_rename_left_as_it_was_is_not_delivered(partner: TestPart
     export = Export(partner)
     verdict = export.deliver()
     assert verdict.conclusion is Conclusion.NOT_DELIVERED
-    (published,) = [each for each in export.records.evidence if isinstance(each, Published)]
-    assert published.files[0].answer.reply is Reply.REFUSED
+    (published,) = [each for each in export.recorder.evidence if isinstance(each, Published)]
+    assert published.files[0].response.reply is Reply.REFUSED
     assert partner.names() == []

@@ -81,7 +81,7 @@ def test_a_file_that_cannot_be_written_is_not_left_open(open_path: Path) -> None
     with run_openssh(open_path / "refusing", logging) as partner:
         export = Export(partner.agree(may_read=True))
         delivery = export.plan()
-        export.records.on_hold = delivery.leave  # else it would try until its deadline
+        export.recorder.on_hold = delivery.request_shutdown  # else it would try until its deadline
         assert delivery.prepare(StopSignal()) is None
         assert delivery.run().conclusion is Conclusion.NOT_DELIVERED
         delivery.close()
@@ -91,7 +91,7 @@ def test_a_file_that_cannot_be_written_is_not_left_open(open_path: Path) -> None
 
 def test_a_file_over_proftpds_quota_is_never_completed(open_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """The server answers OK to every write and to the close, and deletes the file."""
-    monkeypatch.setattr(temporary_files, "LATE_SECONDS", 0.5)
+    monkeypatch.setattr(temporary_files, "MAX_VISIBILITY_DELAY_SECONDS", 0.5)
     limits, used = open_path / "limits", open_path / "used"
     quota = "--name=partner --quota-type=user --limit-type=hard --units=byte --bytes-upload=50000"
     for arguments in (
@@ -106,9 +106,9 @@ def test_a_file_over_proftpds_quota_is_never_completed(open_path: Path, monkeypa
         Export(partner, content=b"short").deliver_completely()
         export = Export(partner)
         delivery = export.plan()
-        export.records.on_hold = delivery.leave  # else it would try until its deadline
+        export.recorder.on_hold = delivery.request_shutdown  # else it would try until its deadline
         assert delivery.prepare(StopSignal()) is None
         assert delivery.run().conclusion is Conclusion.NOT_DELIVERED
         delivery.close()
-        assert "Our space there may be used up" in export.records.holds[0][1]
+        assert "Our quota may be exceeded" in export.recorder.holds[0][1]
         assert export.file.name not in partner.names()

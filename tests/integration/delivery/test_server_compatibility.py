@@ -13,7 +13,7 @@ from exports.contracts.connection_report import ConnectionReport, StepName
 from exports.credentials import Secret
 from exports.delivery import connections
 from exports.delivery.connection_test import run_connection_test
-from exports.delivery.publishing import PartnerRefusedError
+from exports.delivery.preflight import PartnerRefusedError
 from exports.delivery.verdicts.evidence import ServerResponse
 from exports.delivery.verdicts.proof_rules import Conclusion, Proof
 from exports.sftp.keys import InvalidCredentialError, KeyType, generate_private_key, get_public_key
@@ -107,7 +107,7 @@ def test_unsupported_rename_holds_the_partner(tmp_path: Path) -> None:
     with run_flaky_server(tmp_path, Behaviour(before=refuse)) as partner:
         export = Export(partner.agree(immediate_pickup=True))
         assert export.deliver().conclusion is Conclusion.NOT_DELIVERED
-    assert [cause for cause, _ in export.records.holds] == [HoldCause.PAUSED]
+    assert [cause for cause, _ in export.recorder.holds] == [HoldCause.PAUSED]
 
 
 def test_connection_test_can_avoid_the_delivery_folder(tmp_path: Path) -> None:

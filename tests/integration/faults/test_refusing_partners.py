@@ -128,7 +128,7 @@ def test_twelve_exports_wait_for_a_folder_that_is_gone_and_arrive_within_a_minut
             local_worker.run(job)
         recover()
         assert {reload(job).status for job in jobs} == {Status.QUEUED}
-        assert "is not there any more, or we may not write to it (“No such file”)" in Hold.objects.get().reason
+        assert "is missing or not writable (“No such file”)" in Hold.objects.get().reason
         assert not visit(jobs[0], after_seconds=3_600)  # from now on the pauses are as long as they get
 
         away.rename(server.root)

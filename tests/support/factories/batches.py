@@ -91,7 +91,7 @@ FROM batch
 INSERT_PUBLISHED = """
 INSERT INTO export_attempt_events (job_id, attempt_id, kind, observed_by, detail, recorded_at)
 SELECT id, attempt_id, 'DeliveryEvidence', 'worker:test',
-       '{"kind":"published","files":[{"final":"contacts-' || delivery_key || '.csv","answer":{"reply":"accepted"},'
+       '{"kind":"published","files":[{"final":"contacts-' || delivery_key || '.csv","response":{"reply":"accepted"},'
        '"after":{"found":"present","size":' || %(file_bytes)s || '}}]}', clock_timestamp()
 FROM batch
 """

@@ -144,7 +144,7 @@ class _Conversation(asyncssh.SSHServerSession[bytes]):
         if kind == INIT:
             await self._greet()
             return
-        answers: dict[int, Callable[[_Fields], bytes]] = {
+        responses: dict[int, Callable[[_Fields], bytes]] = {
             OPEN: self._open,
             CLOSE: self._close,
             READ: self._read,
@@ -157,8 +157,8 @@ class _Conversation(asyncssh.SSHServerSession[bytes]):
             RENAME: self._rename,
             EXTENDED: self._extended,
         }
-        answer = answers[kind](fields)
-        await self._send(self._disguised(kind, number, answer), hold=kind == WRITE)
+        response = responses[kind](fields)
+        await self._send(self._disguised(kind, number, response), hold=kind == WRITE)
 
     async def _greet(self) -> None:
         if self._trick is Trick.NEVER_GREETS:
@@ -167,13 +167,13 @@ class _Conversation(asyncssh.SSHServerSession[bytes]):
         extensions = text(LIMITS) + text(b"1") if self._trick in STATED else b""
         await self._send(bytes([VERSION]) + struct.pack(">I", version) + extensions, hold=False)
 
-    def _disguised(self, kind: int, number: int, answer: bytes) -> bytes:
+    def _disguised(self, kind: int, number: int, response: bytes) -> bytes:
         """Return the answer under its number, unless the trick is about exactly that."""
         if kind == LSTAT and self._trick is Trick.ANSWERS_A_STRANGER:
             number += 1_000
         if kind == LSTAT and self._trick is Trick.ANSWERS_THE_WRONG_KIND:
-            answer = bytes([DATA]) + text(b"here you are")
-        return answer[:1] + struct.pack(">I", number) + answer[1:]
+            response = bytes([DATA]) + text(b"here you are")
+        return response[:1] + struct.pack(">I", number) + response[1:]
 
     async def _send(self, packet: bytes, *, hold: bool) -> None:
         """Send, or for the trick of reordering keep answers to writes and send them backwards."""

@@ -14,7 +14,8 @@ from uuid import UUID
 from exports.contracts.contract import Contract
 from exports.credentials import Secret
 from exports.delivery import connections
-from exports.delivery.publishing import EarlierFile, PartnerDelivery
+from exports.delivery.preflight import EarlierFile
+from exports.delivery.publishing import PartnerDelivery
 from exports.delivery.session import OpenFile, SftpSession
 from exports.delivery.verdicts.control_files import list_files
 from exports.delivery.verdicts.evidence import AboutToPublish, Evidence, Reply
@@ -80,7 +81,7 @@ class _WithSecret(connections.Partner):
 
 
 @dataclass
-class Records:
+class DeliveryRecorder:
     """Keeps in memory what a delivery writes down. `may_publish` answers each announcement."""
 
     evidence: list[Evidence] = field(default_factory=list)
@@ -104,9 +105,9 @@ class Records:
         """Report that no takeover has happened."""
         return True
 
-    def hold(self, cause: HoldCause, words: str) -> None:
+    def hold(self, cause: HoldCause, message: str) -> None:
         """Keep a hold."""
-        self.holds.append((cause, words))
+        self.holds.append((cause, message))
         self.on_hold()
 
     def end_hold(self) -> None:
@@ -122,7 +123,7 @@ class Export:
     content: bytes = field(default_factory=lambda: os.urandom(100_000))
     key: str = field(default_factory=lambda: uuid.uuid4().hex)
     attempt_id: UUID = field(default_factory=uuid.uuid4)
-    records: Records = field(default_factory=Records)
+    recorder: DeliveryRecorder = field(default_factory=DeliveryRecorder)
     original: "Export | None" = None
     may_overwrite: bool = False
 
@@ -155,7 +156,7 @@ class Export:
             self.attempt_id,
             lambda: BytesIO(self.content),
             partner=_WithSecret(uuid.uuid4(), contract, secret=self.partner.secret),
-            records=self.records,
+            recorder=self.recorder,
             progress=lambda _: None,
         )
 
@@ -170,5 +171,5 @@ class Export:
     def deliver_completely(self) -> Verdict:
         """Deliver, and check that it is completed and that the partner has exactly the right file."""
         verdict = self.deliver()
-        assert verdict.conclusion is Conclusion.COMPLETED, (verdict, self.records)
+        assert verdict.conclusion is Conclusion.COMPLETED, (verdict, self.recorder)
         return verdict

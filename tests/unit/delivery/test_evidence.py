@@ -41,10 +41,10 @@ PERSON = {"reference": "T-1", "observed_by": "user:ann", "observed_at": datetime
 RECORDS = [
     AboutToPublish(files=(FileToPublish(temporary=".a.part", final="a", before=SIGHTING),)),
     Published(
-        files=(PublishedFile(final="a", answer=ServerResponse(reply=Reply.REFUSED, code=4), after=SIGHTING),),
+        files=(PublishedFile(final="a", response=ServerResponse(reply=Reply.REFUSED, code=4), after=SIGHTING),),
         seconds=0.5,
     ),
-    NotPublished(why=NotPublishedReason.DEADLINE, text="“slow”"),
+    NotPublished(reason=NotPublishedReason.DEADLINE, text="“slow”"),
     Interrupted(step="write", text="Größe"),
     LaterCheck(files={"a": SIGHTING}),
     HistoryLost(),

@@ -42,7 +42,7 @@ NOW = datetime(2026, 1, 1, tzinfo=UTC)
 ABSENT, HIDDEN, SILENT = (StatResult(found=each) for each in (Found.ABSENT, Found.HIDDEN, Found.NO_RESPONSE))
 OURS = StatResult(found=Found.PRESENT, size=FILE.size)
 OURS_BY_CONTENT = StatResult(found=Found.PRESENT, size=FILE.size, sha256=FILE.sha256)
-ANOTHERS = StatResult(found=Found.PRESENT, size=99, sha256="cc" * 32)
+OTHER_FILE = StatResult(found=Found.PRESENT, size=99, sha256="cc" * 32)
 
 BOOLS = (False, True)
 EVERY_COMBINATION = [
@@ -60,9 +60,9 @@ def expect(facts: Facts) -> Conclusion:
         facts.after is After.OURS_BY_CONTENT and facts.before is not Before.UNKNOWN,
         facts.after is After.OURS_BY_SIZE and free,
         taken and accepted,
-        taken and facts.reply is Reply.NO_RESPONSE and facts.immediate_pickup and facts.looked_in_time,
+        taken and facts.reply is Reply.NO_RESPONSE and facts.immediate_pickup and facts.checked_in_time,
     )
-    untouched = facts.temporary is Temporary.THERE and (facts.after is After.AS_BEFORE or (free and gone))
+    untouched = facts.temporary is Temporary.PRESENT and (facts.after is After.AS_BEFORE or (free and gone))
     if not facts.announced or (facts.reply in (Reply.REFUSED, Reply.NOT_SENT) and untouched and not any(proofs)):
         return Conclusion.NOT_DELIVERED
     return Conclusion.COMPLETED if any(proofs) else Conclusion.OUTCOME_UNKNOWN
@@ -72,9 +72,9 @@ def test_every_combination_of_facts_has_the_outcome_that_its_facts_prove() -> No
     assert [each for each in EVERY_COMBINATION if apply_rules(each).conclusion is not expect(each)] == []
 
 
-@pytest.mark.parametrize("row", proof_rules.RULES, ids=lambda row: row.name)
-def test_no_row_can_be_left_out(row: proof_rules.Row, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(proof_rules, "ROWS", tuple(each for each in proof_rules.RULES if each is not row))
+@pytest.mark.parametrize("row", proof_rules.RULES, ids=lambda rule: rule.name)
+def test_no_row_can_be_left_out(rule: proof_rules.Rule, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(proof_rules, "ROWS", tuple(each for each in proof_rules.RULES if each is not rule))
 
     assert any(apply_rules(each).conclusion is not expect(each) for each in EVERY_COMBINATION)
 
@@ -91,17 +91,17 @@ def result(
     name: str = FILE.name,
     seconds: float = 0,
 ) -> Published:
-    file = PublishedFile(final=name, answer=ServerResponse(reply=reply), after=after, temporary=temporary)
+    file = PublishedFile(final=name, response=ServerResponse(reply=reply), after=after, temporary=temporary)
     return Published(files=(file,), seconds=seconds)
 
 
-def conclude(*evidence: Evidence, asker: Evaluator = Evaluator.ATTEMPT, **changes: object) -> Conclusion:
+def conclude(*evidence: Evidence, evaluator: Evaluator = Evaluator.ATTEMPT, **changes: object) -> Conclusion:
     contract = CONTRACT.model_copy(update=changes)
-    return evaluate(Case(contract, (FILE,), evidence), asker).conclusion
+    return evaluate(Case(contract, (FILE,), evidence), evaluator).conclusion
 
 
 COMPLETED, UNKNOWN, NOT_DELIVERED = Conclusion.COMPLETED, Conclusion.OUTCOME_UNKNOWN, Conclusion.NOT_DELIVERED
-THERE = StatResult(found=Found.PRESENT)
+PRESENT = StatResult(found=Found.PRESENT)
 
 
 @pytest.mark.parametrize(
@@ -110,22 +110,22 @@ THERE = StatResult(found=Found.PRESENT)
         ([plan(), result(Reply.ACCEPTED, OURS)], COMPLETED),
         ([plan(), result(Reply.NO_RESPONSE, OURS)], COMPLETED),
         ([plan(), result(Reply.ACCEPTED, StatResult(found=Found.PRESENT))], COMPLETED),  # the server tells no sizes
-        ([plan(), result(Reply.ACCEPTED, ANOTHERS)], UNKNOWN),
+        ([plan(), result(Reply.ACCEPTED, OTHER_FILE)], UNKNOWN),
         ([plan(), result(Reply.ACCEPTED, ABSENT, ABSENT)], COMPLETED),
         ([plan(), result(Reply.NO_RESPONSE, ABSENT, ABSENT)], UNKNOWN),
-        ([plan(), result(Reply.REFUSED, ABSENT, THERE)], NOT_DELIVERED),
-        ([plan(), result(Reply.NO_RESPONSE), plan(), result(Reply.REFUSED, ABSENT, THERE)], UNKNOWN),
-        ([plan(), plan(), result(Reply.REFUSED, ABSENT, THERE)], UNKNOWN),  # one answer was never recorded
+        ([plan(), result(Reply.REFUSED, ABSENT, PRESENT)], NOT_DELIVERED),
+        ([plan(), result(Reply.NO_RESPONSE), plan(), result(Reply.REFUSED, ABSENT, PRESENT)], UNKNOWN),
+        ([plan(), plan(), result(Reply.REFUSED, ABSENT, PRESENT)], UNKNOWN),  # one answer was never recorded
         ([plan(), result(Reply.ACCEPTED, OURS), LaterCheck(files={FILE.name: ABSENT})], COMPLETED),
-        ([plan(ANOTHERS), result(Reply.ACCEPTED, OURS)], UNKNOWN),  # a size cannot show that a file was replaced
-        ([plan(ANOTHERS), result(Reply.ACCEPTED, OURS_BY_CONTENT)], COMPLETED),
+        ([plan(OTHER_FILE), result(Reply.ACCEPTED, OURS)], UNKNOWN),  # a size cannot show that a file was replaced
+        ([plan(OTHER_FILE), result(Reply.ACCEPTED, OURS_BY_CONTENT)], COMPLETED),
         ([plan(OURS_BY_CONTENT), result(Reply.ACCEPTED, OURS_BY_CONTENT)], UNKNOWN),
         ([plan(directly=True), result(Reply.NO_RESPONSE, OURS)], UNKNOWN),  # it may be incomplete
         ([plan(directly=True), result(Reply.ACCEPTED, OURS)], COMPLETED),
         ([plan()], UNKNOWN),
         ([], NOT_DELIVERED),
-        ([NotPublished(why=NotPublishedReason.NAME_TAKEN)], Conclusion.FINAL_NAME_OCCUPIED),
-        ([NotPublished(why=NotPublishedReason.ORIGINAL_DELIVERED)], Conclusion.ORIGINAL_DELIVERED),
+        ([NotPublished(reason=NotPublishedReason.NAME_TAKEN)], Conclusion.FINAL_NAME_OCCUPIED),
+        ([NotPublished(reason=NotPublishedReason.ORIGINAL_DELIVERED)], Conclusion.ORIGINAL_DELIVERED),
     ],
 )
 def test_recorded_evidence_proves(evidence: list[Evidence], outcome: Conclusion) -> None:
@@ -177,8 +177,8 @@ def test_where_nothing_may_be_looked_at_the_answer_counts_only_if_agreed() -> No
 
 def test_a_data_file_without_its_marker_is_not_a_complete_delivery() -> None:
     files = tuple(FileToPublish(temporary=".t", final=each.name, before=ABSENT) for each in (FILE, MARKER))
-    data = PublishedFile(final=FILE.name, answer=ServerResponse(reply=Reply.ACCEPTED), after=OURS)
-    marker = PublishedFile(final=MARKER.name, answer=ServerResponse(reply=Reply.NO_RESPONSE), after=SILENT)
+    data = PublishedFile(final=FILE.name, response=ServerResponse(reply=Reply.ACCEPTED), after=OURS)
+    marker = PublishedFile(final=MARKER.name, response=ServerResponse(reply=Reply.NO_RESPONSE), after=SILENT)
     evidence: list[Evidence] = [AboutToPublish(files=files), Published(files=(data, marker))]
     case = Case(CONTRACT, (FILE, MARKER), evidence)
 
@@ -213,19 +213,19 @@ NO = Acknowledged(binding=Binding.ATTEMPT, accepted=False)
         ([plan(), result(Reply.ACCEPTED, OURS), VAGUE], COMPLETED),
         ([*UNSURE, DENIED, REVOKED], NOT_DELIVERED),
         ([plan(), result(Reply.ACCEPTED, OURS), DENIED, REVOKED], UNKNOWN),
-        ([plan(), result(Reply.REFUSED, ABSENT, THERE), VAGUE], UNKNOWN),
+        ([plan(), result(Reply.REFUSED, ABSENT, PRESENT), VAGUE], UNKNOWN),
     ],
 )
 def test_the_partners_word_counts_more_and_a_contradiction_is_left_to_a_person(
     evidence: list[Evidence], outcome: Conclusion
 ) -> None:
-    assert conclude(*evidence, asker=Evaluator.USER, acknowledgment_name="{name}.ok") is outcome
+    assert conclude(*evidence, evaluator=Evaluator.USER, acknowledgment_name="{name}.ok") is outcome
 
 
 @pytest.mark.parametrize(
-    ("asker", "evidence", "changes", "outcome"),
+    ("evaluator", "evidence", "changes", "outcome"),
     [
-        (Evaluator.RECOVERY, [plan(), result(Reply.REFUSED, ABSENT, THERE)], {}, UNKNOWN),
+        (Evaluator.RECOVERY, [plan(), result(Reply.REFUSED, ABSENT, PRESENT)], {}, UNKNOWN),
         (Evaluator.RECOVERY, [], {}, NOT_DELIVERED),
         (Evaluator.RECOVERY, [*UNSURE, RECEIVED], {}, UNKNOWN),
         (Evaluator.RECOVERY, [plan(), LaterCheck(files={FILE.name: OURS})], {}, COMPLETED),
@@ -242,22 +242,22 @@ def test_the_partners_word_counts_more_and_a_contradiction_is_left_to_a_person(
             {"acknowledgment_name": "{name}.ok", "acknowledgment_completes": True},
             UNKNOWN,
         ),
-        (Evaluator.USER, [NotPublished(why=NotPublishedReason.NAME_TAKEN)], {}, UNKNOWN),
+        (Evaluator.USER, [NotPublished(reason=NotPublishedReason.NAME_TAKEN)], {}, UNKNOWN),
     ],
 )
 def test_nobody_concludes_more_than_their_place_allows(
-    asker: Evaluator, evidence: list[Evidence], changes: dict[str, object], outcome: Conclusion
+    evaluator: Evaluator, evidence: list[Evidence], changes: dict[str, object], outcome: Conclusion
 ) -> None:
-    assert conclude(*evidence, asker=asker, **changes) is outcome
+    assert conclude(*evidence, evaluator=evaluator, **changes) is outcome
 
 
 @pytest.mark.parametrize(
-    ("found", "changes", "why"),
+    ("found", "changes", "reason"),
     [
         (ABSENT, {}, None),
         (HIDDEN, {}, None),
-        (ANOTHERS, {}, NotPublishedReason.NAME_TAKEN),
-        (ANOTHERS, {"may_overwrite": True}, None),
+        (OTHER_FILE, {}, NotPublishedReason.NAME_TAKEN),
+        (OTHER_FILE, {"may_overwrite": True}, None),
         (OURS_BY_CONTENT, {"original": FILE}, NotPublishedReason.ORIGINAL_DELIVERED),
         (OURS_BY_CONTENT, {"original": FILE, "may_overwrite": True}, NotPublishedReason.ORIGINAL_DELIVERED),
         (OURS, {"original": FILE}, NotPublishedReason.NAME_TAKEN),  # its size alone identifies no file
@@ -265,11 +265,11 @@ def test_nobody_concludes_more_than_their_place_allows(
     ],
 )
 def test_what_stands_under_the_final_name_decides_whether_to_publish(
-    found: StatResult, changes: dict[str, object], why: NotPublishedReason | None
+    found: StatResult, changes: dict[str, object], reason: NotPublishedReason | None
 ) -> None:
     case = replace(Case(CONTRACT, (FILE,)), **changes)  # type: ignore[arg-type]
 
-    assert find_obstacle(case, {FILE.name: found}) is why
+    assert find_obstacle(case, {FILE.name: found}) is reason
 
 
 def test_an_acknowledgment_of_the_original_keeps_its_replacement_from_being_published() -> None:

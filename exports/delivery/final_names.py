@@ -1,0 +1,164 @@
+"""Gives the files of one delivery their final names, and observes the result."""
+
+import time
+from collections.abc import Callable, Sequence
+from typing import Final
+
+from exports.contracts.contract import Contract
+from exports.contracts.delivery import Publishing
+from exports.delivery.delivery_connection import (
+    DeliveryAbortedError,
+    DeliveryConnection,
+    DeliveryRecorder,
+    RetryableError,
+)
+from exports.delivery.session import SftpSession
+from exports.delivery.temporary_files import (
+    MAX_VISIBILITY_DELAY_SECONDS,
+    STAT_INTERVAL_SECONDS,
+    File,
+    TemporaryFiles,
+)
+from exports.delivery.verdicts.evidence import (
+    Found,
+    Interrupted,
+    PublishedFile,
+    Reply,
+    ServerResponse,
+    StatResult,
+)
+from exports.failpoints import failpoint
+from exports.sftp.packets import PERMISSION_DENIED, UNSUPPORTED
+from exports.sftp.upload import Progress
+
+MIN_RENAME_WAIT_SECONDS: Final = 2.0
+"""The wait after a rename without a response, which the server may still be processing."""
+
+NOT_OBSERVED: Final = StatResult(found=Found.NO_RESPONSE)
+_NOT_SENT: Final = ServerResponse(reply=Reply.NOT_SENT)
+
+StatResults = dict[str, StatResult]
+
+
+class FinalNames:
+    """Publishes files by rename or by direct write. The caller records "about to publish" first."""
+
+    def __init__(
+        self,
+        contract: Contract,
+        connection: DeliveryConnection,
+        temporaries: TemporaryFiles,
+        recorder: DeliveryRecorder,
+    ) -> None:
+        self.before: StatResults = {}
+        """The state of the final names before the first publish request. Set by the caller."""
+        self._contract: Final = contract
+        self._directly: Final = contract.publishing is Publishing.DIRECT
+        self._connection: Final = connection
+        self._temporaries: Final = temporaries
+        self._recorder: Final = recorder
+        self._is_posix_rename_refused = False
+        self._pending_stat: tuple[SftpSession, Callable[[], StatResults]] | None = None
+
+    @property
+    def has_posix_rename(self) -> bool:
+        """Whether the server offers an atomic rename and has not refused it."""
+        return self._connection.session.has_posix_rename and not self._is_posix_rename_refused
+
+    def publish(self, files: Sequence[File], progress: Progress) -> dict[str, ServerResponse]:
+        """Publish files in order, and return the responses by final name.
+
+        Publishing stops at the first failure, so that a control file never appears without its data file.
+        """
+        responses: dict[str, ServerResponse] = {}
+        for file in files:
+            failpoint("delivery.before_publish")
+            response = self._write_directly(file, progress) if self._directly else self._rename(file, files)
+            failpoint("delivery.after_publish")
+            responses[file.expected.name] = response
+            if response.reply is not Reply.ACCEPTED:
+                break
+        return responses
+
+    def observe(self, files: Sequence[File], responses: dict[str, ServerResponse]) -> tuple[PublishedFile, ...]:
+        """Stat the files after `publish`, reconnecting if necessary, and return the evidence for each file."""
+        temporaries: StatResults = {}
+        finals: StatResults = {}
+        try:
+            if any(response.reply is Reply.NO_RESPONSE for response in responses.values()):
+                seconds = max(MIN_RENAME_WAIT_SECONDS, self._temporaries.upload_seconds)
+                self._connection.wait(seconds, "no response to a rename")
+            temporaries, finals = self._connection.retry(lambda session: self._stat(session, files, responses))
+        except DeliveryAbortedError as error:
+            self._recorder.append(Interrupted(step="stat", text=error.text))
+        return tuple(
+            PublishedFile(
+                final=file.expected.name,
+                response=responses.get(file.expected.name, _NOT_SENT),
+                after=finals.get(file.expected.name, NOT_OBSERVED),
+                temporary=temporaries.get(file.temporary, NOT_OBSERVED),
+            )
+            for file in files
+        )
+
+    def _was_taken(self, name: str) -> bool:
+        return self.before[name].found is Found.PRESENT
+
+    def _rename(self, file: File, all_files: Sequence[File]) -> ServerResponse:
+        """Rename a file, atomically if it overwrites another file or the partner collects files immediately."""
+        session = self._connection.session
+        is_posix = (self._was_taken(file.expected.name) or self._contract.immediate_pickup) and self.has_posix_rename
+        wait = session.begin_rename(file.temporary, file.expected.name, replace=is_posix)
+        if file is all_files[-1]:  # Pipelining the stat with the last rename saves a round trip.
+            self._pending_stat = (session, session.begin_stat_many([each.expected.name for each in all_files]))
+        response = wait()
+        if is_posix and response.code in (UNSUPPORTED, PERMISSION_DENIED):
+            # Some servers announce the extension and then refuse it. Nothing was renamed.
+            self._is_posix_rename_refused = True
+            return self._rename(file, all_files)
+        return response
+
+    def _write_directly(self, file: File, progress: Progress) -> ServerResponse:
+        """Write a file under its final name. The reply is NOT_SENT if the server refused to create the file."""
+        session = self._connection.session
+        opened = session.create(file.expected.name, replace=self._was_taken(file.expected.name))
+        if isinstance(opened, ServerResponse):
+            return opened.model_copy(update={"reply": Reply.NOT_SENT}) if opened.reply is Reply.REFUSED else opened
+        with file.open() as source:
+            return session.write(opened, source, file.expected.size, progress)()
+
+    def _stat(
+        self, session: SftpSession, files: Sequence[File], responses: dict[str, ServerResponse]
+    ) -> tuple[StatResults, StatResults]:
+        """Stat the temporary names, then the final names.
+
+        In the opposite order, a rename between the two checks would look like a lost file.
+        """
+        accepted = all(responses.get(file.expected.name, _NOT_SENT).reply is Reply.ACCEPTED for file in files)
+        if not accepted:
+            self._pending_stat = None
+        temporaries = {} if accepted else self._temporaries.stat(session, files)
+        finals = self._stat_finals(session, files)
+        deadline = time.monotonic() + MAX_VISIBILITY_DELAY_SECONDS
+        while accepted and Found.ABSENT in {result.found for result in finals.values()}:
+            # While the temporary name exists, the rename may just be slow to show. Otherwise the file was collected.
+            temporaries = self._temporaries.stat(session, files)
+            if Found.PRESENT not in {result.found for result in temporaries.values()} or time.monotonic() >= deadline:
+                break
+            time.sleep(STAT_INTERVAL_SECONDS)
+            finals = self._stat_finals(session, files)
+        if session.is_broken:
+            raise RetryableError("stat", "the connection broke")
+        return temporaries, finals
+
+    def _stat_finals(self, session: SftpSession, files: Sequence[File]) -> StatResults:
+        """Stat the final names, and hash each file whose size alone cannot prove the delivery."""
+        pending_session, wait = self._pending_stat or (None, None)
+        self._pending_stat = None
+        names = [file.expected.name for file in files]
+        results = wait() if wait and pending_session is session else session.stat_many(names)
+        for name, result in results.items():
+            needs_hash = self._directly or result.size is None or self._was_taken(name)
+            if result.found is Found.PRESENT and needs_hash:
+                results[name] = session.identify(name, result)
+        return results
