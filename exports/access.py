@@ -1,7 +1,7 @@
-"""Who may see which tenant, and what each group of people may do (SECURITY: another tenant's data).
+"""Tenant isolation and the permissions of each console role.
 
-Every page and every REST path narrows its reads by a `TenantScope`; an object outside of it looks missing. The
-database's roles have the last word (I10).
+Every page and endpoint filters its queries by a `TenantScope`, so another tenant's object appears not to exist.
+Database roles enforce a second layer of privileges (I10).
 """
 
 from collections.abc import Iterable
@@ -14,46 +14,46 @@ from django.contrib.auth.management import create_permissions
 from django.contrib.auth.models import AnonymousUser, Group, Permission, User
 from django.db.models import QuerySet
 
-from exports.models import ClientVerb, Membership
+from exports.models import ClientScope, Membership
 
 Rows = TypeVar("Rows", bound=QuerySet[Any])
 
 
 @dataclass(frozen=True, slots=True)
 class TenantScope:
-    """The tenants somebody may see; None means every tenant, which superusers have."""
+    """The tenants that a user or API client may access. None means all tenants, and is used for owners."""
 
     tenant_ids: frozenset[UUID] | None
 
     def covers(self, tenant_id: UUID) -> bool:
-        """Tell whether this tenant's objects may be seen at all."""
+        """Return whether the scope includes a tenant."""
         return self.tenant_ids is None or tenant_id in self.tenant_ids
 
     def narrow(self, rows: Rows, path: str = "tenant_id") -> Rows:
-        """Keep only the rows of tenants in scope; `path` leads from the row to its tenant's id."""
+        """Filter a queryset to the tenants in scope. `path` is the lookup from the model to its tenant ID."""
         if self.tenant_ids is None:
             return rows
-        # Sorted, so that the same scope is the same statement to whoever reads the server's statistics.
+        # Sort the IDs so that equal scopes produce identical SQL.
         return rows.filter(**{f"{path}__in": sorted(self.tenant_ids)})
 
 
-def find_tenant_scope(person: User | AnonymousUser) -> TenantScope:
-    """Return the scope of a person, read from the memberships of this moment."""
-    if isinstance(person, AnonymousUser) or not person.is_active:
+def find_tenant_scope(user: User | AnonymousUser) -> TenantScope:
+    """Return the tenants that a user may currently access. Inactive and anonymous users get an empty scope."""
+    if isinstance(user, AnonymousUser) or not user.is_active:
         return TenantScope(frozenset())
-    if person.is_superuser:
+    if user.is_superuser:
         return TenantScope(None)
-    return TenantScope(frozenset(Membership.objects.filter(user=person).values_list("tenant_id", flat=True)))
+    return TenantScope(frozenset(Membership.objects.filter(user=user).values_list("tenant_id", flat=True)))
 
 
-def actor_name(person: User | AnonymousUser) -> str:
-    """Return the name under which a person's acts are kept (I9); that of a client system is `client:<name>`."""
-    return f"user:{person.get_username()}"
+def actor_name(user: User | AnonymousUser) -> str:
+    """Return the name that identifies a user in the history (I9). API clients appear as `client:<name>`."""
+    return f"user:{user.get_username()}"
 
 
 APPROVERS = "Export replacement approvers"
 
-SEE = frozenset(
+VIEW_PERMISSIONS = frozenset(
     {
         "view_exportjob",
         "view_exportattemptevent",
@@ -69,9 +69,9 @@ SEE = frozenset(
         "view_contactimport",
     }
 )
-"""What everybody in the console sees of their tenants. Contacts are not in it: operating needs none of them."""
+"""The permissions of every role. Viewing contacts is excluded, because operating exports does not require it."""
 
-ADMINISTER = frozenset(
+ADMIN_PERMISSIONS = frozenset(
     {
         "add_destination",
         "change_destination",
@@ -92,16 +92,18 @@ ADMINISTER = frozenset(
 )
 
 GROUPS: dict[str, frozenset[str]] = {
-    "Export viewers": SEE,
-    "Export operators": SEE
-    | {"add_exportjob", "cancel_exportjob", "change_terms_exportjob", "release_guard", "set_aside_exportjob"},
-    APPROVERS: SEE | {"replace_exportjob"},
-    "Reconciliation staff": SEE | {"reconcile_exportjob", "correct_exportjob"},
-    "Privacy officers": SEE | {"view_contact", "view_privacyrequest", "add_privacyrequest", "change_privacyrequest"},
-    "Contact managers": SEE | {"view_contact", "add_contactimport", "change_contactfield", "change_databasesync"},
-    "Export administrators": SEE | ADMINISTER,
+    "Export viewers": VIEW_PERMISSIONS,
+    "Export operators": VIEW_PERMISSIONS
+    | {"add_exportjob", "cancel_exportjob", "change_terms_exportjob", "release_guard", "dismiss_exportjob"},
+    APPROVERS: VIEW_PERMISSIONS | {"replace_exportjob"},
+    "Reconciliation staff": VIEW_PERMISSIONS | {"reconcile_exportjob", "correct_exportjob"},
+    "Privacy officers": VIEW_PERMISSIONS
+    | {"view_contact", "view_privacyrequest", "add_privacyrequest", "change_privacyrequest"},
+    "Contact managers": VIEW_PERMISSIONS
+    | {"view_contact", "add_contactimport", "change_contactfield", "change_databasesync"},
+    "Export administrators": VIEW_PERMISSIONS | ADMIN_PERMISSIONS,
 }
-"""The permissions of each group; duties are kept apart, and a person may be in several groups."""
+"""The permissions of each role. Roles separate duties, and a user may have several."""
 
 ROLE_SUMMARIES = {
     "Export viewers": "see exports, partners and schedules",
@@ -113,28 +115,28 @@ ROLE_SUMMARIES = {
     "Export administrators": "manage partners, schedules, API clients and the team",
 }
 
-SCOPE_PERMISSIONS: dict[ClientVerb, str] = {
-    ClientVerb.PRIVACY: "exports.add_privacyrequest",
-    ClientVerb.IMPORT: "exports.add_contactimport",
-    ClientVerb.READ_CONTACTS: "exports.view_contact",
-    ClientVerb.WRITE_CONTACTS: "exports.add_contactimport",
+SCOPE_PERMISSIONS: dict[ClientScope, str] = {
+    ClientScope.PRIVACY: "exports.add_privacyrequest",
+    ClientScope.IMPORT: "exports.add_contactimport",
+    ClientScope.READ_CONTACTS: "exports.view_contact",
+    ClientScope.WRITE_CONTACTS: "exports.add_contactimport",
 }
 """The permission needed to grant each API scope that reads or changes personal data."""
 
 
-def get_grantable_scopes(user: User) -> list[ClientVerb]:
+def get_grantable_scopes(user: User) -> list[ClientScope]:
     """Return the API scopes that a user may grant. A token must not give its issuer access to contacts."""
-    return [scope for scope in ClientVerb if user.has_perm(SCOPE_PERMISSIONS.get(scope, "exports.change_client"))]
+    return [scope for scope in ClientScope if user.has_perm(SCOPE_PERMISSIONS.get(scope, "exports.change_client"))]
 
 
-def make_groups(app_config: AppConfig, using: str, **_: Any) -> None:
-    """Make the groups and give each exactly its permissions (receiver of post_migrate; idempotent).
+def create_groups(app_config: AppConfig, using: str, **_: Any) -> None:
+    """Create the built-in roles and reset their permissions. This is an idempotent `post_migrate` receiver.
 
-    A company that needs others makes groups of its own: a permission withdrawn here is withdrawn everywhere.
+    Manual changes to these groups are overwritten, so use additional groups for custom roles.
     """
     if app_config.label != "exports":
         return
-    # Django makes an app's permissions in a receiver of the same signal, which may come after this one.
+    # Django creates permissions in another post_migrate receiver, which may run later.
     create_permissions(app_config, verbosity=0, using=using)
     permissions = Permission.objects.using(using).filter(content_type__app_label="exports")
     for name, codenames in GROUPS.items():
@@ -142,7 +144,7 @@ def make_groups(app_config: AppConfig, using: str, **_: Any) -> None:
         group.permissions.set(permissions.filter(codename__in=codenames))
 
 
-def can_approve(person: User, tenant_ids: Iterable[UUID]) -> bool:
-    """Tell whether a person may have exports of all these tenants sent again (INTERFACES: PersonRequired)."""
-    mine = find_tenant_scope(person)
-    return all(map(mine.covers, tenant_ids)) and person.groups.filter(name=APPROVERS).exists()
+def can_approve(user: User, tenant_ids: Iterable[UUID]) -> bool:
+    """Return whether a user may approve replacements in all of the given tenants."""
+    scope = find_tenant_scope(user)
+    return all(map(scope.covers, tenant_ids)) and user.groups.filter(name=APPROVERS).exists()

@@ -1,1 +1,1 @@
-"""Verbs, one a file; each owns its transaction and answers with a member of a closed set."""
+"""Actions of users and API clients. Each action manages its own transaction and returns a typed result."""

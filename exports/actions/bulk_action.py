@@ -17,10 +17,10 @@ from django.db import transaction
 from django.db.models import Q
 from pydantic import TypeAdapter
 
-from exports.actions.create_export import Created, Repeated, Unsettled
+from exports.actions.create_export import Created, Repeated, ResultUnknown
 from exports.actions.create_replacement import Answers, ReplacementExists, ReplacementRequest, create_replacement
-from exports.actions.dismiss_export import set_aside
-from exports.actions.request_cancellation import Click, Recorded, request_cancellation
+from exports.actions.dismiss_export import dismiss_export
+from exports.actions.request_cancellation import CancellationInput, Recorded, request_cancellation
 from exports.failpoints import failpoint
 from exports.ids import derive_id
 from exports.models import BulkAction, BulkActionItem
@@ -49,7 +49,7 @@ RUN_SECONDS = 20.0
 
 def _cancel(item: BulkActionItem) -> str:
     action, job = item.action, item.job
-    click = Click(
+    click = CancellationInput(
         tenant_id=job.tenant_id,
         job_id=job.id,
         request_id=request_id_of(action, job.id),
@@ -62,7 +62,7 @@ def _cancel(item: BulkActionItem) -> str:
 
 def _set_aside(item: BulkActionItem) -> str:
     action = item.action
-    done = set_aside(item.job_id, recorded_by=action.requested_by, reason=action.reason)
+    done = dismiss_export(item.job_id, recorded_by=action.requested_by, reason=action.reason)
     return SET_ASIDE if done else NOTHING_TO_DO
 
 
@@ -82,7 +82,7 @@ def _replace(item: BulkActionItem) -> str:
             return SENT_AGAIN
         case ReplacementExists():
             return SENT_BEFORE
-        case Unsettled():
+        case ResultUnknown():
             return BUSY
         case _:
             return NOT_REPLACEABLE
@@ -90,7 +90,7 @@ def _replace(item: BulkActionItem) -> str:
 
 VERBS: dict[str, Callable[[BulkActionItem], str]] = {
     "cancel": _cancel,
-    "set_aside": _set_aside,
+    "dismiss": _set_aside,
     "replace": _replace,
 }
 """What can be done to many exports: each takes one of them and returns its outcome. Reconciliation adds its own."""

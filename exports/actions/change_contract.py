@@ -1,6 +1,6 @@
-"""Change a destination's contract: one person proposes a version, its connection is tested, a second person decides.
+"""Contract changes: one user proposes a version, its connection is tested, and a second user approves it.
 
-A version is kept for good, whatever is decided about it (I7). The database holds that only a confirmed one is in force.
+Every version is kept permanently (I7). The database ensures that only an approved version can be active.
 """
 
 from enum import Enum, auto
@@ -42,8 +42,8 @@ def propose_contract(
     """
     terms = contract.model_dump(mode="json")
     with transaction.atomic(durable=True):
-        own = DestinationSecret.objects.filter(destination=destination)
-        assert contract.credential_id is None or own.filter(id=contract.credential_id).exists()  # noqa: S101 - a bug
+        credentials = DestinationSecret.objects.filter(destination=destination)
+        assert contract.credential_id is None or credentials.filter(id=contract.credential_id).exists()  # noqa: S101 - an internal invariant
         versions = _lock_versions(destination)
         latest = versions.latest
         if latest and latest == versions.base and (latest.created_by, latest.terms) == (proposed_by, terms):
@@ -73,19 +73,19 @@ def request_connection_test(version: DestinationContract, requested_by: str) -> 
         return True
 
 
-class ContractAnswer(Enum):
-    """What became of a person's decision about a version. Nothing was recorded unless it says so."""
+class ApprovalResult(Enum):
+    """The result of approving or declining a contract version. Only RECORDED means that the decision is saved."""
 
     RECORDED = auto()
     DECIDED_BEFORE = auto()
     SUPERSEDED = auto()
-    """There is a later version; only that one can be decided about."""
+    """A later version exists. Only the latest version can be approved or declined."""
     SAME_PERSON = auto()
-    """They wrote it, or a version it builds upon."""
+    """The approver wrote this version, or an unapproved version that it is based on."""
     BASELINE_NOT_CHOSEN = auto()
     """The change affects the delta baseline, and the approver confirmed none of the valid choices."""
     NOT_TESTED = auto()
-    """No connection test of it was successful."""
+    """The version has no successful connection test."""
 
 
 def decide_contract(
@@ -97,27 +97,35 @@ def decide_contract(
     allow_same_person: bool = False,
     baseline: BaselineChoice | None = None,
     allow_untested: bool = False,
-) -> ContractAnswer:
-    """Confirm a version, so that every attempt from now on works under it, or decline it for good.
+) -> ApprovalResult:
+    """Approve or decline a contract version. Idempotent. The caller must check the user's permission.
 
-    A repeated request gets the same answer. The caller has checked who decides.
+    Args:
+        version: The partner's latest version. If approved, it applies to all later attempts.
+        decision: Whether the version is approved or declined.
+        decided_by: The actor recorded in the history.
+        reason: The explanation saved with the decision.
+        allow_same_person: Whether an author of the version may approve it.
+        baseline: One of `list_baseline_choices()`, if the change affects deltas.
+        allow_untested: Whether approval is possible without a successful connection test.
     """
     with transaction.atomic(durable=True):
         versions = _lock_versions(version.destination)
         if versions.latest != version:
-            return ContractAnswer.SUPERSEDED
+            return ApprovalResult.SUPERSEDED
         if (earlier := get_decision(versions.all[0])) is not None:
             is_repeated = (earlier.decision, earlier.decided_by) == (decision, decided_by)
-            return ContractAnswer.RECORDED if is_repeated else ContractAnswer.DECIDED_BEFORE
-        confirms, is_one_person = decision is Approval.CONFIRMED, decided_by in versions.authors
-        if confirms and is_one_person and not allow_same_person:
-            return ContractAnswer.SAME_PERSON
+            return ApprovalResult.RECORDED if is_repeated else ApprovalResult.DECIDED_BEFORE
+        is_approval = decision is Approval.CONFIRMED
+        is_one_person = decided_by in versions.authors
+        if is_approval and is_one_person and not allow_same_person:
+            return ApprovalResult.SAME_PERSON
         is_test_deferred = versions.redirects_credential(version.terms)
-        if confirms and not (allow_untested or is_test_deferred or is_tested(version)):
-            return ContractAnswer.NOT_TESTED
-        choices = list_baseline_choices(versions) if confirms else ()
+        if is_approval and not (allow_untested or is_test_deferred or is_tested(version)):
+            return ApprovalResult.NOT_TESTED
+        choices = list_baseline_choices(versions) if is_approval else ()
         if choices and baseline not in choices:
-            return ContractAnswer.BASELINE_NOT_CHOSEN
+            return ApprovalResult.BASELINE_NOT_CHOSEN
         baseline = baseline if choices else None
         recorded = ContractDecision.objects.create(
             contract=version,
@@ -128,14 +136,14 @@ def decide_contract(
             baseline=baseline,
             reason=reason,
         )
-        if confirms:
+        if is_approval:
             old, new = _load_change(versions)
             if new is not None:
                 apply_contract_change(version.destination_id, old, new, baseline)
-            _put_in_force(recorded, is_first=versions.active is None)
+            _activate(recorded, is_first=versions.active is None)
             if is_test_deferred:
                 ConnectionTest.objects.create(contract=version, requested_by=decided_by)
-        return ContractAnswer.RECORDED
+        return ApprovalResult.RECORDED
 
 
 def list_baseline_choices(versions: Versions) -> tuple[BaselineChoice, ...]:
@@ -160,19 +168,19 @@ def is_tested(version: DestinationContract) -> bool:
 
 
 def _lock_versions(destination: Destination) -> Versions:
-    """Read a destination's versions; nobody else writes or decides until the transaction ends.
+    """Lock a destination and return its contract versions.
 
-    Exports to it are created meanwhile: their foreign key needs a weaker lock.
+    The lock does not block the creation of exports, whose foreign key needs only FOR KEY SHARE.
     """
     rows = Destination.objects.select_for_update(no_key=True)
     return load_versions(rows.get(id=destination.id))
 
 
-def _put_in_force(confirmed: ContractDecision, *, is_first: bool) -> None:
-    """Let every attempt from now on work under this version; the first one also wakes what waited for it."""
+def _activate(confirmed: ContractDecision, *, is_first: bool) -> None:
+    """Activate an approved version for all later attempts, and wake the exports that were waiting for it."""
     destination = confirmed.contract.destination
     if is_first:
-        # What waits behind a hold that ended is woken within seconds (I5).
+        # Recording an already ended hold wakes the partner's queued exports within seconds (I5).
         Hold.objects.create(
             tenant_id=destination.tenant_id,
             destination=destination,

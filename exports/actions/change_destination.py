@@ -1,4 +1,4 @@
-"""Create a destination, rename it, close it to exports and open it again; where it leads is its contract's business."""
+"""Create, rename, disable and enable destinations. Connection details are part of the contract."""
 
 from uuid import UUID
 
@@ -8,7 +8,7 @@ from exports.models import Destination, Tenant
 
 
 def create_destination(tenant: Tenant, name: str, *, destination_id: UUID) -> Destination | None:
-    """Create a destination, once for each id; exports to it wait until a contract of it is confirmed.
+    """Create a destination, idempotently by ID. Its exports wait until a contract is approved.
 
     Return None if the tenant has another destination with this name, or if the ID belongs to a destination with a
     different tenant or name. The caller must check access to the tenant.
@@ -21,9 +21,9 @@ def create_destination(tenant: Tenant, name: str, *, destination_id: UUID) -> De
 
 
 def change_destination(destination: Destination, *, name: str, is_enabled: bool) -> bool:
-    """Rename a destination, close or open it; the caller has checked that it is theirs.
+    """Set a destination's name and whether it accepts exports. The caller must check access to the tenant.
 
-    False: another destination of the tenant has this name, and nothing was changed.
+    Return False, without changing anything, if the tenant has another destination with this name.
     """
     try:
         with transaction.atomic():

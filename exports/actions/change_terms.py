@@ -1,7 +1,7 @@
-"""Send a queued export to another destination: a new version of its terms, and a new wake-up (I1, I5).
+"""Change the destination of a queued export (I1, I5).
 
-One statement does all of it: the row, its version, the outbox row and the record of who and why. A worker that
-had evaluated the old terms fails its claim; the wake-up brings the export to one that evaluates the new ones.
+One statement updates the export, increments its version, adds an outbox message and records the change. A worker that
+evaluated the old terms fails its claim, and the new message causes the new terms to be evaluated.
 """
 
 from __future__ import annotations
@@ -22,12 +22,12 @@ if TYPE_CHECKING:
 logger = logging.getLogger(__name__)
 
 RETRY_AFTER_SECONDS = 1
-"""When an edit that got no answer is worth another try: rows are held for milliseconds."""
+"""The suggested retry delay. Row locks normally last milliseconds."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class TermsEdit:
-    """One person's or client's wish: this export, in the version they looked at, to that destination."""
+    """A request to change an export's destination, valid only while the export has `expected_version`."""
 
     tenant_id: UUID
     job_id: UUID
@@ -39,45 +39,51 @@ class TermsEdit:
 
 @dataclass(frozen=True, slots=True)
 class Changed:
-    """The export goes to the new destination, under this version."""
+    """The destination was changed. `version` is the export's new version."""
 
     version: int
 
 
 @dataclass(frozen=True, slots=True)
 class NotChanged:
-    """It started, ended, was edited since it was looked at, is a replacement, or may not go there; `job` is now."""
+    """The edit was rejected. `job` is the export's current state.
+
+    The export is no longer queued, has a different version, is a replacement, or cannot use the destination.
+    """
 
     job: ExportJob
 
 
 @dataclass(frozen=True, slots=True)
 class NoSuchExport:
-    """No such export in this tenant; another tenant's looks exactly like a missing one."""
+    """The export does not exist or belongs to another tenant."""
 
 
 @dataclass(frozen=True, slots=True)
 class TermsBusy:
-    """The database gave no answer, and no record of this edit could be read; ask again with the same version."""
+    """The edit could not be confirmed. Retry with the same expected version."""
 
     retry_after_seconds: int = RETRY_AFTER_SECONDS
 
 
-TermsAnswer = Changed | NotChanged | NoSuchExport | TermsBusy
+TermsResult = Changed | NotChanged | NoSuchExport | TermsBusy
 
 
-def change_terms(edit: TermsEdit) -> TermsAnswer:
-    """Apply an edit of a queued export's terms, or say why nothing changed; other database errors pass through."""
+def change_terms(edit: TermsEdit) -> TermsResult:
+    """Change a queued export's destination. Idempotent.
+
+    A lock timeout or an unresolved connection loss returns TermsBusy. Other database errors are raised.
+    """
     failpoint("terms.before")
     try:
-        answer = _change(edit)
+        result = _change(edit)
     except (DatabaseError, InterfaceError) as error:
-        return _without_an_answer(edit, error)
+        return _handle_database_error(edit, error)
     failpoint("terms.after")
-    return answer
+    return result
 
 
-def _change(edit: TermsEdit) -> TermsAnswer:
+def _change(edit: TermsEdit) -> TermsResult:
     version = ExportJob.objects.change_terms(
         tenant_id=edit.tenant_id,
         job_id=edit.job_id,
@@ -86,20 +92,20 @@ def _change(edit: TermsEdit) -> TermsAnswer:
         changed_by=edit.changed_by,
         reason=edit.reason,
     )
-    if version is None:  # also what an edit finds that was sent again because its answer was lost
-        return _find_recorded(edit) or _as_it_is(edit)
+    if version is None:  # rejected, or a replay of an edit that was already applied
+        return _find_recorded(edit) or _get_current_state(edit)
     ids = {"job_id": str(edit.job_id), "tenant_id": str(edit.tenant_id)}
     logger.info("terms_changed", extra=ids | {"actor": edit.changed_by, "version": version})
     return Changed(version)
 
 
-def _without_an_answer(edit: TermsEdit, error: Exception) -> TermsAnswer:
+def _handle_database_error(edit: TermsEdit, error: Exception) -> TermsResult:
     match classify_failure(error):
         case Failure.NOT_APPLIED:
             return TermsBusy()
         case Failure.NO_ANSWER:
-            unknown: TermsAnswer = TermsBusy()
-            return reread_after_loss(lambda: _what_came_of_it(edit), unknown=unknown)
+            unknown: TermsResult = TermsBusy()
+            return reread_after_loss(lambda: _reread(edit), unknown=unknown)
         case Failure.ERROR:
             raise error
         case failure:
@@ -107,7 +113,7 @@ def _without_an_answer(edit: TermsEdit, error: Exception) -> TermsAnswer:
 
 
 def _find_recorded(edit: TermsEdit) -> Changed | None:
-    # Only this edit's own record proves it: the same version may be another person's edit.
+    # The version number alone is not proof, because another user's edit may have produced it.
     version = edit.expected_version + 1
     recorded = TermsChange.objects.filter(
         job_id=edit.job_id,
@@ -119,14 +125,14 @@ def _find_recorded(edit: TermsEdit) -> Changed | None:
     return Changed(version) if recorded.exists() else None
 
 
-def _what_came_of_it(edit: TermsEdit) -> TermsAnswer:
+def _reread(edit: TermsEdit) -> TermsResult:
     if recorded := _find_recorded(edit):
         return recorded
-    current = _as_it_is(edit)
-    untouched = isinstance(current, NotChanged) and current.job.version == edit.expected_version
-    return TermsBusy() if untouched else current
+    current = _get_current_state(edit)
+    is_unchanged = isinstance(current, NotChanged) and current.job.version == edit.expected_version
+    return TermsBusy() if is_unchanged else current
 
 
-def _as_it_is(edit: TermsEdit) -> NotChanged | NoSuchExport:
+def _get_current_state(edit: TermsEdit) -> NotChanged | NoSuchExport:
     job = ExportJob.objects.filter(id=edit.job_id, tenant_id=edit.tenant_id).first()
     return NoSuchExport() if job is None else NotChanged(job)

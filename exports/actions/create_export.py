@@ -1,8 +1,7 @@
-"""Create an export, or recognise the one that the same request has already created.
+"""Idempotent creation of exports.
 
-Implements the reference's job creation (one statement: the job, its delivery key, its creation request and its
-first wake-up) and INTERFACES' promise to a client that retries: the same id by the same client with the terms
-first asked for is the same export, whatever has happened to it since.
+One statement writes the export, its delivery key, its creation request and its first outbox message. A retry with the
+same ID, actor and terms returns the same export, whatever its current status.
 """
 
 from __future__ import annotations
@@ -35,43 +34,42 @@ if TYPE_CHECKING:
 logger = logging.getLogger(__name__)
 
 MAX_DELAY = timedelta(days=90)
-GIVE_UP_SECONDS = 2.0
-"""How long a definite "not now" is tried again: two clients with one id wait for each other far less, and the
-person or system that asked is still there to ask again."""
+RETRY_TIMEOUT_SECONDS = 2.0
+"""How long transient database errors are retried. This is short, because the caller is waiting and can retry."""
 
 
 @dataclass(frozen=True, slots=True)
 class Created:
-    """The export was brought into being by this call."""
+    """This call created the export."""
 
     job: ExportJob
 
 
 @dataclass(frozen=True, slots=True)
 class Repeated:
-    """The same request had created it before; `job` is as it is now."""
+    """An idempotent replay. `job` is the current state of the export that the request created earlier."""
 
     job: ExportJob
 
 
 @dataclass(frozen=True, slots=True)
 class IdReused:
-    """The id belongs to another client, another tenant or other terms; nothing was written."""
+    """The ID was used by another actor or tenant, or with other terms. Nothing was written."""
 
 
 @dataclass(frozen=True, slots=True)
-class Unsettled:
-    """Neither the statement nor the row answered; asking again with `job_id` is safe and finds out."""
+class ResultUnknown:
+    """The export may or may not have been created. Retrying with `job_id` is safe."""
 
     job_id: UUID
 
 
-Creation = Created | Repeated | IdReused | Unsettled
+Creation = Created | Repeated | IdReused | ResultUnknown
 
 
 @dataclass(frozen=True, slots=True)
 class _Request:
-    """The requested export."""
+    """The terms of a requested export."""
 
     job_id: UUID
     tenant_id: UUID
@@ -117,17 +115,17 @@ def create_export(
     if selection is not None and not CreationRequest.objects.filter(job_id=request.job_id).exists():
         check_selection(selection, find_contract(destination.active_contract_id))
         save_selection(selection)
-    unknown: Creation = Unsettled(request.job_id)
-    answer = write_or_reread(
+    unknown: Creation = ResultUnknown(request.job_id)
+    result = write_or_reread(
         lambda: _write(request),
-        lambda: _read_back(request),
+        lambda: _reread(request),
         unknown=unknown,
-        give_up_at=time.monotonic() + GIVE_UP_SECONDS,
+        give_up_at=time.monotonic() + RETRY_TIMEOUT_SECONDS,
     )
-    if isinstance(answer, Created):
+    if isinstance(result, Created):
         ids = {"job_id": str(request.job_id), "tenant_id": str(request.tenant_id)}
         logger.info("export_created", extra=ids | {"actor": created_by})
-    return answer
+    return result
 
 
 def get_cancellation_window(destination: Destination, *, from_console: bool = False) -> int:
@@ -160,27 +158,27 @@ def _write(request: _Request) -> Creation:
     except IntegrityError as error:
         if not isinstance(error.__cause__, UniqueViolation):
             raise
-        return _whose(request)
+        return _check_replay(request)
     failpoint("create.after")
     return Created(ExportJob.objects.get(id=request.job_id))
 
 
-def _read_back(request: _Request) -> Creation:
-    """Say what the row shows after a lost answer; absent, the old session being over, it was not applied."""
-    found = _whose(request)
+def _reread(request: _Request) -> Creation:
+    """Determine the result of the write after its response was lost."""
+    found = _check_replay(request)
     if isinstance(found, Repeated):
-        first = CreationRequest.objects.get(job_id=request.job_id)
-        return Created(found.job) if first.web_request_id == get_contextvars().get("request_id") else found
-    absent = isinstance(found, IdReused) and not ExportJob.objects.filter(id=request.job_id).exists()
-    return Unsettled(request.job_id) if absent else found
+        recorded = CreationRequest.objects.get(job_id=request.job_id)
+        return Created(found.job) if recorded.web_request_id == get_contextvars().get("request_id") else found
+    is_absent = isinstance(found, IdReused) and not ExportJob.objects.filter(id=request.job_id).exists()
+    return ResultUnknown(request.job_id) if is_absent else found
 
 
-def _whose(request: _Request) -> Creation:
-    """Tell an honest retry from a foreign use of the id by the terms that were first asked for.
+def _check_replay(request: _Request) -> Creation:
+    """Distinguish an idempotent replay from an ID conflict.
 
-    The creation request is compared, not the job: an edit of the terms since makes no retry dishonest.
+    The comparison uses the creation request, because the export's terms may have been edited since.
     """
-    first = CreationRequest.objects.filter(
+    recorded = CreationRequest.objects.filter(
         job_id=request.job_id,
         tenant_id=request.tenant_id,
         requested_by=request.created_by,
@@ -189,6 +187,6 @@ def _whose(request: _Request) -> Creation:
         selection=request.selection_id,
         not_before=request.not_before,
     )
-    if not first.exists():
+    if not recorded.exists():
         return IdReused()
     return Repeated(ExportJob.objects.get(id=request.job_id))

@@ -1,8 +1,7 @@
-"""Send again: a new export that carries the original's delivery key, decided by a named person (I8).
+"""Replacements: new exports that reuse the delivery key of a failed or unknown original (I8).
 
-Never the system's decision, never a transition of the original. What the database can see, its statement checks
-under the original's lock; what it cannot see is asked, and the answers are kept in the reason (reference: Recovery,
-a replacement delivery is a new decision).
+A replacement is always a named user's decision, and never changes the original. The statement checks the original's
+status under its row lock. The approver supplies the facts that the records cannot show, which are saved in the reason.
 """
 
 from __future__ import annotations
@@ -17,7 +16,7 @@ from django.db import IntegrityError
 from psycopg.errors import UniqueViolation
 from structlog.contextvars import get_contextvars
 
-from exports.actions.create_export import Created, IdReused, Repeated, Unsettled, get_cancellation_window
+from exports.actions.create_export import Created, IdReused, Repeated, ResultUnknown, get_cancellation_window
 from exports.contracts.versions import find_contract
 from exports.database.lost_response import write_or_reread
 from exports.failpoints import failpoint
@@ -29,20 +28,17 @@ from exports.states import FailureReason, Status, Written
 if TYPE_CHECKING:
     from uuid import UUID
 
-    from django.db.models import QuerySet
-
-    from exports.managers import ExportJobManager
 
 logger = logging.getLogger(__name__)
 
-GIVE_UP_SECONDS = 5.0
-"""How long a definite "not now" is tried again: a correction of the original holds it for milliseconds."""
-ONE_REPLACEMENT = "uq_export_jobs_one_replacement"
+RETRY_TIMEOUT_SECONDS = 5.0
+"""How long transient database errors are retried. A correction locks the original only for milliseconds."""
+ONE_REPLACEMENT_CONSTRAINT = "uq_export_jobs_one_replacement"
 
 
 @dataclass(frozen=True, slots=True)
-class Judged:
-    """One required yes or no, with where the person knows it from."""
+class Answer:
+    """An approver's yes or no, and the source of that information."""
 
     yes: bool
     source: str
@@ -50,21 +46,20 @@ class Judged:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Answers:
-    """What the database cannot see, answered by the approver.
+    """The approver's answers about the risk of a duplicate delivery.
 
-    An original that may still upload, or one nobody tried to reconcile, refuses the replacement unless
-    `why_nevertheless` says why it is made all the same.
+    If `list_objections()` finds a risk, `why_nevertheless` must justify the replacement.
     """
 
-    original_may_still_upload: Judged
-    reconciliation_was_tried: Judged
-    partner_deduplicates: Judged
+    original_may_still_upload: Answer
+    reconciliation_was_tried: Answer
+    partner_deduplicates: Answer
     why_nevertheless: str = ""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ReplacementRequest:
-    """A replacement as a person asks for it; `job_id` is their request id and becomes the replacement's."""
+    """A request to replace an export. `job_id` is the idempotency key, and becomes the replacement's ID."""
 
     tenant_id: UUID
     replaced_job_id: UUID
@@ -80,7 +75,7 @@ class ReplacementRequest:
 
 @dataclass(frozen=True, slots=True)
 class NotReplaceable:
-    """The original may not be replaced as it stands; `status` and `failure_reason` say how it stands."""
+    """The original's current status or failure reason does not allow a replacement."""
 
     status: Status
     failure_reason: FailureReason | None
@@ -95,21 +90,21 @@ class ReplacementRefused:
 
 @dataclass(frozen=True, slots=True)
 class ReplacementExists:
-    """A replacement of this original is live, or has delivered, or found the original's file."""
+    """Another replacement is in progress, was delivered, or found the original's file."""
 
     job_id: UUID | None
 
 
 @dataclass(frozen=True, slots=True)
-class SayWhy:
-    """An answer speaks against sending again; the approver has to say why it is done nevertheless."""
+class JustificationRequired:
+    """The replacement risks a duplicate delivery, so the approver must justify it."""
 
     objections: tuple[str, ...]
 
 
 @dataclass(frozen=True, slots=True)
 class NoSuchAgreement:
-    """The overwrite agreement named is not recorded for this destination."""
+    """The destination has no overwrite agreement with the given reference."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -124,36 +119,36 @@ Replacement = (
     | NotReplaceable
     | ReplacementRefused
     | ReplacementExists
-    | SayWhy
+    | JustificationRequired
     | NoSuchAgreement
     | OriginalNotFound
-    | Unsettled
+    | ResultUnknown
 )
 
 
-def create_replacement(wish: ReplacementRequest) -> Replacement:
-    """Create a replacement for an original, or for the original of the replacement that is named.
+def create_replacement(request: ReplacementRequest) -> Replacement:
+    """Create a replacement. If the request names an earlier replacement, its original is replaced.
 
-    The caller has checked that `decided_by` is a signed-in person who may approve replacements in this tenant.
+    The caller must check that `decided_by` may approve replacements in this tenant.
     """
-    original = original_of(wish.tenant_id, wish.replaced_job_id)
+    original = find_original(request.tenant_id, request.replaced_job_id)
     if original is None:
         return OriginalNotFound()
-    request = _PlannedReplacement(wish, original, wish.job_id or uuid.uuid4())
-    unknown: Replacement = Unsettled(request.job_id)
+    planned = _PlannedReplacement(request, original, request.job_id or uuid.uuid4())
+    unknown: Replacement = ResultUnknown(planned.job_id)
     return (
-        request.earlier()
-        or request.objection()
+        planned.find_replay()
+        or planned.validate()
         or write_or_reread(
-            request.write, request.read_back, unknown=unknown, give_up_at=time.monotonic() + GIVE_UP_SECONDS
+            planned.write, planned.reread, unknown=unknown, give_up_at=time.monotonic() + RETRY_TIMEOUT_SECONDS
         )
     )
 
 
-def original_of(tenant_id: UUID, job_id: UUID) -> ExportJob | None:
-    """Return the export itself, or the original it replaced; None for a missing or foreign one."""
+def find_original(tenant_id: UUID, job_id: UUID) -> ExportJob | None:
+    """Return the original of a replacement, or else the export itself. Return None if the tenant has no such export."""
     jobs = ExportJob.objects.filter(tenant_id=tenant_id)
-    job: ExportJob | None = jobs.filter(id=job_id).first()
+    job: ExportJob | None = jobs.filter(id=job_id).recorded()
     if job is None or job.replaces_job_id is None:
         return job
     original: ExportJob = jobs.get(id=job.replaces_job_id)
@@ -166,127 +161,121 @@ def find_refusal(job: ExportJob) -> str:
     return find_replacement_conflict(job, contract) if contract else ""
 
 
-def objections_to(original: ExportJob, answers: Answers) -> tuple[str, ...]:
-    """Return what speaks against sending again, from the answers and from the record.
-
-    An original that is still OutcomeUnknown has, by that alone, not been settled.
-    """
-    unsettled = original.status == Status.OUTCOME_UNKNOWN
-    asked = {
+def list_objections(original: ExportJob, answers: Answers) -> tuple[str, ...]:
+    """Return a message for each risk of a duplicate delivery that the answers or the original's status show."""
+    is_unreconciled = original.status == Status.OUTCOME_UNKNOWN
+    statements = {
         "The first attempt may still deliver its file.": answers.original_may_still_upload.yes,
-        "The outcome of the original is not reconciled.": unsettled,
+        "The outcome of the original is not reconciled.": is_unreconciled,
         "The partner was not asked whether it arrived.": not answers.reconciliation_was_tried.yes,
         "The partner does not recognise a repeated delivery.": not answers.partner_deduplicates.yes,
     }
-    return tuple(words for words, applies in asked.items() if applies)
+    return tuple(text for text, applies in statements.items() if applies)
 
 
 @dataclass(frozen=True, slots=True)
 class _PlannedReplacement:
-    """A requested replacement, with its original and the id that it gets."""
+    """A replacement request with its resolved original and the new export's ID."""
 
-    wish: ReplacementRequest
+    request: ReplacementRequest
     original: ExportJob
     job_id: UUID
 
-    def earlier(self) -> Replacement | None:
-        """Return the replacement this same request made before, whatever stands in its way now."""
-        if self.wish.job_id is None or not self._jobs().filter(id=self.job_id).exists():
+    def find_replay(self) -> Replacement | None:
+        """Return Repeated or IdReused if the ID is taken, otherwise None. A replay is not validated again."""
+        if self.request.job_id is None or not ExportJob.objects.filter(id=self.job_id).exists():
             return None
-        return self._whose()
+        return self._check_replay()
 
-    def objection(self) -> Replacement | None:
-        """Say what has to be answered or recorded first."""
+    def validate(self) -> Replacement | None:
+        """Return the reason for rejecting the request, or None if it is valid."""
         if reason := find_refusal(self.original):
             return ReplacementRefused(reason)
-        answers = self.wish.answers
+        answers = self.request.answers
         if answers is None:
             if not is_proven_unsent([self.original.id]):
-                return SayWhy(("The records do not prove that nothing was sent.",))
-        elif (objections := objections_to(self.original, answers)) and not answers.why_nevertheless.strip():
-            return SayWhy(objections)
-        ref = self.wish.overwrite_agreement_ref
+                return JustificationRequired(("The records do not prove that nothing was sent.",))
+        elif (objections := list_objections(self.original, answers)) and not answers.why_nevertheless.strip():
+            return JustificationRequired(objections)
+        ref = self.request.overwrite_agreement_ref
         agreements = OverwriteAgreement.objects.filter(
             ref=ref, tenant_id=self.original.tenant_id, destination_id=self.original.destination_id
         )
         return None if ref is None or agreements.exists() else NoSuchAgreement()
 
     def write(self) -> Replacement:
-        """Run the statement and say what it did."""
+        """Insert the replacement and return the result."""
         try:
             failpoint("replace.before")
-            written = self._jobs_manager().create_replacement(
+            written = ExportJob.objects.create_replacement(
                 job_id=self.job_id,
                 tenant_id=self.original.tenant_id,
                 original_job_id=self.original.id,
-                created_by=self.wish.decided_by,
-                replacement_reason=full_reason(self.wish),
-                overwrite_agreement_ref=self.wish.overwrite_agreement_ref,
-                window_seconds=get_cancellation_window(self.original.destination, from_console=self.wish.from_console),
+                created_by=self.request.decided_by,
+                replacement_reason=_format_reason(self.request),
+                overwrite_agreement_ref=self.request.overwrite_agreement_ref,
+                window_seconds=get_cancellation_window(
+                    self.original.destination, from_console=self.request.from_console
+                ),
                 web_request_id=get_contextvars().get("request_id"),
             )
             failpoint("replace.after")
         except IntegrityError as error:
-            return self._taken(error)
+            return self._handle_conflict(error)
         if written is not Written.APPLIED:
             return self._not_replaceable()
         ids = {"job_id": str(self.job_id), "tenant_id": str(self.original.tenant_id)}
         logger.info("replacement_created", extra=ids | {"replaces": str(self.original.id)})
-        return Created(self._jobs().get(id=self.job_id))
+        return Created(ExportJob.objects.get(id=self.job_id))
 
-    def read_back(self) -> Replacement:
-        """Say what the row shows after a lost answer; absent, the old session being over, it was not applied."""
-        return self._whose() if self._jobs().filter(id=self.job_id).exists() else Unsettled(self.job_id)
+    def reread(self) -> Replacement:
+        """Determine the result of the write after its response was lost."""
+        return self._check_replay() if ExportJob.objects.filter(id=self.job_id).exists() else ResultUnknown(self.job_id)
 
-    def _taken(self, error: IntegrityError) -> Replacement:
+    def _handle_conflict(self, error: IntegrityError) -> Replacement:
         if not isinstance(error.__cause__, UniqueViolation):
             raise error
-        if ONE_REPLACEMENT not in str(error):
-            return self._whose()
-        return ReplacementExists(self._slot_holder())
+        if error.__cause__.diag.constraint_name != ONE_REPLACEMENT_CONSTRAINT:
+            return self._check_replay()
+        return ReplacementExists(self._find_existing_replacement())
 
-    def _slot_holder(self) -> UUID | None:
-        """Return the replacement that holds the slot; it may have left it by now."""
-        others = self._jobs().filter(tenant_id=self.original.tenant_id, replaces_job_id=self.original.id)
-        freed = (Status.CANCELED, Status.REJECTED, Status.STOPPED, Status.FAILED)
-        holders = others.exclude(status__in=freed) | others.filter(failure_reason=FailureReason.ORIGINAL_DELIVERED)
-        holder: UUID | None = holders.values_list("id", flat=True).first()
-        return holder
+    def _find_existing_replacement(self) -> UUID | None:
+        """Return the ID of the conflicting replacement, or None if it has since ended without a delivery."""
+        others = ExportJob.objects.filter(tenant_id=self.original.tenant_id, replaces_job_id=self.original.id)
+        unsent = (Status.CANCELED, Status.REJECTED, Status.STOPPED, Status.FAILED)
+        blocking = others.exclude(status__in=unsent) | others.filter(failure_reason=FailureReason.ORIGINAL_DELIVERED)
+        replacement_id: UUID | None = blocking.values_list("id", flat=True).recorded()
+        return replacement_id
 
     def _not_replaceable(self) -> Replacement:
-        now = self._jobs().get(id=self.original.id)
+        current = ExportJob.objects.get(id=self.original.id)
         return NotReplaceable(
-            Status(now.status), FailureReason(now.failure_reason) if now.failure_reason is not None else None
+            Status(current.status),
+            FailureReason(current.failure_reason) if current.failure_reason is not None else None,
         )
 
-    def _whose(self) -> Replacement:
-        """Tell an honest retry from a foreign use of the id by who first asked to replace what."""
-        first = CreationRequest.objects.filter(
+    def _check_replay(self) -> Replacement:
+        """Distinguish an idempotent replay from an ID conflict."""
+        recorded = CreationRequest.objects.filter(
             job_id=self.job_id,
             tenant_id=self.original.tenant_id,
-            requested_by=self.wish.decided_by,
+            requested_by=self.request.decided_by,
             replaces_job_id=self.original.id,
         )
-        return Repeated(self._jobs().get(id=self.job_id)) if first.exists() else IdReused()
-
-    def _jobs(self) -> QuerySet[ExportJob]:
-        return ExportJob.objects.all()
-
-    def _jobs_manager(self) -> ExportJobManager:
-        return ExportJob.objects
+        return Repeated(ExportJob.objects.get(id=self.job_id)) if recorded.exists() else IdReused()
 
 
-def full_reason(wish: ReplacementRequest) -> str:
-    """Return the reason with every answer and its source, as the row and the console keep it."""
-    answers = wish.answers
+def _format_reason(request: ReplacementRequest) -> str:
+    """Return the reason to store, followed by each answer and its source."""
+    answers = request.answers
     if answers is None:
-        return f"{wish.reason.strip()}\nThe records prove that nothing was sent."
-    asked = (
+        return f"{request.reason.strip()}\nThe records prove that nothing was sent."
+    statements = (
         ("the original may still upload", answers.original_may_still_upload),
         ("reconciliation was tried", answers.reconciliation_was_tried),
         ("the partner deduplicates on the key", answers.partner_deduplicates),
     )
-    lines = [f"{words}: {'yes' if judged.yes else 'no'} ({judged.source})" for words, judged in asked]
+    lines = [f"{text}: {'yes' if answer.yes else 'no'} ({answer.source})" for text, answer in statements]
     if answers.why_nevertheless.strip():
         lines.append(f"nevertheless, because: {answers.why_nevertheless.strip()}")
-    return "\n".join([wish.reason.strip(), *lines])
+    return "\n".join([request.reason.strip(), *lines])

@@ -1,4 +1,4 @@
-"""Set a failed export aside, or take that back: it no longer counts as something that needs a person."""
+"""Dismiss an export from the "Needs attention" list, or undo a dismissal."""
 
 from typing import Final
 from uuid import UUID
@@ -6,23 +6,26 @@ from uuid import UUID
 from exports.models import ExportJob, SetAside
 from exports.states import Status
 
-MAY_BE_SET_ASIDE: Final = frozenset({Status.FAILED, Status.OUTCOME_UNKNOWN, Status.COMPLETED})
-"""A delivered one needs a person when evidence that came later says otherwise."""
+DISMISSIBLE_STATUSES: Final = frozenset({Status.FAILED, Status.OUTCOME_UNKNOWN, Status.COMPLETED})
+"""A completed export needs attention if later evidence contradicts its delivery."""
 
 
-def set_aside(job_id: UUID, *, recorded_by: str, reason: str, undo: bool = False) -> bool:
-    """Record the decision; False where there is nothing to decide: it did not fail, or stands as is wanted.
+def dismiss_export(job_id: UUID, *, recorded_by: str, reason: str, undo: bool = False) -> bool:
+    """Record a dismissal, or with `undo` its reversal. The caller must check the permission and the tenant.
 
-    The caller has checked who decides and that the export is theirs. Two at once make two records that say the same.
+    Concurrent calls may write duplicate records, which is harmless.
+
+    Returns:
+        False if the export's status cannot be dismissed, or the export is already in the requested state.
     """
     job = ExportJob.objects.get(id=job_id)
-    if Status(job.status) not in MAY_BE_SET_ASIDE or is_set_aside(job_id) is not undo:
+    if Status(job.status) not in DISMISSIBLE_STATUSES or is_dismissed(job_id) is not undo:
         return False
     SetAside.objects.create(job_id=job_id, is_undone=undo, reason=reason, recorded_by=recorded_by)
     return True
 
 
-def is_set_aside(job_id: UUID) -> bool:
-    """Tell whether the latest decision about an export sets it aside."""
+def is_dismissed(job_id: UUID) -> bool:
+    """Return whether an export is currently dismissed."""
     latest = SetAside.objects.filter(job_id=job_id).order_by("-id").first()
     return latest is not None and not latest.is_undone

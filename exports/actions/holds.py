@@ -1,6 +1,6 @@
-"""Holds that people decide about: pause a destination or tenant, stop everything, and end a hold (I5).
+"""Manual holds: pause a destination or tenant, freeze all exports, or end a hold (I5).
 
-What a hold kept waiting is woken within seconds of its end.
+Waiting exports are woken within seconds after their hold ends.
 """
 
 from __future__ import annotations
@@ -17,13 +17,13 @@ if TYPE_CHECKING:
     from uuid import UUID
 
 
-ENDED_BY_PEOPLE = frozenset({HoldCause.PAUSED, HoldCause.FROZEN, HoldCause.GUARD, HoldCause.UNREACHABLE})
-"""A full destination is not emptied by a decision: the system would find it full again."""
+MANUALLY_ENDED_CAUSES = frozenset({HoldCause.PAUSED, HoldCause.FROZEN, HoldCause.GUARD, HoldCause.UNREACHABLE})
+"""Users cannot end a capacity hold, because it would be reopened immediately."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Pause:
-    """One person's wish; `id` is their request id and becomes the hold's. With no scope: the freeze."""
+class PauseRequest:
+    """A request to pause a tenant or destination, or with neither to freeze all exports. `id` becomes the hold's ID."""
 
     id: UUID
     created_by: str
@@ -33,38 +33,38 @@ class Pause:
 
     @property
     def cause(self) -> HoldCause:
-        """What the hold is recorded as."""
-        everything = self.tenant_id is None and self.destination_id is None
-        return HoldCause.FROZEN if everything else HoldCause.PAUSED
+        """FROZEN for a global hold, otherwise PAUSED."""
+        is_global = self.tenant_id is None and self.destination_id is None
+        return HoldCause.FROZEN if is_global else HoldCause.PAUSED
 
 
 @dataclass(frozen=True, slots=True)
 class HoldOpened:
-    """The hold is on record, by this request or an earlier sending of it; it may have ended since."""
+    """The hold was recorded by this request or an earlier submission of it, and may have ended since."""
 
     hold: Hold
 
 
 @dataclass(frozen=True, slots=True)
 class IdReused:
-    """The id belongs to another hold; nothing was written."""
+    """The ID belongs to a different hold. Nothing was written."""
 
 
-def open_hold(pause: Pause) -> HoldOpened | IdReused:
-    """Open a person's hold, once; the caller has checked who they are and that the scope is theirs.
+def open_hold(pause: PauseRequest) -> HoldOpened | IdReused:
+    """Open a manual hold. The caller must check the permission and the tenant.
 
-    Database errors pass through: sent again under the same id, the wish is still one hold.
+    Database errors are raised. Retrying with the same ID creates at most one hold.
     """
-    wanted = asdict(pause) | {"cause": pause.cause.value}
-    hold, _ = Hold.objects.get_or_create(id=pause.id, defaults=wanted)
+    values = asdict(pause) | {"cause": pause.cause.value}
+    hold, _ = Hold.objects.get_or_create(id=pause.id, defaults=values)
     failpoint("hold.open.after")
-    same = all(getattr(hold, name) == value for name, value in wanted.items() if name != "reason")
-    return HoldOpened(hold) if same else IdReused()
+    is_replay = all(getattr(hold, name) == value for name, value in values.items() if name != "reason")
+    return HoldOpened(hold) if is_replay else IdReused()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Ending:
-    """One person's decision about one hold."""
+class EndHoldRequest:
+    """A request to end a hold."""
 
     hold_id: UUID
     ended_by: str
@@ -73,34 +73,34 @@ class Ending:
 
 @dataclass(frozen=True, slots=True)
 class HoldEnded:
-    """It has ended by this decision; what it held is woken within seconds."""
+    """This request ended the hold. Its exports are woken within seconds."""
 
     hold: Hold
 
 
 @dataclass(frozen=True, slots=True)
-class EndedBefore:
-    """It had ended; `hold` says when, by whom and why."""
+class AlreadyEnded:
+    """The hold had already been ended by another request."""
 
     hold: Hold
 
 
 @dataclass(frozen=True, slots=True)
-class NotByPeople:
-    """There is no such hold, or it is one that only the system ends; nothing was written."""
+class NotEndable:
+    """The hold does not exist, or cannot be ended manually. Nothing was written."""
 
 
-def end_hold(ending: Ending) -> HoldEnded | EndedBefore | NotByPeople:
-    """End an open hold; the caller has checked that this person may. Database errors pass through."""
-    holds = Hold.objects.filter(id=ending.hold_id, cause__in=ENDED_BY_PEOPLE)
-    ending_values = {"ended_by": ending.ended_by, "ended_reason": ending.reason}
-    holds.filter(ended_at=None).update(ended_at=ClockTimestamp(), **ending_values)
+def end_hold(request: EndHoldRequest) -> HoldEnded | AlreadyEnded | NotEndable:
+    """End a hold. Idempotent. The caller must check the permission and the tenant."""
+    holds = Hold.objects.filter(id=request.hold_id, cause__in=MANUALLY_ENDED_CAUSES)
+    values = {"ended_by": request.ended_by, "ended_reason": request.reason}
+    holds.filter(ended_at=None).update(ended_at=ClockTimestamp(), **values)
     failpoint("hold.end.after")
-    now = holds.first()
-    if now is None:
-        return NotByPeople()
-    mine = (now.ended_by, now.ended_reason) == (ending.ended_by, ending.reason)
-    return HoldEnded(now) if mine else EndedBefore(now)
+    hold = holds.first()
+    if hold is None:
+        return NotEndable()
+    is_ended_by_request = (hold.ended_by, hold.ended_reason) == (request.ended_by, request.reason)
+    return HoldEnded(hold) if is_ended_by_request else AlreadyEnded(hold)
 
 
 def send_now(job: ExportJob, requested_by: str) -> bool:

@@ -1,4 +1,4 @@
-"""Record that a partner agreed to an overwrite: who there, when, and under which contract (I8)."""
+"""Record a partner's consent to overwriting a file (I8)."""
 
 from __future__ import annotations
 
@@ -18,7 +18,10 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Agreement:
-    """One agreement about one destination; `ref` is what replacements name, `recorded_by` who writes it down here."""
+    """A partner's consent to an overwrite. Replacements refer to it by `ref`.
+
+    `agreed_by` is the person at the partner, and `recorded_by` is the console user.
+    """
 
     ref: str
     tenant_id: UUID
@@ -31,21 +34,18 @@ class Agreement:
 
 @dataclass(frozen=True, slots=True)
 class AgreementRecorded:
-    """It is on record, by this call or by an earlier one with the same words."""
+    """The agreement was saved by this call or an identical earlier call."""
 
     ref: str
 
 
 @dataclass(frozen=True, slots=True)
 class RefTaken:
-    """The reference is that of another agreement; nothing was written."""
+    """The reference belongs to a different agreement. Nothing was written."""
 
 
 def record_agreement(agreement: Agreement) -> AgreementRecorded | RefTaken:
-    """Record an agreement, once; the caller has checked who records it and that the destination is this tenant's.
-
-    Database errors pass through: nothing is decided by this record before a replacement names it.
-    """
+    """Save an agreement. Idempotent. The caller must check the permission and the destination's tenant."""
     try:
         with transaction.atomic(durable=True):
             OverwriteAgreement.objects.create(**asdict(agreement))

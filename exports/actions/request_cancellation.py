@@ -1,8 +1,6 @@
-"""One click on cancel: decided under the row's lock and recorded with what it found.
+"""Cancellation requests, which are decided under the export's row lock and recorded with their outcome (I9).
 
-Implements I9 and the reference's "Recording Cancellation Requests". The transaction holds the job's row, so it
-stays short: a locking read, a lookup, at most one update, one insert. Whoever calls has authenticated the
-person or client and checked their access to the tenant.
+The lock blocks workers, so the transaction is short: a locking read, a lookup, at most one update, and one insert.
 """
 
 from __future__ import annotations
@@ -26,20 +24,20 @@ from exports.states import CancellationOutcome, Status, Written
 if TYPE_CHECKING:
     from uuid import UUID
 
-log = logging.getLogger(__name__)
+logger = logging.getLogger(__name__)
 access_log = logging.getLogger("exports.access")
 
 RETRY_AFTER_SECONDS = 1
-"""When a Busy click is worth another try: a row is held for milliseconds, unless something is wrong."""
+"""The suggested retry delay. Row locks normally last milliseconds."""
 
 
-class ChangedUnderLock(ExportError):  # noqa: N818 - the reference's words for it
+class ChangedUnderLockError(ExportError):
     """The job changed under its row lock; nothing was recorded."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Click:
-    """One submission; a repeat of the same click carries the same request id."""
+class CancellationInput:
+    """A request to cancel an export. A retry uses the same `request_id`."""
 
     tenant_id: UUID
     job_id: UUID
@@ -50,7 +48,7 @@ class Click:
 
 @dataclass(frozen=True, slots=True)
 class Recorded:
-    """The click has its one recorded outcome; `repeated` when an earlier submission recorded it."""
+    """The request and its outcome are recorded. `repeated` is true for an idempotent replay."""
 
     request: CancellationRequest
     repeated: bool
@@ -58,64 +56,73 @@ class Recorded:
 
 @dataclass(frozen=True, slots=True)
 class NotFound:
-    """No such export in this tenant; nothing is recorded, another tenant's looks exactly like a missing one."""
+    """The export does not exist or belongs to another tenant. Nothing was recorded."""
 
     request_id: UUID
 
 
 @dataclass(frozen=True, slots=True)
 class RequestIdReused:
-    """The request id belongs to another job's or person's click; nothing was done."""
+    """The request ID was used for another export or by another actor. Nothing was changed."""
 
     request_id: UUID
 
 
 class BusyCause(StrEnum):
-    """Why a click got no recorded outcome."""
+    """The reason why a cancellation request has no confirmed outcome."""
 
     REFUSED = "Refused"
-    """The database definitely applied nothing of this submission."""
+    """The transaction was rolled back."""
     UNKNOWN = "Unknown"
-    """The answer was lost and no record could be read; this submission may still turn out to have counted."""
+    """The response was lost and no record could be read. The request may have been applied."""
 
 
 @dataclass(frozen=True, slots=True)
 class Busy:
-    """We could not tell; submit the same click again, with the same request id."""
+    """No outcome could be confirmed. Retry with the same request ID."""
 
     request_id: UUID
     cause: BusyCause
     retry_after_seconds: int = RETRY_AFTER_SECONDS
 
 
-CancellationAnswer = Recorded | NotFound | RequestIdReused | Busy
+CancellationResult = Recorded | NotFound | RequestIdReused | Busy
 
 
-def request_cancellation(click: Click) -> CancellationAnswer:
-    """Record a click and say what it found; raise ChangedUnderLock only when the row lock itself failed."""
-    answer = _answer(click)
-    log.info("cancellation_answered", extra=_ids(click) | {"actor": click.requested_by, "outcome": _word(answer)})
-    return answer
+def request_cancellation(request: CancellationInput) -> CancellationResult:
+    """Cancel or stop an export if possible, and record the outcome. Idempotent by request ID.
+
+    The caller must check the actor's permission and access to the tenant.
+
+    Raises:
+        ChangedUnderLockError: The export changed despite the row lock, which indicates a bug.
+    """
+    result = _process(request)
+    logger.info(
+        "cancellation_requested",
+        extra=_get_log_fields(request) | {"actor": request.requested_by, "outcome": _get_result_code(result)},
+    )
+    return result
 
 
-def _word(answer: CancellationAnswer) -> str:
-    """Name the answer for those who count; a repeated click is no second outcome."""
-    if isinstance(answer, Recorded) and not answer.repeated:
-        return answer.request.outcome
-    return type(answer).__name__ if not isinstance(answer, Recorded) else "Repeated"
+def _get_result_code(result: CancellationResult) -> str:
+    """Return the label for logs and metrics. A replay is labelled separately, so that each outcome is counted once."""
+    if isinstance(result, Recorded) and not result.repeated:
+        return result.request.outcome
+    return type(result).__name__ if not isinstance(result, Recorded) else "Repeated"
 
 
-def _answer(click: Click) -> CancellationAnswer:
+def _process(request: CancellationInput) -> CancellationResult:
     try:
-        answer = _decide_and_record(click)
+        result = _decide_and_record(request)
     except (DatabaseError, InterfaceError) as error:
-        return _without_an_answer(click, error)
+        return _handle_database_error(request, error)
     failpoint("cancel.commit.after")
-    return answer
+    return result
 
 
 def decide(status: Status, *, stop_requested: bool) -> CancellationOutcome:
-    """Say what a click that finds this row amounts to."""
+    """Return the outcome of cancelling an export that has the given status."""
     match status:
         case Status.QUEUED:
             return CancellationOutcome.CANCELED_WHILE_QUEUED
@@ -132,58 +139,58 @@ def decide(status: Status, *, stop_requested: bool) -> CancellationOutcome:
             assert_never(status)
 
 
-def _decide_and_record(click: Click) -> CancellationAnswer:
-    # durable: inside a caller's transaction the lock would last until theirs ends, and so would every claim's wait.
+def _decide_and_record(request: CancellationInput) -> CancellationResult:
+    # Durable, because an outer transaction would keep the row locked and delay claims.
     with transaction.atomic(durable=True):
-        _bound_lock_waits()
-        found = _lock(click)
+        _set_lock_timeout()
+        found = _lock(request)
         if found is None:
-            return _not_found(click)
-        # Looked up under the lock, so that two submissions of one click are served one after the other.
-        earlier = _find(click)
+            return _not_found(request)
+        # The lock serializes concurrent submissions of the same request.
+        earlier = _find(request)
         if earlier is not None:
-            return _answer_again(click, earlier)
+            return _check_replay(request, earlier)
         outcome = decide(Status(found.status), stop_requested=found.stop_request_id is not None)
-        if _apply(click, outcome) is Written.REFUSED:
-            _refuse_to_record(click, outcome)
-        recorded = _record(click, found, outcome)
+        if _apply(request, outcome) is Written.REFUSED:
+            _raise_changed_under_lock(request, outcome)
+        recorded = _record(request, found, outcome)
         failpoint("cancel.commit.before")
         return Recorded(recorded, repeated=False)
 
 
-def _bound_lock_waits() -> None:
-    # SET LOCAL, in the form that takes a parameter. It bounds this transaction's waits, not the holder's lock.
+def _set_lock_timeout() -> None:
+    # Equivalent to SET LOCAL, which does not accept parameters.
     with connection.cursor() as cursor:
         cursor.execute("SELECT set_config('lock_timeout', %s, true)", [f"{get_settings().cancel_lock_timeout_ms}ms"])
 
 
-def _lock(click: Click) -> ExportJob | None:
+def _lock(request: CancellationInput) -> ExportJob | None:
     jobs = ExportJob.objects
-    job: ExportJob | None = jobs.lock_for_cancellation(tenant_id=click.tenant_id, job_id=click.job_id)
+    job: ExportJob | None = jobs.lock_for_cancellation(tenant_id=request.tenant_id, job_id=request.job_id)
     return job
 
 
-def _find(click: Click) -> CancellationRequest | None:
-    key = {"tenant_id": click.tenant_id, "request_id": click.request_id}
+def _find(request: CancellationInput) -> CancellationRequest | None:
+    key = {"tenant_id": request.tenant_id, "request_id": request.request_id}
     found = read_instances(CancellationRequest, "tenant_id = %(tenant_id)s AND id = %(request_id)s", key)
     return found[0] if found else None
 
 
-def _answer_again(click: Click, earlier: CancellationRequest) -> CancellationAnswer:
-    # A retry with another reason is the same click; the first reason stands.
-    if (earlier.job_id, earlier.requested_by) == (click.job_id, click.requested_by):
+def _check_replay(request: CancellationInput, earlier: CancellationRequest) -> CancellationResult:
+    # The reason is not compared: a retry keeps the first reason.
+    if (earlier.job_id, earlier.requested_by) == (request.job_id, request.requested_by):
         return Recorded(earlier, repeated=True)
-    return RequestIdReused(click.request_id)
+    return RequestIdReused(request.request_id)
 
 
-def _apply(click: Click, outcome: CancellationOutcome) -> Written:
+def _apply(request: CancellationInput, outcome: CancellationOutcome) -> Written:
     jobs = ExportJob.objects
-    named = {"tenant_id": click.tenant_id, "job_id": click.job_id, "request_id": click.request_id}
+    ids = {"tenant_id": request.tenant_id, "job_id": request.job_id, "request_id": request.request_id}
     match outcome:
         case CancellationOutcome.CANCELED_WHILE_QUEUED:
-            return jobs.cancel_queued(**named)
+            return jobs.cancel_queued(**ids)
         case CancellationOutcome.STOP_REQUESTED:
-            return jobs.request_stop(**named)
+            return jobs.request_stop(**ids)
         case (
             CancellationOutcome.STOP_ALREADY_REQUESTED
             | CancellationOutcome.ALREADY_CANCELED
@@ -195,13 +202,13 @@ def _apply(click: Click, outcome: CancellationOutcome) -> Written:
             assert_never(outcome)
 
 
-def _record(click: Click, found: ExportJob, outcome: CancellationOutcome) -> CancellationRequest:
+def _record(request: CancellationInput, found: ExportJob, outcome: CancellationOutcome) -> CancellationRequest:
     recorded: CancellationRequest = CancellationRequest.objects.record(
-        tenant_id=click.tenant_id,
-        request_id=click.request_id,
-        job_id=click.job_id,
-        requested_by=click.requested_by,
-        reason=click.reason,
+        tenant_id=request.tenant_id,
+        request_id=request.request_id,
+        job_id=request.job_id,
+        requested_by=request.requested_by,
+        reason=request.reason,
         outcome=outcome.value,
         found_status=found.status,
         found_attempt_id=found.attempt_id,
@@ -211,47 +218,51 @@ def _record(click: Click, found: ExportJob, outcome: CancellationOutcome) -> Can
     return recorded
 
 
-def _refuse_to_record(click: Click, outcome: CancellationOutcome) -> None:
-    # Impossible while the row is locked, so the lock did not hold: the outcome is not true and may not be recorded.
-    log.critical("cancellation_not_recorded", extra=_ids(click) | {"outcome": outcome.value})
-    raise ChangedUnderLock(f"export {click.job_id} changed under its row lock; nothing was recorded")
+def _raise_changed_under_lock(request: CancellationInput, outcome: CancellationOutcome) -> None:
+    # The update cannot fail while the row is locked. The outcome would be false, so roll back.
+    logger.critical("cancellation_not_recorded", extra=_get_log_fields(request) | {"outcome": outcome.value})
+    raise ChangedUnderLockError(f"export {request.job_id} changed under its row lock; nothing was recorded")
 
 
-def _not_found(click: Click) -> NotFound:
-    access_log.info("export_to_cancel_not_found", extra=_ids(click) | {"actor": click.requested_by})
-    return NotFound(click.request_id)
+def _not_found(request: CancellationInput) -> NotFound:
+    access_log.info("export_to_cancel_not_found", extra=_get_log_fields(request) | {"actor": request.requested_by})
+    return NotFound(request.request_id)
 
 
-def _ids(click: Click) -> dict[str, str]:
-    """Name what a line is about; a click's own id is not that of the request to the web process."""
-    return {"job_id": str(click.job_id), "tenant_id": str(click.tenant_id), "click_id": str(click.request_id)}
+def _get_log_fields(request: CancellationInput) -> dict[str, str]:
+    """Return the IDs to log. The field name `request_id` is reserved for the HTTP request."""
+    return {
+        "job_id": str(request.job_id),
+        "tenant_id": str(request.tenant_id),
+        "cancellation_id": str(request.request_id),
+    }
 
 
-def _without_an_answer(click: Click, error: Exception) -> CancellationAnswer:
+def _handle_database_error(request: CancellationInput, error: Exception) -> CancellationResult:
     match classify_failure(error):
         case Failure.NOT_APPLIED:
-            return Busy(click.request_id, BusyCause.REFUSED)
+            return Busy(request.request_id, BusyCause.REFUSED)
         case Failure.NO_ANSWER:
-            return _read_back(click)
+            return _reread(request)
         case Failure.ERROR:
-            return _recorded_under_another_lock(click, error)
+            return _handle_id_conflict(request, error)
         case failure:
             assert_never(failure)
 
 
-def _recorded_under_another_lock(click: Click, error: Exception) -> CancellationAnswer:
-    # Two jobs are two locks: the same request id can be committed under the other while this one inserts it.
+def _handle_id_conflict(request: CancellationInput, error: Exception) -> CancellationResult:
+    # A concurrent request with the same ID for another export holds a different lock, and may commit first.
     if not isinstance(error.__cause__, psycopg.errors.UniqueViolation):
         raise error
-    return _read_back(click)
+    return _reread(request)
 
 
-def _read_back(click: Click) -> CancellationAnswer:
-    # That transaction is over, or lost with its session: only a new connection can say what is recorded.
-    unknown: CancellationAnswer = Busy(click.request_id, BusyCause.UNKNOWN)
+def _reread(request: CancellationInput) -> CancellationResult:
+    # The transaction has ended or its connection was lost, so read the record on a new connection.
+    unknown: CancellationResult = Busy(request.request_id, BusyCause.UNKNOWN)
 
-    def reread() -> CancellationAnswer:
-        earlier = _find(click)
-        return unknown if earlier is None else _answer_again(click, earlier)
+    def reread() -> CancellationResult:
+        earlier = _find(request)
+        return unknown if earlier is None else _check_replay(request, earlier)
 
     return reread_after_loss(reread, unknown=unknown)

@@ -5,7 +5,7 @@ from collections.abc import Iterable, Iterator
 from django.db import transaction
 from django.utils.translation import gettext as _
 
-from exports.actions.request_cancellation import Click, Recorded, request_cancellation
+from exports.actions.request_cancellation import CancellationInput, Recorded, request_cancellation
 from exports.actions.run_schedules import record_run
 from exports.errors import ExportError
 from exports.files.baseline import reset_baseline
@@ -39,7 +39,7 @@ def drop_item(rewind: DatabaseRewind, item: ReviewItem, actor: str) -> None:
         _record_missed_run(item.schedule, item, RunOutcome.MISSED)
         return
     evidence = f"Its file {item.file} was found at the partner." if item.file else "It may have been sent before."
-    request = Click(
+    request = CancellationInput(
         tenant_id=item.partner.destination.tenant_id,
         job_id=item.export_id,
         request_id=derive_id(rewind.pk, f"{item.export_id} {actor}"),

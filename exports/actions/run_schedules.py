@@ -1,4 +1,4 @@
-"""Start scheduled exports: one for each run, however many workers look, and how often."""
+"""Start scheduled exports, at most once per run, even with concurrent workers."""
 
 import logging
 import time
@@ -15,26 +15,29 @@ from exports.states import TERMINAL, derive_delivery_key
 
 logger = logging.getLogger(__name__)
 
-RUN_SECONDS = 20.0
-"""How long one task goes on with runs that were missed; the next task continues."""
+MAX_RUN_SECONDS = 20.0
+"""The time limit of one task. The next task continues with any remaining runs."""
 
 
 def run() -> None:
-    """Decide about every run that is due; a schedule that fails is tried again, and holds up no other."""
-    stop_at = time.monotonic() + RUN_SECONDS
+    """Process all due runs. A schedule that raises an error is retried later and does not block the others."""
+    deadline = time.monotonic() + MAX_RUN_SECONDS
     due = Schedule.objects.filter(next_run_at__lte=ClockTimestamp()).order_by("next_run_at")
     for schedule_id in list(due.values_list("id", flat=True)):
         try:
-            while time.monotonic() < stop_at and run_next(schedule_id):
+            while time.monotonic() < deadline and run_next(schedule_id):
                 pass
         except Exception:
-            logger.exception("schedule_not_run", extra={"schedule_id": str(schedule_id)})
+            logger.exception("schedule_run_failed", extra={"schedule_id": str(schedule_id)})
 
 
 def run_next(schedule_id: UUID) -> bool:
-    """Decide about a schedule's next run; False if none is due, if it waits, or if another worker has it.
+    """Process a schedule's next run.
 
-    The export, the record of the run and the time of the next one are one transaction, by the database's clock.
+    One transaction creates the export, records the run and advances the schedule, using the database's clock.
+
+    Returns:
+        False if no run is due, the run must wait, or another worker has locked the schedule.
     """
     with transaction.atomic(durable=True):
         due = Schedule.objects.filter(id=schedule_id, next_run_at__lte=ClockTimestamp())
@@ -46,11 +49,11 @@ def run_next(schedule_id: UUID) -> bool:
             return False  # The run may already have been delivered; the review decides.
         due_at = schedule.next_run_at
         following = next(schedule.due_times(due_at), None)
-        # The time of a run comes again when a clock was set back and somebody changed the schedule.
+        # A due time can recur if the clock was set back and the schedule was then edited.
         if not schedule.runs.filter(due_at=due_at).exists():
             is_late = schedule.now - due_at > timedelta(hours=schedule.window_hours)
             is_overtaken = following is not None and following <= schedule.now
-            is_blocked = _is_previous_under_way(schedule)
+            is_blocked = _is_previous_unfinished(schedule)
             outcome = decide(is_late=is_late or is_overtaken, is_blocked=is_blocked, waits=schedule.waits)
             if outcome is None:
                 return False
@@ -60,16 +63,19 @@ def run_next(schedule_id: UUID) -> bool:
 
 
 def decide(*, is_late: bool, is_blocked: bool, waits: bool) -> RunOutcome | None:
-    """Say what becomes of a run that is due; None: it waits.
+    """Return the outcome of a due run, or None if the run should wait.
 
-    `is_late`: its window is over, or the next run is due as well. `is_blocked`: the export before it has not ended.
+    Args:
+        is_late: The maximum delay has passed, or the following run is also due.
+        is_blocked: The schedule's previous export is unfinished.
+        waits: The schedule waits for the previous export instead of skipping the run.
     """
     if is_blocked:
         return None if waits and not is_late else RunOutcome.SKIPPED
     return RunOutcome.MISSED if is_late else RunOutcome.STARTED
 
 
-def _is_previous_under_way(schedule: Schedule) -> bool:
+def _is_previous_unfinished(schedule: Schedule) -> bool:
     started = schedule.runs.filter(outcome=RunOutcome.STARTED).order_by("-due_at")
     return started.values_list("job__status", flat=True).first() not in {None, *TERMINAL}
 
@@ -89,5 +95,5 @@ def record_run(schedule: Schedule, due_at: datetime, outcome: RunOutcome) -> Non
             window_seconds=get_cancellation_window(schedule.destination),
         )
     ScheduleRun.objects.create(schedule=schedule, due_at=due_at, outcome=outcome, job_id=job_id)
-    facts = {"schedule_id": str(schedule.id), "job_id": str(job_id), "outcome": outcome.value}
-    logger.info("schedule_run", extra=facts)
+    fields = {"schedule_id": str(schedule.id), "job_id": str(job_id), "outcome": outcome.value}
+    logger.info("schedule_run", extra=fields)

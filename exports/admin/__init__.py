@@ -5,6 +5,6 @@ The site (site.py) adds the pages itself when it is made: Django makes it while 
 
 from django.db.models.signals import post_migrate
 
-from exports.access import make_groups
+from exports.access import create_groups
 
-post_migrate.connect(make_groups, dispatch_uid="exports.make_groups")
+post_migrate.connect(create_groups, dispatch_uid="exports.create_groups")

@@ -26,7 +26,7 @@ from exports.admin.exports.action_page import register_action
 from exports.admin.exports.cancel import CANCEL
 from exports.admin.exports.change_terms import TERMS
 from exports.admin.exports.changelist import ExportJobAdmin
-from exports.admin.exports.dismiss import SET_ASIDE
+from exports.admin.exports.dismiss import DISMISS
 from exports.admin.exports.replace import REPLACE
 from exports.admin.exports.start import RUN_AGAIN, SEND_NOW
 from exports.admin.lists import ConsoleAdmin
@@ -85,7 +85,7 @@ class ConsoleSite(AdminSite):
 
     def __init__(self, name: str = "admin") -> None:
         super().__init__(name)
-        for verb in (CANCEL, TERMS, REPLACE, RUN_AGAIN, SEND_NOW, SET_ASIDE):
+        for verb in (CANCEL, TERMS, REPLACE, RUN_AGAIN, SEND_NOW, DISMISS):
             register_action(verb)
         for model, page in PAGES.items():
             self.register(model, page)

@@ -4,7 +4,7 @@ import json
 from collections.abc import Mapping
 from datetime import timedelta
 from functools import cached_property
-from typing import IO, Any, ClassVar, Final, cast
+from typing import IO, Any, ClassVar, Final, NoReturn, cast
 
 from django.contrib.auth.models import User
 from django.contrib.postgres.aggregates import ArrayAgg
@@ -19,12 +19,12 @@ from rest_framework.throttling import ScopedRateThrottle
 from rest_framework.viewsets import GenericViewSet
 
 from exports.access import TenantScope
-from exports.api.errors import TooLarge
+from exports.api.errors import TooLargeError
 from exports.api.pagination import ModelT, Pagination
 from exports.api.strict import HeaderNegotiation, StrictSerializer, validate_query
-from exports.models import Client, ClientToken, ClientVerb, Tenant
+from exports.models import Client, ClientScope, ClientToken, Tenant
 
-USE_NOTED_EVERY: Final = timedelta(minutes=1)
+LAST_USE_INTERVAL: Final = timedelta(minutes=1)
 """Limits how often a token's last use is written."""
 MAX_BODY_BYTES: Final = 1024 * 1024
 """Enough for the longest list of contact IDs."""
@@ -34,20 +34,21 @@ class ClientTokenAuthentication(TokenAuthentication):
     """Loads the client and its tenants by token hash, in one query. All invalid tokens get the same response."""
 
     def authenticate_credentials(self, key: str) -> tuple[Any, ClientToken]:
-        """Return the client and its token; note, at most once a minute, that the token was used."""
+        """Return the client and its token, and update the token's last use at most once a minute."""
         rows = ClientToken.objects.select_related("client").annotate(tenant_ids=ArrayAgg("client__tenants", default=[]))
-        token, now = rows.filter(digest=ClientToken.digest_of(key)).first(), timezone.now()
+        token = rows.filter(digest=ClientToken.digest_of(key)).first()
+        now = timezone.now()
         if token is None or token.has_expired or not token.client.is_active:
             raise AuthenticationFailed("Invalid token.")
-        if token.used_at is None or token.used_at <= now - USE_NOTED_EVERY:
+        if token.used_at is None or token.used_at <= now - LAST_USE_INTERVAL:
             ClientToken.objects.filter(digest=token.digest).update(used_at=now)
         return token.client, token
 
 
-class BoundedJSONParser(BaseParser):
-    """JSON in UTF-8, whatever character set the header claims, of bounded size.
+class StrictJSONParser(BaseParser):
+    """Parses size-limited JSON as UTF-8, ignoring any charset in the Content-Type header.
 
-    The framework's own parser lets deep nesting and escaped lone surrogates through as server errors.
+    REST framework's parser turns deep nesting and escaped lone surrogates into server errors.
     """
 
     media_type = "application/json"
@@ -55,15 +56,15 @@ class BoundedJSONParser(BaseParser):
     def parse(
         self,
         stream: IO[Any],
-        media_type: str | None = None,  # noqa: ARG002 - the interface's
-        parser_context: Mapping[str, Any] | None = None,  # noqa: ARG002 - the interface's
+        media_type: str | None = None,  # noqa: ARG002 - required by BaseParser
+        parser_context: Mapping[str, Any] | None = None,  # noqa: ARG002 - required by BaseParser
     ) -> Any:
-        """Return the decoded body; raise ParseError or TooLarge."""
+        """Return the decoded body, or raise ParseError or TooLargeError."""
         raw = stream.read(MAX_BODY_BYTES + 1)
         if len(raw) > MAX_BODY_BYTES:
-            raise TooLarge
+            raise TooLargeError
         try:
-            body = json.loads(raw.decode("utf-8"), parse_constant=_refuse_constant, object_pairs_hook=_unique_keys)
+            body = json.loads(raw.decode("utf-8"), parse_constant=_reject_constant, object_pairs_hook=_unique_keys)
             json.dumps(body, ensure_ascii=False).encode("utf-8")
         except (ValueError, RecursionError) as error:
             raise ParseError("The body is not JSON in UTF-8.") from error
@@ -77,37 +78,37 @@ def _unique_keys(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
     return values
 
 
-def _refuse_constant(name: str) -> Any:
-    raise ValueError(name)  # NaN and Infinity are Python's, not JSON's
+def _reject_constant(name: str) -> NoReturn:
+    raise ValueError(name)  # Python accepts NaN and Infinity, which are not valid JSON
 
 
-class VerbPermission(BasePermission):
+class ScopePermission(BasePermission):
     """Requires the scope of the action. Actions without a declared scope check permissions themselves."""
 
     def has_permission(self, request: Request, view: Any) -> bool:
         """Return whether the action is allowed. An unsupported method passes, and returns 405 later."""
-        client: Any = request.user  # the stubs type this as a User
-        verb = view.verbs.get(view.action)
-        return isinstance(client, Client) and (verb is None or verb in client.verbs)
+        client: object = request.user  # the stubs type this as a User
+        scope = view.required_scopes.get(view.action)
+        return isinstance(client, Client) and (scope is None or scope in client.verbs)
 
 
 class ClientViewSet(GenericViewSet[Any]):
     """Base class for all endpoints that API clients call.
 
     Attributes:
-        verbs: The token scope that each action requires.
-        scopes: The throttle scope of each action that is not counted as an ordinary write.
+        required_scopes: The token scope that each action requires.
+        throttle_scopes: The throttle scope of each action that is not counted as an ordinary write.
         queries: The query string serializer of each action. Other actions accept no query parameters.
         query: The validated query parameters of the current request.
     """
 
-    verbs: ClassVar[dict[str, ClientVerb]] = {}
-    scopes: ClassVar[dict[str, str]] = {}
+    required_scopes: ClassVar[dict[str, ClientScope]] = {}
+    throttle_scopes: ClassVar[dict[str, str]] = {}
     queries: ClassVar[dict[str, type[StrictSerializer]]] = {}
     query: dict[str, Any]
     authentication_classes = (ClientTokenAuthentication,)
-    permission_classes = (VerbPermission,)
-    parser_classes = (BoundedJSONParser,)
+    permission_classes = (ScopePermission,)
+    parser_classes = (StrictJSONParser,)
     throttle_classes = (ScopedRateThrottle,)
     content_negotiation_class = HeaderNegotiation
 
@@ -133,14 +134,12 @@ class ClientViewSet(GenericViewSet[Any]):
     @property
     def throttle_scope(self) -> str:
         """The rate limit that applies. Cancellations have their own, so other requests cannot exhaust it."""
-        return "read" if self.request.method in SAFE_METHODS else self.scopes.get(self.action, "write")
+        return "read" if self.request.method in SAFE_METHODS else self.throttle_scopes.get(self.action, "write")
 
     @cached_property
     def client(self) -> Client:
-        """The client that is calling."""
-        client: Any = self.request.user
-        assert isinstance(client, Client), "permissions are checked first"  # noqa: S101 - a view's bug
-        return client
+        """The authenticated API client."""
+        return cast("ClientToken", self.request.auth).client
 
     @property
     def approver(self) -> User | None:

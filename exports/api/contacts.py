@@ -12,7 +12,7 @@ from rest_framework.response import Response
 
 from exports.api import schema
 from exports.api.clients import ClientViewSet
-from exports.api.errors import RETRY_AFTER_SECONDS, refuse
+from exports.api.errors import RETRY_AFTER_SECONDS, error_response
 from exports.api.strict import StrictSerializer, TenantQuery
 from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields
 from exports.contacts.normalization import DateOrder, ParseOptions, normalize_country
@@ -25,7 +25,7 @@ from exports.contacts.store import (
     is_valid_id,
     save_contacts,
 )
-from exports.models import ClientVerb, Contact
+from exports.models import ClientScope, Contact
 
 logger = logging.getLogger(__name__)
 
@@ -77,27 +77,27 @@ class ContactSerializer(serializers.Serializer[Any]):
 
 
 PATH_ID: Final = OpenApiParameter("external_id", str, OpenApiParameter.PATH, description="The ID in your CRM.")
-BUSY: Final = {503: schema.answer("`Busy` (an import is running) or `Unavailable`. Repeat the request.")}
+BUSY: Final = {503: schema.response("`Busy` (an import is running) or `Unavailable`. Repeat the request.")}
 PUT_RESPONSES: Final = {
-    **schema.WRITING,
+    **schema.WRITE_ERRORS,
     **BUSY,
-    200: schema.answer("Replaced.", ContactSerializer),
-    201: schema.answer("Added.", ContactSerializer),
-    409: schema.answer("`Erased`: this person was erased, so nothing was stored."),
+    200: schema.response("Replaced.", ContactSerializer),
+    201: schema.response("Added.", ContactSerializer),
+    409: schema.response("`Erased`: this person was erased, so nothing was stored."),
 }
 
 
 class ContactViewSet(ClientViewSet):
     """The contacts of one of the client's tenants."""
 
-    verbs: ClassVar = {
-        "retrieve": ClientVerb.READ_CONTACTS,
-        "update": ClientVerb.WRITE_CONTACTS,
-        "destroy": ClientVerb.WRITE_CONTACTS,
+    required_scopes: ClassVar = {
+        "retrieve": ClientScope.READ_CONTACTS,
+        "update": ClientScope.WRITE_CONTACTS,
+        "destroy": ClientScope.WRITE_CONTACTS,
     }
     queries: ClassVar = {"retrieve": TenantQuery, "update": ParseQuery, "destroy": TenantQuery}
 
-    @schema.operation("read_contact", {200: ContactSerializer, **schema.FOR_ONE}, PATH_ID, TenantQuery)
+    @schema.operation("read_contact", {200: ContactSerializer, **schema.LOOKUP_ERRORS}, PATH_ID, TenantQuery)
     def retrieve(self, _request: Request, external_id: str) -> Response:
         """Read a contact."""
         contact = self._find(external_id)
@@ -121,10 +121,10 @@ class ContactViewSet(ClientViewSet):
             except ContactDataError as error:
                 raise exceptions.ValidationError({"values": [str(error)]}) from error
             if saved.outcome is Outcome.ERASED:
-                return refuse(409, "Erased", "This person was erased on request, so nothing was stored.")
+                return error_response(409, "Erased", "This person was erased on request, so nothing was stored.")
             return Response(_represent(self._find(external_id)), status=201 if saved.outcome is Outcome.ADDED else 200)
 
-    @schema.operation("delete_contact", {204: None, **schema.FOR_ONE, **BUSY}, PATH_ID, TenantQuery)
+    @schema.operation("delete_contact", {204: None, **schema.LOOKUP_ERRORS, **BUSY}, PATH_ID, TenantQuery)
     def destroy(self, _request: Request, external_id: str) -> Response:
         """Delete a contact. A later import can add it again; an erasure request prevents that."""
         with changing_contacts(self.tenant.id):  # a running import may be adding this contact
@@ -134,7 +134,9 @@ class ContactViewSet(ClientViewSet):
     def handle_exception(self, exc: Exception) -> Response:
         """Report a timeout on the tenant's lock as Busy."""
         if isinstance(exc, OperationalError) and isinstance(exc.__cause__, LockNotAvailable):
-            return refuse(503, "Busy", "An import is running. Repeat the request.", retry_after=RETRY_AFTER_SECONDS)
+            return error_response(
+                503, "Busy", "An import is running. Repeat the request.", retry_after=RETRY_AFTER_SECONDS
+            )
         return super().handle_exception(exc)
 
     def _find(self, external_id: str) -> Contact:

@@ -9,18 +9,18 @@ from exports.api import schema
 from exports.api.clients import ClientViewSet
 from exports.api.pagination import Pagination
 from exports.api.serializers import DestinationQuery, DestinationSerializer
-from exports.models import ClientVerb, Destination
+from exports.models import ClientScope, Destination
 
 
 class DestinationViewSet(ClientViewSet):
     """The destinations of the client's tenants. Connection details are never exposed."""
 
-    verbs: ClassVar = {"list": ClientVerb.VIEW}
+    required_scopes: ClassVar = {"list": ClientScope.VIEW}
     queries: ClassVar = {"list": DestinationQuery}
     pagination_class = Pagination
 
     @schema.LIST_DESTINATIONS
-    def list(self, request: Request) -> Response:  # noqa: ARG002 - the framework's signature
+    def list(self, _request: Request) -> Response:
         """List destinations (partners) by name. Use a destination's `id` to create an export."""
         rows = self.scope.narrow(Destination.objects.select_related("tenant", "active_contract"))
         if "tenant" in self.query:

@@ -34,17 +34,19 @@ CODES: Mapping[int, str] = {
 }
 
 
-class TooLarge(exceptions.APIException):
+class TooLargeError(exceptions.APIException):
     """The request body exceeds the size limit."""
 
     status_code = status.HTTP_413_REQUEST_ENTITY_TOO_LARGE
     default_detail = "The body is too large."
 
 
-def refuse(status_code: int, code: str, detail: str, *, retry_after: int | None = None, **more: Any) -> Response:
-    """Return an error response. `more` holds the additional fields documented for `code`."""
+def error_response(
+    status_code: int, code: str, detail: str, *, retry_after: int | None = None, **fields: Any
+) -> Response:
+    """Return an error response. `fields` holds the additional fields documented for `code`."""
     headers = {} if retry_after is None else {"Retry-After": str(retry_after)}
-    return Response({"code": code, "detail": detail, **more}, status=status_code, headers=headers)
+    return Response({"code": code, "detail": detail, **fields}, status=status_code, headers=headers)
 
 
 def handle(error: Exception, context: dict[str, Any]) -> Response | None:
@@ -54,7 +56,7 @@ def handle(error: Exception, context: dict[str, Any]) -> Response | None:
     """
     if isinstance(error, (OperationalError, InterfaceError)):
         logger.warning("database_unavailable", extra={"error": type(error).__name__})
-        return refuse(503, "Unavailable", UNAVAILABLE, retry_after=RETRY_AFTER_SECONDS)
+        return error_response(503, "Unavailable", UNAVAILABLE, retry_after=RETRY_AFTER_SECONDS)
     response = exception_handler(error, context)
     if response is None:
         return None

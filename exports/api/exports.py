@@ -16,7 +16,7 @@ from exports.actions import holds
 from exports.actions.change_terms import Changed, NoSuchExport, NotChanged, TermsBusy, TermsEdit, change_terms
 from exports.actions.request_cancellation import (
     Busy,
-    Click,
+    CancellationInput,
     NotFound,
     Recorded,
     RequestIdReused,
@@ -24,7 +24,7 @@ from exports.actions.request_cancellation import (
 )
 from exports.api import schema
 from exports.api.clients import ClientViewSet
-from exports.api.errors import RETRY_AFTER_SECONDS, refuse
+from exports.api.errors import RETRY_AFTER_SECONDS, error_response
 from exports.api.pagination import Pagination
 from exports.api.serializers import (
     CancellationBody,
@@ -40,7 +40,7 @@ from exports.api.serializers import (
 from exports.api.strict import PageQuery, StrictSerializer
 from exports.errors import SelectionError
 from exports.files.selections import build_selection
-from exports.models import CancellationRequest, ClientVerb, Destination, ExportAttemptEvent, ExportJob
+from exports.models import CancellationRequest, ClientScope, Destination, ExportAttemptEvent, ExportJob
 from exports.queries.exports import as_uuid, filter_by_delivery_key, find_export, visible_exports
 from exports.queries.history import load_history
 from exports.queries.receipts import NO_RECEIPT, build_receipt
@@ -52,7 +52,8 @@ PERSON_REQUIRED = (
     " their own name."
 )
 REPLACEMENT_EXISTS = "A replacement already exists. It is in progress, was delivered, or found the original's file."
-COLUMN_OF = {
+ID_REUSED = "This ID was used for a different request. Nothing was changed."
+FILTER_LOOKUPS = {
     "status": "status",
     "destination": "destination_id",
     "created_by": "created_by",
@@ -63,19 +64,19 @@ COLUMN_OF = {
 class ExportViewSet(ClientViewSet):
     """Exports of the client's tenants; another tenant's export is indistinguishable from a missing one."""
 
-    verbs: ClassVar = {
-        "list": ClientVerb.VIEW,
-        "retrieve": ClientVerb.VIEW,
-        "read_receipt": ClientVerb.VIEW,
-        "list_events": ClientVerb.VIEW,
-        "list_cancellation_requests": ClientVerb.VIEW,
-        "create": ClientVerb.CREATE,
-        "send_now": ClientVerb.CREATE,
-        "cancel": ClientVerb.CANCEL,
-        "change_terms": ClientVerb.TERMS,
+    required_scopes: ClassVar = {
+        "list": ClientScope.VIEW,
+        "retrieve": ClientScope.VIEW,
+        "read_receipt": ClientScope.VIEW,
+        "list_events": ClientScope.VIEW,
+        "list_cancellation_requests": ClientScope.VIEW,
+        "create": ClientScope.CREATE,
+        "send_now": ClientScope.CREATE,
+        "cancel": ClientScope.CANCEL,
+        "change_terms": ClientScope.TERMS,
         # "replace" checks its own scope, because PersonRequired takes precedence.
     }
-    scopes: ClassVar = {"cancel": "cancel"}
+    throttle_scopes: ClassVar = {"cancel": "cancel"}
     queries: ClassVar = {"list": ListQuery, "list_events": PageQuery, "list_cancellation_requests": PageQuery}
     pagination_class = Pagination
 
@@ -87,41 +88,41 @@ class ExportViewSet(ClientViewSet):
         return job
 
     def respond_with(self, job: ExportJob, *, is_new: bool, **extra: Any) -> Response:
-        """Return 201 for a new export, or 200 for an idempotent replay."""
+        """Return the export, with status 201 and a Location header if it is new."""
         headers = {"Location": reverse("api:export", args=[job.id], request=self.request)} if is_new else {}
         return Response(represent([job])[0] | extra, status=201 if is_new else 200, headers=headers)
 
     @schema.LIST
-    def list(self, request: Request) -> Response:  # noqa: ARG002 - the framework's signature
+    def list(self, _request: Request) -> Response:
         """List exports, newest first."""
-        wanted = {name: value for name, value in self.query.items() if name != "cursor"}
-        key = wanted.pop("delivery_key", None)
-        rows = visible_exports(self.scope).filter(**{COLUMN_OF[name]: value for name, value in wanted.items()})
+        filters = {name: value for name, value in self.query.items() if name != "cursor"}
+        key = filters.pop("delivery_key", None)
+        rows = visible_exports(self.scope).filter(**{FILTER_LOOKUPS[name]: value for name, value in filters.items()})
         if key is not None:
             rows = filter_by_delivery_key(rows, key, self.scope)
         page = self.paginate(rows, "-created_at", "-id")
         return self.get_paginated_response(represent(page))
 
     @schema.READ
-    def retrieve(self, request: Request, job_id: str) -> Response:  # noqa: ARG002 - the framework's signature
+    def retrieve(self, _request: Request, job_id: str) -> Response:
         """Read an export. `cancellable` predicts the outcome of cancelling it now."""
         return Response(represent_in_detail(self.find(job_id)))
 
     @schema.READ_RECEIPT
-    def read_receipt(self, request: Request, job_id: str) -> Response:  # noqa: ARG002 - the framework's signature
+    def read_receipt(self, _request: Request, job_id: str) -> Response:
         """Read the delivery receipt: file, hash, server, host key, times, evidence and approvals."""
         receipt = build_receipt(load_history(self.find(job_id)))
-        return Response(receipt) if receipt else refuse(409, "NoReceipt", NO_RECEIPT)
+        return Response(receipt) if receipt else error_response(409, "NoReceipt", NO_RECEIPT)
 
     @schema.LIST_EVENTS
-    def list_events(self, request: Request, job_id: str) -> Response:  # noqa: ARG002 - the framework's signature
+    def list_events(self, _request: Request, job_id: str) -> Response:
         """List an export's events, oldest first."""
         rows = ExportAttemptEvent.objects.filter(job_id=self.find(job_id).id)
         page = self.paginate(rows, "id")
         return self.get_paginated_response(EventSerializer(page, many=True).data)
 
     @schema.LIST_CANCELLATION_REQUESTS
-    def list_cancellation_requests(self, request: Request, job_id: str) -> Response:  # noqa: ARG002 - the framework's signature
+    def list_cancellation_requests(self, _request: Request, job_id: str) -> Response:
         """List an export's cancellation requests, oldest first."""
         job = self.find(job_id)
         rows = CancellationRequest.objects.filter(tenant_id=job.tenant_id, job_id=job.id)
@@ -129,16 +130,17 @@ class ExportViewSet(ClientViewSet):
         return self.get_paginated_response(CancellationRequestSerializer(page, many=True).data)
 
     @schema.CREATE
-    def create(self, request: Request) -> Response:  # noqa: ARG002 - the framework's signature
+    def create(self, _request: Request) -> Response:
         """Create an export. A retry with the same `id` and terms returns the same export."""
         body = self.read_body(CreationBody)
         # The destination determines the tenant. Another tenant's destination is not found.
-        places = self.scope.narrow(Destination.objects.select_related("tenant", "active_contract"))
-        destination = places.filter(id=body["destination_id"]).first()
+        destinations = self.scope.narrow(Destination.objects.select_related("tenant", "active_contract"))
+        destination = destinations.filter(id=body["destination_id"]).first()
         if destination is None:
             raise exceptions.NotFound
         job_id = body.get("id") or uuid.uuid4()
-        selection, report = None, {}
+        selection = None
+        report = {}
         if requested := body.get("selection"):
             selection, report["unknown_ids"] = build_selection(
                 destination.tenant_id, job_id, requested.get("conditions", ()), requested.get("external_ids")
@@ -157,16 +159,17 @@ class ExportViewSet(ClientViewSet):
         match result:
             case creation.Created(job):
                 if job.destination_id == destination.id:  # an edit may have moved it meanwhile
-                    job.tenant, job.destination = destination.tenant, destination
+                    job.tenant = destination.tenant
+                    job.destination = destination
                 return self.respond_with(job, is_new=True, **report)
             case creation.Repeated(job):
                 return self.respond_with(job, is_new=False, **report)
             case creation.IdReused():
-                return refuse(409, "IdReused", "This ID was used for a different request. Nothing was changed.")
-            case creation.Unsettled(job_id):
+                return error_response(409, "IdReused", ID_REUSED)
+            case creation.ResultUnknown(job_id):
                 return respond_busy(id=str(job_id))
-            case answer:
-                assert_never(answer)
+            case result:
+                assert_never(result)
 
     @schema.SEND_NOW
     def send_now(self, _request: Request, job_id: str) -> Response:
@@ -175,35 +178,37 @@ class ExportViewSet(ClientViewSet):
         self.read_body(StrictSerializer)
         if holds.send_now(job, self.actor) or holds.has_skipped_delay(job, self.actor):
             return self.respond_with(job, is_new=False)
-        return refuse(409, "NotDelayed", "The export is not waiting for its start time. Nothing was changed.")
+        return error_response(409, "NotDelayed", "The export is not waiting for its start time. Nothing was changed.")
 
     @schema.CANCEL
-    def cancel(self, request: Request, job_id: str) -> Response:  # noqa: ARG002 - the framework's signature
+    def cancel(self, _request: Request, job_id: str) -> Response:
         """Cancel a queued export or stop a running one. The response is the recorded outcome."""
-        job, body = self.find(job_id), self.read_body(CancellationBody)
-        click = Click(
+        job = self.find(job_id)
+        body = self.read_body(CancellationBody)
+        cancellation = CancellationInput(
             tenant_id=job.tenant_id,
             job_id=job.id,
             request_id=body["request_id"],
             requested_by=self.actor,
             reason=body.get("reason") or None,
         )
-        match request_cancellation(click):
+        match request_cancellation(cancellation):
             case Recorded(recorded, repeated):
                 return Response(CancellationRequestSerializer(recorded).data, status=200 if repeated else 201)
             case RequestIdReused():
-                return refuse(409, "RequestIdReused", "This ID was used for a different request. Nothing was changed.")
+                return error_response(409, "RequestIdReused", ID_REUSED)
             case Busy(_, _, retry_after_seconds):
                 return respond_busy(retry_after_seconds)
             case NotFound():
                 raise exceptions.NotFound
-            case answer:
-                assert_never(answer)
+            case result:
+                assert_never(result)
 
     @schema.CHANGE_TERMS
-    def change_terms(self, request: Request, job_id: str) -> Response:  # noqa: ARG002 - the framework's signature
+    def change_terms(self, _request: Request, job_id: str) -> Response:
         """Change the destination of a queued export that is not a replacement."""
-        job, body = self.find(job_id), self.read_body(TermsBody)
+        job = self.find(job_id)
+        body = self.read_body(TermsBody)
         edit = TermsEdit(
             tenant_id=job.tenant_id,
             job_id=job.id,
@@ -216,46 +221,48 @@ class ExportViewSet(ClientViewSet):
             case Changed(version):
                 # Report the result of this edit, even if another edit has followed.
                 name = Destination.objects.get(id=edit.destination_id).name
-                its = {"version": version, "destination_id": str(edit.destination_id), "destination_name": name}
-                return Response(represent([self.find(job_id)])[0] | its)
+                edited = {"version": version, "destination_id": str(edit.destination_id), "destination_name": name}
+                return Response(represent([self.find(job_id)])[0] | edited)
             case NotChanged(_):
                 detail = "The export is not Queued in that version, is a replacement, or cannot use that destination."
-                return refuse(409, "NotChanged", detail, export=represent([self.find(job_id)])[0])
+                return error_response(409, "NotChanged", detail, export=represent([self.find(job_id)])[0])
             case NoSuchExport():
                 raise exceptions.NotFound
             case TermsBusy(retry_after_seconds):
                 return respond_busy(retry_after_seconds)
-            case answer:
-                assert_never(answer)
+            case result:
+                assert_never(result)
 
     @schema.REPLACE
-    def replace(self, request: Request, job_id: str) -> Response:  # noqa: ARG002 - the framework's signature
+    def replace(self, _request: Request, job_id: str) -> Response:
         """Replace a failed or unknown export, in the name of the approver who issued the token."""
-        job, person = self.find(job_id), self.approver
-        if person is None or not person.is_active or not can_approve(person, [job.tenant_id]):
-            return refuse(403, "PersonRequired", PERSON_REQUIRED)
-        if ClientVerb.REPLACE not in self.client.verbs:
+        job = self.find(job_id)
+        approver = self.approver
+        if approver is None or not approver.is_active or not can_approve(approver, [job.tenant_id]):
+            return error_response(403, "PersonRequired", PERSON_REQUIRED)
+        if ClientScope.REPLACE not in self.client.verbs:
             raise exceptions.PermissionDenied
-        body, decided_by = self.read_body(ReplacementBody), actor_name(person)
+        body = self.read_body(ReplacementBody)
+        decided_by = actor_name(approver)
         ids = {"job_id": str(job.id), "tenant_id": str(job.tenant_id)}
         access_log.info("replacement_requested", extra=ids | {"actor": self.actor, "decided_by": decided_by})
         body["reason"] += f"\n(Requested through API client {self.client.name}.)"
-        wish = build_replacement_request(job, decided_by, body)
-        match replacement.create_replacement(wish):
-            case creation.Created(made):
-                return self.respond_with(made, is_new=True)
-            case creation.Repeated(made):
-                return self.respond_with(made, is_new=False)
-            case replacement.SayWhy(objections) if "answers" not in body:
+        replacement_request = build_replacement_request(job, decided_by, body)
+        match replacement.create_replacement(replacement_request):
+            case creation.Created(created):
+                return self.respond_with(created, is_new=True)
+            case creation.Repeated(created):
+                return self.respond_with(created, is_new=False)
+            case replacement.JustificationRequired(objections) if "answers" not in body:
                 raise exceptions.ValidationError({"answers": ["This field is required.", *objections]})
-            case answer:
-                return refuse_replacement(answer)
+            case result:
+                return respond_not_replaced(result)
 
 
-def respond_busy(retry_after: int = RETRY_AFTER_SECONDS, **more: str) -> Response:
+def respond_busy(retry_after: int = RETRY_AFTER_SECONDS, **fields: str) -> Response:
     """Return 503 for a write whose result is unknown. `id` is the idempotency key for the retry."""
     detail = "The result is not known. Retry the request with the same IDs and version."
-    return refuse(503, "Busy", detail, retry_after=retry_after, **more)
+    return error_response(503, "Busy", detail, retry_after=retry_after, **fields)
 
 
 def build_replacement_request(job: ExportJob, decided_by: str, body: dict[str, Any]) -> replacement.ReplacementRequest:
@@ -271,39 +278,41 @@ def build_replacement_request(job: ExportJob, decided_by: str, body: dict[str, A
     )
 
 
-Refusal = (
+ReplacementFailure = (
     creation.IdReused
     | replacement.OriginalNotFound
     | replacement.NotReplaceable
     | replacement.ReplacementRefused
     | replacement.ReplacementExists
-    | replacement.SayWhy
+    | replacement.JustificationRequired
     | replacement.NoSuchAgreement
-    | creation.Unsettled
+    | creation.ResultUnknown
 )
 
 
-def refuse_replacement(answer: Refusal) -> Response:
+def respond_not_replaced(result: ReplacementFailure) -> Response:
     """Return the error response for a replacement that was not created."""
-    match answer:
+    match result:
         case creation.IdReused():
-            return refuse(409, "IdReused", "This ID was used for a different request. Nothing was changed.")
+            return error_response(409, "IdReused", ID_REUSED)
         case replacement.OriginalNotFound():
             raise exceptions.NotFound
         case replacement.NotReplaceable(status, reason):
             detail = "The original cannot be replaced in its current status."
-            return refuse(409, "NotReplaceable", detail, status=status, failure_reason=reason)
+            return error_response(409, "NotReplaceable", detail, status=status, failure_reason=reason)
         case replacement.ReplacementRefused(detail):
-            return refuse(409, "NotReplaceable", detail)
+            return error_response(409, "NotReplaceable", detail)
         case replacement.ReplacementExists(other_id):
-            return refuse(409, "ReplacementExists", REPLACEMENT_EXISTS, replacement_id=other_id and str(other_id))
-        case replacement.SayWhy(objections):
-            words = [*objections, "Explain why the export should be replaced anyway."]
-            raise exceptions.ValidationError({"answers": {"why_nevertheless": words}})
+            return error_response(
+                409, "ReplacementExists", REPLACEMENT_EXISTS, replacement_id=other_id and str(other_id)
+            )
+        case replacement.JustificationRequired(objections):
+            messages = [*objections, "Explain why the export should be replaced anyway."]
+            raise exceptions.ValidationError({"answers": {"why_nevertheless": messages}})
         case replacement.NoSuchAgreement():
-            words = ["No such agreement is on record for this destination."]
-            raise exceptions.ValidationError({"overwrite_agreement_ref": words})
-        case creation.Unsettled(job_id):
+            messages = ["This destination has no overwrite agreement with that reference."]
+            raise exceptions.ValidationError({"overwrite_agreement_ref": messages})
+        case creation.ResultUnknown(job_id):
             return respond_busy(id=str(job_id))
         case _:
-            assert_never(answer)
+            assert_never(result)

@@ -8,20 +8,20 @@ from rest_framework.response import Response
 from exports.api import schema
 from exports.api.clients import ClientViewSet
 from exports.api.serializers import FeedQuery
-from exports.models import ClientVerb, FeedEvent
+from exports.models import ClientScope, FeedEvent
 from exports.notifications.messages import as_json
 
-PAGE = 100
+PAGE_SIZE = 100
 
 
 class FeedViewSet(ClientViewSet):
     """Events of the client's tenants, in the order of the feed."""
 
-    verbs: ClassVar = {"read": ClientVerb.VIEW}
+    required_scopes: ClassVar = {"read": ClientScope.VIEW}
     queries: ClassVar = {"read": FeedQuery}
 
     @schema.READ_FEED
-    def read(self, request: Request) -> Response:  # noqa: ARG002 - the framework's signature
+    def read(self, _request: Request) -> Response:
         """List events, oldest first. Pass the last event's `id` as `after` until the list is empty."""
         events = self.scope.narrow(FeedEvent.objects.filter(number__gt=self.query["after"]))
-        return Response({"results": [as_json(event) for event in events.order_by("number")[:PAGE]]})
+        return Response({"results": [as_json(event) for event in events.order_by("number")[:PAGE_SIZE]]})

@@ -18,14 +18,14 @@ from rest_framework.reverse import reverse
 from exports.api import schema
 from exports.api.clients import ClientViewSet
 from exports.api.contacts import ParseQuery
-from exports.api.errors import TooLarge, refuse
+from exports.api.errors import TooLargeError, error_response
 from exports.api.pagination import Pagination
 from exports.api.strict import PageQuery, StrictSerializer
 from exports.contacts.import_settings import DELIMITERS, ENCODINGS, ImportSettings, UnknownColumns
 from exports.contacts.lifecycle import cancel_import, confirm_import, submit_import
 from exports.contacts.pipeline import COUNTS
 from exports.contacts.uploads import CHUNK_BYTES, MAX_FILE_BYTES, TOO_LARGE
-from exports.models import ClientVerb, ContactImport, ImportMode, ImportSource, ImportStatus
+from exports.models import ClientScope, ContactImport, ImportMode, ImportSource, ImportStatus
 from exports.queries.exports import as_uuid
 
 CSV: Final = "text/csv"
@@ -92,35 +92,35 @@ class ImportSerializer(serializers.ModelSerializer[ContactImport]):
 
 IMPORT_ID: Final = OpenApiParameter("import_id", uuid.UUID, OpenApiParameter.PATH)
 CREATE_RESPONSES: Final = {
-    **schema.WRITING,
-    201: schema.answer("Queued. Poll the import for its result.", ImportSerializer),
-    200: schema.answer("An idempotent replay: the import in its current state.", ImportSerializer),
-    409: schema.answer("`IdReused`: the ID belongs to a different request."),
-    415: schema.answer("`UnsupportedMediaType`: the body must be CSV or JSON Lines."),
+    **schema.WRITE_ERRORS,
+    201: schema.response("Queued. Poll the import for its result.", ImportSerializer),
+    200: schema.response("An idempotent replay: the import in its current state.", ImportSerializer),
+    409: schema.response("`IdReused`: the ID belongs to a different request."),
+    415: schema.response("`UnsupportedMediaType`: the body must be CSV or JSON Lines."),
 }
 DECISION_RESPONSES: Final = {
-    **schema.WRITING,
+    **schema.WRITE_ERRORS,
     200: ImportSerializer,
-    409: schema.answer("`NotChanged`: the import's status or preview is different now."),
+    409: schema.response("`NotChanged`: the import's status or preview is different now."),
 }
 
 
 class ImportViewSet(ClientViewSet):
     """The imports of the client's tenants."""
 
-    verbs: ClassVar = dict.fromkeys(("list", "retrieve", "create", "confirm", "cancel"), ClientVerb.IMPORT)
-    scopes: ClassVar = {"cancel": "cancel"}
+    required_scopes: ClassVar = dict.fromkeys(("list", "retrieve", "create", "confirm", "cancel"), ClientScope.IMPORT)
+    throttle_scopes: ClassVar = {"cancel": "cancel"}
     queries: ClassVar = {"list": PageQuery, "create": ImportQuery}
     pagination_class = Pagination
 
-    @schema.operation("list_imports", {200: ImportSerializer(many=True), **schema.ALWAYS})
+    @schema.operation("list_imports", {200: ImportSerializer(many=True), **schema.COMMON_ERRORS})
     def list(self, _request: Request) -> Response:
         """List imports, newest first."""
         imports = self.scope.narrow(ContactImport.objects.select_related("tenant").defer("sample"))
         page = self.paginate(imports, "-created_at", "-id")
         return self.get_paginated_response(ImportSerializer(page, many=True).data)
 
-    @schema.operation("read_import", {200: ImportSerializer, **schema.FOR_ONE}, IMPORT_ID)
+    @schema.operation("read_import", {200: ImportSerializer, **schema.LOOKUP_ERRORS}, IMPORT_ID)
     def retrieve(self, _request: Request, import_id: str) -> Response:
         """Read an import's progress or result."""
         return Response(ImportSerializer(self._find(import_id)).data)
@@ -151,7 +151,7 @@ class ImportViewSet(ClientViewSet):
             except IntegrityError:
                 earlier = ContactImport.objects.filter(id=record.id, request_digest=record.request_digest).first()
                 if earlier is None:
-                    return refuse(409, "IdReused", "This ID belongs to a different request.")
+                    return error_response(409, "IdReused", "This ID belongs to a different request.")
                 return Response(ImportSerializer(earlier).data)
         location = reverse("api:import", args=[record.id], request=request)
         return Response(ImportSerializer(record).data, status=201, headers={"Location": location})
@@ -164,7 +164,7 @@ class ImportViewSet(ClientViewSet):
         confirm_import(record, digest, self.actor)
         record.refresh_from_db()
         if not record.confirmed_by or record.preview_digest != digest:
-            return refuse(409, "NotChanged", "The import is not waiting with this preview. Read it again.")
+            return error_response(409, "NotChanged", "The import is not waiting with this preview. Read it again.")
         return Response(ImportSerializer(record).data)
 
     @schema.operation("cancel_import", DECISION_RESPONSES, IMPORT_ID)
@@ -175,7 +175,7 @@ class ImportViewSet(ClientViewSet):
         cancel_import(record, self.actor)
         record.refresh_from_db()
         if record.status != ImportStatus.CANCELED:
-            return refuse(409, "NotChanged", "The import has already finished.")
+            return error_response(409, "NotChanged", "The import has already finished.")
         return Response(ImportSerializer(record).data)
 
     def _find(self, import_id: str, **conditions: str) -> ContactImport:
@@ -199,7 +199,7 @@ class ImportViewSet(ClientViewSet):
             raise exceptions.ParseError("Send the file as the request body, with a Content-Length header.")
         size = int(self.request.headers["Content-Length"])
         if size > MAX_FILE_BYTES:
-            raise TooLarge(TOO_LARGE)
+            raise TooLargeError(TOO_LARGE)
         digest = hashlib.sha256()
         for block in iter(partial(self.request.stream.read, CHUNK_BYTES), b""):
             digest.update(block)

@@ -11,7 +11,7 @@ from rest_framework.reverse import reverse
 
 from exports.api import schema
 from exports.api.clients import ClientViewSet
-from exports.api.errors import refuse
+from exports.api.errors import error_response
 from exports.api.pagination import Pagination
 from exports.api.privacy_serializers import (
     MatchSerializer,
@@ -22,7 +22,7 @@ from exports.api.privacy_serializers import (
     SubjectBody,
 )
 from exports.api.strict import PageQuery, TenantQuery
-from exports.models import AuditEntry, ClientVerb, PrivacyRequest, RequestKind
+from exports.models import AuditEntry, ClientScope, PrivacyRequest, RequestKind
 from exports.privacy.disclosures import find_disclosures
 from exports.privacy.erasure import find_pending_removals
 from exports.privacy.requests import RequestIdReusedError, record_request
@@ -31,12 +31,12 @@ from exports.queries.exports import as_uuid
 from exports.queries.rewinds import find_disclosure_gaps
 
 CONFIRMATION_REQUIRED = "Nothing was recorded. Repeat the request with `contacts`: the matches that are this person."
-CREATE_RESPONSES = schema.WRITING | {
-    201: schema.answer("Recorded. The suppression is in force.", PrivacyRequestDetailSerializer),
-    200: schema.answer("A replay; the request in its current state.", PrivacyRequestDetailSerializer),
-    409: schema.answer(
+CREATE_RESPONSES = schema.WRITE_ERRORS | {
+    201: schema.response("Recorded. The suppression is in force.", PrivacyRequestDetailSerializer),
+    200: schema.response("A replay; the request in its current state.", PrivacyRequestDetailSerializer),
+    409: schema.response(
         "`IdReused`, or `ConfirmationRequired` for an erasure by an ambiguous address.",
-        schema.refusal("NotRecorded", matches=MatchSerializer(many=True, required=False)),
+        schema.error_schema("NotRecorded", matches=MatchSerializer(many=True, required=False)),
     ),
 }
 REQUEST_ID = OpenApiParameter("request_id", uuid.UUID, OpenApiParameter.PATH)
@@ -45,29 +45,29 @@ REQUEST_ID = OpenApiParameter("request_id", uuid.UUID, OpenApiParameter.PATH)
 class PrivacyRequestViewSet(ClientViewSet):
     """The privacy requests of the client's tenants."""
 
-    verbs: ClassVar = dict.fromkeys(("list", "retrieve", "create", "search"), ClientVerb.PRIVACY)
+    required_scopes: ClassVar = dict.fromkeys(("list", "retrieve", "create", "search"), ClientScope.PRIVACY)
     queries: ClassVar = {"list": PageQuery, "create": TenantQuery, "search": TenantQuery}
     pagination_class = Pagination
 
     def handle_exception(self, exc: Exception) -> Response:
         """Translate the errors of privacy actions."""
         if isinstance(exc, RequestIdReusedError):
-            return refuse(409, "IdReused", str(exc))
+            return error_response(409, "IdReused", str(exc))
         return super().handle_exception(exceptions.ValidationError(str(exc)) if isinstance(exc, SubjectError) else exc)
 
-    @schema.operation("list_privacy_requests", {200: PrivacyRequestSerializer(many=True), **schema.ALWAYS})
+    @schema.operation("list_privacy_requests", {200: PrivacyRequestSerializer(many=True), **schema.COMMON_ERRORS})
     def list(self, _request: Request) -> Response:
         """List privacy requests, newest first."""
         rows = self.scope.narrow(PrivacyRequest.objects.prefetch_related("notices"))
         page = self.paginate(rows, "-created_at", "-id")
         return self.get_paginated_response(PrivacyRequestSerializer(page, many=True).data)
 
-    @schema.operation("read_privacy_request", {200: PrivacyRequestDetailSerializer, **schema.FOR_ONE}, REQUEST_ID)
+    @schema.operation("read_privacy_request", {200: PrivacyRequestDetailSerializer, **schema.LOOKUP_ERRORS}, REQUEST_ID)
     def retrieve(self, _request: Request, request_id: str) -> Response:
         """Read a privacy request with its notices and disclosure list."""
         return Response(self._represent(as_uuid(request_id)))
 
-    @schema.operation("find_person", {200: PersonSerializer, **schema.WRITING}, TenantQuery, request=SubjectBody)
+    @schema.operation("find_person", {200: PersonSerializer, **schema.WRITE_ERRORS}, TenantQuery, request=SubjectBody)
     def search(self, _request: Request) -> Response:
         """Find a person's contacts and who received them. This is a POST to keep personal data out of URLs."""
         tenant = self.tenant
@@ -96,7 +96,7 @@ class PrivacyRequestViewSet(ClientViewSet):
             confirmed = _choose_contacts(new.kind, matches)
             if confirmed is None:
                 listed = MatchSerializer(matches, many=True).data
-                return refuse(409, "ConfirmationRequired", CONFIRMATION_REQUIRED, matches=listed)
+                return error_response(409, "ConfirmationRequired", CONFIRMATION_REQUIRED, matches=listed)
         if not record_request(new, subject, confirmed or ()):
             return Response(self._represent(new.id))
         location = reverse("api:privacy-request", args=[new.id], request=request)

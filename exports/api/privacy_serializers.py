@@ -77,14 +77,14 @@ class DisclosureGapSerializer(serializers.Serializer[Any]):
 
 
 class DisclosureListSerializer(serializers.Serializer[Any]):
-    """Who received a person's data, newest first."""
+    """The exports that contained a person's data, newest first."""
 
     disclosures = DisclosureSerializer(many=True)
     disclosure_gaps = DisclosureGapSerializer(many=True)
 
 
 class PersonSerializer(DisclosureListSerializer):
-    """The matching contacts and who received them."""
+    """The matching contacts and the exports that contained them."""
 
     matches = MatchSerializer(many=True)
 

@@ -33,45 +33,47 @@ from exports.api.strict import StrictSerializer, validate_query
 from exports.queries.receipts import ReceiptSerializer
 
 View = TypeVar("View", bound=Callable[..., Any])
-Answers = dict[int, Any]
+Responses = dict[int, Any]
 
 
-def answer(description: str, body: Any = ErrorSerializer) -> OpenApiResponse:
+def response(description: str, body: Any = ErrorSerializer) -> OpenApiResponse:
     """Describe a response. The body defaults to an error."""
     return OpenApiResponse(body, description)
 
 
-def refusal(name: str, **more: serializers.Field[Any, Any, Any, Any]) -> Any:
+def error_schema(name: str, **fields: serializers.Field[Any, Any, Any, Any]) -> Any:
     """Return the schema of an error with additional fields."""
-    return inline_serializer(name, {"code": serializers.CharField(), "detail": serializers.CharField(), **more})
+    return inline_serializer(name, {"code": serializers.CharField(), "detail": serializers.CharField(), **fields})
 
 
-INVALID = refusal(
+INVALID = error_schema(
     "Invalid",
     fields=serializers.DictField(required=False, help_text="Error messages by field name, nested like the request."),
 )
-BUSY = refusal("Busy", id=serializers.UUIDField(required=False, help_text="Pass this ID when you retry."))
-NOT_REPLACED = refusal(
+BUSY = error_schema("Busy", id=serializers.UUIDField(required=False, help_text="Pass this ID when you retry."))
+NOT_REPLACED = error_schema(
     "NotReplaced",
     status=serializers.CharField(required=False),
     failure_reason=serializers.CharField(required=False, allow_null=True),
     replacement_id=serializers.UUIDField(required=False, allow_null=True),
 )
 
-ALWAYS: Answers = {
-    400: answer("`Invalid`: `fields` lists the invalid or unknown query parameters.", INVALID),
-    401: answer("`NotAuthenticated`: the token is missing, invalid or expired."),
-    403: answer("`Forbidden`: the client lacks the required scope."),
-    406: answer("`NotAcceptable`: responses are JSON."),
-    429: answer("`Throttled`: the rate limit was exceeded. Nothing was changed."),
-    503: answer("`Unavailable`: the database is unavailable. Retry the request."),
+COMMON_ERRORS: Responses = {
+    400: response("`Invalid`: `fields` lists the invalid or unknown query parameters.", INVALID),
+    401: response("`NotAuthenticated`: the token is missing, invalid or expired."),
+    403: response("`Forbidden`: the client lacks the required scope."),
+    406: response("`NotAcceptable`: responses are JSON."),
+    429: response("`Throttled`: the rate limit was exceeded. Nothing was changed."),
+    503: response("`Unavailable`: the database is unavailable. Retry the request."),
 }
-FOR_ONE: Answers = ALWAYS | {404: answer("`NotFound`: missing, or another tenant's.")}
-WRITING: Answers = FOR_ONE | {
-    400: answer("`Invalid`, with the fields by name, or `Malformed`.", INVALID),
-    413: answer("`TooLarge`"),
-    415: answer("`UnsupportedMediaType`: bodies are JSON."),
-    503: answer("`Busy` (the result is not known) or `Unavailable`. Retry with the same IDs.", BUSY),
+LOOKUP_ERRORS: Responses = COMMON_ERRORS | {
+    404: response("`NotFound`: the resource does not exist, or belongs to another tenant.")
+}
+WRITE_ERRORS: Responses = LOOKUP_ERRORS | {
+    400: response("`Invalid`: see `fields` for details. `Malformed`: the body could not be parsed.", INVALID),
+    413: response("`TooLarge`: the body exceeds the size limit."),
+    415: response("`UnsupportedMediaType`: the body must be JSON."),
+    503: response("`Busy` (the result is not known) or `Unavailable`. Retry with the same IDs.", BUSY),
 }
 
 RETRY_AFTER = OpenApiParameter("Retry-After", int, OpenApiParameter.HEADER, response=[429, 503])
@@ -79,8 +81,8 @@ LOCATION = OpenApiParameter("Location", str, OpenApiParameter.HEADER, response=[
 JOB_ID = OpenApiParameter("job_id", UUID, OpenApiParameter.PATH, description="The export's ID.")
 
 
-def operation(operation_id: str, responses: Answers, *parameters: Any, request: Any = None) -> Callable[[View], View]:
-    """Describe an operation of the API."""
+def operation(operation_id: str, responses: Responses, *parameters: Any, request: Any = None) -> Callable[[View], View]:
+    """Return a decorator that adds a view method to the OpenAPI document."""
     return extend_schema(
         operation_id=operation_id, parameters=[*parameters, RETRY_AFTER], request=request, responses=responses
     )
@@ -88,24 +90,28 @@ def operation(operation_id: str, responses: Answers, *parameters: Any, request: 
 
 REPLAYED = "An idempotent replay: the export that this request created earlier, in its current state."
 
-LIST = operation("list_exports", {200: ExportSerializer(many=True), **ALWAYS}, ListQuery)
-READ = operation("read_export", {200: ExportDetailSerializer, **FOR_ONE}, JOB_ID)
+LIST = operation("list_exports", {200: ExportSerializer(many=True), **COMMON_ERRORS}, ListQuery)
+READ = operation("read_export", {200: ExportDetailSerializer, **LOOKUP_ERRORS}, JOB_ID)
 READ_RECEIPT = operation(
-    "read_receipt", {200: ReceiptSerializer, **FOR_ONE, 409: answer("`NoReceipt`: no delivery was authorized.")}, JOB_ID
+    "read_receipt",
+    {200: ReceiptSerializer, **LOOKUP_ERRORS, 409: response("`NoReceipt`: no delivery was authorized.")},
+    JOB_ID,
 )
-LIST_EVENTS = operation("list_events", {200: EventSerializer(many=True), **FOR_ONE}, JOB_ID)
+LIST_EVENTS = operation("list_events", {200: EventSerializer(many=True), **LOOKUP_ERRORS}, JOB_ID)
 LIST_CANCELLATION_REQUESTS = operation(
-    "list_cancellation_requests", {200: CancellationRequestSerializer(many=True), **FOR_ONE}, JOB_ID
+    "list_cancellation_requests", {200: CancellationRequestSerializer(many=True), **LOOKUP_ERRORS}, JOB_ID
 )
-LIST_DESTINATIONS = operation("list_destinations", {200: DestinationSerializer(many=True), **ALWAYS}, DestinationQuery)
-READ_FEED = operation("read_feed", {200: FeedSerializer, **ALWAYS}, FeedQuery)
+LIST_DESTINATIONS = operation(
+    "list_destinations", {200: DestinationSerializer(many=True), **COMMON_ERRORS}, DestinationQuery
+)
+READ_FEED = operation("read_feed", {200: FeedSerializer, **COMMON_ERRORS}, FeedQuery)
 CREATE = operation(
     "create_export",
     {
-        201: answer("Created.", CreatedExportSerializer),
-        200: answer(REPLAYED, CreatedExportSerializer),
-        **WRITING,
-        409: answer("`IdReused`: the ID was used for a different request."),
+        201: response("Created.", CreatedExportSerializer),
+        200: response(REPLAYED, CreatedExportSerializer),
+        **WRITE_ERRORS,
+        409: response("`IdReused`: the ID was used for a different request."),
     },
     LOCATION,
     request=CreationBody,
@@ -113,19 +119,21 @@ CREATE = operation(
 SEND_NOW = operation(
     "send_now",
     {
-        200: answer("The wait has ended, by this request or an earlier one from this client.", ExportSerializer),
-        **WRITING,
-        409: answer("`NotDelayed`: the export is not waiting for its start time."),
+        200: response("The wait has ended, by this request or an earlier one from this client.", ExportSerializer),
+        **WRITE_ERRORS,
+        409: response("`NotDelayed`: the export is not waiting for its start time."),
     },
     JOB_ID,
 )
 CANCEL = operation(
     "request_cancellation",
     {
-        201: answer("Recorded, with the export's status at that time and the outcome.", CancellationRequestSerializer),
-        200: answer("An idempotent replay: the outcome recorded earlier.", CancellationRequestSerializer),
-        **WRITING,
-        409: answer("`RequestIdReused`: the ID was used for a different request."),
+        201: response(
+            "Recorded, with the export's status at that time and the outcome.", CancellationRequestSerializer
+        ),
+        200: response("An idempotent replay: the outcome recorded earlier.", CancellationRequestSerializer),
+        **WRITE_ERRORS,
+        409: response("`RequestIdReused`: the ID was used for a different request."),
     },
     JOB_ID,
     request=CancellationBody,
@@ -133,9 +141,11 @@ CANCEL = operation(
 CHANGE_TERMS = operation(
     "change_terms",
     {
-        200: answer("Changed; the export with its new version.", ExportSerializer),
-        **WRITING,
-        409: answer("`NotChanged`, with the export as it is now.", refusal("NotChanged", export=ExportSerializer())),
+        200: response("The changed export, with its new version.", ExportSerializer),
+        **WRITE_ERRORS,
+        409: response(
+            "`NotChanged`: `export` is the current state.", error_schema("NotChanged", export=ExportSerializer())
+        ),
     },
     JOB_ID,
     request=TermsBody,
@@ -143,11 +153,11 @@ CHANGE_TERMS = operation(
 REPLACE = operation(
     "create_replacement",
     {
-        201: answer("The replacement.", ExportSerializer),
-        200: answer(REPLAYED, ExportSerializer),
-        **WRITING,
-        403: answer("`PersonRequired`, or `Forbidden`: the client lacks the required scope."),
-        409: answer("`NotReplaceable`, `ReplacementExists` or `IdReused`.", NOT_REPLACED),
+        201: response("The replacement.", ExportSerializer),
+        200: response(REPLAYED, ExportSerializer),
+        **WRITE_ERRORS,
+        403: response("`PersonRequired`, or `Forbidden`: the client lacks the required scope."),
+        409: response("`NotReplaceable`, `ReplacementExists` or `IdReused`.", NOT_REPLACED),
     },
     JOB_ID,
     LOCATION,

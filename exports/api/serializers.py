@@ -11,7 +11,7 @@ from drf_spectacular.utils import OpenApiExample, extend_schema_field, extend_sc
 from rest_framework import serializers
 
 from exports.actions.create_export import validate_start_time
-from exports.actions.create_replacement import Answers, Judged
+from exports.actions.create_replacement import Answer, Answers
 from exports.actions.request_cancellation import decide
 from exports.api.selections import SelectionBody
 from exports.api.strict import IdField, PageQuery, RequestIdField, StrictSerializer
@@ -22,20 +22,19 @@ from exports.queries.holds import ActiveHold, Scope, find_hold, find_holds
 from exports.queries.summaries import SelectionSerializer, attach_summaries
 from exports.states import CancellationOutcome, FeedKind, Status
 
-LONGEST_REASON = 2_000
-"""Characters; a reason is read by people in a timeline, not a document."""
-LONGEST_LINE = 255
+MAX_REASON_LENGTH = 2_000
+MAX_LINE_LENGTH = 255
 EXPORT_ID = "7d3e3d0e-6a64-4c1e-9d59-3a9a3f0b5a11"
 DESTINATION_ID = "5b0c9f0e-0d0a-4f0c-8a56-1f6f1c1de5a2"
 
 
 def _one_of(values: type[StrEnum]) -> dict[str, Any]:
-    """Describe a closed set in a second place: as a pattern, since the generator names an enum by its field."""
+    """Return an enum's schema as a pattern, because drf-spectacular warns if one enum is used under two field names."""
     return {"type": "string", "pattern": f"^({'|'.join(each.value for each in values)})$"}
 
 
 def _example(name: str, **value: Any) -> Any:
-    """Show this request in the OpenAPI document; a test sends each as it stands there."""
+    """Return a decorator that adds an example request to the OpenAPI document. Tests send every example."""
     return extend_schema_serializer(examples=[OpenApiExample(name, value=value, request_only=True)])
 
 
@@ -55,7 +54,12 @@ class ReasonField(serializers.CharField):
     """An optional reason for the history."""
 
     def __init__(self, **options: Any) -> None:
-        options = {"required": False, "allow_null": True, "allow_blank": True, "max_length": LONGEST_REASON} | options
+        options = {
+            "required": False,
+            "allow_null": True,
+            "allow_blank": True,
+            "max_length": MAX_REASON_LENGTH,
+        } | options
         super().__init__(**options)
 
 
@@ -95,24 +99,24 @@ class TermsBody(StrictSerializer):
     reason = ReasonField()
 
 
-class JudgedBody(StrictSerializer):
+class AnswerBody(StrictSerializer):
     """The approver's yes or no, and the source of that information."""
 
     yes = serializers.BooleanField()
-    source = serializers.CharField(max_length=LONGEST_LINE)  # type: ignore[assignment] # the framework takes it out
+    source = serializers.CharField(max_length=MAX_LINE_LENGTH)  # type: ignore[assignment] # the metaclass removes declared fields
 
-    def validate(self, attrs: dict[str, Any]) -> Judged:
+    def validate(self, attrs: dict[str, Any]) -> Answer:
         """Convert the fields to the action's input."""
-        return Judged(**attrs)
+        return Answer(**attrs)
 
 
 class AnswersBody(StrictSerializer):
     """Facts that the records cannot show. If they suggest a duplicate delivery, `why_nevertheless` is required."""
 
-    original_may_still_upload = JudgedBody()
-    reconciliation_was_tried = JudgedBody()
-    partner_deduplicates = JudgedBody()
-    why_nevertheless = serializers.CharField(required=False, allow_blank=True, max_length=LONGEST_REASON)
+    original_may_still_upload = AnswerBody()
+    reconciliation_was_tried = AnswerBody()
+    partner_deduplicates = AnswerBody()
+    why_nevertheless = serializers.CharField(required=False, allow_blank=True, max_length=MAX_REASON_LENGTH)
 
     def validate(self, attrs: dict[str, Any]) -> Answers:
         """Convert the fields to the action's input."""
@@ -122,21 +126,21 @@ class AnswersBody(StrictSerializer):
 @_example(
     "A replacement",
     id="1c9f4e43-3e0b-4a39-8f8e-8f3c70b2d6aa",
-    reason="The partner never had it.",
+    reason="The partner did not receive the file.",
     answers={
-        "original_may_still_upload": {"yes": False, "source": "Its process has ended: ticket 7."},
+        "original_may_still_upload": {"yes": False, "source": "The worker was stopped; see ticket 7."},
         "reconciliation_was_tried": {"yes": True, "source": "ticket 7"},
         "partner_deduplicates": {"yes": True, "source": "The contract, page 3."},
-        "why_nevertheless": "The partner waits for it.",
+        "why_nevertheless": "The partner needs the file today.",
     },
 )
 class ReplacementBody(StrictSerializer):
     """A request to replace an export."""
 
     id = RequestIdField(required=False, help_text="An idempotency key, which becomes the replacement's ID.")
-    reason = serializers.CharField(max_length=LONGEST_REASON)
+    reason = serializers.CharField(max_length=MAX_REASON_LENGTH)
     answers = AnswersBody(required=False, help_text="Required unless the records prove that nothing was sent.")
-    overwrite_agreement_ref = serializers.CharField(required=False, allow_null=True, max_length=LONGEST_LINE)
+    overwrite_agreement_ref = serializers.CharField(required=False, allow_null=True, max_length=MAX_LINE_LENGTH)
 
 
 class ListQuery(PageQuery):
@@ -155,14 +159,14 @@ class HeldSerializer(serializers.Serializer[ActiveHold]):
     scope = serializers.ChoiceField(choices=[scope.value for scope in Scope])
     reason = serializers.CharField(allow_null=True)
     since = serializers.DateTimeField(
-        allow_null=True, help_text="Null where no hold is on record: the destination's contract or policy holds it."
+        allow_null=True, help_text="Null if the export waits because of its contract or a custom policy."
     )
     until = serializers.DateTimeField(allow_null=True)
 
     def to_representation(self, instance: ActiveHold) -> dict[str, Any]:
         """Omit the reason of a global hold, which may mention other tenants."""
-        shown = super().to_representation(instance)
-        return shown | {"reason": None} if instance.scope is Scope.EVERYTHING else shown
+        data = super().to_representation(instance)
+        return data | {"reason": None} if instance.scope is Scope.EVERYTHING else data
 
 
 class ExportSerializer(serializers.ModelSerializer[ExportJob]):
@@ -188,14 +192,14 @@ class ExportSerializer(serializers.ModelSerializer[ExportJob]):
         model = ExportJob
         exclude = ("destination",)
 
-    @extend_schema_field(serializers.CharField(allow_null=True, help_text="Hex."))
+    @extend_schema_field(serializers.CharField(allow_null=True, help_text="In hexadecimal."))
     def get_expected_file_sha256(self, job: ExportJob) -> str | None:
-        """Return the hash in hex, as every tool prints it."""
+        """Return the file's SHA-256 in hexadecimal."""
         return None if job.expected_file_sha256 is None else bytes(job.expected_file_sha256).hex()
 
     @extend_schema_field(_one_of(CancellationOutcome))
     def get_cancellable(self, job: ExportJob) -> str:
-        """Return the outcome that a cancel would have if nothing changed before it came."""
+        """Return the outcome of cancelling the export in its current state."""
         return decide(Status(job.status), stop_requested=job.stop_request_id is not None).value
 
     @extend_schema_field(HeldSerializer(allow_null=True))
@@ -210,7 +214,7 @@ class ExportDetailSerializer(ExportSerializer):
 
     failure_detail = serializers.SerializerMethodField()
 
-    @extend_schema_field(serializers.CharField(allow_null=True, help_text="Why it failed, and what to do."))
+    @extend_schema_field(serializers.CharField(allow_null=True, help_text="The cause of a failure, and its remedy."))
     def get_failure_detail(self, job: ExportJob) -> str | None:
         """Return the server's error message and the remedy; null for an export that did not fail."""
         return failure_detail(job) or None
@@ -253,7 +257,7 @@ class DestinationSerializer(serializers.ModelSerializer[Destination]):
 
 
 class EventSerializer(serializers.ModelSerializer[ExportAttemptEvent]):
-    """One event of one attempt; the detail of DeliveryEvidence is versioned JSON, as text."""
+    """An event of an export attempt. For DeliveryEvidence, `detail` is a string that contains versioned JSON."""
 
     class Meta:
         model = ExportAttemptEvent
@@ -262,7 +266,7 @@ class EventSerializer(serializers.ModelSerializer[ExportAttemptEvent]):
 
 @extend_schema_field(_one_of(Status))
 class FoundStatusField(serializers.CharField):
-    """A status as it was at some earlier moment."""
+    """The export's status at the time of a cancellation request."""
 
 
 class CancellationRequestSerializer(serializers.ModelSerializer[CancellationRequest]):
@@ -289,8 +293,8 @@ class CancellationRequestSerializer(serializers.ModelSerializer[CancellationRequ
         ]
 
 
-class WholeNumber(serializers.IntegerField):
-    """A number in digits alone: the framework takes 1.0 and 1_0 too, which the schema does not allow."""
+class DigitsField(serializers.IntegerField):
+    """An integer written only in digits. The base class also accepts 1.0 and 1_0, which the schema does not allow."""
 
     def to_internal_value(self, data: Any) -> int:
         """Reject any other notation."""
@@ -300,13 +304,13 @@ class WholeNumber(serializers.IntegerField):
 
 
 class FeedQuery(StrictSerializer):
-    """Where a client stopped reading the feed."""
+    """The position from which to read the event feed."""
 
-    after = WholeNumber(
+    after = DigitsField(
         default=0,
         min_value=0,
         max_value=2**63 - 1,
-        help_text="The id of the last event you have; without it, from the start.",
+        help_text="The ID of the last event that you received. Omit it to start with the oldest event.",
     )
 
 
@@ -320,12 +324,12 @@ class FeedDataSerializer(serializers.Serializer[Any]):
 
 
 class FeedEventSerializer(serializers.Serializer[Any]):
-    """An event as the feed lists it and a webhook carries it."""
+    """An event, in the format used by both the feed and webhooks."""
 
-    id = serializers.CharField(help_text="Also the webhook's id. You may get an event more than once.")
+    id = serializers.CharField(help_text="Equals the `webhook-id` header. Use it to detect duplicates.")
     type = serializers.ChoiceField(choices=[each.value for each in FeedKind])
     timestamp = serializers.DateTimeField()
-    data = FeedDataSerializer()  # type: ignore[assignment] # the framework takes it out
+    data = FeedDataSerializer()  # type: ignore[assignment] # the metaclass removes declared fields
 
 
 class FeedSerializer(serializers.Serializer[Any]):
@@ -342,7 +346,7 @@ class ErrorSerializer(serializers.Serializer[Any]):
 
 
 def represent(jobs: Iterable[ExportJob]) -> list[dict[str, Any]]:
-    """Return exports as the API shows them, with one query for all their holds."""
+    """Serialize exports, loading all their holds in one query."""
     listed = list(jobs)
     attach_summaries(listed)
     return list(ExportSerializer(listed, many=True, context={"held": find_holds(listed)}).data)
@@ -351,5 +355,5 @@ def represent(jobs: Iterable[ExportJob]) -> list[dict[str, Any]]:
 def represent_in_detail(job: ExportJob) -> dict[str, Any]:
     """Return one export with its failure detail and its hold, including a hold by a custom policy."""
     attach_summaries([job])
-    held, _refused = find_hold(job)
+    held, _rejections = find_hold(job)
     return dict(ExportDetailSerializer(job, context={"held": {job.id: held} if held else {}}).data)

@@ -796,7 +796,7 @@ class Migration(migrations.Migration):
                             ("replace_exportjob", "Can decide to deliver again by a replacement"),
                             ("reconcile_exportjob", "Can settle an unknown outcome with evidence"),
                             ("correct_exportjob", "Can correct a recorded outcome"),
-                            ("set_aside_exportjob", "Can set a failed export aside"),
+                            ("dismiss_exportjob", "Can set a failed export aside"),
                         ),
                         "default_permissions": ("add", "view"),
                     },

@@ -41,7 +41,7 @@ from exports.models.rewinds import DatabaseIdentity, DatabaseRewind, RewindRelea
 from exports.models.schedules import RunOutcome, Schedule, ScheduleRun
 from exports.models.selections import Selection
 from exports.models.sequences import DeltaFile, DeltaRow, FileName
-from exports.models.tenants import Client, ClientToken, ClientVerb, Invitation, Membership, Tenant, UnconfirmedAccount
+from exports.models.tenants import Client, ClientScope, ClientToken, Invitation, Membership, Tenant, UnconfirmedAccount
 
 __all__ = [
     "AttemptProgress",
@@ -52,8 +52,8 @@ __all__ = [
     "CancellationRequest",
     "Channel",
     "Client",
+    "ClientScope",
     "ClientToken",
-    "ClientVerb",
     "ConnectionTest",
     "Contact",
     "ContactField",

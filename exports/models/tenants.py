@@ -84,7 +84,7 @@ class UnconfirmedAccount(models.Model):
         return self.invited_email
 
 
-class ClientVerb(models.TextChoices):
+class ClientScope(models.TextChoices):
     """The scopes that an API client can be granted."""
 
     CREATE = "create", "Create exports"

@@ -1,1 +1,1 @@
-"""Tells people and client systems what happened: by mail, by webhooks, and by the events feed of the API."""
+"""Notifications by email, webhooks and the API's event feed."""

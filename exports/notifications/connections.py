@@ -52,7 +52,7 @@ class _SMTPOverTLS(_TimeoutMixin, smtplib.SMTP_SSL):
     pass
 
 
-class BoundedEmailBackend(EmailBackend):
+class TimeoutEmailBackend(EmailBackend):
     """Django's SMTP backend with a total timeout for each connection."""
 
     @property

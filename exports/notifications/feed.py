@@ -1,8 +1,7 @@
-"""The events feed: gives committed events their place in it, and adds those that no write brings about.
+"""The event feed: numbers committed events, and reports exports that are late.
 
-Events are written by triggers, in the transaction of what they tell of (migration 0002). One may commit later than
-another that was written after it. Readers see only what has a number, which is given after the commit and is higher
-than any before: whoever has read up to a number has missed nothing.
+Triggers write each event in the transaction that causes it, so events can commit out of order. Readers see only
+numbered events, and numbers are assigned in increasing order after the commit. A cursor therefore never skips an event.
 """
 
 from collections.abc import Iterator
@@ -19,22 +18,22 @@ from exports.queue.holds import IS_EXPORT_HELD
 from exports.sql import execute
 from exports.states import FeedKind, Status
 
-LATE = timedelta(minutes=10)
-"""An export that nothing holds starts within seconds of its wake-up; a busy partner may need minutes."""
-MOST_LATE = 1_000
-"""Late exports told of in one run; the next run tells of more."""
+LATE_AFTER = timedelta(minutes=10)
+"""An export without a hold normally starts within seconds, or within minutes if its partner is busy."""
+MAX_LATE_EXPORTS = 1_000
+"""The maximum number of late exports reported per run."""
 
-_LOCK = "SELECT pg_try_advisory_xact_lock(hashtext('exports.notifications.feed'))"
-_WAIT = _LOCK.replace("try_", "")
-# Positions are microseconds since 1970, or more: after the restore of a backup they go on above those that receivers
-# have seen. A subscription for which nothing waited passes over what it did not want.
-_NUMBER = """
+_TRY_LOCK = "SELECT pg_try_advisory_xact_lock(hashtext('exports.notifications.feed'))"
+_LOCK = "SELECT pg_advisory_xact_lock(hashtext('exports.notifications.feed'))"
+# Numbers are at least the Unix time in microseconds, so they keep increasing after a database restore.
+# The cursor of a subscription without a backlog skips ahead to its first matching event.
+_ASSIGN_NUMBERS = """
 WITH fresh AS (
-    SELECT id, row_number() OVER (ORDER BY id) AS place
+    SELECT id, row_number() OVER (ORDER BY id) AS ordinal
     FROM feed_events WHERE number IS NULL ORDER BY id LIMIT 10000),
 numbered AS (
     UPDATE feed_events e
-    SET number = fresh.place + greatest((SELECT max(number) FROM feed_events),
+    SET number = fresh.ordinal + greatest((SELECT max(number) FROM feed_events),
                                           (extract(epoch FROM statement_timestamp()) * 1000000)::bigint)
     FROM fresh WHERE e.id = fresh.id
     RETURNING e.number, e.tenant_id, e.destination_id, e.kind),
@@ -52,33 +51,33 @@ SELECT count(*) FROM numbered
 
 
 def number_events() -> int:
-    """Give committed events their numbers; return how many. While another process does it, this one does nothing.
+    """Assign numbers to committed events and return their count, or 0 if another process is already doing so.
 
-    The lock is taken in a statement of its own: the next one then sees every number that was given under it.
+    The lock is taken in a separate statement, so that the next statement's snapshot includes all earlier numbers.
     """
     if not FeedEvent.objects.filter(number=None).exists():
         return 0
     with transaction.atomic():
-        ((is_mine,),) = execute(_LOCK, {})
-        count = int(execute(_NUMBER, {}, prepare=False)[0][0]) if is_mine else 0
+        ((is_locked,),) = execute(_TRY_LOCK, {})
+        count = int(execute(_ASSIGN_NUMBERS, {}, prepare=False)[0][0]) if is_locked else 0
         failpoint("feed.number.before")
     failpoint("feed.number.after")
     return count
 
 
 @contextmanager
-def hold_numbers() -> Iterator[int]:
-    """Return the feed's last number, which stays the last until the block's transaction ends."""
+def lock_numbering() -> Iterator[int]:
+    """Yield the latest event number, and block further numbering until the transaction ends."""
     with transaction.atomic():
-        execute(_WAIT, {})
+        execute(_LOCK, {})
         yield FeedEvent.objects.aggregate(latest=Max("number"))["latest"] or 0
 
 
 def report_late_exports() -> int:
-    """Tell, once for each export, that it has waited too long though nothing holds it; return how many were late."""
-    sent = FeedEvent.objects.filter(job_id=OuterRef("id"), kind=FeedKind.WAITING)
-    waiting = ExportJob.objects.filter(status=Status.QUEUED, woken_at__lt=ClockTimestamp() - LATE)
-    late = waiting.exclude(Q(IS_EXPORT_HELD) | Exists(sent)).order_by("woken_at")[:MOST_LATE]
+    """Add one event for each export that has been queued too long without a hold, and return their count."""
+    reported = FeedEvent.objects.filter(job_id=OuterRef("id"), kind=FeedKind.WAITING)
+    waiting = ExportJob.objects.filter(status=Status.QUEUED, woken_at__lt=ClockTimestamp() - LATE_AFTER)
+    late = waiting.exclude(Q(IS_EXPORT_HELD) | Exists(reported)).order_by("woken_at")[:MAX_LATE_EXPORTS]
     events = [
         FeedEvent(tenant_id=job.tenant_id, destination_id=job.destination_id, job_id=job.id, kind=FeedKind.WAITING)
         for job in late

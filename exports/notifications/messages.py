@@ -1,8 +1,9 @@
-"""What events say: to people in sentences, grouped, so that an outage is one of them; to programs as JSON."""
+"""Formats events as JSON for API clients, or as summaries for email and chat, where similar events are grouped."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
+from uuid import UUID
 
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy, ngettext
@@ -13,18 +14,18 @@ from exports.printable import make_printable
 from exports.queries.evidence_text import failure_detail
 from exports.states import FeedKind
 
-MOST_SENTENCES = 20
-"""Whoever is told of more than this reads the list of exports."""
-LONGEST_DETAIL = 500
+MAX_SUMMARIES = 20
+"""The maximum number of summaries in one message."""
+MAX_DETAIL_LENGTH = 500
 
 TEXTS: Mapping[FeedKind, tuple[Promise, Promise]] = {
     FeedKind.OUTCOME_UNKNOWN: (
         gettext_lazy("Outcome unknown"),
-        gettext_lazy("It is not resent automatically. Ask the partner, then reconcile the export."),
+        gettext_lazy("The file is not resent automatically. Ask the partner, then reconcile the export."),
     ),
     FeedKind.FAILED: (
         gettext_lazy("Failed"),
-        gettext_lazy("It is not retried automatically. Replace it, start a new export, or dismiss it."),
+        gettext_lazy("The export is not retried automatically. Replace it, start a new export, or dismiss it."),
     ),
     FeedKind.REJECTED_BY_PARTNER: (
         gettext_lazy("Rejected by the partner"),
@@ -40,11 +41,11 @@ TEXTS: Mapping[FeedKind, tuple[Promise, Promise]] = {
     ),
     FeedKind.GUARDED: (
         gettext_lazy("Held by a safety check"),
-        gettext_lazy("Nothing has been sent. An operator must release or cancel it."),
+        gettext_lazy("Nothing has been sent. An operator must release or cancel the export."),
     ),
     FeedKind.PROPOSED: (
         gettext_lazy("Contract needs approval"),
-        gettext_lazy("An administrator must approve or decline it."),
+        gettext_lazy("An administrator must approve or decline the new version."),
     ),
     FeedKind.WAITING: (
         gettext_lazy("Waiting longer than expected"),
@@ -60,7 +61,7 @@ TEXTS: Mapping[FeedKind, tuple[Promise, Promise]] = {
     ),
     FeedKind.MISSED: (
         gettext_lazy("Scheduled export missed"),
-        gettext_lazy("It did not start within the maximum delay. Start an export if the partner needs it."),
+        gettext_lazy("The run did not start within the maximum delay. Start an export if the partner needs it."),
     ),
     FeedKind.SKIPPED: (
         gettext_lazy("Scheduled export skipped"),
@@ -68,11 +69,11 @@ TEXTS: Mapping[FeedKind, tuple[Promise, Promise]] = {
     ),
     FeedKind.SWITCHED_OFF: (
         gettext_lazy("Webhook disabled"),
-        gettext_lazy("It failed for two days. Enable it again to resume where it stopped."),
+        gettext_lazy("The webhook failed for two days. Enable it again to resume where it stopped."),
     ),
     FeedKind.GIVEN_UP: (
         gettext_lazy("Webhook event undelivered"),
-        gettext_lazy("It was retried for two days. Fix the receiver, then redeliver it from the webhook's page."),
+        gettext_lazy("Retries ended after two days. Fix the receiver, then redeliver the event in the console."),
     ),
     FeedKind.REJECTED: (
         gettext_lazy("Not allowed"),
@@ -82,51 +83,54 @@ TEXTS: Mapping[FeedKind, tuple[Promise, Promise]] = {
     FeedKind.CANCELED: (gettext_lazy("Cancelled before it started"), gettext_lazy("It will not be sent.")),
     FeedKind.COMPLETED: (gettext_lazy("Delivered"), gettext_lazy("The partner has the file.")),
 }
-"""What each kind is called, and what it means for whoever hears of it; what needs a person first."""
+"""The title and explanation of each event kind, most urgent first."""
 
 
 @dataclass(frozen=True, slots=True)
-class Sentence:
-    """One thing to say: what happened to whom, what it means, and the page where one acts."""
+class Summary:
+    """A description of similar events, with the URL of the console page that handles them."""
 
     headline: str
-    meaning: str
-    address: str
+    explanation: str
+    url: str
 
 
-def write_sentences(events: Sequence[FeedEvent], names: Mapping[Any, str]) -> list[Sentence]:
-    """Say what happened, once for each kind and destination; `names` are the destinations' by id."""
-    groups: dict[tuple[FeedKind, Any], list[FeedEvent]] = {}
+def summarize_events(events: Sequence[FeedEvent], names: Mapping[UUID | None, str]) -> list[Summary]:
+    """Return one summary per event kind and destination, most urgent first. `names` maps destination IDs to names."""
+    groups: dict[tuple[FeedKind, UUID | None], list[FeedEvent]] = {}
     for event in events:
         groups.setdefault((FeedKind(event.kind), event.destination_id), []).append(event)
     order = list(TEXTS)
     by_urgency = sorted(groups.items(), key=lambda group: order.index(group[0][0]))
-    return [_write(kind, names.get(place, ""), group) for (kind, place), group in by_urgency[:MOST_SENTENCES]]
+    return [_summarize(kind, names.get(partner, ""), group) for (kind, partner), group in by_urgency[:MAX_SUMMARIES]]
 
 
-def _write(kind: FeedKind, place: str, events: Sequence[FeedEvent]) -> Sentence:
-    title, meaning = map(str, TEXTS[kind])
-    subject = place or make_printable(events[0].detail or "")
+def _summarize(kind: FeedKind, partner: str, events: Sequence[FeedEvent]) -> Summary:
+    title, explanation = map(str, TEXTS[kind])
+    subject = partner or make_printable(events[0].detail or "")
     if kind.startswith("export."):
-        subject = ngettext("{} export to {}", "{} exports to {}", len(events)).format(f"{len(events):,}", place)
-    return Sentence(f"{title}: {subject}", f"{_explain(kind, events)} {meaning}".strip(), _find_page(kind, events))
+        subject = ngettext("{} export to {}", "{} exports to {}", len(events)).format(f"{len(events):,}", partner)
+    return Summary(
+        f"{title}: {subject}", f"{_describe_cause(kind, events)} {explanation}".strip(), _get_url(kind, events)
+    )
 
 
-def _explain(kind: FeedKind, events: Sequence[FeedEvent]) -> str:
-    """Return what is known of the cause, where one cause is meant."""
+def _describe_cause(kind: FeedKind, events: Sequence[FeedEvent]) -> str:
+    """Return the cause of a group of events, or an empty string if there is no single known cause."""
     if kind in {FeedKind.UNREACHABLE, FeedKind.REFUSING, FeedKind.GUARDED, FeedKind.MISSED, FeedKind.SKIPPED}:
-        return make_printable(events[-1].detail or "", LONGEST_DETAIL)
+        return make_printable(events[-1].detail or "", MAX_DETAIL_LENGTH)
     if len(events) == 1 and kind in {FeedKind.FAILED, FeedKind.OUTCOME_UNKNOWN}:
-        return failure_detail(ExportJob.objects.get(id=events[0].job_id))[:LONGEST_DETAIL]
+        return failure_detail(ExportJob.objects.get(id=events[0].job_id))[:MAX_DETAIL_LENGTH]
     return ""
 
 
-def _find_page(kind: FeedKind, events: Sequence[FeedEvent]) -> str:
-    """Return the address of one export's page, of the list of several, or of the destination.
+def _get_url(kind: FeedKind, events: Sequence[FeedEvent]) -> str:
+    """Return the console URL for a group of events.
 
-    Written out, because a worker that asked for it by name would load every page of the console.
+    The paths are hard-coded, because `reverse()` would make the worker import the whole console.
     """
-    event, console = events[0], f"{get_settings().public_url}/admin/exports"
+    event = events[0]
+    console = f"{get_settings().public_url}/admin/exports"
     if kind in {FeedKind.SWITCHED_OFF, FeedKind.GIVEN_UP}:
         return f"{console}/subscription/"
     if kind in {FeedKind.MISSED, FeedKind.SKIPPED}:
@@ -140,29 +144,29 @@ def _find_page(kind: FeedKind, events: Sequence[FeedEvent]) -> str:
     return f"{console}/exportjob/?destination={event.destination_id}"
 
 
-def title_of(sentences: Sequence[Sentence]) -> str:
-    """Return the most urgent headline, and how many more there are."""
-    more = len(sentences) - 1
-    return sentences[0].headline + (ngettext(" and {} more", " and {} more", more).format(more) if more else "")
+def get_subject(summaries: Sequence[Summary]) -> str:
+    """Return an email subject: the most urgent headline and the number of other summaries."""
+    more = len(summaries) - 1
+    return summaries[0].headline + (ngettext(" and {} more", " and {} more", more).format(more) if more else "")
 
 
-def as_text(sentences: Sequence[Sentence]) -> str:
-    """Return plain text, for a mail."""
-    return "\n\n".join(f"{each.headline}\n{each.meaning}\n{each.address}" for each in sentences)
+def as_text(summaries: Sequence[Summary]) -> str:
+    """Format summaries as plain text."""
+    return "\n\n".join(f"{each.headline}\n{each.explanation}\n{each.url}" for each in summaries)
 
 
 def as_json(event: FeedEvent) -> dict[str, Any]:
-    """Return an event as the API lists it and a webhook carries it, in the form of Standard Webhooks."""
+    """Return an event's payload for the feed and for webhooks, in the Standard Webhooks format."""
     data = {name: getattr(event, name) for name in ("tenant_id", "destination_id", "job_id", "detail")}
     timestamp = event.recorded_at.isoformat()
     return {"id": str(event.number), "type": event.kind, "timestamp": timestamp, "data": data}
 
 
-def as_chat(channel: Channel, sentences: Sequence[Sentence]) -> dict[str, Any]:
-    """Return what an incoming webhook of Slack or of Teams takes."""
+def as_chat(channel: Channel, summaries: Sequence[Summary]) -> dict[str, Any]:
+    """Return the payload for a Slack or Microsoft Teams incoming webhook."""
     if channel is Channel.SLACK:
-        return {"text": as_text(sentences).replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;")}
-    # Runs of text, not text blocks: those would turn a partner's words into links.
+        return {"text": as_text(summaries).replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;")}
+    # Use TextRun, because TextBlock would render Markdown links in a partner's error message.
     blocks = [
         {
             "type": "RichTextBlock",
@@ -170,12 +174,12 @@ def as_chat(channel: Channel, sentences: Sequence[Sentence]) -> dict[str, Any]:
                 {
                     "type": "TextRun",
                     "text": each.headline,
-                    "selectAction": {"type": "Action.OpenUrl", "url": each.address},
+                    "selectAction": {"type": "Action.OpenUrl", "url": each.url},
                 },
-                {"type": "TextRun", "text": f" {each.meaning}"},
+                {"type": "TextRun", "text": f" {each.explanation}"},
             ],
         }
-        for each in sentences
+        for each in summaries
     ]
     card = {"type": "AdaptiveCard", "version": "1.4", "body": blocks}
     attachment = {"contentType": "application/vnd.microsoft.card.adaptive", "content": card}

@@ -25,7 +25,7 @@ from exports.models import Channel, Destination, FeedEvent, RefusedEvent, Subscr
 from exports.models.base import ClockTimestamp
 from exports.notifications.connections import NotificationError, post
 from exports.notifications.feed import number_events
-from exports.notifications.messages import as_chat, as_json, as_text, title_of, write_sentences
+from exports.notifications.messages import as_chat, as_json, as_text, get_subject, summarize_events
 from exports.notifications.retries import find_refused, go_on, try_later
 from exports.printable import make_printable
 from exports.sql import execute
@@ -123,14 +123,14 @@ def _send(subscription: Any, events: Sequence[FeedEvent]) -> None:
         post(subscription.url, body, sign(subscription, str(events[0].number), body))
         return
     places = Destination.objects.filter(id__in={event.destination_id for event in events})
-    sentences = write_sentences(events, dict(places.values_list("id", "name")))
+    summaries = summarize_events(events, dict(places.values_list("id", "name")))
     if channel is not Channel.MAIL:
-        post(subscription.url, json.dumps(as_chat(channel, sentences)).encode(), {})
+        post(subscription.url, json.dumps(as_chat(channel, summaries)).encode(), {})
         return
     leave = f"{get_settings().public_url}/unsubscribe/{subscription.unsubscribe_key}/"
     EmailMessage(
-        subject=make_printable(title_of(sentences)),
-        body=f"{as_text(sentences)}\n\n-- \nNo more of these mails: {leave}\n",
+        subject=make_printable(get_subject(summaries)),
+        body=f"{as_text(summaries)}\n\n-- \nNo more of these mails: {leave}\n",
         to=[User.objects.values_list("email", flat=True).get(id=subscription.user_id)],
         # The button of mail programs, as RFC 8058 says.
         headers={"List-Unsubscribe": f"<{leave}>", "List-Unsubscribe-Post": "List-Unsubscribe=One-Click"},

@@ -4,7 +4,7 @@ import pytest
 from django.apps import apps
 from django.contrib.auth.models import AnonymousUser, Group, Permission
 
-from exports.access import find_tenant_scope, make_groups
+from exports.access import create_groups, find_tenant_scope
 from exports.models import Destination
 from tests.support.factories import DestinationFactory, TenantFactory, UserFactory
 
@@ -52,7 +52,7 @@ EXPECTED = {
         "cancel_exportjob",
         "change_terms_exportjob",
         "release_guard",
-        "set_aside_exportjob",
+        "dismiss_exportjob",
     },
     "Export replacement approvers": {"replace_exportjob"},
     "Reconciliation staff": {"reconcile_exportjob", "correct_exportjob"},
@@ -121,6 +121,6 @@ def test_made_again_the_groups_are_the_same_and_a_permission_slipped_in_is_gone(
     viewers = Group.objects.get(name="Export viewers")
     viewers.permissions.add(Permission.objects.get(codename="view_contact"))
 
-    make_groups(apps.get_app_config("exports"), using="default")
+    create_groups(apps.get_app_config("exports"), using="default")
 
     assert {group: permissions(group) for group in EXPECTED} == before

@@ -6,7 +6,7 @@ import uuid
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
-from exports.actions.request_cancellation import CancellationAnswer, Click, Recorded, request_cancellation
+from exports.actions.request_cancellation import CancellationInput, CancellationResult, Recorded, request_cancellation
 from tests.support.routing import run_as
 
 if TYPE_CHECKING:
@@ -14,8 +14,8 @@ if TYPE_CHECKING:
     from exports.states import CancellationOutcome
 
 
-def a_click(job: ExportJob, **values: Any) -> Click:
-    click = Click(
+def a_click(job: ExportJob, **values: Any) -> CancellationInput:
+    click = CancellationInput(
         tenant_id=job.tenant_id,
         job_id=job.id,
         request_id=uuid.uuid4(),
@@ -25,17 +25,17 @@ def a_click(job: ExportJob, **values: Any) -> Click:
     return replace(click, **values)
 
 
-def submit(click: Click) -> CancellationAnswer:
+def submit(click: CancellationInput) -> CancellationResult:
     return run_as("api", request_cancellation, click)
 
 
-def recorded(answer: CancellationAnswer) -> CancellationRequest:
+def recorded(answer: CancellationResult) -> CancellationRequest:
     """Return the record of an answer that must have one."""
     assert isinstance(answer, Recorded), answer
     return answer.request
 
 
-def record_of(click: Click, outcome: CancellationOutcome, found: ExportJob) -> dict[str, Any]:
+def record_of(click: CancellationInput, outcome: CancellationOutcome, found: ExportJob) -> dict[str, Any]:
     """Return the parameters with which a session of one's own records a click."""
     return {
         "tenant_id": click.tenant_id,

@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from exports.actions.change_contract import ContractAnswer, decide_contract, propose_contract
+from exports.actions.change_contract import ApprovalResult, decide_contract, propose_contract
 from exports.contracts.contract import Contract
 from exports.contracts.versions import load_versions
 from exports.models import ConnectionTest, Destination, DestinationContract
@@ -49,15 +49,15 @@ def finish_test(version: DestinationContract, problem: str = "") -> None:
     assert tests.update(finished_at=ClockTimestamp(), report={"problem": problem}) == 1
 
 
-def confirm(version: DestinationContract, by: str = BOB, **changes: Any) -> ContractAnswer:
+def confirm(version: DestinationContract, by: str = BOB, **changes: Any) -> ApprovalResult:
     return _decide(version, Approval.CONFIRMED, by, changes)
 
 
-def decline(version: DestinationContract, by: str = BOB, **changes: Any) -> ContractAnswer:
+def decline(version: DestinationContract, by: str = BOB, **changes: Any) -> ApprovalResult:
     return _decide(version, Approval.DECLINED, by, changes)
 
 
-def _decide(version: DestinationContract, decision: Approval, by: str, changes: dict[str, Any]) -> ContractAnswer:
+def _decide(version: DestinationContract, decision: Approval, by: str, changes: dict[str, Any]) -> ApprovalResult:
     values = {"reason": "as in the letter"} | changes
     return run_as("api", decide_contract, version, decision, decided_by=by, **values)
 

@@ -4,7 +4,7 @@ import uuid
 from dataclasses import replace
 from typing import Any
 
-from exports.actions.create_replacement import Answers, Judged, Replacement, ReplacementRequest, create_replacement
+from exports.actions.create_replacement import Answer, Answers, Replacement, ReplacementRequest, create_replacement
 from exports.delivery.verdicts.evidence import PartnerStatement
 from exports.models import ExportJob
 from exports.states import FailureReason, Status
@@ -21,9 +21,9 @@ from tests.support.routing import run_as
 
 ROSA, RUDI, RUTH = "user:rosa", "user:rudi", "user:ruth"
 FOR_IT = Answers(
-    original_may_still_upload=Judged(yes=False, source="its credentials were revoked"),
-    reconciliation_was_tried=Judged(yes=True, source="ticket 7"),
-    partner_deduplicates=Judged(yes=True, source="contract, section 4"),
+    original_may_still_upload=Answer(yes=False, source="its credentials were revoked"),
+    reconciliation_was_tried=Answer(yes=True, source="ticket 7"),
+    partner_deduplicates=Answer(yes=True, source="contract, section 4"),
 )
 
 

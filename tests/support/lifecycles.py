@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 from django.conf import settings
 
 from exports.actions.create_export import create_export
-from exports.actions.request_cancellation import Click, request_cancellation
+from exports.actions.request_cancellation import request_cancellation
 from exports.models import CancellationRequest, Destination, ExportJob
 from exports.notifications import sending
 from exports.queue import holds
@@ -39,7 +39,7 @@ def begin(ids: list[uuid.UUID], places: list[uuid.UUID]) -> None:
         if job_id not in created:
             run_as("api", create_export, place, ACTOR, job_id)
         if number % CLICKED_EVERY == 0 and job_id not in clicked:
-            click = Click(
+            click = CancellationInput(
                 tenant_id=place.tenant_id, job_id=job_id, request_id=uuid.uuid5(job_id, ""), requested_by=ACTOR
             )
             run_as("api", request_cancellation, click)

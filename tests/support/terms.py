@@ -5,7 +5,7 @@ from typing import Any
 
 from config.dev.partner import PartnerAccount
 from exports.contacts.store import save_contacts
-from exports.models import ClientVerb, ExportJob
+from exports.models import ClientScope, ExportJob
 from tests.support.factories import CallerFactory
 from tests.support.sequences import Series
 from tests.support.worker import LocalWorker
@@ -26,7 +26,7 @@ class GermanList(Series):
             account, local_worker, columns=["external_id"], filters=[{"field": "country", "values": ["DE"]}]
         )
         self.tenant, self.destination = self.recipient.tenant, self.recipient.destination
-        self.caller = CallerFactory.create(tenants=[self.tenant], verbs=ClientVerb.values)
+        self.caller = CallerFactory.create(tenants=[self.tenant], verbs=ClientScope.values)
         save_contacts(self.tenant.id, CONTACTS)
 
     def post(self, **body: Any) -> Any:

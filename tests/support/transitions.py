@@ -8,7 +8,7 @@ from uuid import UUID
 
 from django.db import connections
 
-from exports.actions.request_cancellation import Click, Recorded, request_cancellation
+from exports.actions.request_cancellation import CancellationInput, Recorded, request_cancellation
 from exports.delivery.verdicts.evidence import (
     AboutToPublish,
     Document,
@@ -127,7 +127,7 @@ def reject(job: ExportJob, *reasons: str) -> ExportJob:
 
 def cancel(job: ExportJob, requested_by: str = "user:ann", reason: str | None = "wrong list") -> CancellationRequest:
     """Request cancellation of an export, and return the recorded request."""
-    request = Click(
+    request = CancellationInput(
         tenant_id=job.tenant_id, job_id=job.id, request_id=uuid.uuid4(), requested_by=requested_by, reason=reason
     )
     result = run_as("api", request_cancellation, request)

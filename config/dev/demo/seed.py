@@ -18,7 +18,7 @@ from django.db import transaction
 from django.utils import timezone
 
 from config.dev.demo.contacts import CONSENT_FIELDS, make_contacts
-from exports.actions.change_contract import ContractAnswer, decide_contract, propose_contract
+from exports.actions.change_contract import ApprovalResult, decide_contract, propose_contract
 from exports.conf import get_settings
 from exports.contacts.fields import add_field, get_fields
 from exports.contacts.imports import import_file
@@ -28,8 +28,8 @@ from exports.credentials import Secret, encrypt
 from exports.models import (
     Channel,
     Client,
+    ClientScope,
     ClientToken,
-    ClientVerb,
     Contact,
     Destination,
     DestinationSecret,
@@ -123,7 +123,7 @@ def seed_user(spec: Mapping[str, Any], tenants: Iterable[Tenant]) -> None:
 
 def seed_client(name: str, tenant: Tenant) -> str:
     """Create an API client for a tenant, revoke its earlier tokens and return a new token."""
-    client, _ = Client.objects.get_or_create(name=name, defaults={"verbs": ClientVerb.values})
+    client, _ = Client.objects.get_or_create(name=name, defaults={"verbs": ClientScope.values})
     client.tenants.add(tenant)
     client.tokens.all().delete()
     token = ClientToken.issue(client, _TOKEN_LIFETIME, uuid4())
@@ -188,7 +188,7 @@ def _propose(destination: Destination, contract: Contract, latest_number: int, *
     result = decide_contract(
         version, Approval.CONFIRMED, decided_by=_ACTOR, reason=_REASON, allow_same_person=True, allow_untested=True
     )
-    assert result is ContractAnswer.RECORDED, result  # noqa: S101
+    assert result is ApprovalResult.RECORDED, result  # noqa: S101
 
 
 def _choose_secret(spec: Mapping[str, Any]) -> Secret:

@@ -30,7 +30,7 @@ from exports.queries.holds import find_hold
 from exports.states import TERMINAL
 
 View = Callable[..., HttpResponseBase]
-ORDER = ("cancel", "terms", "reconcile", "replace", "again", "correct", "evidence", "set_aside")
+ORDER = ("cancel", "terms", "reconcile", "replace", "again", "correct", "evidence", "dismiss")
 """Action names, the most likely next step first."""
 
 

@@ -35,7 +35,7 @@ from exports.actions.bulk_action import (
     plan,
     retry_busy,
 )
-from exports.actions.dismiss_export import MAY_BE_SET_ASIDE
+from exports.actions.dismiss_export import DISMISSIBLE_STATUSES
 from exports.actions.request_cancellation import decide
 from exports.admin.access import require_permission, tenant_scope
 from exports.admin.exports.filter_form import ExportFilterForm
@@ -80,7 +80,7 @@ BULK_ACTION_TYPES = {
     "cancel": BulkActionType(
         gettext_lazy("Cancel"), "cancel_exportjob", gettext_lazy("Cancel exports"), is_dangerous=True
     ),
-    "set_aside": BulkActionType(gettext_lazy("Dismiss"), "set_aside_exportjob", gettext_lazy("Dismiss exports")),
+    "dismiss": BulkActionType(gettext_lazy("Dismiss"), "dismiss_exportjob", gettext_lazy("Dismiss exports")),
     "replace": BulkActionType(
         gettext_lazy("Replace"),
         "replace_exportjob",
@@ -213,8 +213,8 @@ def _render_plan(request: HttpRequest, action: BulkAction, form: ActionForm) -> 
 
 
 def _foresee(verb: str, job: ExportJob, *, stop_requested: bool) -> str:
-    if verb == "set_aside":
-        return SET_ASIDE if job.status in MAY_BE_SET_ASIDE else NOTHING_TO_DO
+    if verb == "dismiss":
+        return SET_ASIDE if job.status in DISMISSIBLE_STATUSES else NOTHING_TO_DO
     if verb == "replace":
         return SENT_AGAIN if may_be_replaced(job) else NOT_REPLACEABLE
     return decide(Status(job.status), stop_requested=stop_requested)

@@ -15,8 +15,8 @@ from exports.access import actor_name
 from exports.actions.request_cancellation import (
     Busy,
     BusyCause,
-    CancellationAnswer,
-    Click,
+    CancellationInput,
+    CancellationResult,
     NotFound,
     Recorded,
     RequestIdReused,
@@ -58,7 +58,7 @@ def cancel_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
     form = CancelForm(request.POST)
     if not form.is_valid():
         return _form_page(request, job, form, status=400)
-    click = Click(
+    click = CancellationInput(
         tenant_id=job.tenant_id,
         job_id=job.id,
         request_id=form.cleaned_data["request_id"],
@@ -79,7 +79,7 @@ def _form_page(request: HttpRequest, job: ExportJob, form: CancelForm, *, status
     return render_export_page(request, job, "admin/exports/form.html", str(TITLE), status=status, **shown)
 
 
-def _answer(request: HttpRequest, job: ExportJob, answer: CancellationAnswer) -> HttpResponseBase:
+def _answer(request: HttpRequest, job: ExportJob, answer: CancellationResult) -> HttpResponseBase:
     match answer:
         case Recorded(recorded):
             return HttpResponseRedirect(export_url(job.id, "cancel_outcome", recorded.id))

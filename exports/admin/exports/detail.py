@@ -86,11 +86,11 @@ def _list_buttons(
     if "replace" in verbs and (history.replacement is not None or find_refusal(job)):
         verbs.pop("replace", None)
     if job.status == Status.COMPLETED and state.badge is not DISPUTED:
-        verbs.pop("set_aside", None)
+        verbs.pop("dismiss", None)
     next_steps = ("correct",) if state.badge is DISPUTED else ("reconcile", "replace")
     primary = next((name for name in next_steps if name in verbs), None)
     for name, verb in sorted(verbs.items(), key=lambda item: item[0] != primary):
-        label = _("Undo dismissal") if name == "set_aside" and history.dismissal else str(verb.label)
+        label = _("Undo dismissal") if name == "dismiss" and history.dismissal else str(verb.label)
         style = "dangerous" if verb.is_dangerous else ""
         yield label, export_url(job.id, name), "primary" if name == primary else style
 

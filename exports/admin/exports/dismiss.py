@@ -8,7 +8,7 @@ from django.utils.translation import gettext_lazy
 from django.views.decorators.http import require_http_methods
 
 from exports.access import actor_name
-from exports.actions.dismiss_export import MAY_BE_SET_ASIDE, is_set_aside, set_aside
+from exports.actions.dismiss_export import DISMISSIBLE_STATUSES, dismiss_export, is_dismissed
 from exports.admin.exports.action_page import ExportAction, export_url, render_export_page
 from exports.admin.forms import ActionForm, long_text, posted_data
 from exports.models import ExportJob
@@ -23,11 +23,11 @@ class DismissForm(ActionForm):
 @require_http_methods(["GET", "HEAD", "POST"])
 def dismiss_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
     """Dismiss the export or, if it is dismissed, undo that."""
-    undo = is_set_aside(job.id)
+    undo = is_dismissed(job.id)
     form = DismissForm(posted_data(request))
     if request.method == "POST" and form.is_valid():
         who, reason = actor_name(request.user), form.cleaned_data["reason"]
-        if set_aside(job.id, recorded_by=who, reason=reason, undo="undo" in request.POST):
+        if dismiss_export(job.id, recorded_by=who, reason=reason, undo="undo" in request.POST):
             messages.success(request, _("The dismissal was undone.") if undo else _("Dismissed."))
         return HttpResponseRedirect(export_url(job.id))
     effects = [
@@ -37,15 +37,15 @@ def dismiss_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
         _("Nothing is sent, and the export's record stays as it is."),
     ]
     title = _("Undo dismissal") if undo else _("Dismiss this export")
-    shown = {"form": form, "effects": effects, "button": title, "button_name": "undo" if undo else "set_aside"}
+    shown = {"form": form, "effects": effects, "button": title, "button_name": "undo" if undo else "dismiss"}
     status = 400 if form.errors else 200
     return render_export_page(request, job, "admin/exports/form.html", title, status=status, **shown)
 
 
-SET_ASIDE = ExportAction(
-    name="set_aside",
+DISMISS = ExportAction(
+    name="dismiss",
     label=gettext_lazy("Dismiss"),
-    permission="set_aside_exportjob",
+    permission="dismiss_exportjob",
     view=dismiss_view,
-    is_offered=lambda job: job.status in MAY_BE_SET_ASIDE,
+    is_offered=lambda job: job.status in DISMISSIBLE_STATUSES,
 )

@@ -14,7 +14,7 @@ from django.views.decorators.http import require_http_methods
 
 from exports.access import actor_name
 from exports.actions import create_replacement as action
-from exports.actions.create_export import Created, IdReused, Repeated, Unsettled
+from exports.actions.create_export import Created, IdReused, Repeated, ResultUnknown
 from exports.actions.record_agreement import Agreement, AgreementRecorded, RefTaken, record_agreement
 from exports.admin.exports.action_page import (
     ExportAction,
@@ -41,7 +41,7 @@ TITLE = gettext_lazy("Replace this export")
 @require_http_methods(["GET", "HEAD", "POST"])
 def replace_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
     """Show the form, or create the replacement. A replacement is resolved to its original."""
-    original = action.original_of(job.tenant_id, job.id)
+    original = action.find_original(job.tenant_id, job.id)
     assert original is not None, "an export that was found has an original"  # noqa: S101 - a foreign key holds it
     history = load_history(original)
     # The ID changes with each replacement, so that a failed one can be followed by another.
@@ -75,7 +75,7 @@ def _replace(request: HttpRequest, job: ExportJob, form: ReplaceForm) -> HttpRes
         case Created(created) | Repeated(created):
             messages.success(request, _("The replacement was created."))
             return HttpResponseRedirect(export_url(created.id))
-        case action.SayWhy() | action.NoSuchAgreement():  # the form checked both a moment ago
+        case action.JustificationRequired() | action.NoSuchAgreement():  # the form checked both a moment ago
             links = ((_("Start again"), request.path),)
             notice = Notice("amber", _("The records have changed. No replacement was created."), links=links)
         case action.NotReplaceable():
@@ -89,7 +89,7 @@ def _replace(request: HttpRequest, job: ExportJob, form: ReplaceForm) -> HttpRes
             notice = Notice("red", str(REUSED), links=links)
         case action.OriginalNotFound():
             return render_export_notice(request, job, str(TITLE), Notice("red", str(NOT_FOUND)), status=404)
-        case Unsettled():
+        case ResultUnknown():
             return render_busy(request, BUSY_UNKNOWN, export_url(job.id), seconds=1)
         case result:
             assert_never(result)

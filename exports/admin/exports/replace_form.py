@@ -11,7 +11,7 @@ from django.http import QueryDict
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
-from exports.actions.create_replacement import Answers, Judged, objections_to
+from exports.actions.create_replacement import Answer, Answers, list_objections
 from exports.admin.forms import ActionForm, conditional, hidden_uuid, long_text, radio_choice, short_text
 from exports.delivery.verdicts.evidence import AccessRevoked, PartnerStatement
 from exports.models import BulkAction, ExportJob, OverwriteAgreement
@@ -61,7 +61,7 @@ class ReplaceForm(ActionForm):
         *,
         original: ExportJob,
         is_unsent: bool,
-        known: Mapping[str, Judged],
+        known: Mapping[str, Answer],
         initial: dict[str, Any],
     ) -> None:
         super().__init__(data, initial=initial)
@@ -89,7 +89,7 @@ class ReplaceForm(ActionForm):
     def clean(self) -> dict[str, Any]:
         """Require a justification if an answer leaves the risk of a duplicate open."""
         answers = None if self.errors else self.get_answers()
-        if answers and not answers.why_nevertheless and (objections := objections_to(self.original, answers)):
+        if answers and not answers.why_nevertheless and (objections := list_objections(self.original, answers)):
             self.add_error(
                 "why_nevertheless", _("{} Explain why that risk is acceptable.").format(" ".join(objections))
             )
@@ -101,7 +101,7 @@ class ReplaceForm(ActionForm):
             return None
         values = self.cleaned_data
         may_still_upload, was_tried, deduplicates = (
-            self.known.get(name) or Judged(yes=values[name] == "yes", source=values[f"{name}_source"])
+            self.known.get(name) or Answer(yes=values[name] == "yes", source=values[f"{name}_source"])
             for name in QUESTIONS
         )
         return Answers(
@@ -126,21 +126,21 @@ def build_form(data: QueryDict | None, original: History, request_id: UUID, agre
     return ReplaceForm(data, original=original.job, is_unsent=is_unsent, known=known, initial=initial)
 
 
-def _find_known_answers(original: History) -> dict[str, Judged]:
+def _find_known_answers(original: History) -> dict[str, Answer]:
     if any(job.delivery_authorized_at for job in original.related):
         return {}  # the original's records prove nothing about an earlier replacement's upload
     known = {}
     for event in original.attempt_events:
         record = original.evidence.get(event.id)
         if event.kind == EventKind.FINISHED:
-            known["may_still_upload"] = Judged(yes=False, source="Its worker recorded the end of the attempt.")
+            known["may_still_upload"] = Answer(yes=False, source="Its worker recorded the end of the attempt.")
         elif isinstance(record, AccessRevoked):
-            known["may_still_upload"] = Judged(yes=False, source=describe_evidence(record))
+            known["may_still_upload"] = Answer(yes=False, source=describe_evidence(record))
         elif isinstance(record, PartnerStatement):
-            known["was_tried"] = Judged(yes=True, source=describe_evidence(record))
+            known["was_tried"] = Answer(yes=True, source=describe_evidence(record))
         elif is_user_decision(event):
             source = f"{event.kind} by {name_actor(event.observed_by)}: {get_decision_reference(event)}"
-            known["was_tried"] = Judged(yes=True, source=source)
+            known["was_tried"] = Answer(yes=True, source=source)
     return known
 
 

@@ -18,7 +18,7 @@ from django.views.decorators.http import require_POST, require_safe
 
 from exports.access import actor_name
 from exports.actions import create_export as creation
-from exports.actions.create_replacement import original_of
+from exports.actions.create_replacement import find_original
 from exports.actions.holds import send_now
 from exports.admin.access import current_user, tenant_scope
 from exports.admin.exports.action_page import ExportAction, export_url, render_busy, render_export_notice, repeat_url
@@ -139,7 +139,7 @@ class StartExportView(SelectionFormView):
             case creation.IdReused():
                 notice = Notice("red", str(REUSED), links=((_("Start again"), self.request.get_full_path()),))
                 return render_notice(self.request, self.get_title(), self.get_breadcrumbs(), notice, status=409)
-            case creation.Unsettled():
+            case creation.ResultUnknown():
                 return render_busy(self.request, BUSY_UNKNOWN, self.get_cancel_url(), seconds=1)
             case _:
                 assert_never(result)
@@ -148,7 +148,7 @@ class StartExportView(SelectionFormView):
 @require_safe
 def again_view(request: HttpRequest, job: ExportJob) -> HttpResponse:
     """Continue to a new export, after offering a replacement if the partner may lack this export's file."""
-    original = original_of(job.tenant_id, job.id)
+    original = find_original(job.tenant_id, job.id)
     if original is None or not REPLACE.is_offered(original):
         return redirect(repeat_url(job))
     notes = [_("A new export is a separate delivery. If the original file arrived, the partner has both.")]

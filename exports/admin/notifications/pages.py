@@ -28,7 +28,7 @@ from exports.admin.views import Breadcrumbs, ConsoleFormView, render_page
 from exports.models import AuditEntry, Channel, FeedEvent, Subscription
 from exports.notifications.messages import TEXTS
 from exports.notifications.retries import MOST_REFUSED
-from exports.notifications.subscribe import OVERLAP, change_subscription, issue_secret, send_again, subscribe
+from exports.notifications.subscribe import OVERLAP, change_subscription, issue_secret, redeliver, subscribe
 from exports.queries.keyset import Keyset
 from exports.states import FeedKind
 
@@ -177,7 +177,7 @@ class RedeliverView(BaseWebhookView):
 
     def form_valid(self, form: forms.Form) -> HttpResponse:  # noqa: ARG002 - the framework's signature
         """Queue the event."""
-        send_again(self.webhook, self.event)
+        redeliver(self.webhook, self.event)
         audit(self.request, "Redelivered event", self.webhook, f"Event {self.event.number}.")
         messages.success(self.request, _("The event is queued for delivery."))
         return redirect(self.get_cancel_url())

@@ -14,7 +14,7 @@ from pydantic import ValidationError
 
 from exports.access import actor_name
 from exports.actions.change_contract import (
-    ContractAnswer,
+    ApprovalResult,
     decide_contract,
     is_tested,
     list_baseline_choices,
@@ -40,11 +40,11 @@ EXPECTED_START: Final = timedelta(seconds=30)
 """A test normally starts within seconds. After this delay the page suggests a cause."""
 
 _REFUSALS: Final = {
-    ContractAnswer.DECIDED_BEFORE: "Another user has already decided on this version. Nothing was changed.",
-    ContractAnswer.SUPERSEDED: "A later version has replaced this one. Nothing was changed.",
-    ContractAnswer.SAME_PERSON: "You wrote all or part of this version. Another user must approve it.",
-    ContractAnswer.NOT_TESTED: "The connection test has not passed. Nothing was changed.",
-    ContractAnswer.BASELINE_NOT_CHOSEN: "Confirm what happens to the partner's list. Nothing was changed.",
+    ApprovalResult.DECIDED_BEFORE: "Another user has already decided on this version. Nothing was changed.",
+    ApprovalResult.SUPERSEDED: "A later version has replaced this one. Nothing was changed.",
+    ApprovalResult.SAME_PERSON: "You wrote all or part of this version. Another user must approve it.",
+    ApprovalResult.NOT_TESTED: "The connection test has not passed. Nothing was changed.",
+    ApprovalResult.BASELINE_NOT_CHOSEN: "Confirm what happens to the partner's list. Nothing was changed.",
 }
 _BASELINE_LABELS: Final = {
     BaselineChoice.SAME_LIST: "Same list: the partner keeps its contacts. The next file repeats all rows and removals.",
@@ -195,7 +195,7 @@ class VersionView(PartnerMixin, ConsoleFormView):
             baseline=BaselineChoice(baseline) if baseline else None,
             allow_same_person=self.destination.tenant.allows_self_approval,
         )
-        if result is not ContractAnswer.RECORDED:
+        if result is not ApprovalResult.RECORDED:
             return self._refuse(Notice("amber", _REFUSALS[result]))
         outcome = "is in force" if approves else "was declined"
         messages.success(self.request, f"Version {self.version.version} {outcome}.")

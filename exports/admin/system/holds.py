@@ -21,14 +21,14 @@ from django.views.decorators.http import require_http_methods
 
 from exports.access import TenantScope, actor_name
 from exports.actions.holds import (
-    ENDED_BY_PEOPLE,
-    EndedBefore,
-    Ending,
+    MANUALLY_ENDED_CAUSES,
+    AlreadyEnded,
+    EndHoldRequest,
     HoldEnded,
     HoldOpened,
     IdReused,
-    NotByPeople,
-    Pause,
+    NotEndable,
+    PauseRequest,
     end_hold,
     open_hold,
 )
@@ -117,7 +117,7 @@ class HoldAdmin(ConsoleAdmin):
 def may_end(request: HttpRequest, hold: Hold) -> bool:
     """Return whether the user may end a hold. Operators release safety checks; administrators end the others."""
     cause = HoldCause(hold.cause)
-    if hold.ended_at is not None or cause not in ENDED_BY_PEOPLE:
+    if hold.ended_at is not None or cause not in MANUALLY_ENDED_CAUSES:
         return False
     permission = "exports.release_guard" if cause is HoldCause.GUARD else "exports.change_hold"
     is_theirs = covers_all_tenants(request) if scope_of(hold) is Scope.EVERYTHING else _may_see(request, hold)
@@ -218,7 +218,7 @@ def _hold(request: HttpRequest, subject: _Subject) -> HttpResponseBase:
     lived = f"{subject.scope} {held.exclude(ended_at=None).count()}"
     form = PauseForm(posted_data(request), initial={"hold_id": request_id_for(request, "pause", lived)})
     if request.method == "POST" and form.is_valid():
-        pause = Pause(
+        pause = PauseRequest(
             id=form.cleaned_data["hold_id"],
             created_by=actor_name(request.user),
             reason=form.cleaned_data["reason"],
@@ -297,14 +297,14 @@ def end_view(request: HttpRequest, hold_id: UUID) -> HttpResponseBase:
 
 
 def _end(request: HttpRequest, hold: Hold, form: EndForm, title: str) -> HttpResponseBase:
-    ending = Ending(hold_id=hold.id, ended_by=actor_name(request.user), reason=form.cleaned_data["reason"])
+    ending = EndHoldRequest(hold_id=hold.id, ended_by=actor_name(request.user), reason=form.cleaned_data["reason"])
     match end_hold(ending):
         case HoldEnded():
             messages.success(request, _("The hold has ended."))
             return HttpResponseRedirect(_held_page(hold))
-        case EndedBefore(now):
+        case AlreadyEnded(now):
             return render_notice(request, title, _breadcrumbs(), _describe_ended(now), status=409)
-        case NotByPeople():
+        case NotEndable():
             raise PermissionDenied
         case answer:
             assert_never(answer)

@@ -25,12 +25,12 @@ from exports.admin.formats import time_tag
 from exports.admin.forms import ActionForm, hidden_uuid
 from exports.admin.lists import ConsoleAdmin
 from exports.admin.views import Breadcrumbs, ConsoleFormView, Notice, render_notice, render_page
-from exports.models import AuditEntry, Client, ClientToken, ClientVerb, Tenant
+from exports.models import AuditEntry, Client, ClientScope, ClientToken, Tenant
 from exports.queries.keyset import Keyset
 
 
 def may_change(request: HttpRequest, client: Client) -> bool:
-    """Return whether the user may edit a client and issue its tokens: they could grant all that it has."""
+    """Return whether the user may edit a client and issue its tokens, which requires all of its tenants and scopes."""
     return (
         request.user.has_perm("exports.change_client")
         and all(tenant_scope(request).covers(tenant.id) for tenant in client.tenants.all())
@@ -156,7 +156,7 @@ class ClientView(BaseClientView):
             for tenant in self.client.tenants.exclude(id__in=tenants):
                 audit(self.request, "Removed API client from tenant", self.client, tenant_id=tenant.id)
             if self._gains_access(form) and self.client.tokens.exists():
-                # Whoever issued an existing token may not be entitled to the additional access.
+                # The issuer of an existing token may not be entitled to the additional access.
                 self.client.tokens.all().delete()
                 audit_client(self.request, "Revoked all tokens", self.client, "The client gained a tenant or scope.")
                 messages.warning(self.request, _("The client's tokens were revoked. Issue a new token."))
@@ -211,7 +211,7 @@ class IssueTokenView(BaseClientView):
         """Offer replacements only for a client with that scope."""
         form = super().get_form(form_class)
         form.initial["request_id"] = uuid.uuid4()
-        if ClientVerb.REPLACE not in self.client.verbs:
+        if ClientScope.REPLACE not in self.client.verbs:
             del form.fields["may_replace"]
         return form
 
@@ -262,7 +262,7 @@ class RevokeTokenView(BaseClientView):
         return get_object_or_404(self.client.tokens, beginning=self.kwargs["beginning"])
 
     def get_title(self) -> str:
-        """Name the token."""
+        """Return a title with the token's prefix."""
         return _("Revoke token {}").format(self.token)
 
     def form_valid(self, form: forms.Form) -> HttpResponse:  # noqa: ARG002 - the framework's signature

@@ -89,7 +89,7 @@ class InvitationView(ConsoleView):
         return get_object_or_404(find_invitations(tenant_scope(self.request)), id=self.kwargs["invitation_id"])
 
     def get_title(self) -> str:
-        """Name the invited address."""
+        """Return a title with the invited address."""
         return _("Invitation for {}").format(self.invitation.email)
 
     def get_breadcrumbs(self) -> Breadcrumbs:

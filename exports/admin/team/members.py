@@ -122,7 +122,7 @@ class RemoveMemberView(BaseMemberView):
     is_dangerous = True
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Name the tenants."""
+        """Add a description of the removal."""
         names = ", ".join(membership.tenant.name for membership in self.member.memberships.all())
         effect = _("{} is removed from {}. An owner can undo this.").format(self.member, names)
         return super().get_context_data(effects=[effect], **kwargs)

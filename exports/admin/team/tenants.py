@@ -1,4 +1,4 @@
-"""Tenants. Every role can see its own; only owners can add and edit them."""
+"""Tenant pages. Users see their own tenants, and only owners can add or edit tenants."""
 
 from functools import cached_property
 from typing import Any
@@ -66,7 +66,7 @@ class TenantFormView(ConsoleFormView):
         return get_object_or_404(tenants, id=self.kwargs["tenant_id"]) if self.kwargs else None
 
     def get_title(self) -> str:
-        """Name the action."""
+        """Return the title for adding or editing a tenant."""
         return _("Edit tenant") if self.instance else _("Add a tenant")
 
     def get_breadcrumbs(self) -> Breadcrumbs:
@@ -101,7 +101,7 @@ class TenantAdmin(ConsoleAdmin):
         return [(_("Add a tenant"), reverse("admin:tenant_new"))] if request.user.has_perm("exports.add_tenant") else []
 
     def links(self, request: HttpRequest, obj: Any) -> list[tuple[str, str]]:
-        """Offer the tenant's exports, pausing or resuming it, and editing it."""
+        """Return links to list the tenant's exports, pause or resume the tenant, and edit it."""
         links = [
             *export_list_links(request, tenant=obj.slug),
             *hold_links(request, tenant_id=obj.id, destination_id=None),

@@ -12,7 +12,7 @@ from django.contrib import admin
 from django.db import connections
 from django.test.utils import override_settings
 
-from exports.actions.request_cancellation import Click, Recorded, request_cancellation
+from exports.actions.request_cancellation import CancellationInput, Recorded, request_cancellation
 from exports.models import ExportJob
 from exports.states import Claim, Written
 from tests.bench.bench import Bench
@@ -46,7 +46,7 @@ class Aged:
 
     def cancel(self) -> None:
         """Cancel a new export."""
-        click = Click(
+        click = CancellationInput(
             tenant_id=LARGE_TENANT, job_id=self.create(), request_id=uuid.uuid4(), requested_by=BY, reason=None
         )
         assert isinstance(run_as(self.api, request_cancellation, click), Recorded)

@@ -6,7 +6,7 @@ import uuid
 from collections.abc import Iterator
 from statistics import median
 
-from exports.actions.request_cancellation import Click, Recorded, request_cancellation
+from exports.actions.request_cancellation import CancellationInput, Recorded, request_cancellation
 from tests.bench.bench import Bench
 from tests.bench.deliveries import claim
 from tests.bench.places import BY, BenchDestination, make_place
@@ -58,7 +58,7 @@ def cancel_exports(orders: Iterator[str], contract_id: str) -> Iterator[object]:
         def cancel(stop: threading.Event = stop, count: list[int] = count) -> None:
             while not stop.is_set():
                 job = place.create()
-                click = Click(
+                click = CancellationInput(
                     tenant_id=job.tenant_id, job_id=job.id, request_id=uuid.uuid4(), requested_by=BY, reason=None
                 )
                 assert isinstance(run_as("api", request_cancellation, click), Recorded)

@@ -22,7 +22,7 @@ EXPORTS = "/admin/exports/exportjob/"
 VERBS = {
     Status.QUEUED: ("cancel", "terms"),
     Status.RUNNING: ("cancel",),
-    Status.FAILED: ("replace", "again", "correct", "set_aside"),
+    Status.FAILED: ("replace", "again", "correct", "dismiss"),
     Status.OUTCOME_UNKNOWN: ("replace", "reconcile", "evidence"),
     Status.COMPLETED: ("cancel", "correct", "terms", "replace", "reconcile", "receipt", "contacts"),
 }

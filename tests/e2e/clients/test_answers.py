@@ -17,7 +17,7 @@ from django.db import transaction
 from config.dev.partner import PartnerAccount
 from exports.actions import request_cancellation as action
 from exports.api import exports, serializers
-from exports.models import ClientVerb
+from exports.models import ClientScope
 from tests.support.browser.live_server import address
 from tests.support.clients.checker import CHANGED, READ, REFUSED, Answer, Row, Seen, Snapshot, find_contradictions
 from tests.support.clients.http import Line, Wish, ask, ask_api
@@ -48,7 +48,7 @@ def read_an_old_copy(patch: pytest.MonkeyPatch, _: Path) -> None:
 def publish_what_is_cancelled(patch: pytest.MonkeyPatch, inbox: Path) -> None:
     """Let the partner have the file of an export that somebody cancels at that moment."""
 
-    def publish(click: action.Click) -> Any:
+    def publish(click: action.CancellationInput) -> Any:
         (inbox / f"contacts-{get_export(click.job_id).delivery_key}.csv").touch()
         return action.request_cancellation(click)
 
@@ -75,7 +75,7 @@ def test_a_deliberate_fault_is_found(
     commit_a_fault(monkeypatch, partner.directory)
     recipient = RecipientFactory.create(account=partner)
     place, job, answers = str(recipient.destination.id), str(uuid.uuid4()), list[Answer]()
-    headers = CallerFactory.create(tenants=[recipient.tenant], verbs=list(ClientVerb)).headers | {
+    headers = CallerFactory.create(tenants=[recipient.tenant], verbs=list(ClientScope)).headers | {
         "Content-Type": "application/json"
     }
     client = partial(ask_api, Line(urlsplit(address).port or 0, headers))

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from config.dev.processes import PROJECT
-from exports.actions.change_contract import ContractAnswer
+from exports.actions.change_contract import ApprovalResult
 from exports.conf import get_settings
 from exports.models import Destination, DestinationContract
 from exports.queue.policy import Allow, PolicyHold
@@ -83,8 +83,8 @@ print(propose(tenant, "agency", secret, "{ANN}", **{terms!r}).id)""",
     job = ExportFactory.create(destination=proposed.destination)
 
     run_as("acknowledger", poll_destination, proposed.destination_id)
-    assert confirm(proposed, ANN) is ContractAnswer.SAME_PERSON
-    assert confirm(proposed, BOB) is ContractAnswer.RECORDED
+    assert confirm(proposed, ANN) is ApprovalResult.SAME_PERSON
+    assert confirm(proposed, BOB) is ApprovalResult.RECORDED
     local_worker.run(job)
 
     assert reload(job).status == Status.COMPLETED

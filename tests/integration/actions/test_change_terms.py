@@ -17,9 +17,9 @@ from exports.actions.change_terms import (
     Changed,
     NoSuchExport,
     NotChanged,
-    TermsAnswer,
     TermsBusy,
     TermsEdit,
+    TermsResult,
     change_terms,
 )
 from exports.managers import ExportJobManager
@@ -71,7 +71,7 @@ def an_edit(job: ExportJob, to: Destination, **values: Any) -> TermsEdit:
     return replace(edit, **values)
 
 
-def submit_edit(edit: TermsEdit) -> TermsAnswer:
+def submit_edit(edit: TermsEdit) -> TermsResult:
     return run_as("api", change_terms, edit)
 
 

@@ -15,7 +15,7 @@ from django.db import connections, transaction
 
 from exports import failpoints
 from exports.actions import request_cancellation as action
-from exports.actions.request_cancellation import Busy, BusyCause, ChangedUnderLock, Recorded, RequestIdReused
+from exports.actions.request_cancellation import Busy, BusyCause, ChangedUnderLockError, Recorded, RequestIdReused
 from exports.models import CancellationRequest, Destination, ExportJob
 from exports.sql import STATEMENTS
 from exports.states import CancellationOutcome, Claim, Status, Written
@@ -246,7 +246,7 @@ def test_a_row_that_changed_under_its_lock_is_critical_and_nothing_is_recorded(
     )
     lock = action._lock
 
-    def lock_that_does_not_hold(click: action.Click) -> ExportJob | None:
+    def lock_that_does_not_hold(click: action.CancellationInput) -> ExportJob | None:
         found = lock(click)
         # Inside the same transaction, so that the lock is passed: what a lock that failed would let happen.
         other = "Rejected" if status == "Queued" else "Failed', failure_reason = 'BuildFailed"
@@ -255,7 +255,7 @@ def test_a_row_that_changed_under_its_lock_is_critical_and_nothing_is_recorded(
         return found
 
     monkeypatch.setattr(action, "_lock", lock_that_does_not_hold)
-    with pytest.raises(ChangedUnderLock), caplog.at_level(logging.CRITICAL):
+    with pytest.raises(ChangedUnderLockError), caplog.at_level(logging.CRITICAL):
         action.request_cancellation(a_click(job))
 
     assert CancellationRequest.objects.count() == 0

@@ -59,7 +59,7 @@ def test_everything_that_needs_a_person_is_listed_oldest_first_and_counted(
     assert listed(operator, ATTENTION) == [str(job.id) for job in waiting]
     assert list(dict.fromkeys(listed(operator, "/admin/attention/"))) == [str(job.id) for job in waiting]
     assert "Needs attention 3 Schedules" in text_of(operator.get("/admin/exports/hold/"))
-    fill(operator, f"{EXPORTS}{waiting[1].id}/set_aside/", reason="Not needed.")
+    fill(operator, f"{EXPORTS}{waiting[1].id}/dismiss/", reason="Not needed.")
     assert "Needs attention 2 Schedules" in text_of(operator.get("/admin/exports/hold/"))
 
 
@@ -68,7 +68,7 @@ def test_what_was_sent_again_or_set_aside_needs_nobody_until_that_is_taken_back(
 ) -> None:
     again, aside = failed(approved_destination), failed(approved_destination)
     replacement = ExportFactory.create(original=again)
-    page = f"{EXPORTS}{aside.id}/set_aside/"
+    page = f"{EXPORTS}{aside.id}/dismiss/"
 
     assert fill(operator, page, reason="The partner needs it no longer.").status_code == 302
     assert listed(operator, ATTENTION) == []

@@ -34,7 +34,7 @@ def test_audit_log_lists_actions_of_own_tenants_newest_first(
     )
     job = ExportFactory.create(destination=approved_destination, unknown=True)
     decisions.reconcile(job, Status.FAILED)
-    fill(operator, f"{EXPORTS}{job.id}/set_aside/", reason="not needed")
+    fill(operator, f"{EXPORTS}{job.id}/dismiss/", reason="not needed")
     decisions.replacement(reload(job))
     fill(admin, f"/admin/exports/hold/pause/?destination={approved_destination.id}", reason="server move")
     fill(admin, f"/admin/exports/hold/{Hold.objects.get(reason='server move').id}/end/", reason="moved")

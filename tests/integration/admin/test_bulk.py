@@ -158,7 +158,7 @@ def test_failures_are_set_aside_together_and_then_need_no_decision(
     operator: RoleClient, destination: Destination
 ) -> None:
     failed = [ExportFactory.create(destination=destination, failed=True) for _ in range(2)]
-    path = plan(operator, "set_aside", *failed, ExportFactory.create(destination=destination))
+    path = plan(operator, "dismiss", *failed, ExportFactory.create(destination=destination))
     operator.post(path, REASON)
 
     work()

@@ -49,7 +49,7 @@ OF_AN_EXPORT = {
     "cancel": OPERATORS,
     "cancel_outcome": OPERATORS,
     "terms": OPERATORS,
-    "set_aside": OPERATORS,
+    "dismiss": OPERATORS,
     "again": OPERATORS,
     "send_now": OPERATORS,
     "replace": APPROVERS,
@@ -59,7 +59,7 @@ OF_AN_EXPORT = {
     "evidence": STAFF,
 }
 """The pages of one export's verbs, and the one group that may use each."""
-BULK_ACTION_TYPES = {"cancel": OPERATORS, "set_aside": OPERATORS, "replace": APPROVERS, "reconcile": STAFF}
+BULK_ACTION_TYPES = {"cancel": OPERATORS, "dismiss": OPERATORS, "replace": APPROVERS, "reconcile": STAFF}
 OF_MANY, OF_HOLDS = {"start", "many", "bulk", "bulk_table", "download"}, {"pause", "freeze", "end"}
 ADMINISTERED = {"client"}
 """Lists that only administrators have. Every role has the others."""
@@ -162,7 +162,7 @@ def test_each_verb_opens_to_its_group_for_its_own_tenant_alone(group: str) -> No
         opened = 405 if name == "send_now" else 200
         assert browser.get(own.verb(name)).status_code == (opened if may else 403), name
         refused = {"cancel_outcome": 405, "again": 405, "send_now": 302, "correct": 409}.get(name, 400)
-        body = {} if name == "set_aside" else WRONG
+        body = {} if name == "dismiss" else WRONG
         assert browser.post(own.verb(name), body).status_code == (refused if may else 403), name
         missing = [own.verb(name).replace(str(own.job.id), other) for other in (str(uuid.uuid4()), "x")]
         for method in (browser.get, browser.post):

@@ -13,7 +13,7 @@ from django.db import connections
 from django.utils import timezone
 
 from exports.access import APPROVERS
-from exports.models import Client, ClientToken, ClientVerb, Destination, Tenant
+from exports.models import Client, ClientScope, ClientToken, Destination, Tenant
 from tests.support.console.pages import fields_of, one_of, signed_in, text_of
 from tests.support.factories import Caller, CallerFactory, ExportFactory, TenantFactory, UserFactory, issue_token
 from tests.support.routing import RoleClient
@@ -184,7 +184,7 @@ def test_the_page_shows_when_each_token_was_used_last_and_when_it_ends(ada: Role
     assert text_of(ada.get(page_of(caller))).count("Never") == 1
 
 
-@pytest.mark.parametrize("scope", sorted(set(ClientVerb.values) - {"create", "view", "cancel", "terms", "replace"}))
+@pytest.mark.parametrize("scope", sorted(set(ClientScope.values) - {"create", "view", "cancel", "terms", "replace"}))
 def test_token_gives_its_issuer_no_access_to_contacts(ada: RoleClient, tenant: Tenant, scope: str) -> None:
     privileged = CallerFactory.create(tenants=[tenant], verbs=[scope])
 

@@ -14,7 +14,7 @@ from exports.actions import run_schedules
 from exports.files.safety import Check, Finding
 from exports.models import ExportJob, FeedEvent, Hold, Subscription, Tenant
 from exports.notifications.feed import number_events
-from exports.notifications.subscribe import send_again
+from exports.notifications.subscribe import redeliver
 from exports.queue.holds import hold_for_review
 from exports.states import FailureReason, Status
 from tests.support import transitions
@@ -68,7 +68,7 @@ class PageData:
                 transitions.append_evidence(job, transitions.INCONCLUSIVE_EVIDENCE)
         run_as("worker", number_events)
         for event in FeedEvent.objects.filter(tenant=self.tenant):
-            run_as("api", send_again, Subscription.objects.earliest("id"), event)
+            run_as("api", redeliver, Subscription.objects.earliest("id"), event)
         with connections["default"].cursor() as cursor:
             cursor.execute("ANALYZE")
 

@@ -254,7 +254,7 @@ def test_an_agreement_that_is_wrong_is_not_recorded(
 def test_a_decision_that_gets_no_answer_offers_itself_again(
     approver: RoleClient, failed: ExportJob, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("exports.actions.create_replacement.GIVE_UP_SECONDS", 0.0)
+    monkeypatch.setattr("exports.actions.create_replacement.RETRY_TIMEOUT_SECONDS", 0.0)
     opened = approver.get(page_of(failed))
     with session("default") as holder:
         holder.execute("BEGIN")

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from exports.actions.request_cancellation import Click, request_cancellation
+from exports.actions.request_cancellation import CancellationInput, request_cancellation
 from exports.models import CreationRequest, Delivery, ExportJob, OutboxMessage, TermsChange
 from tests.support.constants import EXPORTS_URL
 from tests.support.factories import Caller, CallerFactory, DestinationFactory, TenantFactory
@@ -127,7 +127,7 @@ def test_an_honest_retry_after_a_cancellation_shows_it(
     run_as(
         "api",
         request_cancellation,
-        Click(tenant_id=tenant.id, job_id=request_id, request_id=uuid.uuid4(), requested_by="user:ann"),
+        CancellationInput(tenant_id=tenant.id, job_id=request_id, request_id=uuid.uuid4(), requested_by="user:ann"),
     )
 
     again = caller.post(asked(destination, request_id))

@@ -11,7 +11,7 @@ import pytest
 
 from config.dev.processes import PROJECT
 from exports.api.serializers import DESTINATION_ID, EXPORT_ID
-from exports.models import ClientVerb, ExportJob
+from exports.models import ClientScope, ExportJob
 from exports.states import Status
 from tests.support.browser.live_server import serving
 from tests.support.docs.pages import blocks
@@ -30,7 +30,7 @@ SHELL_SECONDS = 60  # two requests on loopback, on a machine that may be busy
 def caller(tenant: Tenant) -> Caller:
     return CallerFactory.create(
         tenants=[tenant],
-        verbs=ClientVerb.values,
+        verbs=ClientScope.values,
         approver=UserFactory.create(tenants=[tenant], role="Export replacement approvers"),
     )
 

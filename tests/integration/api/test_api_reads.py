@@ -11,8 +11,8 @@ import pytest
 from django.db import connections
 from django.test.utils import CaptureQueriesContext
 
-from exports.actions.request_cancellation import Click, request_cancellation
-from exports.api.exports import Pages
+from exports.actions.request_cancellation import CancellationInput, request_cancellation
+from exports.api.pagination import Pagination
 from exports.models import ClientToken, DestinationContract, ExportAttemptEvent, ExportJob, Hold
 from exports.states import Claim, FailureReason
 from tests.support import transitions
@@ -29,7 +29,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"
 
 @pytest.fixture
 def _short_pages(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(Pages, "page_size", 2)
+    monkeypatch.setattr(Pagination, "page_size", 2)
 
 
 def ids(answer: Any) -> list[str]:
@@ -167,7 +167,7 @@ def test_what_a_cancel_would_most_likely_find_follows_the_state(
     run_as(
         "api",
         request_cancellation,
-        Click(tenant_id=tenant.id, job_id=job.id, request_id=uuid.uuid4(), requested_by="user:ann"),
+        CancellationInput(tenant_id=tenant.id, job_id=job.id, request_id=uuid.uuid4(), requested_by="user:ann"),
     )
 
     asked = caller.get(f"{job.id}/").json()["cancellable"]
@@ -241,7 +241,7 @@ def test_clicks_on_cancel_are_listed_oldest_first_with_their_outcomes(
 ) -> None:
     job = ExportFactory.create(destination=destination)
     for _ in range(2):
-        click = Click(tenant_id=tenant.id, job_id=job.id, request_id=uuid.uuid4(), requested_by="user:ann")
+        click = CancellationInput(tenant_id=tenant.id, job_id=job.id, request_id=uuid.uuid4(), requested_by="user:ann")
         run_as("api", request_cancellation, click)
 
     clicks = caller.get(f"{job.id}/cancellation-requests/").json()["results"]

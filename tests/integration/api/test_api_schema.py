@@ -21,7 +21,7 @@ from schemathesis.generation.feedback import NO_FEEDBACK
 from schemathesis.specs.openapi import checks
 
 from exports.api.imports import MEDIA_TYPES
-from exports.models import ClientVerb
+from exports.models import ClientScope
 from tests.support.browser.live_server import address
 from tests.support.factories import (
     Caller,
@@ -101,7 +101,7 @@ def client(tenant: Tenant) -> Caller:
     """Return a client that may do everything, also send again for a person."""
     return CallerFactory.create(
         tenants=[tenant],
-        verbs=ClientVerb.values,
+        verbs=ClientScope.values,
         approver=UserFactory.create(tenants=[tenant], role="Export replacement approvers"),
     )
 

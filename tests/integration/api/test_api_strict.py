@@ -8,7 +8,7 @@ from uuid import uuid4
 import pytest
 from drf_spectacular.generators import SchemaGenerator
 
-from exports.models import ClientVerb, Destination, ExportJob, Tenant
+from exports.models import ClientScope, Destination, ExportJob, Tenant
 from tests.support.constants import EXPORTS_URL
 from tests.support.factories import Caller, CallerFactory
 from tests.support.routing import RoleClient
@@ -35,7 +35,7 @@ def object_schemas(node: Any, components: dict[str, Any]) -> Iterator[dict[str, 
 
 
 def test_unknown_query_parameter_is_rejected_by_every_operation(document: Any, tenant: Tenant) -> None:
-    headers = CallerFactory.create(tenants=[tenant], verbs=ClientVerb.values).headers
+    headers = CallerFactory.create(tenants=[tenant], verbs=ClientScope.values).headers
     for path, operations in document["paths"].items():
         url = re.sub(r"\{\w+\}", str(uuid4()), path)
         for method in operations:

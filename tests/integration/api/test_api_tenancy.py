@@ -7,7 +7,7 @@ import pytest
 from django.urls import reverse
 
 from exports.api.urls import urlpatterns
-from exports.models import CancellationRequest, ClientVerb, ExportJob
+from exports.models import CancellationRequest, ClientScope, ExportJob
 from tests.support.factories import Caller, CallerFactory, DestinationFactory, ExportFactory, TenantFactory
 from tests.support.routing import RoleClient
 
@@ -44,7 +44,7 @@ def test_the_walk_takes_in_what_there_is() -> None:
 @pytest.mark.parametrize(("name", "method"), WALKS)
 def test_another_tenants_export_looks_missing_on_every_path(browser: RoleClient, name: str, method: str) -> None:
     theirs = ExportFactory.create(destination=DestinationFactory.create())
-    stranger = CallerFactory.create(tenants=[TenantFactory.create()], verbs=ClientVerb.values)
+    stranger = CallerFactory.create(tenants=[TenantFactory.create()], verbs=ClientScope.values)
 
     foreign = ask(browser, stranger, name, method, theirs.id)
     missing = ask(browser, stranger, name, method, uuid.uuid4())

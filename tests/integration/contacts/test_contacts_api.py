@@ -12,7 +12,7 @@ import pytest
 
 from config.dev.processes import PROJECT
 from exports.contacts.store import changing_contacts
-from exports.models import ClientVerb, Contact, ContactImport, Tenant
+from exports.models import ClientScope, Contact, ContactImport, Tenant
 from tests.support.browser.live_server import address
 from tests.support.contacts import read_values, run_imports
 from tests.support.docs.pages import blocks
@@ -27,7 +27,7 @@ JSON_LINES = "application/x-ndjson"
 
 @pytest.fixture
 def caller(tenant: Tenant) -> Caller:
-    return CallerFactory.create(tenants=[tenant], verbs=ClientVerb.values)
+    return CallerFactory.create(tenants=[tenant], verbs=ClientScope.values)
 
 
 def call(caller: Caller, request: str, body: Any = "", media_type: str = "text/csv", **extra: Any) -> Any:
@@ -146,7 +146,7 @@ def test_requests_check_scope_and_tenant(caller: Caller, tenant: Tenant) -> None
 
     for scope, request, body in requests:
         without_scope = CallerFactory.create(
-            tenants=[other], verbs=[each for each in ClientVerb.values if each != scope]
+            tenants=[other], verbs=[each for each in ClientScope.values if each != scope]
         )
         assert [call(each, request, body).status_code for each in (caller, without_scope)] == [404, 403], request
     assert call(caller, "GET imports/").json()["results"] == []

@@ -23,7 +23,7 @@ from exports.contacts.lease import Progress
 from exports.contacts.lifecycle import cancel_import, confirm_import, submit_import
 from exports.credentials import new_key
 from exports.models import Contact, ContactImport, ContactImportChunk, ContactStore, FeedEvent, Tenant
-from exports.notifications.messages import write_sentences
+from exports.notifications.messages import summarize_events
 from tests.support.builds import until
 from tests.support.contacts import delete, import_text, read_values, run_imports
 from tests.support.factories import ContactFactory
@@ -157,7 +157,7 @@ def test_risky_deletion_waits_and_notifies(tenant: Tenant, before: str, content:
         import_text(tenant, content, "--full")
 
     assert (waiting.value.returncode, get_ids(tenant)) == (3, before)
-    (message,) = write_sentences([FeedEvent.objects.get(kind="import.Waiting")], {})
+    (message,) = summarize_events([FeedEvent.objects.get(kind="import.Waiting")], {})
     assert reason in message.headline
     confirm_latest()
     assert get_ids(tenant) == after

@@ -5,7 +5,7 @@ from typing import Any
 import pytest
 from django.db import IntegrityError, connections, transaction
 
-from exports.actions.change_contract import ContractAnswer
+from exports.actions.change_contract import ApprovalResult
 from exports.contracts.versions import find_contract, load_versions
 from exports.models import (
     ConnectionTest,
@@ -50,7 +50,7 @@ def test_what_one_person_proposes_and_another_confirms_is_in_force(destination: 
     assert in_force(destination) is None
     assert load_versions(destination).proposed == first
 
-    assert confirm(first) is ContractAnswer.RECORDED
+    assert confirm(first) is ApprovalResult.RECORDED
 
     assert in_force(destination) == first.id
     kept = ContractDecision.objects.get()
@@ -88,49 +88,49 @@ def test_exports_that_waited_for_the_first_contract_are_woken(destination: Desti
 
 def test_nobody_confirms_what_they_wrote_or_what_builds_upon_it(destination: Destination) -> None:
     first = propose(destination, ANN)
-    assert confirm(first, ANN) is ContractAnswer.SAME_PERSON
+    assert confirm(first, ANN) is ApprovalResult.SAME_PERSON
     second = propose(destination, BOB)
 
     assert load_versions(destination).authors == (BOB, ANN)
-    assert confirm(second, ANN) is ContractAnswer.SAME_PERSON
-    assert confirm(second, BOB) is ContractAnswer.SAME_PERSON
+    assert confirm(second, ANN) is ApprovalResult.SAME_PERSON
+    assert confirm(second, BOB) is ApprovalResult.SAME_PERSON
     assert not ContractDecision.objects.exists()
-    assert confirm(second, CID) is ContractAnswer.RECORDED
+    assert confirm(second, CID) is ApprovalResult.RECORDED
 
 
 @pytest.mark.parametrize("decide", [confirm, decline])
 def test_who_wrote_what_was_decided_before_may_confirm_what_came_after(destination: Destination, decide: Any) -> None:
     decide(propose(destination, ANN), CID)
 
-    assert confirm(propose(destination, BOB), ANN) is ContractAnswer.RECORDED
+    assert confirm(propose(destination, BOB), ANN) is ApprovalResult.RECORDED
 
 
 def test_one_person_alone_needs_the_setting_and_is_on_record(destination: Destination) -> None:
     propose(destination, ANN)
     second = propose(destination, BOB)
 
-    assert confirm(second, ANN, allow_same_person=True) is ContractAnswer.RECORDED
+    assert confirm(second, ANN, allow_same_person=True) is ApprovalResult.RECORDED
     assert ContractDecision.objects.get().is_one_person
     third = propose(destination, ANN)
-    assert confirm(third, BOB, allow_same_person=True) is ContractAnswer.RECORDED
+    assert confirm(third, BOB, allow_same_person=True) is ApprovalResult.RECORDED
     assert not ContractDecision.objects.get(contract=third).is_one_person
 
 
 def test_a_version_is_confirmed_only_after_a_successful_connection_test(destination: Destination) -> None:
     version = propose(destination, is_tested=False)
-    assert confirm(version) is ContractAnswer.NOT_TESTED
+    assert confirm(version) is ApprovalResult.NOT_TESTED
     finish_test(version, "The folder is not there.")
-    assert confirm(version) is ContractAnswer.NOT_TESTED
+    assert confirm(version) is ApprovalResult.NOT_TESTED
     assert in_force(destination) is None
 
     ConnectionTest.objects.create(contract=version, requested_by=ANN)
-    assert confirm(version) is ContractAnswer.NOT_TESTED
+    assert confirm(version) is ApprovalResult.NOT_TESTED
     finish_test(version)
-    assert confirm(version) is ContractAnswer.RECORDED
+    assert confirm(version) is ApprovalResult.RECORDED
 
 
 def test_an_untested_version_can_be_declined_by_anybody(destination: Destination) -> None:
-    assert decline(propose(destination, ANN, is_tested=False), ANN) is ContractAnswer.RECORDED
+    assert decline(propose(destination, ANN, is_tested=False), ANN) is ApprovalResult.RECORDED
 
 
 @pytest.mark.parametrize("decide", [confirm, decline])
@@ -138,9 +138,9 @@ def test_only_the_latest_version_can_be_decided_about(destination: Destination, 
     first = propose(destination)
     second = propose(destination)
 
-    assert decide(first) is ContractAnswer.SUPERSEDED
+    assert decide(first) is ApprovalResult.SUPERSEDED
     assert in_force(destination) is None
-    assert decide(second) is ContractAnswer.RECORDED
+    assert decide(second) is ApprovalResult.RECORDED
 
 
 @pytest.mark.parametrize("decide", [confirm, decline])
@@ -150,9 +150,9 @@ def test_a_decision_stands_and_a_repeated_one_gets_the_same_answer(
 ) -> None:
     version = propose(destination)
 
-    assert decide(version, BOB) is ContractAnswer.RECORDED
-    assert again(version, BOB) is (ContractAnswer.RECORDED if again is decide else ContractAnswer.DECIDED_BEFORE)
-    assert again(version, CID) is ContractAnswer.DECIDED_BEFORE
+    assert decide(version, BOB) is ApprovalResult.RECORDED
+    assert again(version, BOB) is (ApprovalResult.RECORDED if again is decide else ApprovalResult.DECIDED_BEFORE)
+    assert again(version, CID) is ApprovalResult.DECIDED_BEFORE
     assert ContractDecision.objects.get().decided_by == BOB
 
 
@@ -231,7 +231,7 @@ def test_of_two_who_decide_at_once_the_second_waits_and_finds_the_first_decision
         )
         connection.commit()
 
-        assert waiting.result() is ContractAnswer.DECIDED_BEFORE
+        assert waiting.result() is ApprovalResult.DECIDED_BEFORE
     assert ContractDecision.objects.get().decided_by == BOB
 
 

@@ -13,7 +13,7 @@ import pytest
 from django.db import connections
 
 from exports import failpoints
-from exports.actions.request_cancellation import Click, Recorded, request_cancellation
+from exports.actions.request_cancellation import CancellationInput, Recorded, request_cancellation
 from exports.contracts.delivery import ControlFile
 from exports.models import CancellationRequest, ExportJob
 from exports.states import CancellationOutcome, Status
@@ -88,7 +88,7 @@ class Clicking:
             self._clicks += [self._clickers.submit(self._click, job) for _ in range(2)]
 
     def _click(self, job: ExportJob) -> None:
-        click = Click(tenant_id=job.tenant_id, job_id=job.id, request_id=uuid.uuid4(), requested_by=ACTOR)
+        click = CancellationInput(tenant_id=job.tenant_id, job_id=job.id, request_id=uuid.uuid4(), requested_by=ACTOR)
         try:
             assert isinstance(run_as("api", request_cancellation, click), Recorded)
         finally:

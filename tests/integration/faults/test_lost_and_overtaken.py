@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from exports.actions.request_cancellation import Click, request_cancellation
+from exports.actions.request_cancellation import CancellationInput, request_cancellation
 from exports.models import ExportJob
 from exports.states import Authorization, Claim, Status
 from exports.worker.writes import FinalWrite
@@ -41,7 +41,7 @@ WRITES = {write.name: write for write in ATTEMPT_WRITES}
 
 def is_stopped_by_a_click(at: Situation) -> None:
     job = reload(at.job)
-    click = Click(tenant_id=job.tenant_id, job_id=job.id, request_id=uuid.uuid4(), requested_by=ACTOR)
+    click = CancellationInput(tenant_id=job.tenant_id, job_id=job.id, request_id=uuid.uuid4(), requested_by=ACTOR)
     run_as("api", request_cancellation, click)
 
 

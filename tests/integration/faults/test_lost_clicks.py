@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 import pytest
 from django.db import connections
 
-from exports.actions.request_cancellation import Busy, BusyCause, Click, Recorded, request_cancellation
+from exports.actions.request_cancellation import Busy, BusyCause, CancellationInput, Recorded, request_cancellation
 from exports.models import CancellationRequest
 from exports.states import CancellationOutcome, Status
 from tests.support.constants import ACTOR
@@ -27,7 +27,7 @@ from tests.support.routing import run_as
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from exports.actions.request_cancellation import CancellationAnswer
+    from exports.actions.request_cancellation import CancellationResult
     from exports.models import ExportJob
     from tests.support.faults.wire_proxy import WireProxy
 
@@ -48,11 +48,11 @@ LOSSES = (Fault.CUT_REPLY, Fault.DROP_REQUEST)
 each_loss = pytest.mark.parametrize("loss", LOSSES, ids=[loss.name for loss in LOSSES])
 
 
-def a_click(job: ExportJob) -> Click:
-    return Click(tenant_id=job.tenant_id, job_id=job.id, request_id=uuid.uuid4(), requested_by=ACTOR)
+def a_click(job: ExportJob) -> CancellationInput:
+    return CancellationInput(tenant_id=job.tenant_id, job_id=job.id, request_id=uuid.uuid4(), requested_by=ACTOR)
 
 
-def outcome_of(answer: CancellationAnswer) -> str:
+def outcome_of(answer: CancellationResult) -> str:
     assert isinstance(answer, Recorded)
     return answer.request.outcome
 

@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 
 from config.dev.partner import PartnerAccount
-from exports.actions.holds import Ending, end_hold
+from exports.actions.holds import EndHoldRequest, end_hold
 from exports.files.counts import BuildCounts
 from exports.files.safety import Check, run_checks
 from exports.models import ContactStore, ExportJob, Hold
@@ -33,7 +33,7 @@ def run(local_worker: LocalWorker, job: ExportJob) -> list[tuple[str, int, int]]
 
 def release(job: ExportJob) -> None:
     hold = Hold.objects.get(job_id=job.id, ended_at=None)
-    run_as("api", end_hold, Ending(hold_id=hold.id, ended_by="user:omar", reason="Expected."))
+    run_as("api", end_hold, EndHoldRequest(hold_id=hold.id, ended_by="user:omar", reason="Expected."))
 
 
 @pytest.mark.parametrize(

@@ -10,7 +10,7 @@ import psycopg
 import pytest
 from django.db import connections, transaction
 
-from exports.actions.holds import Pause, open_hold
+from exports.actions.holds import PauseRequest, open_hold
 from exports.files.safety import Check, Finding
 from exports.models import ExportJob, FeedEvent, Hold
 from exports.notifications.feed import number_events, report_late_exports
@@ -66,7 +66,9 @@ def test_what_holds_exports_up_is_told_with_the_reason_and_what_people_did_is_no
     run_as("worker", hold_destination, destination.id, HoldCause.FULL, "full", "worker:1")
     run_as("worker", hold_for_review, job, [Finding(check=Check.NO_CONTACTS)], "worker:1")
     run_as(
-        "api", open_hold, Pause(id=uuid.uuid4(), created_by="user:ann", reason="lunch", destination_id=destination.id)
+        "api",
+        open_hold,
+        PauseRequest(id=uuid.uuid4(), created_by="user:ann", reason="lunch", destination_id=destination.id),
     )
     ContractFactory.create(destination=destination)
 

@@ -38,7 +38,7 @@ CONSOLE = "https://exports.example.org"
 @pytest.fixture
 def use_server(settings: Any) -> Callable[[str], None]:
     """Return a function that has mails sent to a server, as MAIL_URL does."""
-    settings.EMAIL_BACKEND = "exports.notifications.connections.BoundedEmailBackend"
+    settings.EMAIL_BACKEND = "exports.notifications.connections.TimeoutEmailBackend"
     settings.EXPORTS = type(settings.EXPORTS)(public_url=CONSOLE)
 
     def use(url: str) -> None:

@@ -22,7 +22,7 @@ from exports.models import Channel, FeedEvent, Subscription, SubscriptionSecret
 from exports.notifications import connections as receivers
 from exports.notifications.retries import GIVE_UP_AFTER
 from exports.notifications.sending import send_next
-from exports.notifications.subscribe import issue_secret, send_again
+from exports.notifications.subscribe import issue_secret, redeliver
 from exports.states import FeedKind
 from tests.support.factories import DestinationFactory, ExportFactory
 from tests.support.processes import worker_environment
@@ -255,7 +255,7 @@ def test_an_event_that_is_refused_for_two_days_holds_no_other_up_and_is_given_up
         assert (notice.tenant_id, "The receiver returned 500" in str(notice.detail)) == (tenant.id, True)
 
         RefusesSome.refused = set()
-        run_as("api", send_again, made, refused.event)
+        run_as("api", redeliver, made, refused.event)
         send_all()
         assert receiver.events[-1] == (str(poison.id), False)
 
@@ -358,7 +358,7 @@ def test_send_again_repeats_one_event(
         cancel(ExportFactory.create(destination=destination))
     send_all()
 
-    run_as("api", send_again, webhook, FeedEvent.objects.get(number=receiver.events[1]["id"]))
+    run_as("api", redeliver, webhook, FeedEvent.objects.get(number=receiver.events[1]["id"]))
     assert send_all() == 1
 
     ids = [event["id"] for event in receiver.events]

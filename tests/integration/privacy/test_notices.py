@@ -107,7 +107,7 @@ def test_email_notice_is_encrypted_if_files_are(
     )
     deliver(recipient, local_worker)
     erase(recipient.tenant, external_id=ID)
-    settings.EMAIL_BACKEND = "exports.notifications.connections.BoundedEmailBackend"
+    settings.EMAIL_BACKEND = "exports.notifications.connections.TimeoutEmailBackend"
     with MailServer() as server:
         for name, value in mail_options(server.url).items():
             setattr(settings, name, value)

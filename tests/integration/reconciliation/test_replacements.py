@@ -9,14 +9,14 @@ from django.db import IntegrityError, connections
 
 from exports.actions.create_export import Created, IdReused, Repeated
 from exports.actions.create_replacement import (
+    JustificationRequired,
     NoSuchAgreement,
     NotReplaceable,
     OriginalNotFound,
     ReplacementExists,
-    SayWhy,
     create_replacement,
 )
-from exports.actions.request_cancellation import Click, Recorded, request_cancellation
+from exports.actions.request_cancellation import CancellationInput, Recorded, request_cancellation
 from exports.delivery.verdicts.evidence import Acknowledged, Binding
 from exports.models import Destination, ExportJob, OverwriteAgreement
 from exports.states import Authorization, FailureReason, Status, Written
@@ -223,13 +223,13 @@ def test_an_answer_that_speaks_against_it_refuses_until_the_approver_says_why() 
     assert isinstance(decisions.replacement(original, answers=decisions.FOR_IT), Created)
     unsettled = ExportFactory.create(unknown=True)
     answer = decisions.replacement(unsettled, answers=decisions.FOR_IT)
-    assert answer == SayWhy(("The outcome of the original is not reconciled.",))
+    assert answer == JustificationRequired(("The outcome of the original is not reconciled.",))
     may_upload = replace(
         decisions.FOR_IT, original_may_still_upload=replace(decisions.FOR_IT.original_may_still_upload, yes=True)
     )
     assert isinstance(
         decisions.replacement(_reconciled_to_failed(DestinationFactory.create(approved=True)), answers=may_upload),
-        SayWhy,
+        JustificationRequired,
     )
 
 
@@ -359,5 +359,7 @@ def test_correcting_a_replacement_to_completed_while_another_is_under_way_is_ref
 
 
 def _cancel(job: ExportJob) -> None:
-    click = Click(tenant_id=job.tenant_id, job_id=job.id, request_id=uuid.uuid4(), requested_by=decisions.RUTH)
+    click = CancellationInput(
+        tenant_id=job.tenant_id, job_id=job.id, request_id=uuid.uuid4(), requested_by=decisions.RUTH
+    )
     assert isinstance(run_as("api", request_cancellation, click), Recorded)

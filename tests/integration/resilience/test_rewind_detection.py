@@ -15,7 +15,7 @@ from django.db.models import F
 from config.dev.directory import LOOPBACK, find_free_port, is_ready
 from config.dev.stack import Stack
 from exports.actions import run_schedules
-from exports.actions.holds import Ending, NotByPeople, end_hold
+from exports.actions.holds import EndHoldRequest, NotEndable, end_hold
 from exports.database.rewinds import MARK_KEY, check_for_rewind
 from exports.models import DatabaseIdentity, DatabaseRewind, ExportJob
 from exports.states import Authorization, Status
@@ -184,8 +184,8 @@ def test_schedules_do_not_run_while_frozen(recipient: Recipient) -> None:
 
 
 def test_freeze_cannot_be_ended_like_other_holds() -> None:
-    ending = Ending(hold_id=rewind_database().hold_id, ended_by="user:ann", reason="in a hurry")
-    assert run_as("api", end_hold, ending) == NotByPeople()
+    ending = EndHoldRequest(hold_id=rewind_database().hold_id, ended_by="user:ann", reason="in a hurry")
+    assert run_as("api", end_hold, ending) == NotEndable()
 
 
 def test_read_only_role_cannot_freeze() -> None:

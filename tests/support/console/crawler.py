@@ -39,7 +39,7 @@ OF_AN_EXPORT = {
     "terms": Status.QUEUED,
     "send_now": Status.QUEUED,
     "again": Status.FAILED,
-    "set_aside": Status.OUTCOME_UNKNOWN,
+    "dismiss": Status.OUTCOME_UNKNOWN,
     "replace": Status.OUTCOME_UNKNOWN,
     "replace_agreement": Status.OUTCOME_UNKNOWN,
     "reconcile": Status.OUTCOME_UNKNOWN,

@@ -19,7 +19,7 @@ from pysequoia import Tsk
 from exports import failpoints
 from exports.actions.change_terms import TermsEdit, change_terms
 from exports.actions.create_export import create_export
-from exports.actions.request_cancellation import Click, request_cancellation
+from exports.actions.request_cancellation import CancellationInput, request_cancellation
 from exports.conf import ExportSettings, get_settings
 from exports.delivery.verdicts.evidence import AboutToPublish, FileToPublish, Found, StatResult, encode
 from exports.models import Destination, ExportAttemptEvent, ExportJob, Hold
@@ -87,7 +87,7 @@ def _create(job_id: uuid.UUID, using: str) -> None:
 def _cancel(job_id: uuid.UUID, using: str) -> None:
     job = ExportJob.objects.using(using).get(id=job_id)
     request_id = uuid.uuid5(job_id, "click")  # a client that got no answer sends the same click again
-    click = Click(tenant_id=job.tenant_id, job_id=job_id, request_id=request_id, requested_by=ACTOR)
+    click = CancellationInput(tenant_id=job.tenant_id, job_id=job_id, request_id=request_id, requested_by=ACTOR)
     run_as(using, request_cancellation, click)
 
 

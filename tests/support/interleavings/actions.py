@@ -164,7 +164,7 @@ def click(call: Call) -> Program:
     job = _row(locked.rows[0])
     outcome = decide(Status(job.status), stop_requested=job.stop_request_id is not None)
     if outcome in _CHANGES and not (yield StatementCall(_CHANGES[outcome], call)).rows:
-        return  # the application raises ChangedUnderLock; that the write was refused is already a wrong answer
+        return  # the application raises ChangedUnderLockError; that the write was refused is already a wrong answer
     found = (job.status, job.attempt_id, job.attempt_count, job.delivery_authorized_at)
     yield StatementCall("record_cancellation", replace(call, outcome=outcome.value, found=found))
 

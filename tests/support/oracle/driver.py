@@ -14,9 +14,9 @@ from uuid import UUID
 
 from config.dev.partner import PartnerAccount
 from exports import failpoints
-from exports.actions.change_contract import ContractAnswer
+from exports.actions.change_contract import ApprovalResult
 from exports.actions.create_export import Created, create_export
-from exports.actions.holds import Ending, end_hold
+from exports.actions.holds import EndHoldRequest, end_hold
 from exports.conf import get_settings
 from exports.contacts.imports import import_file
 from exports.contacts.store import delete_contacts
@@ -212,7 +212,7 @@ class Product:
         choices = list_choices(self.contracts.get(index), contract)
         choice = BaselineChoice.NEW_LIST if is_new_list and choices else next(iter(choices), None)
         self.contracts[index] = contract
-        assert contracts.confirm(version, baseline=choice) is ContractAnswer.RECORDED
+        assert contracts.confirm(version, baseline=choice) is ApprovalResult.RECORDED
         ConnectionTest.objects.all().delete()  # the next partner poll would spend most of its time on them
 
     def resend_all(self, index: int) -> None:
@@ -268,7 +268,7 @@ class Product:
             if hold := Hold.objects.filter(job_id=job_id, ended_at=None).first():
                 result.was_held = True
                 run_as("worker", recover)
-                run_as("api", end_hold, Ending(hold_id=hold.id, ended_by=USER, reason="Checked"))
+                run_as("api", end_hold, EndHoldRequest(hold_id=hold.id, ended_by=USER, reason="Checked"))
                 self.servers.worker.run(job)
         finally:
             failpoints.disarm()
