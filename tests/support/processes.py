@@ -56,7 +56,7 @@ def _in_test_database(url: str) -> str:
     return urlunsplit(urlsplit(url)._replace(path=f"/{connections['default'].settings_dict['NAME']}"))
 
 
-def behind(relay: Relay, url: str) -> str:
+def through_relay(relay: Relay, url: str) -> str:
     """Lead this address through a relay."""
     parts = urlsplit(url)
     return urlunsplit(parts._replace(netloc=parts.netloc.replace(f":{parts.port}", f":{relay.port}")))

@@ -49,9 +49,11 @@ def claim_arguments(
     }
 
 
-def claim(job: ExportJob, destination: Destination, *, version: int | None = None) -> UUID:
+def claim(
+    job: ExportJob, destination: Destination, *, version: int | None = None, lease_seconds: float = LEASE_SECONDS
+) -> UUID:
     """Claim a queued export under the destination's contract, and return the attempt ID."""
-    arguments = claim_arguments(job, destination, version=version)
+    arguments = claim_arguments(job, destination, version=version) | {"lease_seconds": lease_seconds}
     assert ExportJob.objects.db_manager("worker").claim(**arguments) is Claim.CLAIMED
     attempt_id: UUID = arguments["attempt_id"]
     return attempt_id

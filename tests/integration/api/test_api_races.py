@@ -120,7 +120,7 @@ def test_the_second_waits_for_the_first_and_answers_by_what_became_of_it(
 def test_an_answer_lost_after_the_commit_is_read_back_from_the_row(
     caller: Caller, destination: Destination, proxy: WireProxy
 ) -> None:
-    proxy.ambush("create_export", Fault.CUT_REPLY)
+    proxy.inject("create_export", Fault.CUT_REPLY)
 
     answer = caller.post({"destination_id": str(destination.id)}, alias=LOSSY)
 
@@ -131,7 +131,7 @@ def test_an_answer_lost_after_the_commit_is_read_back_from_the_row(
 def test_a_request_lost_before_the_server_saw_it_is_unsettled_and_its_id_makes_the_retry_safe(
     caller: Caller, destination: Destination, proxy: WireProxy
 ) -> None:
-    proxy.ambush("create_export", Fault.DROP_REQUEST)
+    proxy.inject("create_export", Fault.DROP_REQUEST)
 
     lost = caller.post({"destination_id": str(destination.id)}, alias=LOSSY)
 
@@ -147,7 +147,7 @@ def test_a_lost_answer_of_a_repeat_is_still_a_repeat(
 ) -> None:
     body = {"id": str(uuid.uuid4()), "destination_id": str(destination.id)}
     caller.post(body)
-    proxy.ambush("create_export", Fault.CUT_REPLY)
+    proxy.inject("create_export", Fault.CUT_REPLY)
 
     assert caller.post(body, alias=LOSSY).status_code == 200
 

@@ -6,9 +6,9 @@ from django.core.management import CommandError
 from config.dev.partner import PartnerAccount
 from exports.models import Contact, ContactImport, ContactImportChunk
 from tests.support.console.pages import one_of, text_of
+from tests.support.constants import ALIASES
 from tests.support.contacts import import_text
 from tests.support.factories import Recipient, RecipientFactory
-from tests.support.faults.scenarios import ALIASES
 from tests.support.privacy import deliver, erase, suppress
 from tests.support.worker import LocalWorker
 

@@ -15,10 +15,11 @@ from django.db import DatabaseError, InterfaceError, connections
 
 from exports import failpoints
 from exports.worker import spool_clean_up
+from tests.support.constants import ALIASES
 from tests.support.factories import Recipient
 from tests.support.faults.convergence import assert_promises_hold, come_to_rest
 from tests.support.faults.failpoint_list import all_points
-from tests.support.faults.scenarios import ALIASES, BY_PEOPLE, SCENARIOS, Scenario
+from tests.support.faults.scenarios import BY_PEOPLE, SCENARIOS, Scenario
 from tests.support.faults.steps import stepping
 from tests.support.routing import run_as
 

@@ -18,9 +18,8 @@ from exports import failpoints
 from exports.files.spool import ExportFile
 from exports.states import Status
 from exports.worker.lease_renewer import HeldLease, LeaseRenewer
+from tests.support import transitions
 from tests.support.factories import ExportFactory, Recipient
-from tests.support.faults.attempt_writes import running
-from tests.support.faults.scenarios import BY_NAME
 from tests.support.faults.wire_proxy import Fault
 from tests.support.queries import get_transitions, is_lease_expired, reload
 from tests.support.recovery import recover
@@ -42,7 +41,7 @@ DELIVERED = ["Claimed", "DeliveryAuthorized", "Finished"]
 
 
 @pytest.fixture
-def paused(short: None, settings: Any) -> None:  # noqa: ARG001 - changes what that has set
+def paused(short_leases: None, settings: Any) -> None:  # noqa: ARG001 - changes what that has set
     """Set leases that lapse before the renewer's first renewal, as those of a paused worker do."""
     settings.EXPORTS = replace(settings.EXPORTS, lease_seconds=0.2, renew_seconds=60.0)
 
@@ -90,14 +89,14 @@ def test_a_worker_whose_attempt_was_taken_over_before_its_renewal_stops(
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     taken: list[int] = []
-    laid = proxy.ambush("authorize_delivery", Fault.HOLD_REPLY, then=lambda: taken.append(recover().requeued))
+    injected = proxy.inject("authorize_delivery", Fault.HOLD_REPLY, then=lambda: taken.append(recover().requeued))
     with paused_at("build.after") as building:
         running = local_worker.start(job, lossy)
         building.wait()
         wait_until(lambda: is_lease_expired(job))
         building.resume()
-        laid.wait()
-        laid.release()
+        injected.wait()
+        injected.release()
         running.result()
 
     # A takeover committed between the refusal and the renewal: the renewal changes nothing, and it stops.
@@ -133,10 +132,10 @@ def test_a_renewal_that_throws_does_not_stop_a_healthy_build(
     fault: Fault, proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
-    laid = proxy.ambush("renew_lease", fault)
+    injected = proxy.inject("renew_lease", fault)
     with paused_at("build.before") as building:
         running = local_worker.start(job, lossy)
-        laid.wait()
+        injected.wait()
         wait_until(lambda: proxy.sent("renew_lease") >= 2)  # it was tried again
         building.resume()
         assert running.result()
@@ -150,10 +149,10 @@ def test_a_renewal_whose_answer_is_swallowed_is_given_up_in_time_and_made_on_ano
     proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
-    laid = proxy.ambush("renew_lease", Fault.BLACK_HOLE)
+    injected = proxy.inject("renew_lease", Fault.BLACK_HOLE)
     with paused_at("build.before") as building:
         running = local_worker.start(job, lossy)
-        laid.wait()
+        injected.wait()
         wait_until(lambda: proxy.sent("renew_lease") >= 3)
         assert not is_lease_expired(job)
         building.resume()
@@ -165,15 +164,15 @@ def test_a_renewal_whose_answer_is_swallowed_is_given_up_in_time_and_made_on_ano
 def test_a_renewal_on_demand_waits_for_the_scheduled_one_under_way(
     proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
-    job = running(recipient)
-    laid = proxy.ambush("renew_lease", Fault.HOLD_REPLY)
+    job = ExportFactory.create(destination=recipient.destination, running=True)
+    injected = proxy.inject("renew_lease", Fault.HOLD_REPLY)
     lease = bind_role(lossy, LeaseRenewer()).hold(job.id, attempt_of(job), lambda: None, time.monotonic())
-    laid.wait()  # the scheduled one is under way
+    injected.wait()  # the scheduled one is under way
 
     on_demand = local_worker.call(lambda: run_as("worker", lease.renew_now))
     assert lease._one_at_a_time.locked()
     assert not on_demand.done()
-    laid.release()
+    injected.release()
 
     assert on_demand.result() is True
     lease.finish()
@@ -183,12 +182,12 @@ def test_a_renewal_under_way_at_the_terminal_write_that_finds_no_row_is_no_loss(
     proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker, caplog: pytest.LogCaptureFixture
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
-    laid = proxy.ambush("finish_delivery", Fault.HOLD_REPLY)  # committed; its answer takes longer than a renewal
+    injected = proxy.inject("finish_delivery", Fault.HOLD_REPLY)  # committed; its answer takes longer than a renewal
     running = local_worker.start(job, lossy)
-    laid.wait()
+    injected.wait()
     (lease,) = local_worker.worker(lossy).renewer._leases
     wait_until(lambda: lease.is_finished)  # the renewer has seen that its renewal changed no row
-    laid.release()
+    injected.release()
 
     assert running.result()
     assert reload(job).status == Status.COMPLETED
@@ -202,7 +201,7 @@ def test_renewals_are_finished_right_after_the_terminal_write_before_anything_is
     job = ExportFactory.create(destination=recipient.destination)
     order: list[str] = []
     if end == "stopped":
-        failpoints.arm("authorize.before", lambda: BY_NAME["cancel"].act(job.id, "api"))
+        failpoints.arm("authorize.before", lambda: transitions.cancel(job))
     failpoints.arm(f"{end}.after", lambda: order.append("written"))
     monkeypatch.setattr(HeldLease, "finish", noting(order, "renewals finished", HeldLease.finish))
     monkeypatch.setattr(ExportFile, "delete", noting(order, "file deleted", ExportFile.delete))
@@ -226,7 +225,7 @@ def noting(order: list[str], what: str, method: Callable[..., Any]) -> Callable[
 
 
 def test_a_lease_that_was_finished_is_never_renewed_nor_reported_lost(recipient: Recipient) -> None:
-    job = running(recipient)
+    job = ExportFactory.create(destination=recipient.destination, running=True)
     lost = threading.Event()
     lease = bind_role("worker", LeaseRenewer()).hold(job.id, uuid.uuid4(), lost.set, time.monotonic())
     lease.finish()
@@ -236,7 +235,7 @@ def test_a_lease_that_was_finished_is_never_renewed_nor_reported_lost(recipient:
 
 
 def test_a_renewal_that_changes_no_row_reports_the_loss_once(recipient: Recipient) -> None:
-    job = running(recipient)
+    job = ExportFactory.create(destination=recipient.destination, running=True)
     losses: list[Any] = []
     lease = bind_role("worker", LeaseRenewer()).hold(
         job.id, uuid.uuid4(), lambda: losses.append(None), time.monotonic() - 60

@@ -17,9 +17,9 @@ from exports.models import ExportJob
 from exports.states import Authorization, Claim, Status
 from exports.worker.writes import FinalWrite
 from tests.support.constants import ACTOR
-from tests.support.factories import Recipient
+from tests.support.factories import ExportFactory, Recipient
 from tests.support.faults.attempt_writes import ATTEMPT_WRITES, FILE, Situation, claim
-from tests.support.faults.replacements import a_replacement, complete_original_of
+from tests.support.faults.replacements import complete_original_of
 from tests.support.faults.wire_proxy import Fault
 from tests.support.queries import reload
 from tests.support.recovery import recover
@@ -82,7 +82,7 @@ def has_its_original_completed(at: Situation) -> None:
 
 
 def a_running_replacement(recipient: Recipient) -> ExportJob:
-    job = a_replacement(recipient)
+    job = ExportFactory.create(destination=recipient.destination, replacement=True)
     claim(job, recipient)
     return reload(job)
 
@@ -128,11 +128,11 @@ def test_what_was_done_to_the_row_meanwhile_is_the_answer(
     case: Overtaken, proxy: WireProxy, lossy: str, recipient: Recipient
 ) -> None:
     write, at = WRITES[case.write], situation(case, recipient, lossy)
-    laid = proxy.ambush(write.statement, Fault.DROP_REQUEST, then=lambda: case.by(at))
+    injected = proxy.inject(write.statement, Fault.DROP_REQUEST, then=lambda: case.by(at))
 
     assert write.write(at) == case.answer
 
-    laid.wait()
+    injected.wait()
     row = reload(at.job)
     assert row.status == case.status
     assert (row.attempt_id == at.writes.attempt_id) == case.still_owned

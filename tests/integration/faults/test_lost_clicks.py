@@ -17,8 +17,7 @@ from exports.models import CancellationRequest
 from exports.states import CancellationOutcome, Status
 from tests.support.constants import ACTOR
 from tests.support.factories import ExportFactory, Recipient
-from tests.support.faults.attempt_writes import running
-from tests.support.faults.relay import Doors
+from tests.support.faults.relay import AcceptMode
 from tests.support.faults.wire_proxy import Fault, containing
 from tests.support.faults.wire_proxy import statement as registered
 from tests.support.queries import reload
@@ -69,11 +68,11 @@ def test_a_click_lost_before_its_commit_is_not_known_and_has_done_nothing(
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     click = a_click(job)
-    laid = proxy.ambush(STEPS[step], loss)
+    injected = proxy.inject(STEPS[step], loss)
 
     assert run_as(lossy_api, request_cancellation, click) == Busy(click.request_id, BusyCause.UNKNOWN)
 
-    laid.wait()
+    injected.wait()
     assert_nothing_happened(job)
     # It holds nothing either: the same click goes through, and nobody waits for the lost session.
     assert outcome_of(run_as(lossy_api, request_cancellation, click)) == CancellationOutcome.CANCELED_WHILE_QUEUED
@@ -85,11 +84,11 @@ def test_a_click_whose_commit_never_arrived_is_not_known_and_counts_when_it_is_s
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     click = a_click(job)
-    laid = proxy.ambush(containing("COMMIT"), Fault.DROP_REQUEST)
+    injected = proxy.inject(containing("COMMIT"), Fault.DROP_REQUEST)
 
     assert run_as(lossy_api, request_cancellation, click) == Busy(click.request_id, BusyCause.UNKNOWN)
 
-    laid.wait()
+    injected.wait()
     assert_nothing_happened(job)
     assert outcome_of(run_as(lossy_api, request_cancellation, click)) == CancellationOutcome.CANCELED_WHILE_QUEUED
     assert CancellationRequest.objects.count() == 1
@@ -102,7 +101,10 @@ def test_a_click_whose_commit_never_arrived_is_not_known_and_counts_when_it_is_s
             lambda recipient: ExportFactory.create(destination=recipient.destination),
             CancellationOutcome.CANCELED_WHILE_QUEUED,
         ),
-        (running, CancellationOutcome.STOP_REQUESTED),
+        (
+            lambda recipient: ExportFactory.create(destination=recipient.destination, running=True),
+            CancellationOutcome.STOP_REQUESTED,
+        ),
     ],
     ids=["queued", "running"],
 )
@@ -115,11 +117,11 @@ def test_a_click_whose_committed_answer_was_lost_is_told_what_was_recorded(
 ) -> None:
     job = arrange(recipient)
     click = a_click(job)
-    laid = proxy.ambush(containing("COMMIT"), Fault.CUT_REPLY)
+    injected = proxy.inject(containing("COMMIT"), Fault.CUT_REPLY)
 
     answer = run_as(lossy_api, request_cancellation, click)
 
-    laid.wait()
+    injected.wait()
     assert outcome_of(answer) == outcome
     assert outcome_of(run_as(lossy_api, request_cancellation, click)) == outcome
     assert CancellationRequest.objects.count() == 1
@@ -131,12 +133,14 @@ def test_a_committed_click_is_not_known_while_the_database_is_away_and_told_when
     monkeypatch.setattr("exports.database.lost_response.REREAD_SECONDS", 0.3)
     job = ExportFactory.create(destination=recipient.destination)
     click = a_click(job)
-    laid = proxy.ambush(containing("COMMIT"), Fault.CUT_REPLY, then=lambda: proxy.set_doors(Doors.CLOSED))
+    injected = proxy.inject(
+        containing("COMMIT"), Fault.CUT_REPLY, then=lambda: proxy.set_accept_mode(AcceptMode.CLOSED)
+    )
 
     assert run_as(lossy_api, request_cancellation, click) == Busy(click.request_id, BusyCause.UNKNOWN)
 
-    laid.wait()
-    proxy.set_doors(Doors.OPEN)
+    injected.wait()
+    proxy.set_accept_mode(AcceptMode.OPEN)
     connections[lossy_api].close()
     assert outcome_of(run_as(lossy_api, request_cancellation, click)) == CancellationOutcome.CANCELED_WHILE_QUEUED
     assert CancellationRequest.objects.count() == 1

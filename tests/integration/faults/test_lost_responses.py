@@ -13,7 +13,7 @@ from exports.states import Status, Written
 from reconciliation import recovery
 from reconciliation.managers import Takeovers
 from tests.support.factories import ExportFactory, Recipient
-from tests.support.faults.relay import Doors
+from tests.support.faults.relay import AcceptMode
 from tests.support.faults.wire_proxy import Fault
 from tests.support.queries import get_evidence, get_transitions, reload
 from tests.support.routing import run_as
@@ -42,11 +42,11 @@ def test_a_connection_lost_after_the_claim_committed_is_found_running_as_its_own
     proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
-    laid = proxy.ambush("claim", Fault.CUT_REPLY)
+    injected = proxy.inject("claim", Fault.CUT_REPLY)
 
     assert local_worker.run(job, lossy)
 
-    laid.wait()
+    injected.wait()
     # The worker reads the row again, finds the expected state with its own attempt, and continues.
     assert get_transitions(job) == DELIVERED
     assert reload(job).status == Status.COMPLETED
@@ -58,11 +58,11 @@ def test_a_connection_lost_after_cutoff_2_committed_is_found_delivering_as_its_o
     proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
-    laid = proxy.ambush("authorize_delivery", Fault.CUT_REPLY)
+    injected = proxy.inject("authorize_delivery", Fault.CUT_REPLY)
 
     assert local_worker.run(job, lossy)
 
-    laid.wait()
+    injected.wait()
     # The same again after cutoff 2: state and ownership agree, and the delivery goes on, once.
     assert proxy.sent("authorize_delivery") == 1
     assert get_transitions(job) == DELIVERED
@@ -74,16 +74,16 @@ def test_a_claim_lost_before_it_committed_with_a_failed_reread_is_delivered_agai
     proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
-    laid = proxy.ambush("claim", Fault.DROP_REQUEST, then=lambda: proxy.set_doors(Doors.CLOSED))
+    injected = proxy.inject("claim", Fault.DROP_REQUEST, then=lambda: proxy.set_accept_mode(AcceptMode.CLOSED))
 
     # Lost before the claim commits, and the re-read fails: the message stays unsettled.
     assert not local_worker.run(job, lossy)
-    laid.wait()
+    injected.wait()
     assert local_worker.message.acknowledged == 0
     assert reload(job).status == Status.QUEUED
 
     # It is delivered again, and the next claim runs the job once.
-    proxy.set_doors(Doors.OPEN)
+    proxy.set_accept_mode(AcceptMode.OPEN)
     assert local_worker.run(job, lossy)
     assert get_transitions(job) == DELIVERED
     assert reload(job).attempt_count == 1
@@ -94,11 +94,11 @@ def test_a_claim_lost_after_it_committed_with_a_failed_reread_is_left_to_recover
     proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
-    laid = proxy.ambush("claim", Fault.CUT_REPLY, then=lambda: proxy.set_doors(Doors.CLOSED))
+    injected = proxy.inject("claim", Fault.CUT_REPLY, then=lambda: proxy.set_accept_mode(AcceptMode.CLOSED))
 
     assert not local_worker.run(job, lossy)
-    laid.wait()
-    proxy.set_doors(Doors.OPEN)
+    injected.wait()
+    proxy.set_accept_mode(AcceptMode.OPEN)
 
     # The redelivered message finds the job Running and does nothing.
     assert local_worker.run(job, lossy)
@@ -118,11 +118,11 @@ def test_an_attempt_that_recovery_resolved_before_the_reread_does_nothing_furthe
     proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
-    laid = proxy.ambush("authorize_delivery", Fault.CUT_REPLY, then=lambda: resolve_as_unknown(job))
+    injected = proxy.inject("authorize_delivery", Fault.CUT_REPLY, then=lambda: resolve_as_unknown(job))
 
     assert local_worker.run(job, lossy)
 
-    laid.wait()
+    injected.wait()
     # Recovery moved the attempt to OutcomeUnknown first: the worker sees its own id in the wrong state …
     assert reload(job).status == Status.OUTCOME_UNKNOWN
     # … and does nothing further: no write to the row, no evidence of an upload, nothing at the partner.
@@ -153,11 +153,11 @@ def test_a_lost_answer_after_cutoff_2_is_asked_of_the_database_and_nothing_is_pu
     lost: tuple[str, Fault], proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
-    laid = proxy.ambush(*lost)
+    injected = proxy.inject(*lost)
 
     local_worker.run(job, lossy)
 
-    laid.wait()
+    injected.wait()
     assert reload(job).status == Status.COMPLETED
     assert get_transitions(job) == DELIVERED
     assert [json.loads(each)["kind"] for each in get_evidence(job)] == ["about_to_publish", "published"]

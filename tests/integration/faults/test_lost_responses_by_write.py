@@ -13,7 +13,7 @@ from exports.states import Status
 from tests.support.factories import Recipient
 from tests.support.faults import attempt_writes
 from tests.support.faults.attempt_writes import ATTEMPT_WRITES, AttemptWrite
-from tests.support.faults.relay import Doors
+from tests.support.faults.relay import AcceptMode
 from tests.support.faults.wire_proxy import Fault
 from tests.support.waiting import WAIT_TIMEOUT_SECONDS, lock_export_tables, wait_for_blocked_session, wait_until
 from tests.support.worker import LocalWorker
@@ -35,11 +35,11 @@ def test_an_answer_lost_after_the_commit_is_known_as_applied_from_the_row(
     write: AttemptWrite, proxy: WireProxy, lossy: str, recipient: Recipient
 ) -> None:
     at = write.situation(recipient, lossy)
-    laid = proxy.ambush(write.statement, Fault.CUT_REPLY)
+    injected = proxy.inject(write.statement, Fault.CUT_REPLY)
 
     assert write.write(at) == write.applied
 
-    laid.wait()
+    injected.wait()
     assert_applied_once(write, at)
 
 
@@ -48,11 +48,11 @@ def test_a_request_lost_on_its_way_is_known_as_not_applied_from_the_row(
     write: AttemptWrite, proxy: WireProxy, lossy: str, recipient: Recipient
 ) -> None:
     at = write.situation(recipient, lossy)
-    laid = proxy.ambush(write.statement, Fault.DROP_REQUEST)
+    injected = proxy.inject(write.statement, Fault.DROP_REQUEST)
 
     assert write.write(at) == write.refused_once
 
-    laid.wait()
+    injected.wait()
     if write.tries_again():
         assert_applied_once(write, at)
     else:
@@ -66,11 +66,11 @@ def test_without_an_answer_from_the_write_and_from_the_row_nothing_is_known(
     monkeypatch.setattr(lost_response, "REREAD_SECONDS", 0.3)
     monkeypatch.setattr(attempt_writes, "PATIENCE_SECONDS", 0.3)
     at = write.situation(recipient, lossy)
-    laid = proxy.ambush(write.statement, Fault.CUT_REPLY, then=lambda: proxy.set_doors(Doors.CLOSED))
+    injected = proxy.inject(write.statement, Fault.CUT_REPLY, then=lambda: proxy.set_accept_mode(AcceptMode.CLOSED))
 
     assert write.write(at) == write.unknown
 
-    laid.wait()
+    injected.wait()
     assert_applied_once(write, at)
 
 
@@ -83,11 +83,11 @@ def test_an_outage_longer_than_a_reread_is_outlasted_and_what_was_applied_is_fou
     refused = threading.Event()
 
     def go_away() -> None:
-        proxy.set_doors(Doors.RESET)
+        proxy.set_accept_mode(AcceptMode.RESET)
         seen = proxy.accepted
         threading.Thread(target=come_back, args=(proxy, seen, refused)).start()
 
-    proxy.ambush(write.statement, Fault.CUT_REPLY, then=go_away)
+    proxy.inject(write.statement, Fault.CUT_REPLY, then=go_away)
 
     assert write.write(at) == write.applied
 
@@ -99,7 +99,7 @@ def come_back(proxy: WireProxy, seen: int, refused: threading.Event) -> None:
     """Open the doors again after several tries were refused."""
     wait_until(lambda: proxy.accepted >= seen + 4)
     refused.set()
-    proxy.set_doors(Doors.OPEN)
+    proxy.set_accept_mode(AcceptMode.OPEN)
 
 
 @each_write
@@ -108,9 +108,9 @@ def test_an_answer_that_is_swallowed_is_given_up_and_asked_of_the_row(
     write: AttemptWrite, proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     at = write.situation(recipient, lossy)
-    laid = proxy.ambush(write.statement, Fault.BLACK_HOLE)
+    injected = proxy.inject(write.statement, Fault.BLACK_HOLE)
     answer = local_worker.call(lambda: write.write(at), using=lossy)
-    laid.wait()
+    injected.wait()
 
     done, _ = wait([answer], WAIT_TIMEOUT_SECONDS)
     proxy.cut()  # whoever would wait for ever is let go

@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING
 import pytest
 
 from exports.states import FailureReason, Status
-from tests.support.factories import Recipient
-from tests.support.faults.replacements import a_replacement, complete_original_of
+from tests.support.factories import ExportFactory, Recipient
+from tests.support.faults.replacements import complete_original_of
 from tests.support.queries import get_evidence, get_transitions, reload
 from tests.support.worker import LocalWorker, paused_at
 
@@ -39,7 +39,7 @@ def assert_refused_with_nothing_sent(job: ExportJob, recipient: Recipient, spool
 def test_a_replacement_still_queued_when_its_original_is_completed_is_refused_at_cutoff_2(
     recipient: Recipient, local_worker: LocalWorker, spool: Path
 ) -> None:
-    job = a_replacement(recipient)
+    job = ExportFactory.create(destination=recipient.destination, replacement=True)
     complete_original_of(job)
 
     local_worker.run(job)
@@ -51,7 +51,7 @@ def test_a_replacement_still_queued_when_its_original_is_completed_is_refused_at
 def test_a_replacement_already_building_when_its_original_is_completed_is_refused_at_cutoff_2(
     point: str, recipient: Recipient, local_worker: LocalWorker, spool: Path
 ) -> None:
-    job = a_replacement(recipient)
+    job = ExportFactory.create(destination=recipient.destination, replacement=True)
     with paused_at(point) as stand:
         running = local_worker.start(job)
         stand.wait()
@@ -65,7 +65,7 @@ def test_a_replacement_already_building_when_its_original_is_completed_is_refuse
 def test_a_replacement_past_cutoff_2_when_its_original_is_completed_goes_on_under_its_own_checks(
     recipient: Recipient, local_worker: LocalWorker
 ) -> None:
-    job = a_replacement(recipient)
+    job = ExportFactory.create(destination=recipient.destination, replacement=True)
     with paused_at("authorize.after") as stand:
         running = local_worker.start(job)
         stand.wait()

@@ -18,6 +18,7 @@ from exports.credentials import encrypt
 from exports.models import DestinationSecret, Hold
 from exports.queue import holds
 from exports.states import FailureReason, HoldCause, Status
+from tests.support import transitions
 from tests.support.factories import ExportFactory, Recipient, RecipientFactory
 from tests.support.faults.scenarios import BY_NAME
 from tests.support.queries import get_transitions, reload
@@ -83,7 +84,7 @@ def test_a_stop_request_recorded_before_the_early_look_still_wins_at_cutoff_2(
     with paused_at("authorize.before") as stand:
         running = local_worker.start(job)
         stand.wait()
-        BY_NAME["cancel"].act(job.id, "api")
+        transitions.cancel(job)
         recipient.file_path(job).write_bytes(SOMEBODYS)
         stand.resume()
         running.result()

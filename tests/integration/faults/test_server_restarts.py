@@ -60,11 +60,11 @@ def test_a_write_whose_answer_was_lost_with_the_server_is_known_as_applied_once_
     write: AttemptWrite, restart: Callable[[], None], proxy: WireProxy, lossy: str, recipient: Recipient
 ) -> None:
     at = write.situation(recipient, lossy)
-    laid = proxy.ambush(write.statement, Fault.CUT_REPLY, then=restart)
+    injected = proxy.inject(write.statement, Fault.CUT_REPLY, then=restart)
 
     assert write.write(at) == write.applied
 
-    laid.wait()
+    injected.wait()
     connections["default"].close()
     assert at.status() == write.after
     assert write.event is None or at.events(write.event) == 1

@@ -10,8 +10,9 @@ import pytest
 from django.db import DatabaseError, InterfaceError
 
 from exports import failpoints
+from tests.support.constants import ALIASES
 from tests.support.faults.convergence import assert_promises_hold, come_to_rest, go_on
-from tests.support.faults.scenarios import ALIASES, BY_NAME, wake
+from tests.support.faults.scenarios import BY_NAME, wake
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

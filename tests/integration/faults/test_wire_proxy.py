@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 import psycopg
 import pytest
 
-from tests.support.faults.relay import Doors
+from tests.support.faults.relay import AcceptMode
 from tests.support.faults.wire_proxy import Fault, WireProxy, containing
 from tests.support.waiting import wait_until
 
@@ -64,27 +64,27 @@ def test_without_a_fault_both_protocols_and_copy_pass_unchanged(
 
 
 def test_a_cut_reply_leaves_the_effect_and_an_error(proxy: WireProxy, stack: Stack, direct: psycopg.Connection) -> None:
-    laid = proxy.ambush(containing("INSERT INTO effects"), Fault.CUT_REPLY)
+    injected = proxy.inject(containing("INSERT INTO effects"), Fault.CUT_REPLY)
     with through(proxy, stack) as connection, pytest.raises(psycopg.OperationalError):
         connection.execute(INSERT, [1])
-    laid.wait()
+    injected.wait()
     assert effects(direct) == [1]
 
 
 def test_a_dropped_request_leaves_no_effect_and_the_same_error(
     proxy: WireProxy, stack: Stack, direct: psycopg.Connection
 ) -> None:
-    laid = proxy.ambush(containing("INSERT INTO effects"), Fault.DROP_REQUEST)
+    injected = proxy.inject(containing("INSERT INTO effects"), Fault.DROP_REQUEST)
     with through(proxy, stack) as connection, pytest.raises(psycopg.OperationalError):
         connection.execute(INSERT, [1])
-    laid.wait()
+    injected.wait()
     assert effects(direct) == []
 
 
 def test_a_fault_waits_for_the_statement_it_was_laid_for_and_for_its_turn(
     proxy: WireProxy, stack: Stack, direct: psycopg.Connection
 ) -> None:
-    proxy.ambush(containing("INSERT INTO effects"), Fault.DROP_REQUEST, nth=2)
+    proxy.inject(containing("INSERT INTO effects"), Fault.DROP_REQUEST, nth=2)
     with through(proxy, stack) as connection:
         connection.execute("SELECT 1")
         connection.execute(INSERT, [1])
@@ -98,12 +98,12 @@ def test_a_lost_client_leaves_a_session_that_still_commits(
 ) -> None:
     with closing(psycopg.connect(stack.postgres.url())) as holder:
         holder.execute("LOCK TABLE effects")
-        laid = proxy.ambush(containing("INSERT INTO effects"), Fault.LOSE_CLIENT)
+        injected = proxy.inject(containing("INSERT INTO effects"), Fault.LOSE_CLIENT)
         with through(proxy, stack) as connection:
             zombie = connection.info.backend_pid
             with pytest.raises(psycopg.OperationalError):
                 connection.execute(INSERT, [1])
-        laid.wait()
+        injected.wait()
         assert_waiting(direct, zombie)
         holder.rollback()
     wait_until(lambda: not is_active(direct, zombie))
@@ -113,21 +113,21 @@ def test_a_lost_client_leaves_a_session_that_still_commits(
 def test_a_black_hole_keeps_the_connection_and_swallows_the_answer(
     proxy: WireProxy, stack: Stack, direct: psycopg.Connection
 ) -> None:
-    laid = proxy.ambush(containing("INSERT INTO effects"), Fault.BLACK_HOLE)
+    injected = proxy.inject(containing("INSERT INTO effects"), Fault.BLACK_HOLE)
     with through(proxy, stack) as connection:
         connection.pgconn.send_query(b"INSERT INTO effects VALUES (1)")
         connection.pgconn.flush()
-        laid.wait()
+        injected.wait()
         wait_until(lambda: effects(direct) == [1])
         connection.pgconn.consume_input()
         assert connection.pgconn.is_busy()
 
 
-@pytest.mark.parametrize("doors", [Doors.RESET, Doors.CLOSED])
-def test_closed_doors_refuse_and_open_again(doors: Doors, proxy: WireProxy, stack: Stack) -> None:
-    proxy.set_doors(doors)
+@pytest.mark.parametrize("accept_mode", [AcceptMode.RESET, AcceptMode.CLOSED])
+def test_closed_doors_refuse_and_open_again(accept_mode: AcceptMode, proxy: WireProxy, stack: Stack) -> None:
+    proxy.set_accept_mode(accept_mode)
     with pytest.raises(psycopg.OperationalError), through(proxy, stack):
         pass
-    proxy.set_doors(Doors.OPEN)
+    proxy.set_accept_mode(AcceptMode.OPEN)
     with through(proxy, stack) as connection:
         assert connection.execute("SELECT 1").fetchone() == (1,)

@@ -44,9 +44,11 @@ def make_zombie(write: AttemptWrite, at: Situation, holder: int, proxy: WireProx
     """Start the write, and lose its line once the server has it waiting for the row."""
     found: list[int] = []
 
-    laid = proxy.ambush(write.statement, Fault.LOSE_CLIENT, then=lambda: found.append(wait_for_blocked_session(holder)))
+    injected = proxy.inject(
+        write.statement, Fault.LOSE_CLIENT, then=lambda: found.append(wait_for_blocked_session(holder))
+    )
     answer = local_worker.call(lambda: write.write(at), using="lossy")
-    laid.wait()
+    injected.wait()
     return Zombie(found[0], answer)
 
 

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 import reconciliation.sql  # noqa: F401 - its statements belong to the registry
-from tests.support.plugins.summary import TALLY
+from tests.support.plugins.summary import SUMMARY_COUNTS
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -33,4 +33,4 @@ def bench(
     with django_db_blocker.unblock(), closing(Connections()) as bench:
         bench.prepare()
         yield bench
-        request.config.stash.setdefault(TALLY, []).append(dict(bench.tally))
+        request.config.stash.setdefault(SUMMARY_COUNTS, []).append(dict(bench.tally))

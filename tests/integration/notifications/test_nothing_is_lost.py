@@ -23,8 +23,8 @@ from exports.notifications.messages import TEXTS
 from exports.notifications.subscribe import issue_secret
 from exports.states import TERMINAL, FeedKind
 from tests.support.audit import run_audit
+from tests.support.constants import ALIASES
 from tests.support.factories import Caller, CallerFactory, ContractFactory, DestinationFactory, RecipientFactory
-from tests.support.faults.scenarios import ALIASES
 from tests.support.faults.steps import start
 from tests.support.lifecycles import begin, points_of, tell, work
 from tests.support.routing import RoleClient, run_as

@@ -14,8 +14,8 @@ from config.dev.stack import Stack
 from exports.models import ExportJob, Schedule
 from tests.integration.queue.test_heartbeats import a_celery
 from tests.support.factories import DestinationFactory, ScheduleFactory
-from tests.support.faults.relay import Doors, Relay
-from tests.support.processes import behind, worker_environment
+from tests.support.faults.relay import AcceptMode, Relay
+from tests.support.processes import through_relay, worker_environment
 from tests.support.waiting import blocked_by, lock_export_tables, wait_until
 
 
@@ -23,14 +23,14 @@ from tests.support.waiting import blocked_by, lock_export_tables, wait_until
 @pytest.mark.django_db(transaction=True)
 def test_beat_goes_on_after_an_outage_of_the_broker(stack: Stack, spool: Path, empty_broker: redis.Redis) -> None:
     with Relay("127.0.0.1", stack.broker.port) as relay:
-        environment = worker_environment(behind(relay, stack.broker.url()), spool)
+        environment = worker_environment(through_relay(relay, stack.broker.url()), spool)
         with a_celery(environment, spool.parent / "beat.log", "beat", "--pidfile=", ready="beat_started") as beat:
             wait_until(lambda: empty_broker.llen("maintenance") > 0)
-            relay.set_doors(Doors.RESET)
+            relay.set_accept_mode(AcceptMode.RESET)
             relay.cut()
             beat.until(lambda: beat.read_output().count("periodic_task_not_sent") > 1)
             before = empty_broker.llen("maintenance")
-            relay.set_doors(Doors.OPEN)
+            relay.set_accept_mode(AcceptMode.OPEN)
             beat.until(lambda: empty_broker.llen("maintenance") > before + 3)
 
 

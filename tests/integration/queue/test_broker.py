@@ -12,8 +12,8 @@ from exports.queue import dispatcher
 from exports.states import Status
 from tests.support.broker.messages import held_by, unsettled
 from tests.support.factories import ExportFactory, Recipient
-from tests.support.faults.relay import Doors, Relay
-from tests.support.processes import behind, is_stopped, running_worker, worker_environment
+from tests.support.faults.relay import AcceptMode, Relay
+from tests.support.processes import is_stopped, running_worker, through_relay, worker_environment
 from tests.support.queries import get_transitions, reload
 from tests.support.routing import run_as
 from tests.support.waiting import lock_contacts, wait_until
@@ -110,9 +110,9 @@ def test_a_wake_up_that_cannot_be_settled_goes_back_and_is_delivered_again(
     stack: Stack, spool: Path, recipient: Recipient, empty_broker: redis.Redis, proxy: WireProxy
 ) -> None:
     environment = worker_environment(stack.broker.url(), spool)
-    environment["WORKER_DATABASE_URL"] = behind(proxy, environment["WORKER_DATABASE_URL"])
+    environment["WORKER_DATABASE_URL"] = through_relay(proxy, environment["WORKER_DATABASE_URL"])
     with running_worker(environment, spool.parent / "worker.log"):
-        proxy.set_doors(Doors.RESET)
+        proxy.set_accept_mode(AcceptMode.RESET)
         proxy.cut()
         tries = proxy.accepted
         job = woken(recipient)
@@ -120,7 +120,7 @@ def test_a_wake_up_that_cannot_be_settled_goes_back_and_is_delivered_again(
         assert reload(job).status == Status.QUEUED
         assert [message.job_id for message in held_by(empty_broker)] == [job.id]
 
-        proxy.set_doors(Doors.OPEN)
+        proxy.set_accept_mode(AcceptMode.OPEN)
         wait_until(lambda: reload(job).status == Status.COMPLETED)
     assert unsettled(empty_broker) == []
     assert reload(job).attempt_count == 1
@@ -130,16 +130,16 @@ def test_a_broker_blip_sends_no_settled_message_again_and_the_worker_goes_on_con
     stack: Stack, spool: Path, recipient: Recipient, empty_broker: redis.Redis
 ) -> None:
     with Relay("127.0.0.1", stack.broker.port) as relay:
-        url = behind(relay, stack.broker.url())
+        url = through_relay(relay, stack.broker.url())
         environment = worker_environment(url, spool, EXPORT_FAILPOINTS="build.after=stop")
         with running_worker(environment, spool.parent / "worker.log") as worker:
             first = woken(recipient)
             stands(worker)
-            relay.set_doors(Doors.CLOSED)
+            relay.set_accept_mode(AcceptMode.CLOSED)
             relay.cut()
             worker.send(signal.SIGCONT)
             wait_until(lambda: reload(first).status == Status.COMPLETED)
-            relay.set_doors(Doors.OPEN)
+            relay.set_accept_mode(AcceptMode.OPEN)
             second = woken(recipient)
             wait_until(lambda: reload(second).status == Status.COMPLETED)
 

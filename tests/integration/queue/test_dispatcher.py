@@ -17,8 +17,8 @@ from tests.support.broker.apps import publishing_to
 from tests.support.broker.messages import queued
 from tests.support.constants import ACTOR
 from tests.support.factories import ExportFactory, Recipient
-from tests.support.faults.relay import Doors, Relay
-from tests.support.processes import behind
+from tests.support.faults.relay import AcceptMode, Relay
+from tests.support.processes import through_relay
 from tests.support.queries import reload
 from tests.support.routing import run_as
 from tests.support.worker import LocalWorker, paused_at
@@ -37,7 +37,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"
 @pytest.fixture
 def relay(stack: Stack) -> Iterator[Relay]:
     """Stand before the broker, and let this process publish through it."""
-    with Relay("127.0.0.1", stack.broker.port) as standing, publishing_to(behind(standing, stack.broker.url())):
+    with Relay("127.0.0.1", stack.broker.port) as standing, publishing_to(through_relay(standing, stack.broker.url())):
         yield standing
 
 
@@ -76,19 +76,19 @@ def test_a_batch_is_bounded_and_the_rest_follows(recipient: Recipient, empty_bro
     assert len(set(ids(empty_broker))) == 5
 
 
-@pytest.mark.parametrize("doors", [Doors.CLOSED, Doors.RESET, Doors.SILENT])
+@pytest.mark.parametrize("doors", [AcceptMode.CLOSED, AcceptMode.RESET, AcceptMode.SILENT])
 def test_a_broker_that_is_down_leaves_every_wake_up_unpublished_for_the_next_try(
-    doors: Doors, recipient: Recipient, relay: Relay, empty_broker: redis.Redis
+    accept_mode: AcceptMode, recipient: Recipient, relay: Relay, empty_broker: redis.Redis
 ) -> None:
     ExportFactory.create(destination=recipient.destination)
     waiting = unpublished()
-    relay.set_doors(doors)
+    relay.set_accept_mode(accept_mode)
     relay.cut()
     with pytest.raises(dispatcher.UNREACHABLE):
         dispatch()
     assert unpublished() == waiting
 
-    relay.set_doors(Doors.OPEN)
+    relay.set_accept_mode(AcceptMode.OPEN)
     assert dispatch() == 1
     assert set(ids(empty_broker)) == waiting
     assert unpublished() == set()

@@ -10,8 +10,8 @@ import pytest
 from exports.models import OutboxMessage
 from tests.support.broker.messages import queued
 from tests.support.factories import ExportFactory, Recipient
-from tests.support.faults.relay import Doors, Relay
-from tests.support.processes import behind, running_dispatcher, worker_environment
+from tests.support.faults.relay import AcceptMode, Relay
+from tests.support.processes import running_dispatcher, through_relay, worker_environment
 from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
@@ -41,8 +41,8 @@ def relay(stack: Stack) -> Iterator[Relay]:
 def dispatching(stack: Stack, spool: Path, relay: Relay, proxy: WireProxy) -> Iterator[Process]:
     """Run the dispatcher with both its lines through the tests' hands."""
     environment = worker_environment(stack.broker.url(), spool, "dispatcher")
-    environment["BROKER_URL"] = behind(relay, environment["BROKER_URL"])
-    environment["DISPATCHER_DATABASE_URL"] = behind(proxy, environment["DISPATCHER_DATABASE_URL"])
+    environment["BROKER_URL"] = through_relay(relay, environment["BROKER_URL"])
+    environment["DISPATCHER_DATABASE_URL"] = through_relay(proxy, environment["DISPATCHER_DATABASE_URL"])
     with running_dispatcher(environment, spool.parent / "dispatcher.log") as process:
         yield process
 
@@ -51,37 +51,37 @@ def all_published() -> bool:
     return not OutboxMessage.objects.filter(published_at=None).exists()
 
 
-@pytest.mark.parametrize("doors", [Doors.CLOSED, Doors.RESET])
+@pytest.mark.parametrize("doors", [AcceptMode.CLOSED, AcceptMode.RESET])
 def test_an_outage_of_the_broker_is_waited_out(
-    doors: Doors, dispatching: Process, relay: Relay, recipient: Recipient, empty_broker: redis.Redis
+    accept_mode: AcceptMode, dispatching: Process, relay: Relay, recipient: Recipient, empty_broker: redis.Redis
 ) -> None:
     ExportFactory.create(destination=recipient.destination)
     wait_until(all_published)
-    relay.set_doors(doors)
+    relay.set_accept_mode(accept_mode)
     relay.cut()
     job = ExportFactory.create(destination=recipient.destination)
     dispatching.wait_for("dispatch_failed")
     assert not all_published()
 
-    relay.set_doors(Doors.OPEN)
+    relay.set_accept_mode(AcceptMode.OPEN)
     wait_until(all_published)
     assert dispatching.is_running
     assert job.id in {message.job_id for message in queued(empty_broker)}
 
 
-@pytest.mark.parametrize("doors", [Doors.CLOSED, Doors.RESET])
+@pytest.mark.parametrize("doors", [AcceptMode.CLOSED, AcceptMode.RESET])
 def test_an_outage_of_the_database_is_waited_out(
-    doors: Doors, dispatching: Process, proxy: WireProxy, recipient: Recipient, empty_broker: redis.Redis
+    accept_mode: AcceptMode, dispatching: Process, proxy: WireProxy, recipient: Recipient, empty_broker: redis.Redis
 ) -> None:
     ExportFactory.create(destination=recipient.destination)
     wait_until(all_published)
-    proxy.set_doors(doors)
+    proxy.set_accept_mode(accept_mode)
     proxy.cut()
     job = ExportFactory.create(destination=recipient.destination)
     dispatching.wait_for("dispatch_failed")
     assert not all_published()
 
-    proxy.set_doors(Doors.OPEN)
+    proxy.set_accept_mode(AcceptMode.OPEN)
     wait_until(all_published)
     assert job.id in {message.job_id for message in queued(empty_broker)}
 

@@ -15,8 +15,8 @@ from exports.queue import broker, dispatcher
 from exports.states import Role, Status
 from exports.worker.writes import CLAIM_RETRY_SECONDS
 from tests.support.factories import ExportFactory, Recipient
-from tests.support.faults.relay import Doors, Relay
-from tests.support.processes import behind, running_worker, worker_environment
+from tests.support.faults.relay import AcceptMode, Relay
+from tests.support.processes import running_worker, through_relay, worker_environment
 from tests.support.queries import reload
 from tests.support.routing import run_as
 from tests.support.waiting import lock_contacts
@@ -44,14 +44,14 @@ def relay(stack: Stack) -> Iterator[Relay]:
 def test_a_worker_started_before_its_broker_begins_to_work_when_it_comes(
     stack: Stack, spool: Path, recipient: Recipient, relay: Relay
 ) -> None:
-    relay.set_doors(Doors.RESET)
-    environment = worker_environment(behind(relay, stack.broker.url()), spool)
+    relay.set_accept_mode(AcceptMode.RESET)
+    environment = worker_environment(through_relay(relay, stack.broker.url()), spool)
     job = ExportFactory.create(destination=recipient.destination)
     run_as("dispatcher", dispatcher.run_once, 10)
     with running_worker(environment, spool.parent / "worker.log", wait=False) as worker:
         worker.until(lambda: relay.accepted >= 2)
         assert reload(job).status == Status.QUEUED
-        relay.set_doors(Doors.OPEN)
+        relay.set_accept_mode(AcceptMode.OPEN)
         worker.until(lambda: reload(job).status == Status.COMPLETED)
 
 
@@ -60,11 +60,11 @@ def test_a_worker_told_to_go_while_its_broker_is_away_finishes_its_build_and_end
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     run_as("dispatcher", dispatcher.run_once, 10)
-    environment = worker_environment(behind(relay, stack.broker.url()), spool)
+    environment = worker_environment(through_relay(relay, stack.broker.url()), spool)
     with running_worker(environment, spool.parent / "worker.log") as worker:
         with lock_contacts():
             worker.until(lambda: reload(job).status == Status.RUNNING)
-            relay.set_doors(Doors.RESET)
+            relay.set_accept_mode(AcceptMode.RESET)
             relay.cut()
             tried = relay.accepted
             worker.until(lambda: relay.accepted > tried)

@@ -17,8 +17,9 @@ from exports.models import ExportAttemptEvent
 from exports.states import FailureReason, Status
 from exports.worker.process import Drain
 from reconciliation import recovery
+from tests.support import transitions
 from tests.support.factories import ExportFactory, Recipient
-from tests.support.faults.convergence import spooled
+from tests.support.faults.convergence import list_spool_files
 from tests.support.faults.scenarios import BY_NAME
 from tests.support.queries import get_evidence, get_transitions, is_lease_expired, reload
 from tests.support.routing import run_as
@@ -89,11 +90,11 @@ def test_a_build_at_the_bound_is_cancelled_its_file_deleted_and_its_lease_given_
     job = ExportFactory.create(destination=recipient.destination)
     with lock_contacts():
         running = local_worker.start(job)
-        wait_until(lambda: bool(spooled(job.id, brief)))
+        wait_until(lambda: bool(list_spool_files(job.id, brief)))
         local_worker.drain.begin()
         running.result()
 
-    assert spooled(job.id, brief) == []
+    assert list_spool_files(job.id, brief) == []
     assert get_transitions(job) == ["Claimed"]
     assert reload(job).status == Status.RUNNING
     assert is_lease_expired(job)
@@ -125,8 +126,8 @@ def test_an_attempt_at_the_bound_that_somebody_asked_to_stop_is_stopped_instead(
     job = ExportFactory.create(destination=recipient.destination)
     with lock_contacts():
         running = local_worker.start(job)
-        wait_until(lambda: bool(spooled(job.id, brief)))
-        BY_NAME["cancel"].act(job.id, "api")
+        wait_until(lambda: bool(list_spool_files(job.id, brief)))
+        transitions.cancel(job)
         local_worker.drain.begin()
         running.result()
 
@@ -151,7 +152,7 @@ def test_an_attempt_at_the_bound_that_has_built_its_file_does_not_cross_cutoff_2
 
     assert get_transitions(job) == ["Claimed"]
     assert is_lease_expired(job)
-    assert (recipient.list_files(), spooled(job.id, brief)) == ([], [])
+    assert (recipient.list_files(), list_spool_files(job.id, brief)) == ([], [])
     assert requeued_as(job) == "returned"
 
 

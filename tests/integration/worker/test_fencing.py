@@ -9,8 +9,7 @@ import pytest
 from config.dev.partner import PartnerAccount
 from exports.contracts.contract import Contract
 from exports.worker.fencing import begin_fencing
-from tests.support.factories import ContractFactory, RecipientFactory
-from tests.support.faults.replacements import a_replacement
+from tests.support.factories import ContractFactory, ExportFactory, RecipientFactory
 from tests.support.queries import get_export
 from tests.support.routing import run_as
 from tests.support.transitions import about_to_publish, append_evidence
@@ -23,7 +22,7 @@ def test_fencing_uses_folder_and_deadline_of_earlier_contract(
     partner: PartnerAccount, changes: dict[str, Any], folder: str | None
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"deadline_seconds": 1_000, "may_remove": False})
-    job = a_replacement(recipient)
+    job = ExportFactory.create(destination=recipient.destination, replacement=True)
     assert job.replaces_job_id is not None
     original = get_export(job.replaces_job_id)
     append_evidence(original, about_to_publish(original))

@@ -21,7 +21,6 @@ from exports.states import Status
 from tests.support import decisions
 from tests.support.constants import ALIASES
 from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory
-from tests.support.faults.attempt_writes import running
 from tests.support.queries import get_attempt_id, reload
 from tests.support.recovery import recover
 from tests.support.routing import run_as
@@ -135,7 +134,10 @@ def test_database_refuses_to_release_or_reuse_consumed_name(series: Series) -> N
 
 
 def test_takeover_keeps_reserved_number(series: Series) -> None:
-    job, contract = running(series.recipient), Contract.model_validate(series.recipient.contract.terms)
+    job, contract = (
+        ExportFactory.create(destination=series.recipient.destination, running=True),
+        Contract.model_validate(series.recipient.contract.terms),
+    )
     assert run_as("worker", reserve_name, job, get_attempt_id(job), contract, job.created_at) == "c_01.csv"
     expire_lease(job)
     assert recover().requeued == 1

@@ -11,9 +11,9 @@ from exports.delivery import delivery_connection, publishing
 from exports.models import ExportAttemptEvent, Hold
 from exports.states import Status
 from reconciliation import recovery
+from tests.support import transitions
 from tests.support.factories import ExportFactory, RecipientFactory
-from tests.support.faults.relay import Doors, Relay
-from tests.support.faults.scenarios import BY_NAME
+from tests.support.faults.relay import AcceptMode, Relay
 from tests.support.queries import get_evidence, get_transitions, is_lease_expired, reload
 from tests.support.routing import run_as
 from tests.support.waiting import wait_until
@@ -55,7 +55,7 @@ def stuck(
         destination=RecipientFactory.create(account=replace(partner, port=relay.port)).destination
     )
     if request.param == "connecting":
-        relay.set_doors(Doors.SILENT)
+        relay.set_accept_mode(AcceptMode.SILENT)
         running = local_worker.start(job)
         wait_until(lambda: relay.accepted == 1)
         return job, running
@@ -83,7 +83,7 @@ def test_an_attempt_at_the_drain_bound_leaves_it_and_is_not_burnt(
 
 def test_an_attempt_that_is_to_stop_leaves_it_and_is_stopped(stuck: tuple[ExportJob, Future[bool]]) -> None:
     job, running = stuck
-    BY_NAME["cancel"].act(job.id, "api")
+    transitions.cancel(job)
     running.result(WITHIN_SECONDS)
 
     assert get_transitions(job) == ["Claimed", "Stopped"]

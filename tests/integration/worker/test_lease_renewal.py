@@ -15,9 +15,8 @@ from exports.models import ExportJob
 from exports.states import Written
 from exports.worker import lease_renewer as keeping
 from exports.worker.lease_renewer import HeldLease, LeaseRenewer
-from tests.support.factories import Recipient
-from tests.support.faults.attempt_writes import delivering, running
-from tests.support.faults.relay import Doors
+from tests.support.factories import ExportFactory, Recipient
+from tests.support.faults.relay import AcceptMode
 from tests.support.faults.wire_proxy import Fault
 from tests.support.queries import get_lease_expiry, is_lease_expired
 from tests.support.routing import bind_role, run_as
@@ -80,7 +79,7 @@ def test_a_lease_is_renewed_from_the_claim_through_the_delivery(
 
 
 def test_a_lease_that_lapsed_without_a_takeover_is_renewed(recipient: Recipient, kept: Keeping) -> None:
-    job = running(recipient)
+    job = ExportFactory.create(destination=recipient.destination, running=True)
     expire_lease(job)
     kept.hold(job)
     wait_until(lambda: not is_lease_expired(job))
@@ -114,10 +113,10 @@ def test_an_outage_of_the_database_is_outlived(proxy: WireProxy, lossy: str, rec
     kept.hold(job)
     renewals(job, 1)
     refused = proxy.accepted
-    proxy.set_doors(Doors.RESET)
+    proxy.set_accept_mode(AcceptMode.RESET)
     proxy.cut()
     wait_until(lambda: proxy.accepted >= refused + 2)
-    proxy.set_doors(Doors.OPEN)
+    proxy.set_accept_mode(AcceptMode.OPEN)
     renewals(job, 2)
     assert kept.lost == []
     kept.leases[0].finish()
@@ -128,12 +127,12 @@ def test_the_own_deadline_is_counted_from_before_the_renewal_was_sent(
 ) -> None:
     kept = Keeping(lossy)
     job = running(recipient, get_settings().lease_seconds)
-    laid = proxy.ambush("renew_lease", Fault.HOLD_REPLY)
+    injected = proxy.inject("renew_lease", Fault.HOLD_REPLY)
     lease = kept.hold(job)
-    laid.wait()
+    injected.wait()
     answered_at = time.monotonic()  # the database has renewed; the answer is still on its way
     expires_at = get_lease_expiry(job)
-    laid.release()
+    injected.release()
     wait_until(lambda: lease.due_at > answered_at)
 
     assert lease.current_until < answered_at + get_settings().lease_seconds
@@ -142,7 +141,10 @@ def test_the_own_deadline_is_counted_from_before_the_renewal_was_sent(
 
 
 def test_a_renewal_on_demand_answers_whether_the_attempt_still_owns_its_job(recipient: Recipient) -> None:
-    own, lost = running(recipient), running(recipient)
+    own, lost = (
+        ExportFactory.create(destination=recipient.destination, running=True),
+        ExportFactory.create(destination=recipient.destination, running=True),
+    )
     ExportJob.objects.filter(id=lost.id).update(attempt_id=None, status="Queued")
     renewer = bind_role("worker", LeaseRenewer())
     for job, owned in ((own, True), (lost, False)):
@@ -155,25 +157,25 @@ def test_a_renewal_on_demand_tries_a_few_times_and_gives_up(
     proxy: WireProxy, lossy: str, recipient: Recipient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(time, "sleep", lambda _seconds: None)
-    job = running(recipient)
+    job = ExportFactory.create(destination=recipient.destination, running=True)
     lease = HeldLease(job.id, job.attempt_id, lambda: None, time.monotonic())  # type: ignore[arg-type] # claimed
-    proxy.set_doors(Doors.RESET)
+    proxy.set_accept_mode(AcceptMode.RESET)
     assert run_as(lossy, lease.renew_now) is False
     assert proxy.accepted == keeping.ON_DEMAND_TRIES
 
-    proxy.set_doors(Doors.OPEN)
+    proxy.set_accept_mode(AcceptMode.OPEN)
     assert run_as(lossy, lease.renew) is Written.APPLIED
 
 
 def test_finishing_waits_for_the_renewal_under_way(proxy: WireProxy, lossy: str, recipient: Recipient) -> None:
     kept = Keeping(lossy)
-    laid = proxy.ambush("renew_lease", Fault.HOLD_REPLY)
-    lease = kept.hold(running(recipient))
-    laid.wait()
+    injected = proxy.inject("renew_lease", Fault.HOLD_REPLY)
+    lease = kept.hold(ExportFactory.create(destination=recipient.destination, running=True))
+    injected.wait()
     finishing = threading.Thread(target=lease.finish)
     finishing.start()
     assert not lease.is_finished
-    laid.release()
+    injected.release()
     finishing.join()
     assert lease.is_finished
 
@@ -189,7 +191,7 @@ def test_without_leases_no_session_is_kept(recipient: Recipient, kept: Keeping) 
 
 
 def test_a_short_attempt_pays_next_to_nothing_for_being_kept(recipient: Recipient, kept: Keeping) -> None:
-    job = running(recipient)
+    job = ExportFactory.create(destination=recipient.destination, running=True)
     seconds = []
     for _ in range(50):
         began = time.perf_counter()

@@ -15,7 +15,7 @@ from exports.database.lost_response import Failure, classify_failure, retry_read
 from exports.database.sessions import end_session, get_session
 from exports.models import Tenant
 from tests.support.factories import ExportFactory, Recipient
-from tests.support.faults.relay import Doors
+from tests.support.faults.relay import AcceptMode
 from tests.support.faults.wire_proxy import Fault, containing
 from tests.support.routing import run_as
 from tests.support.waiting import is_alive, lock_export_row, wait_until
@@ -120,7 +120,7 @@ def test_an_error_on_a_line_that_is_gone_by_now_is_no_answer_to_build_on() -> No
 
 @pytest.mark.parametrize("fault", [Fault.CUT_REPLY, Fault.DROP_REQUEST])
 def test_a_lost_line_says_nothing_and_the_row_is_asked(fault: Fault, proxy: WireProxy, lossy: str) -> None:
-    proxy.ambush(containing("SELECT 42"), fault)
+    proxy.inject(containing("SELECT 42"), fault)
     assert settled(lambda: run("SELECT 42", lossy), using=lossy) == FROM_THE_ROW
 
 
@@ -138,7 +138,7 @@ def test_a_database_that_cannot_be_reached_leaves_it_unknown_within_the_bound(
     proxy: WireProxy, lossy: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(lost_response, "REREAD_SECONDS", 0.3)
-    proxy.ambush(containing("SELECT 42"), Fault.CUT_REPLY, then=lambda: proxy.set_doors(Doors.CLOSED))
+    proxy.inject(containing("SELECT 42"), Fault.CUT_REPLY, then=lambda: proxy.set_accept_mode(AcceptMode.CLOSED))
     began = time.monotonic()
     assert settled(lambda: run("SELECT 42", lossy), using=lossy) == UNKNOWN
     assert time.monotonic() - began < lost_response.REREAD_SECONDS + 2
@@ -159,7 +159,7 @@ def test_an_idle_line_that_was_lost_is_found_out_by_asking_again(superuser_conne
 
 
 def test_a_question_is_given_up_at_its_bound(proxy: WireProxy, lossy: str) -> None:
-    proxy.set_doors(Doors.CLOSED)
+    proxy.set_accept_mode(AcceptMode.CLOSED)
     with pytest.raises(DatabaseError):
         run_as(lossy, retry_read, lambda: run("SELECT 1", lossy), give_up_at=time.monotonic() + 0.2)
 

@@ -19,7 +19,6 @@ from exports.worker.progress import Phase, ProgressSnapshot, ProgressTracker, fo
 from exports.worker.stop_watcher import StopWatcher
 from tests.support.builds import build_file
 from tests.support.factories import ExportFactory, Recipient, UserFactory
-from tests.support.faults.attempt_writes import running
 from tests.support.queries import reload
 from tests.support.routing import RoleClient, bind_role, run_as
 from tests.support.waiting import wait_until
@@ -122,7 +121,10 @@ def a_count(done: int) -> ProgressSnapshot:
 
 
 def test_only_the_attempt_that_owns_its_export_is_told_of(recipient: Recipient) -> None:
-    job, ended = running(recipient), running(recipient)
+    job, ended = (
+        ExportFactory.create(destination=recipient.destination, running=True),
+        ExportFactory.create(destination=recipient.destination, running=True),
+    )
     overtaken = uuid.uuid4()
     with connections["default"].cursor() as cursor:
         cursor.execute("UPDATE export_jobs SET status = 'Stopped', lease_expires_at = NULL WHERE id = %s", [ended.id])
@@ -144,7 +146,7 @@ def test_only_the_attempt_that_owns_its_export_is_told_of(recipient: Recipient) 
 
 
 def test_nothing_is_told_again_that_has_not_moved_and_little_however_often_it_is_looked(recipient: Recipient) -> None:
-    job = running(recipient)
+    job = ExportFactory.create(destination=recipient.destination, running=True)
     assert job.attempt_id is not None
     watcher, progress_tracker = bind_role("worker", StopWatcher()), ProgressTracker()
     progress_tracker.built(1, 10)
@@ -169,7 +171,10 @@ def test_nothing_is_told_again_that_has_not_moved_and_little_however_often_it_is
 
 def test_counts_of_killed_workers_go_after_a_day(recipient: Recipient, spool: Path) -> None:
     spool.mkdir(exist_ok=True, mode=0o700)
-    old, young = running(recipient), running(recipient)
+    old, young = (
+        ExportFactory.create(destination=recipient.destination, running=True),
+        ExportFactory.create(destination=recipient.destination, running=True),
+    )
     for job in (old, young):
         assert job.attempt_id is not None
         run_as("worker", note, {(job.id, job.attempt_id): a_count(1)})

@@ -13,9 +13,10 @@ from django.db import DatabaseError
 from exports.conf import get_settings
 from exports.models import Destination, ExportJob, ExportRejection, Hold
 from exports.states import Status
+from tests.support import transitions
 from tests.support.constants import ACTOR
 from tests.support.factories import ExportFactory, Recipient, RecipientFactory
-from tests.support.faults.relay import Doors
+from tests.support.faults.relay import AcceptMode
 from tests.support.faults.scenarios import BY_NAME
 from tests.support.faults.wire_proxy import Fault
 from tests.support.queries import get_transitions, reload
@@ -61,12 +62,12 @@ def test_the_attempts_own_deadline_is_counted_from_before_the_claim_was_sent(
     proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
-    laid = proxy.ambush("claim", Fault.HOLD_REPLY)
+    injected = proxy.inject("claim", Fault.HOLD_REPLY)
     with paused_at("build.before") as building:
         running = local_worker.start(job, lossy)
-        laid.wait()
+        injected.wait()
         answered_at = time.monotonic()  # the database has claimed; the answer is still on its way
-        laid.release()
+        injected.release()
         building.wait()
         (lease,) = local_worker.worker(lossy).renewer._leases
         assert lease.current_until < answered_at + get_settings().lease_seconds
@@ -126,7 +127,7 @@ def test_a_cancel_between_the_read_and_the_claim_wins_and_nothing_is_built(
     with paused_at("claim.before") as reading:
         running = local_worker.start(job)
         reading.wait()
-        BY_NAME["cancel"].act(job.id, "api")
+        transitions.cancel(job)
         reading.resume()
         assert running.result()
 
@@ -171,7 +172,7 @@ def test_a_database_that_is_away_before_the_claim_leaves_the_message_unsettled(
     proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
-    proxy.set_doors(Doors.CLOSED)
+    proxy.set_accept_mode(AcceptMode.CLOSED)
     with pytest.raises(DatabaseError):  # the task turns it into a pause and a rejection
         local_worker.run(job, lossy)
     assert local_worker.message.acknowledged == 0

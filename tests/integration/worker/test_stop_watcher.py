@@ -13,10 +13,9 @@ from django.db import connections
 from exports.conf import get_settings
 from exports.states import Status
 from exports.worker.stop_watcher import StopWatcher
+from tests.support import transitions
 from tests.support.factories import ExportFactory, Recipient
-from tests.support.faults.attempt_writes import running
-from tests.support.faults.relay import Doors
-from tests.support.faults.scenarios import BY_NAME
+from tests.support.faults.relay import AcceptMode
 from tests.support.queries import get_transitions, reload
 from tests.support.routing import bind_role
 from tests.support.waiting import lock_contacts, other_sessions, wait_until
@@ -42,12 +41,15 @@ def watch(watcher: StopWatcher, job: ExportJob) -> threading.Event:
 
 
 def cancel(job: ExportJob) -> None:
-    BY_NAME["cancel"].act(job.id, "api")
+    transitions.cancel(job)
 
 
 def test_a_stop_request_is_seen_by_the_attempt_it_is_for_and_by_no_other(recipient: Recipient) -> None:
     watcher = bind_role("worker", StopWatcher())
-    stopped, other = running(recipient), running(recipient)
+    stopped, other = (
+        ExportFactory.create(destination=recipient.destination, running=True),
+        ExportFactory.create(destination=recipient.destination, running=True),
+    )
     seen, not_seen = watch(watcher, stopped), watch(watcher, other)
     cancel(stopped)
     assert seen.wait(SEEN_SECONDS)
@@ -58,7 +60,7 @@ def test_a_stop_request_is_seen_by_the_attempt_it_is_for_and_by_no_other(recipie
 
 def test_a_stop_request_for_a_later_attempt_is_not_an_earlier_ones(recipient: Recipient) -> None:
     watcher = bind_role("worker", StopWatcher())
-    job = running(recipient)
+    job = ExportFactory.create(destination=recipient.destination, running=True)
     earlier = threading.Event()
     earlier_id = uuid.uuid4()
     watcher.watch(job.id, earlier_id, earlier.set)
@@ -71,7 +73,10 @@ def test_a_stop_request_for_a_later_attempt_is_not_an_earlier_ones(recipient: Re
 
 def test_an_attempt_that_was_forgotten_hears_nothing(recipient: Recipient) -> None:
     watcher = bind_role("worker", StopWatcher())
-    forgotten, other = running(recipient), running(recipient)
+    forgotten, other = (
+        ExportFactory.create(destination=recipient.destination, running=True),
+        ExportFactory.create(destination=recipient.destination, running=True),
+    )
     not_heard, heard = watch(watcher, forgotten), watch(watcher, other)
     watcher.forget(forgotten.attempt_id)  # type: ignore[arg-type] # claimed
     cancel(forgotten)
@@ -82,18 +87,18 @@ def test_an_attempt_that_was_forgotten_hears_nothing(recipient: Recipient) -> No
 
 def test_an_outage_of_the_database_is_outlived(proxy: WireProxy, lossy: str, recipient: Recipient) -> None:
     watcher = bind_role(lossy, StopWatcher())
-    job = running(recipient)
-    proxy.set_doors(Doors.RESET)
+    job = ExportFactory.create(destination=recipient.destination, running=True)
+    proxy.set_accept_mode(AcceptMode.RESET)
     seen = watch(watcher, job)
     wait_until(lambda: proxy.accepted >= 2)
     cancel(job)
-    proxy.set_doors(Doors.OPEN)
+    proxy.set_accept_mode(AcceptMode.OPEN)
     assert seen.wait(SEEN_SECONDS)
 
 
 def test_with_nobody_to_watch_no_session_is_kept(recipient: Recipient) -> None:
     watcher = bind_role("worker", StopWatcher())
-    job = running(recipient)
+    job = ExportFactory.create(destination=recipient.destination, running=True)
     seen = watch(watcher, job)
     cancel(job)
     assert seen.wait(SEEN_SECONDS)  # and it is forgotten by that

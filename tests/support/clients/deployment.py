@@ -21,7 +21,7 @@ from tests.support.faults.failpoint_list import all_points
 from tests.support.faults.relay import Relay
 from tests.support.machines.deployment import READY_SECONDS, Builder
 from tests.support.machines.network import Machine, clocks_apart, one_machine
-from tests.support.processes import Process, behind
+from tests.support.processes import Process, through_relay
 
 TIMINGS = {"LEASE": 3, "RENEW": 1, "DRAIN": 2, "SWEEP_AFTER": 4, "SWEEP_EVERY": 1, "SESSION": 1_000_000}
 ENVIRONMENT = {
@@ -102,8 +102,8 @@ def deployed(stack: Stack, directory: Path, seed: int) -> Iterator[Deployment]:
     with ExitStack() as undo, pytest.MonkeyPatch.context() as patch:
         lines = {name: undo.enter_context(Relay("127.0.0.1", port)) for name, port in ports.items()}
         for role in ("api", "worker", "dispatcher"):
-            patch.setenv(URL_VARIABLE[role], behind(lines["database"], os.environ[URL_VARIABLE[role]]))
-        builder = Builder(one_machine(), behind(lines["broker"], stack.broker.url()), directory)
+            patch.setenv(URL_VARIABLE[role], through_relay(lines["database"], os.environ[URL_VARIABLE[role]]))
+        builder = Builder(one_machine(), through_relay(lines["broker"], stack.broker.url()), directory)
         undo.callback(builder.end)
         running = Deployment(builder, lines, directory, seed)
         running.processes["web"].wait_for("Booting worker", READY_SECONDS)

@@ -10,7 +10,7 @@ from exports.delivery.verdicts.evidence import Found, Reply, StatResult
 from exports.models import Destination, ExportJob
 from exports.states import Authorization, FailureReason, Status, Written, derive_delivery_key
 from tests.support import transitions
-from tests.support.constants import CONTENT, SHA256
+from tests.support.constants import CONTENT, LEASE_SECONDS, SHA256
 from tests.support.factories.destinations import ContractFactory, DestinationFactory
 from tests.support.queries import get_export, reload
 
@@ -22,6 +22,7 @@ class _Target:
     status: Status = Status.QUEUED
     failure_reason: FailureReason = FailureReason.BUILD_FAILED
     rejection_reason: str = "The partner is disabled."
+    lease_seconds: float = LEASE_SECONDS
     size: int = len(CONTENT)
     sha256: bytes = SHA256
     has_publish_result: bool = True
@@ -36,6 +37,8 @@ class ExportFactory(factory.Factory[ExportJob]):
         original: The export to replace. The replacement inherits its destination and delivery key.
         failure_reason: The reason for a `failed` export.
         rejection_reason: The reason for a `rejected` export.
+        replacement: Also create an original with an unknown outcome, and return its replacement.
+        lease_seconds: The duration of the lease taken by the claim.
         size: The file size recorded at delivery authorization.
         sha256: The file hash recorded at delivery authorization.
     """
@@ -66,6 +69,8 @@ class ExportFactory(factory.Factory[ExportJob]):
 
     @classmethod
     def _create(cls, *_: Any, destination: Destination, original: ExportJob | None, **values: Any) -> ExportJob:
+        if values.pop("replacement", False):
+            original = cls.create(destination=destination, unknown=True)
         target = _Target(**{field.name: values.pop(field.name) for field in fields(_Target) if field.name in values})
         job = _insert(values.pop("id"), destination, original, values)
         _advance(job, destination, target)
@@ -95,7 +100,7 @@ def _advance(job: ExportJob, destination: Destination, target: _Target) -> None:
     elif target.status is not Status.QUEUED:
         if destination.active_contract_id is None and not destination.contracts.exists():
             ContractFactory.create(destination=destination)
-        job.attempt_id = transitions.claim(job, destination)
+        job.attempt_id = transitions.claim(job, destination, lease_seconds=target.lease_seconds)
         _advance_running(job, destination, target)
 
 

@@ -72,9 +72,9 @@ def assert_promises_hold(recipient: Recipient, job: ExportJob) -> None:
         assert published == [] or recipient.file_path(job).read_bytes() == b"another's"
     elif recipient.file_path(job).exists() or job.status == Status.COMPLETED:
         assert recipient.has_authorized_file(job)
-    assert spooled(job.id, settings.EXPORTS.spool_dir) == []
+    assert list_spool_files(job.id, settings.EXPORTS.spool_dir) == []
 
 
-def spooled(job_id: uuid.UUID, spool: Path) -> list[Path]:
+def list_spool_files(job_id: uuid.UUID, spool: Path) -> list[Path]:
     """Return the local files of an export that nobody took away."""
     return list(spool.glob(f"{job_id}.*"))

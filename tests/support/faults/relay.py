@@ -22,7 +22,7 @@ RESET = struct.pack("ii", 1, 0)
 """SO_LINGER with no time to linger: the peer sees a reset, as from a machine that lost its memory."""
 
 
-class Doors(Enum):
+class AcceptMode(Enum):
     """What happens to a new connection."""
 
     OPEN = auto()
@@ -86,7 +86,7 @@ class Relay:
         self._wire = wire
         self._links: list[Link] = []
         self._lock = threading.Lock()
-        self.doors = Doors.OPEN
+        self.accept_mode = AcceptMode.OPEN
         self._listener = _listen(0)
         self.port: int = self._listener.getsockname()[1]
         self.accepted = 0
@@ -96,7 +96,7 @@ class Relay:
         return self
 
     def __exit__(self, *_: object) -> None:
-        self.doors = Doors.CLOSED
+        self.accept_mode = AcceptMode.CLOSED
         _shut(self._listener)
         self.cut()
 
@@ -104,13 +104,13 @@ class Relay:
         """Relay new connections to another port of the same host."""
         self._target = (self._target[0], port)
 
-    def set_doors(self, doors: Doors) -> None:
+    def set_accept_mode(self, accept_mode: AcceptMode) -> None:
         """Change what happens to new connections; those that exist go on."""
-        if doors is Doors.CLOSED:
-            self.doors = doors
+        if accept_mode is AcceptMode.CLOSED:
+            self.accept_mode = accept_mode
             _shut(self._listener)
             return
-        was_closed, self.doors = self.doors is Doors.CLOSED, doors
+        was_closed, self.accept_mode = self.accept_mode is AcceptMode.CLOSED, accept_mode
         if was_closed:
             self._listener = _listen(self.port)
             self._start()
@@ -145,7 +145,7 @@ class Relay:
                 self._welcome(client)
 
     def _welcome(self, client: socket.socket) -> None:
-        if self.doors is Doors.RESET:
+        if self.accept_mode is AcceptMode.RESET:
             _reset(client)
             return
         try:
@@ -158,7 +158,7 @@ class Relay:
         self._relay(Link(client, server))
 
     def _relay(self, link: Link) -> None:
-        if self.doors is Doors.SILENT:
+        if self.accept_mode is AcceptMode.SILENT:
             link.muted.set()
         with self._lock:
             self._links.append(link)

@@ -7,29 +7,7 @@ from exports.states import Status, Written
 from reconciliation.actions import count_evidence
 from reconciliation.managers import Settlements
 from tests.support.constants import ACTOR
-from tests.support.factories import ExportFactory, Recipient
-from tests.support.faults.attempt_writes import WORKER_ID, delivering
 from tests.support.queries import get_export
-
-
-def a_replacement(recipient: Recipient) -> ExportJob:
-    """Return a queued replacement."""
-    return ExportFactory.create(original=_unknown(recipient))
-
-
-def _unknown(recipient: Recipient) -> ExportJob:
-    original = delivering(recipient)
-    assert original.attempt_id is not None
-    written = ExportJob.objects.db_manager("worker").finish_delivery(
-        job_id=original.id,
-        attempt_id=original.attempt_id,
-        worker_id=WORKER_ID,
-        outcome=Status.OUTCOME_UNKNOWN,
-        reason=None,
-        detail="OutcomeUnknown: no answer",
-    )
-    assert written is Written.APPLIED
-    return original
 
 
 def complete_original_of(job: ExportJob) -> None:

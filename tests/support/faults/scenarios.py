@@ -31,9 +31,8 @@ from exports.worker.process import WorkerProcess
 from exports.worker.runner import run_wake_up
 from reconciliation import recovery
 from reconciliation.polling import poll_destination
-from tests.support.constants import ACTOR
+from tests.support.constants import ACTOR, CLOSED_PORT
 from tests.support.factories import ExportFactory, Recipient, RecipientFactory
-from tests.support.faults.attempt_writes import delivering, running
 from tests.support.routing import run_as
 from tests.support.transitions import expire_lease
 
@@ -42,10 +41,7 @@ if TYPE_CHECKING:
 
     from config.dev.partner import PartnerAccount
 
-ALIASES = ["default", "api", "worker", "dispatcher", "acknowledger", "auditor"]
-"""The owner, and every role that acts or looks in these lives."""
 DELIVERED = frozenset({Status.COMPLETED})
-CLOSED_PORT = 9
 
 
 @dataclass(frozen=True)
@@ -166,7 +162,7 @@ def _expired(job: ExportJob) -> uuid.UUID:
 
 
 def _asked_to_stop(recipient: Recipient) -> uuid.UUID:
-    job = running(recipient)
+    job = ExportFactory.create(destination=recipient.destination, running=True)
     _cancel(job.id, "api")
     return _expired(job)
 
@@ -213,7 +209,7 @@ def _announce(name: str) -> str:
 
 def _died_publishing(recipient: Recipient) -> uuid.UUID:
     """Return a job whose worker died when it was about to publish."""
-    job = delivering(recipient)
+    job = ExportFactory.create(destination=recipient.destination, delivering=True)
     assert job.attempt_id is not None
     ExportAttemptEvent.objects.db_manager("worker").append_evidence(
         job_id=job.id, attempt_id=job.attempt_id, observed_by=ACTOR, detail=_announce(recipient.file_path(job).name)
@@ -223,7 +219,7 @@ def _died_publishing(recipient: Recipient) -> uuid.UUID:
 
 def _acknowledged(recipient: Recipient) -> uuid.UUID:
     """Let a delivery whose answer was lost stand at the partner, with the partner's acknowledgment beside it."""
-    job, content = running(recipient), b"what was sent"
+    job, content = ExportFactory.create(destination=recipient.destination, running=True), b"what was sent"
     name, sha256 = recipient.file_path(job).name, hashlib.sha256(content).digest()
     named: dict[str, Any] = {"job_id": job.id, "attempt_id": job.attempt_id}
     jobs, events = ExportJob.objects.db_manager("worker"), ExportAttemptEvent.objects.db_manager("worker")
@@ -295,11 +291,17 @@ SCENARIOS = (
     Scenario("edit", "api", _queued, _edit, _both("terms")),
     Scenario("sweep", "worker", _long_unwoken, _sweep, _both("sweep")),
     Scenario("wake", "worker", _after_a_hold, _wake_held, _both("wake")),
-    Scenario("requeue", "worker", lambda recipient: _expired(running(recipient)), _recover, _both("recover.requeued")),
+    Scenario(
+        "requeue",
+        "worker",
+        lambda recipient: _expired(ExportFactory.create(destination=recipient.destination, running=True)),
+        _recover,
+        _both("recover.requeued"),
+    ),
     Scenario(
         "exhaust",
         "worker",
-        lambda recipient: _expired(running(recipient)),
+        lambda recipient: _expired(ExportFactory.create(destination=recipient.destination, running=True)),
         _recover,
         _both("recover.exhausted"),
         FAILED,

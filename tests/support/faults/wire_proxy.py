@@ -51,7 +51,7 @@ def _nothing() -> None:
 
 
 @dataclass
-class Ambush:
+class InjectedFault:
     """A fault waiting for its statement; it strikes the nth time and then never again."""
 
     matches: Callable[[str], bool]
@@ -93,40 +93,40 @@ class WireProxy(Relay):
 
     def __init__(self, host: str, port: int) -> None:
         super().__init__(host, port, self._new_wire)
-        self._ambushes: list[Ambush] = []
+        self._ambushes: list[InjectedFault] = []
         self._ambush_lock = threading.Lock()
         self.statements: list[str] = []
         """Every statement that reached the server, in order, as text."""
         self.watch: Callable[[str], None] = self.statements.append
         """Told of each of them as it passes."""
 
-    def ambush(
+    def inject(
         self,
         matches: Callable[[str], bool] | str,
         fault: Fault,
         *,
         nth: int = 1,
         then: Callable[[], None] = _nothing,
-    ) -> Ambush:
+    ) -> InjectedFault:
         """Lay a fault for the nth statement recognised by `matches` (or registered under this name)."""
         matches = statement(matches) if isinstance(matches, str) else matches
-        laid = Ambush(matches, fault, nth, then)
+        injected = InjectedFault(matches, fault, nth, then)
         with self._ambush_lock:
-            self._ambushes.append(laid)
-        return laid
+            self._ambushes.append(injected)
+        return injected
 
     def sent(self, name: str) -> int:
         """Count how often a registered statement reached the server."""
         return sum(map(statement(name), list(self.statements)))
 
-    def find(self, text: str) -> Ambush | None:
+    def find(self, text: str) -> InjectedFault | None:
         """Return the ambush this statement runs into, if it is its turn."""
         with self._ambush_lock:
-            for laid in [each for each in self._ambushes if each.matches(text)]:
-                laid.countdown -= 1
-                if laid.countdown == 0:
-                    self._ambushes.remove(laid)
-                    return laid
+            for injected in [each for each in self._ambushes if each.matches(text)]:
+                injected.countdown -= 1
+                if injected.countdown == 0:
+                    self._ambushes.remove(injected)
+                    return injected
         return None
 
     def _new_wire(self, link: Link) -> Wire:
@@ -144,7 +144,7 @@ class _PostgresWire(Wire):
         self._started = False
         self._extended: list[bytes] = []
         self._prepared: dict[bytes, str] = {}
-        self._waiting: deque[Ambush | None] = deque()
+        self._waiting: deque[InjectedFault | None] = deque()
         self._held = b""
 
     def from_client(self, data: bytes) -> None:
@@ -196,29 +196,29 @@ class _PostgresWire(Wire):
         return None
 
     def _statement(self, data: bytes, text: str) -> None:
-        laid = self._proxy.find(text) if text else None
-        if laid is not None and laid.fault is Fault.DROP_REQUEST:
-            laid.strike()
+        injected = self._proxy.find(text) if text else None
+        if injected is not None and injected.fault is Fault.DROP_REQUEST:
+            injected.strike()
             self.link.cut()
-            laid.struck.set()
+            injected.struck.set()
             return
-        lost_at_once = laid is not None and laid.fault in {Fault.LOSE_CLIENT, Fault.BLACK_HOLE}
-        self._waiting.append(None if lost_at_once else laid)
+        lost_at_once = injected is not None and injected.fault in {Fault.LOSE_CLIENT, Fault.BLACK_HOLE}
+        self._waiting.append(None if lost_at_once else injected)
         if text:
             self._proxy.watch(text)
-        if laid is not None and lost_at_once:
-            self._lose(laid, data)
+        if injected is not None and lost_at_once:
+            self._lose(injected, data)
         else:
             self.link.to_server(data)
 
-    def _lose(self, laid: Ambush, request: bytes) -> None:
+    def _lose(self, injected: InjectedFault, request: bytes) -> None:
         # Before the request goes: its answer may be quicker than this thread. The client's end is not passed on either.
         self.link.muted.set()
         self.link.server.sendall(request)
-        laid.strike()
-        if laid.fault is Fault.LOSE_CLIENT:
+        injected.strike()
+        if injected.fault is Fault.LOSE_CLIENT:
             self.link.cut_client()
-        laid.struck.set()
+        injected.struck.set()
 
     def from_server(self, data: bytes) -> None:
         self._server_rest += data
@@ -228,26 +228,26 @@ class _PostgresWire(Wire):
 
     def _reply(self, message: bytes) -> None:
         """Pass an answer on; the answer to an ambushed statement is kept until it is whole."""
-        laid = self._waiting[0] if self._waiting else None
+        injected = self._waiting[0] if self._waiting else None
         ready = message[:1] == b"Z"
         if ready and self._waiting:
             self._waiting.popleft()
-        if laid is None:
+        if injected is None:
             self.link.to_client(message)
             return
         self._held += message
         if ready:
             held, self._held = self._held, b""
-            self._spring(laid, held)
+            self._spring(injected, held)
 
-    def _spring(self, laid: Ambush, answer: bytes) -> None:
+    def _spring(self, injected: InjectedFault, answer: bytes) -> None:
         """Lose the server's whole answer, or keep it until it is released."""
-        laid.strike()
-        if laid.fault is Fault.CUT_REPLY:
+        injected.strike()
+        if injected.fault is Fault.CUT_REPLY:
             self.link.cut()
-        laid.struck.set()
-        if laid.fault is Fault.HOLD_REPLY:
-            laid.released.wait(FIRED_SECONDS)
+        injected.struck.set()
+        if injected.fault is Fault.HOLD_REPLY:
+            injected.released.wait(FIRED_SECONDS)
             self.link.to_client(answer)
 
 

@@ -17,7 +17,7 @@ from exports.database import sessions
 from tests.support.audit import run_audit
 from tests.support.factories import Recipient, RecipientFactory
 from tests.support.faults.wire_proxy import WireProxy
-from tests.support.plugins.summary import TALLY
+from tests.support.plugins.summary import SUMMARY_COUNTS
 from tests.support.waiting import other_sessions, wait_until
 from tests.support.worker import LocalWorker
 
@@ -48,7 +48,7 @@ def pytest_configure() -> None:
 @pytest.fixture
 def count(request: pytest.FixtureRequest) -> Count:
     """Count for the summary."""
-    tally = request.config.stash.setdefault(TALLY, [])
+    tally = request.config.stash.setdefault(SUMMARY_COUNTS, [])
     return lambda words: tally.append({words: 1})
 
 

@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 
-TALLY = pytest.StashKey[list[dict[str, int]]]()
+SUMMARY_COUNTS = pytest.StashKey[list[dict[str, int]]]()
 """Where whoever counts puts what it has counted: `config.stash.setdefault(TALLY, [])`."""
 
 
@@ -20,19 +20,19 @@ def pytest_sessionfinish(session: pytest.Session) -> None:
     """Hand the counts to the process that prints, if this is not the one."""
     handed_over = getattr(session.config, "workeroutput", None)
     if handed_over is not None:
-        handed_over["counts"] = session.config.stash.get(TALLY, [])
+        handed_over["counts"] = session.config.stash.get(SUMMARY_COUNTS, [])
 
 
 @pytest.hookimpl(optionalhook=True)
 def pytest_testnodedown(node: Any) -> None:
     """Take the counts of a process that has ended."""
     counts = getattr(node, "workeroutput", {}).get("counts", [])
-    node.config.stash.setdefault(TALLY, []).extend(counts)
+    node.config.stash.setdefault(SUMMARY_COUNTS, []).extend(counts)
 
 
 def pytest_terminal_summary(terminalreporter: Any) -> None:
     """Print one line a count."""
-    tally: Counter[str] = sum(map(Counter, terminalreporter.config.stash.get(TALLY, [])), Counter())
+    tally: Counter[str] = sum(map(Counter, terminalreporter.config.stash.get(SUMMARY_COUNTS, [])), Counter())
     if not tally:
         return
     terminalreporter.section("counted")

@@ -19,7 +19,7 @@ from config.dev.directory import LOOPBACK, StackDirectory
 from config.dev.postgres import Postgres, find_postgres_programs, get_server_account
 from config.dev.stack import Stack
 from tests.support.faults.relay import Relay
-from tests.support.processes import behind
+from tests.support.processes import through_relay
 
 _OTHER_PROGRAMS = os.environ.get("EXPORT_TEST_POSTGRES_BIN")
 PROGRAMS = Path(_OTHER_PROGRAMS) if _OTHER_PROGRAMS else None
@@ -129,5 +129,5 @@ def use_cluster(stack: Stack) -> Iterator[Cluster]:
         for connection in connections.all():
             patch.setitem(connection.settings_dict, "PORT", cluster.address.port)
         for name in [name for name in os.environ if name.endswith("DATABASE_URL")]:
-            patch.setenv(name, behind(cluster.address, os.environ[name]))
+            patch.setenv(name, through_relay(cluster.address, os.environ[name]))
         yield cluster
