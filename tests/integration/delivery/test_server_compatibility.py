@@ -64,7 +64,7 @@ def test_server_that_requires_trunc_receives_a_file_that_is_never_truncated(
 @pytest.mark.parametrize("existence_check", ["stat", "list", "not_allowed"])
 def test_hidden_file_is_proved_by_read_back_and_not_sent_twice(tmp_path: Path, existence_check: str) -> None:
     with run_openssh(tmp_path, HIDES_FILES) as partner:
-        export = Export(partner.agree(may_read=True, existence_check=looking))
+        export = Export(partner.agree(may_read=True, existence_check=existence_check))
         assert export.deliver_completely().proof is Proof.CONTENT
         assert export.replace().deliver().conclusion is Conclusion.ORIGINAL_DELIVERED
     assert read_folder(partner) == {export.file.name: export.content}
