@@ -1,10 +1,10 @@
-"""The project's two app configurations: Django's admin with this project's site, and the project itself."""
+"""App configurations for the admin site and for the project itself."""
 
 from django.apps import AppConfig, apps
 from django.conf import settings
 from django.contrib.admin.apps import SimpleAdminConfig
 
-WITHOUT_PAGES = frozenset({"worker", "acknowledger", "dispatcher", "auditor", "retention"})
+ROLES_WITHOUT_CONSOLE = frozenset({"worker", "acknowledger", "dispatcher", "auditor", "retention"})
 
 
 class ConsoleAdminConfig(SimpleAdminConfig):
@@ -15,7 +15,7 @@ class ConsoleAdminConfig(SimpleAdminConfig):
     def ready(self) -> None:
         """Load the admin modules if this role serves pages. They cost 17 MB and a third of the startup time."""
         super().ready()
-        if settings.EXPORT_ROLE not in WITHOUT_PAGES:
+        if settings.EXPORT_ROLE not in ROLES_WITHOUT_CONSOLE:
             self.module.autodiscover()  # type: ignore[union-attr] # set before an app is ready
 
 

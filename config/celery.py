@@ -40,15 +40,15 @@ app = Celery("contact-exports")
 
 def configure() -> dict[str, Any]:
     """Return Celery's settings."""
-    timing = get_settings()
+    export_settings = get_settings()
     return {
         "broker_url": settings.CELERY_BROKER_URL,
         "broker_connection_retry_on_startup": True,
         "broker_connection_max_retries": None,  # with the default of 100, a worker exits after an hour
-        "broker_connection_timeout": timing.broker_timeout_seconds,
+        "broker_connection_timeout": export_settings.broker_timeout_seconds,
         "broker_transport_options": {
-            "socket_timeout": timing.broker_timeout_seconds,
-            "socket_connect_timeout": timing.broker_timeout_seconds,
+            "socket_timeout": export_settings.broker_timeout_seconds,
+            "socket_connect_timeout": export_settings.broker_timeout_seconds,
             # Publishers retry on their own; retries in kombu would keep the dispatcher's rows locked.
             "max_retries": 1,
             "interval_start": 0,

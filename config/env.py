@@ -1,8 +1,7 @@
 """Reads and validates the environment.
 
 Infrastructure settings are declared in `Environment`, application settings in `exports.conf.ExportSettings`.
-Any variable
-can also be given as `NAME_FILE`, the path of a file that contains its value.
+Any variable can also be given as `NAME_FILE`, the path of a file that contains its value.
 """
 
 import base64
@@ -219,13 +218,13 @@ class _PrefixedSettings(_Settings):
 
 
 # ExportSettings stays a plain dataclass, so that constructing or copying it never reads the environment.
-_LIMITS_FIELDS: dict[str, Any] = {
+_EXPORT_FIELDS: dict[str, Any] = {
     field.name: (field.type, field.default) for field in dataclasses.fields(ExportSettings)
 }
-_LimitsSettings = create_model("LimitsSettings", __base__=_PrefixedSettings, **_LIMITS_FIELDS)
+_ExportVariables = create_model("ExportVariables", __base__=_PrefixedSettings, **_EXPORT_FIELDS)
 
 VARIABLES = {
-    str(field.alias): name for model in (Environment, _LimitsSettings) for name, field in model.model_fields.items()
+    str(field.alias): name for model in (Environment, _ExportVariables) for name, field in model.model_fields.items()
 }
 """Every environment variable, with the name of its field in Environment or ExportSettings."""
 
@@ -243,15 +242,17 @@ def read_environment() -> tuple[Environment, ExportSettings]:
     except ValidationError as error:
         problems += _describe(error)
     try:
-        limits = ExportSettings(**dict(_LimitsSettings()))
-        problems += limits.find_conflicts()
+        export_settings = ExportSettings(**dict(_ExportVariables()))
+        problems += export_settings.find_conflicts()
     except ValidationError as error:
         problems += _describe(error)
     if problems:
         raise ImproperlyConfigured("\n".join(problems))
-    if environment.master_secret and not limits.credential_keys:
-        limits = dataclasses.replace(limits, credential_keys=(environment.derive_secret("credentials"),))
-    return environment, dataclasses.replace(limits, spool_dir=BASE_DIR / limits.spool_dir)
+    if environment.master_secret and not export_settings.credential_keys:
+        export_settings = dataclasses.replace(
+            export_settings, credential_keys=(environment.derive_secret("credentials"),)
+        )
+    return environment, dataclasses.replace(export_settings, spool_dir=BASE_DIR / export_settings.spool_dir)
 
 
 def _describe(error: ValidationError) -> list[str]:

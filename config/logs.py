@@ -9,7 +9,7 @@ from typing import Any
 
 import structlog
 
-SHARED: list[Any] = [
+SHARED_PROCESSORS: list[Any] = [
     structlog.contextvars.merge_contextvars,
     structlog.stdlib.add_log_level,
     structlog.stdlib.add_logger_name,
@@ -18,7 +18,7 @@ SHARED: list[Any] = [
 ]
 """The processors applied to every record, including those from libraries."""
 
-QUIET = dict.fromkeys(("paramiko", "celery.app.trace", "celery.worker.strategy", "celery.beat"), "WARNING")
+LIBRARY_LOG_LEVELS = dict.fromkeys(("paramiko", "celery.app.trace", "celery.worker.strategy", "celery.beat"), "WARNING")
 """Libraries whose INFO messages are redundant or irrelevant to operators."""
 
 
@@ -26,7 +26,11 @@ def configure_structlog() -> None:
     """Route structlog records and Python warnings to the standard logging handlers."""
     logging.captureWarnings(capture=True)
     structlog.configure(
-        processors=[structlog.stdlib.filter_by_level, *SHARED, structlog.stdlib.ProcessorFormatter.wrap_for_formatter],
+        processors=[
+            structlog.stdlib.filter_by_level,
+            *SHARED_PROCESSORS,
+            structlog.stdlib.ProcessorFormatter.wrap_for_formatter,
+        ],
         logger_factory=structlog.stdlib.LoggerFactory(),
         cache_logger_on_first_use=True,
     )
@@ -41,7 +45,7 @@ def logging_config(*, as_json: bool | None) -> dict[str, Any]:
         "formatters": {
             "structured": {
                 "()": structlog.stdlib.ProcessorFormatter,
-                "foreign_pre_chain": SHARED,
+                "foreign_pre_chain": SHARED_PROCESSORS,
                 "processors": [
                     structlog.stdlib.ProcessorFormatter.remove_processors_meta,
                     *_renderers(json_lines),
@@ -51,7 +55,7 @@ def logging_config(*, as_json: bool | None) -> dict[str, Any]:
         },
         "handlers": {"stderr": {"class": "logging.StreamHandler", "formatter": "structured"}},
         "root": {"handlers": ["stderr"], "level": "INFO"},
-        "loggers": {name: {"level": level} for name, level in QUIET.items()},
+        "loggers": {name: {"level": level} for name, level in LIBRARY_LOG_LEVELS.items()},
     }
 
 

@@ -115,13 +115,13 @@ _SYSTEM_PREFIXES = ("LC_", "PYTHON", "SSL_CERT_", "PGSSL")
 
 def resolve_variables() -> dict[str, str]:
     """Return the validated environment, with NAME_FILE variables read and derived credentials filled in."""
-    environment, limits = read_environment()
+    environment, export_settings = read_environment()
     return {
         **os.environ,
         **{name: read_variable(name) for name in VARIABLES},
         **{variable: environment.get_role_url(role) for role, variable in URL_VARIABLE.items()},
         "SECRET_KEY": environment.get_secret_key(),
-        "CREDENTIAL_KEYS": ",".join(limits.credential_keys),
+        "CREDENTIAL_KEYS": ",".join(export_settings.credential_keys),
     }
 
 

@@ -1,4 +1,4 @@
-"""What every answer of the web process carries, and who is answered before anything else is asked."""
+"""Middleware for the Content Security Policy and the monitoring endpoints."""
 
 from collections.abc import Callable
 from typing import Final
@@ -12,13 +12,13 @@ POLICY: Final = (
     "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; font-src 'self'; "
     "connect-src 'self'; form-action 'self'; frame-ancestors 'none'; base-uri 'none'"
 )
-"""Nothing inline, nothing evaluated, nothing from elsewhere, in no frame (SECURITY: a click-happy page)."""
+"""Forbids inline code, eval, third-party resources and framing."""
 
-MONITORING: Final = ("/healthz/", "/metrics")
+MONITORING_PATHS: Final = ("/healthz/", "/metrics")
 
 
 def content_security_policy(get_response: GetResponse) -> GetResponse:
-    """Send the policy with every answer, errors and redirects included; no view can relax it."""
+    """Add the Content-Security-Policy header to every response. Views cannot override it."""
 
     def middleware(request: HttpRequest) -> HttpResponse:
         response = get_response(request)
@@ -29,19 +29,19 @@ def content_security_policy(get_response: GetResponse) -> GetResponse:
 
 
 def serve_monitoring_early(get_response: GetResponse) -> GetResponse:
-    """Answer scrapes and probes before anything asks for their host, session or user.
+    """Serve health checks and metrics before host validation, sessions and authentication.
 
-    Prometheus and load balancers ask each process by its address, which is no host of ours: Django would answer 400.
+    Prometheus and load balancers address each process by IP, which ALLOWED_HOSTS would reject.
     """
 
     def middleware(request: HttpRequest) -> HttpResponse:
-        if not request.path_info.startswith(MONITORING):
+        if not request.path_info.startswith(MONITORING_PATHS):
             return get_response(request)
         try:
             view, args, kwargs = resolve(request.path_info)
         except Resolver404:
             return get_response(request)
-        answer: HttpResponse = view(request, *args, **kwargs)
-        return answer
+        response: HttpResponse = view(request, *args, **kwargs)
+        return response
 
     return middleware

@@ -1,25 +1,21 @@
-"""How an attempt is told to stop: one signal, set once, by whoever notices first.
+"""The in-process signal that stops an attempt.
 
-The renewer sets it when a renewal changes no row, the watcher when a stop request is recorded, the drain when
-its bound is reached. It is for speed only: cutoff 2 refuses a stopped or lost attempt by itself (I3, I4).
+It is set when the lease is lost, a stop is requested, or the drain timeout passes. The signal only saves time: delivery
+authorization rejects a stopped or superseded attempt regardless (I3, I4).
 """
-
-from __future__ import annotations
 
 import logging
 import threading
+from collections.abc import Callable
 from enum import StrEnum, unique
-from typing import TYPE_CHECKING, Final
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
+from typing import Final
 
 logger = logging.getLogger(__name__)
 
 
 @unique
 class StopReason(StrEnum):
-    """Why an attempt has to stop before cutoff 2."""
+    """The reason why an attempt must stop before delivery authorization."""
 
     STOP_REQUESTED = "stop_requested"
     LEASE_LOST = "lease_lost"
@@ -27,7 +23,7 @@ class StopReason(StrEnum):
 
 
 class StopSignal:
-    """Set at most once, from any thread; the first reason stays."""
+    """A thread-safe, one-shot event with a reason and callbacks."""
 
     def __init__(self) -> None:
         self._lock: Final = threading.Lock()
@@ -37,7 +33,7 @@ class StopSignal:
 
     @property
     def reason(self) -> StopReason | None:
-        """The first reason given, or None while nobody wants a stop."""
+        """The reason for the stop, or None if the signal is not set."""
         return self._reason
 
     @property
@@ -46,41 +42,45 @@ class StopSignal:
         return self._set.is_set()
 
     def set(self, reason: StopReason) -> None:
-        """Ask for the stop and run what was registered, in this thread; later reasons change nothing."""
+        """Set the signal and run its callbacks in the calling thread. Later calls have no effect."""
         with self._lock:
             if self._reason is not None:
                 return
             self._reason = reason
             self._set.set()
-            callbacks, self._callbacks = self._callbacks, []
+            callbacks = self._callbacks
+            self._callbacks = []
         for callback in callbacks:
             _run(callback)
 
     def wait(self, timeout_seconds: float) -> bool:
-        """Wait for the signal, at most so long; return whether it is set."""
+        """Block until the signal is set or the timeout passes, and return whether it is set."""
         return self._set.wait(timeout_seconds)
 
     def on_set(self, callback: Callable[[], object]) -> Callable[[], None]:
-        """Run `callback` once when the signal is set, or now if it is; return what takes it back.
+        """Run a callback when the signal is set, or immediately if it already is.
 
-        It runs in the setter's thread, on which other attempts' leases may depend: it must return at once.
-        Taking it back does not wait for one that is already running.
+        Args:
+            callback: Must not block, because it may run in the thread that renews other attempts' leases.
+
+        Returns:
+            A function that unregisters the callback, without waiting for a call in progress.
         """
         with self._lock:
             if self._reason is None:
                 self._callbacks.append(callback)
-                return lambda: self._forget(callback)
+                return lambda: self._unregister(callback)
         _run(callback)
         return lambda: None
 
-    def _forget(self, callback: Callable[[], object]) -> None:
+    def _unregister(self, callback: Callable[[], object]) -> None:
         with self._lock:
             if callback in self._callbacks:
                 self._callbacks.remove(callback)
 
 
 def _run(callback: Callable[[], object]) -> None:
-    """Run one callback; its failure must not keep the others, or the setter's thread, from going on."""
+    """Run a callback and log any exception, so that the remaining callbacks still run."""
     try:
         callback()
     except Exception:

@@ -24,6 +24,7 @@ from exports.delivery.connections import open_session
 from exports.delivery.session import SftpSession
 from exports.delivery.temporary_files import parse_temporary_name
 from exports.delivery.verdicts.evidence import Found, Reply
+from exports.leases import claim_next, get_retry_delay
 from exports.models import ConnectionTest, Destination, ExportAttemptEvent, Hold
 from exports.models.base import ClockTimestamp
 from exports.queries.delivery_case import load_cases
@@ -151,7 +152,7 @@ def _prolong(outage: Hold, now: datetime, longest: timedelta = LONGEST_PAUSE) ->
     """Put off the next try; False when somebody else did."""
     assert outage.until is not None  # noqa: S101 - every hold of this cause has it
     unchanged = Hold.objects.filter(id=outage.id, until=outage.until, ended_at=None)
-    outage.until = now + AHEAD + min(longest, max(SHORTEST_PAUSE, (now - outage.created_at) / 4))
+    outage.until = now + AHEAD + get_retry_delay((now - outage.created_at) / 4, SHORTEST_PAUSE, longest)
     return bool(unchanged.update(until=outage.until))
 
 
@@ -181,11 +182,10 @@ def _takes_files(session: SftpSession, contract: Contract) -> bool:
 
 def _run_connection_tests(destination_id: UUID) -> None:
     """Run the tests that people have asked for, each once."""
-    tests = ConnectionTest.objects
-    for test in tests.filter(contract__destination_id=destination_id, started_at=None).select_related("contract"):
-        if tests.filter(id=test.id, started_at=None).update(started_at=ClockTimestamp()):
-            _save_report(test, _test_connection(test))
-            tests.filter(id=test.id).update(finished_at=ClockTimestamp())
+    pending = ConnectionTest.objects.filter(contract__destination_id=destination_id, started_at=None)
+    while test := claim_next(pending.select_related("contract"), started_at=ClockTimestamp()):
+        _save_report(test, _test_connection(test))
+        ConnectionTest.objects.filter(id=test.id).update(finished_at=ClockTimestamp())
 
 
 def _test_connection(test: ConnectionTest) -> ConnectionReport:

@@ -11,6 +11,7 @@ import threading
 import time
 from functools import partial
 from typing import Any
+from uuid import UUID
 
 from django.db import DatabaseError, InterfaceError, connection
 
@@ -32,6 +33,10 @@ WAIT_SECONDS = 10.0
 MOST_THREADS = 50
 """Destinations looked at at once. After an outage of everything the next runs look at the others."""
 
+_threads: dict[UUID, threading.Thread] = {}
+"""The latest check of each destination, guarded by `_threads_lock`."""
+_threads_lock = threading.Lock()
+
 
 def can_check_files(case: Case) -> bool:
     """Whether the contract lets us look at the delivery's files at all."""
@@ -40,17 +45,19 @@ def can_check_files(case: Case) -> bool:
 
 def check_remote_files(jobs: list[Any], observed_by: str) -> None:
     """Look for the files of these jobs' attempts; return when all looks are done or WAIT_SECONDS are over."""
-    by_destination: dict[str, list[Any]] = {}
+    by_destination: dict[UUID, list[Any]] = {}
     for job in jobs:
-        by_destination.setdefault(f"look-{job.destination_id}", []).append(job)
-    under_way = {thread.name for thread in threading.enumerate() if thread.name.startswith("look-")}
-    threads = [
-        threading.Thread(target=_look_at_partner, args=(there, observed_by), name=name, daemon=True)
-        for name, there in by_destination.items()
-        if name not in under_way
-    ][: MOST_THREADS - len(under_way)]
-    for thread in threads:
-        thread.start()
+        by_destination.setdefault(job.destination_id, []).append(job)
+    threads = []
+    with _threads_lock:
+        for destination_id in [key for key, thread in _threads.items() if not thread.is_alive()]:
+            del _threads[destination_id]
+        for destination_id, destination_jobs in by_destination.items():
+            if destination_id not in _threads and len(_threads) < MOST_THREADS:
+                thread = threading.Thread(target=_look_at_partner, args=(destination_jobs, observed_by), daemon=True)
+                thread.start()
+                _threads[destination_id] = thread
+                threads.append(thread)
     stop_at = time.monotonic() + WAIT_SECONDS
     for thread in threads:
         thread.join(max(0.0, stop_at - time.monotonic()))

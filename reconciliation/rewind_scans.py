@@ -16,6 +16,7 @@ from exports.contracts.name_patterns import is_unique, list_parts, parse_name
 from exports.contracts.versions import find_contract
 from exports.delivery.connections import open_session
 from exports.delivery.verdicts.evidence import Found
+from exports.leases import claim_next
 from exports.models import ExportJob, RewindScan
 from exports.models.base import ClockTimestamp
 from exports.queries.rewind_review import UNFINISHED, find_scanned_destinations, list_missed_runs
@@ -45,11 +46,10 @@ def find_due_scans() -> QuerySet[RewindScan]:
 def run_scans(destination_id: UUID) -> None:
     """Run the destination's requested searches, and record their results."""
     due = find_due_scans().filter(destination_id=destination_id)
-    for scan in due.select_related("destination", "rewind"):
-        if due.filter(id=scan.id).update(started_at=ClockTimestamp()):
-            names, error = _search(scan)
-            files = sorted({*scan.files, *names})
-            RewindScan.objects.filter(id=scan.id).update(files=files, error=error, finished_at=ClockTimestamp())
+    while scan := claim_next(due.select_related("destination", "rewind"), started_at=ClockTimestamp()):
+        names, error = _search(scan)
+        files = sorted({*scan.files, *names})
+        RewindScan.objects.filter(id=scan.id).update(files=files, error=error, finished_at=ClockTimestamp())
 
 
 def _search(scan: RewindScan) -> tuple[set[str], str]:

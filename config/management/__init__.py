@@ -1,1 +1,1 @@
-"""Commands that need no configuration: they start the servers the others need."""
+"""Management commands of the config app."""

@@ -14,7 +14,6 @@ from uuid import UUID
 
 from django.contrib.auth.models import User
 from django.db import transaction
-from django.db.models import Q
 from pydantic import TypeAdapter
 
 from exports.actions.create_export import Created, Repeated, ResultUnknown
@@ -23,6 +22,7 @@ from exports.actions.dismiss_export import dismiss_export
 from exports.actions.request_cancellation import CancellationInput, Recorded, request_cancellation
 from exports.failpoints import failpoint
 from exports.ids import derive_id
+from exports.leases import lease_next, run_until_idle
 from exports.models import BulkAction, BulkActionItem
 from exports.models.base import ClockTimestamp
 
@@ -127,14 +127,13 @@ def retry_busy(action: BulkAction) -> None:
 
 def run() -> None:
     """Go on with what is left to do, for a while; under another login than the console's the database refuses."""
-    give_up_at = time.monotonic() + RUN_SECONDS
-    while time.monotonic() < give_up_at and run_batch():
-        pass
+    run_until_idle(run_batch, RUN_SECONDS)
 
 
 def run_batch() -> bool:
     """Take the next exports of the action that waits longest; False when no action waits for a worker."""
-    action = _take()
+    pending = BulkAction.objects.filter(confirmed_at__isnull=False, finished_at=None)
+    action = lease_next(pending.order_by("confirmed_at"), LEASE)
     if action is None:
         return False
     left = action.items.select_related("action", "job").filter(outcome=None)
@@ -157,14 +156,3 @@ def _run_item(item: BulkActionItem) -> str:
     except Exception:
         logger.exception("bulk_item_failed", extra={"action_id": str(item.action_id), "job_id": str(item.job_id)})
         return ERROR
-
-
-def _take() -> BulkAction | None:
-    """Take the lease of a confirmed action that no other worker has."""
-    with transaction.atomic():
-        free = Q(lease_expires_at=None) | Q(lease_expires_at__lt=ClockTimestamp())
-        waiting = BulkAction.objects.filter(free, confirmed_at__isnull=False, finished_at=None)
-        action = waiting.select_for_update(skip_locked=True).order_by("confirmed_at").first()
-        if action is not None:
-            BulkAction.objects.filter(id=action.id).update(lease_expires_at=ClockTimestamp() + LEASE)
-    return action

@@ -14,6 +14,7 @@ from exports.credentials import Secret, encrypt
 from exports.files.baseline import apply_contract_change, list_choices
 from exports.models import ConnectionTest, ContractDecision, Destination, DestinationContract, DestinationSecret, Hold
 from exports.models.base import ClockTimestamp
+from exports.queue.holds import request_wake_ups
 from exports.sftp.keys import get_public_key
 from exports.states import Approval, BaselineChoice, HoldCause
 
@@ -180,17 +181,7 @@ def _activate(confirmed: ContractDecision, *, is_first: bool) -> None:
     """Activate an approved version for all later attempts, and wake the exports that were waiting for it."""
     destination = confirmed.contract.destination
     if is_first:
-        # Recording an already ended hold wakes the partner's queued exports within seconds (I5).
-        Hold.objects.create(
-            tenant_id=destination.tenant_id,
-            destination=destination,
-            cause=HoldCause.PAUSED,
-            reason="The partner had no contract.",
-            created_by="contract approval",  # not the approver: the audit log would show a pause
-            ended_at=ClockTimestamp(),
-            ended_by="contract approval",
-            ended_reason=confirmed.reason,
-        )
+        request_wake_ups(destination.id)
     # The connection error occurred under the previous version, so the new one is tried immediately.
     Hold.objects.filter(destination=destination, cause=HoldCause.UNREACHABLE, ended_at=None).update(
         ended_at=ClockTimestamp(), ended_by="contract approval", ended_reason=confirmed.reason

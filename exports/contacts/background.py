@@ -11,6 +11,7 @@ from django.utils import timezone
 from exports.contacts.imports import run_import
 from exports.contacts.lease import lease_expiry
 from exports.contacts.lifecycle import finish_imports, start_sync
+from exports.leases import claim_next
 from exports.models import ContactImport, DatabaseSync, ImportSource, ImportStatus
 from exports.models.base import ClockTimestamp
 from exports.models.imports import PAUSED_STATUSES
@@ -46,14 +47,7 @@ def _claim() -> ContactImport | None:
         tenant_id=OuterRef("tenant_id"),
     )
     queued = ContactImport.objects.filter(~Exists(ahead), status=ImportStatus.QUEUED).order_by("created_at")
-    with transaction.atomic():
-        record = queued.select_for_update(skip_locked=True, no_key=True).first()
-        if record is not None:
-            record.status = ImportStatus.RUNNING
-            record.attempt_id = uuid.uuid4()
-            record.lease_expires_at = lease_expiry()
-            record.save(update_fields=["status", "attempt_id", "lease_expires_at"])
-    return record
+    return claim_next(queued, status=ImportStatus.RUNNING, attempt_id=uuid.uuid4(), lease_expires_at=lease_expiry())
 
 
 def _recover_interrupted() -> None:

@@ -113,8 +113,8 @@ GRANTS: dict[Role, dict[str, Verbs]] = {
         "api_tokens": insert("digest beginning client_id approver_id request_id created_at expires_at used_at")
         | {"UPDATE": "used_at", "DELETE": ALL},
         # A destination never changes its tenant: exports that name it would change theirs.
-        "destinations": insert("id tenant_id name is_enabled active_contract_id polled_at")
-        | update("name is_enabled active_contract_id"),
+        "destinations": insert("id tenant_id name is_enabled active_contract_id polled_at wake_requested_at")
+        | update("name is_enabled active_contract_id wake_requested_at"),
         "contract_drafts": EDIT,
         "destination_contracts": insert("id destination_id version terms reason created_by created_at"),
         "contract_decisions": insert(
@@ -190,7 +190,7 @@ GRANTS: dict[Role, dict[str, Verbs]] = {
         "delta_files": insert("attempt_id job_id destination_id") | {"UPDATE": "is_compacted", "DELETE": ALL},
         "delta_rows": insert(ALL) | {"DELETE": ALL},
         "tenants": READ,
-        "destinations": READ,
+        "destinations": update("wake_requested_at"),
         "destination_contracts": READ,
         "destination_secrets": READ,
         "overwrite_agreements": READ,

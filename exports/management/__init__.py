@@ -1,1 +1,1 @@
-"""Commands of the exports app."""
+"""Management commands of the exports app."""

@@ -323,6 +323,7 @@ class Migration(migrations.Migration):
                 ("name", models.CharField(max_length=200)),
                 ("is_enabled", models.BooleanField(default=True)),
                 ("polled_at", models.DateTimeField(null=True, editable=False)),
+                ("wake_requested_at", models.DateTimeField(null=True, editable=False)),
             ],
             options={
                 "db_table": "destinations",

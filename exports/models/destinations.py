@@ -24,6 +24,8 @@ class Destination(models.Model):
     )
     polled_at = models.DateTimeField(null=True, editable=False)
     """When somebody last looked for acknowledgments and left files there."""
+    wake_requested_at = models.DateTimeField(null=True, editable=False)
+    """If set, the maintenance worker must wake the exports that were queued at this time (I5)."""
 
     class Meta:
         db_table = "destinations"

@@ -10,6 +10,7 @@ from typing import Any, Final
 
 from django.db.models.functions import Greatest
 
+from exports.leases import get_retry_delay
 from exports.models import Channel, FeedEvent, RefusedEvent
 from exports.models.base import ClockTimestamp
 from exports.states import FeedKind
@@ -47,7 +48,10 @@ def try_later(subscription: Any, events: Sequence[FeedEvent], problem: str) -> d
     """Return the columns to change after a message that was not accepted."""
     since = subscription.failing_since or subscription.now
     failed_for = subscription.now - since
-    changes = {"failing_since": since, "due_at": ClockTimestamp() + min(max(failed_for, SHORTEST_PAUSE), LONGEST_PAUSE)}
+    changes = {
+        "failing_since": since,
+        "due_at": ClockTimestamp() + get_retry_delay(failed_for, SHORTEST_PAUSE, LONGEST_PAUSE),
+    }
     if subscription.channel != Channel.MAIL and failed_for >= GIVE_UP_AFTER:
         _tell(subscription, FeedKind.SWITCHED_OFF, problem)
         return changes | {"is_active": False}

@@ -21,6 +21,7 @@ from standardwebhooks import Webhook
 from exports.conf import get_settings
 from exports.credentials import SecretError, decrypt
 from exports.failpoints import failpoint
+from exports.leases import lease_next, run_until_idle
 from exports.models import Channel, Destination, FeedEvent, RefusedEvent, Subscription
 from exports.models.base import ClockTimestamp
 from exports.notifications.connections import NotificationError, post
@@ -54,9 +55,7 @@ def run() -> None:
     number_events()
     if not execute(_MAY_BE_DUE, {})[0][0]:
         return
-    give_up_at = time.monotonic() + RUN_SECONDS
-    while time.monotonic() < give_up_at and send_next():
-        pass
+    run_until_idle(send_next, RUN_SECONDS)
 
 
 def send_next() -> bool:
@@ -85,20 +84,13 @@ def _take() -> Any:
     members = may_see.filter(Q(is_superuser=True) | Q(memberships__tenant=OuterRef("tenant")), id=OuterRef("user"))
     refused = RefusedEvent.objects.filter(subscription=OuterRef("id"), due_at__lte=ClockTimestamp())
     due = Subscription.objects.filter(
-        Q(lease_expires_at=None) | Q(lease_expires_at__lt=ClockTimestamp()),
         Q(user=None) | Exists(members),
         Q(newest__gt=F("cursor")) | Exists(refused),
         due_at__lte=ClockTimestamp(),
         is_active=True,
         tenant__is_active=True,
     )
-    with transaction.atomic():
-        waiting = due.select_for_update(skip_locked=True, of=("self",)).order_by("due_at")
-        subscription: Any = waiting.annotate(now=ClockTimestamp()).first()
-        if subscription is not None:
-            subscription.lease_expires_at = subscription.now + LEASE
-            subscription.save(update_fields=["lease_expires_at"])
-    return subscription
+    return lease_next(due.annotate(now=ClockTimestamp()).order_by("due_at"), LEASE)
 
 
 def _find_events(subscription: Subscription) -> list[FeedEvent]:

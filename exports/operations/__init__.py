@@ -1,4 +1,1 @@
-"""What the processes say about themselves: heartbeats, the canary, counters, and the gauges of the database.
-
-Nothing here decides anything about an export, and nothing here may stop one: what cannot be said is left unsaid.
-"""
+"""Operational support: health checks, Prometheus metrics, data retention and the invariant audit."""

@@ -1,7 +1,7 @@
-"""What Prometheus is answered: the database's gauges at `/metrics`, and each other process's counters on its own port.
+"""Prometheus endpoints: database gauges at `/metrics`, and each background process's counters on its own port.
 
-Every query reads a partial index, is capped and has two seconds. Finished exports are not counted here, their number
-grows for ever: the processes' counters (`exports.metrics`) tell their rate.
+Every gauge query uses a partial index and has a row limit and a timeout. Finished exports are not counted, because
+their number grows without limit; the counters in `exports.metrics` provide their rate.
 """
 
 import logging
@@ -23,24 +23,22 @@ from exports.queue.heartbeats import MAX_AGE_SECONDS
 
 logger = logging.getLogger(__name__)
 
-CAP = 100_000
-"""Rows of a kind counted at most; a hundred thousand waiting is as alarming as a million."""
-STATEMENT_MS = 2_000
-"""A scrape comes every few seconds; one that takes longer than this is not worth its price."""
+MAX_COUNTED_ROWS = 100_000
+STATEMENT_TIMEOUT_MS = 2_000
 
 _OPEN = ("Queued", "Running", "Delivering", "OutcomeUnknown")
 _AGE = "coalesce(extract(epoch FROM clock_timestamp() - {}), 0)::float8"
-_COUNT = f"(SELECT count(*) FROM (SELECT FROM export_jobs WHERE {{}} LIMIT {CAP}) AS counted)"
-_NEEDED = ", ".join(f"'{part}'" for part in MAX_AGE_SECONDS)
+_COUNT = f"(SELECT count(*) FROM (SELECT FROM export_jobs WHERE {{}} LIMIT {MAX_COUNTED_ROWS}) AS counted)"
+_COMPONENTS = ", ".join(f"'{component}'" for component in MAX_AGE_SECONDS)
 
 GAUGES: dict[str, tuple[str, str, str]] = {
     "jobs": (
-        "Exports that have not ended, by status; capped.",
+        "Unfinished exports by status, capped at 100,000.",
         "status",
         " UNION ALL ".join(f"SELECT '{status}', " + _COUNT.format(f"status = '{status}'") for status in _OPEN),
     ),
     "oldest_age_seconds": (
-        "Age of the oldest export in this status, counted from its start time; 0: none.",
+        "Age of the oldest export in this status, counted from its start time, or 0 if there is none.",
         "status",
         f"""
         SELECT 'Queued', greatest({_AGE.format("min(coalesce(h.ended_at, h.until, queued.created_at))")}, 0)
@@ -48,15 +46,16 @@ GAUGES: dict[str, tuple[str, str, str]] = {
         LEFT JOIN holds h ON h.job_id = queued.id AND h.cause = 'Delayed'
         UNION ALL
         SELECT 'OutcomeUnknown', {_AGE.format("min(delivery_authorized_at)")}
-        FROM (SELECT delivery_authorized_at FROM export_jobs WHERE status = 'OutcomeUnknown' LIMIT {CAP}) AS unknown""",
+        FROM (SELECT delivery_authorized_at FROM export_jobs WHERE status = 'OutcomeUnknown'
+              LIMIT {MAX_COUNTED_ROWS}) AS unknown""",
     ),
     "expired_leases": (
-        "Attempts whose lease is over, waiting for recovery.",
+        "Attempts whose lease has expired and that await recovery.",
         "",
         "SELECT " + _COUNT.format("status IN ('Running', 'Delivering') AND lease_expires_at < clock_timestamp()"),
     ),
     "outbox_lag_seconds": (
-        "Age of the oldest wake-up not yet published; 0: none.",
+        "Age of the oldest wake-up not yet published, or 0 if there is none.",
         "",
         f"SELECT {_AGE.format('min(created_at)')} FROM outbox WHERE published_at IS NULL",
     ),
@@ -75,39 +74,39 @@ GAUGES: dict[str, tuple[str, str, str]] = {
         WHERE ended_at IS NULL AND cause IN ('Refused', 'Unreachable') ORDER BY created_at LIMIT 100""",
     ),
     "heartbeat_age_seconds": (
-        "Since a process of this kind, beat or a queue's consumer was last seen; +Inf: not within the hour.",
+        "Age of a component's last heartbeat, or +Inf if there was none in the last hour.",
         "component",
         f"""
-        SELECT part, coalesce(extract(epoch FROM clock_timestamp() - max(seen_at))::float8, 'Infinity')
-        FROM (SELECT split_part(process_id, ':', 1) AS part, seen_at FROM process_heartbeats
-              UNION ALL SELECT unnest(ARRAY[{_NEEDED}]), NULL) AS seen
-        GROUP BY part""",
+        SELECT component, coalesce(extract(epoch FROM clock_timestamp() - max(seen_at))::float8, 'Infinity')
+        FROM (SELECT split_part(process_id, ':', 1) AS component, seen_at FROM process_heartbeats
+              UNION ALL SELECT unnest(ARRAY[{_COMPONENTS}]), NULL) AS seen
+        GROUP BY component""",
     ),
 }
 """For each gauge: its description, its space-separated label names, and a query for label values and the value."""
 
 
 class Gauges(Collector):
-    """Read with every scrape; while the database does not answer, only that is shown."""
+    """Queries the gauges on every scrape. During a database outage, only the `_up` gauges are reported."""
 
     def collect(self) -> Iterator[GaugeMetricFamily]:
         """Yield the gauges."""
         try:
-            found = list(_read())
+            gauges = list(_query_gauges())
         except (OperationalError, InterfaceError) as error:
             logger.warning("database_unavailable", extra={"error": type(error).__name__})
             connections[DEFAULT_DB_ALIAS].close()
-            found = []
-        yield GaugeMetricFamily("exports_database_up", "Whether the gauges could be read.", value=bool(found))
-        yield GaugeMetricFamily("exports_broker_up", "Whether the broker lets us in.", value=is_broker_ready())
-        yield from found
+            gauges = []
+        yield GaugeMetricFamily("exports_database_up", "Whether the gauges could be read.", value=bool(gauges))
+        yield GaugeMetricFamily("exports_broker_up", "Whether the broker accepts connections.", value=is_broker_ready())
+        yield from gauges
 
 
-def _read() -> Iterator[GaugeMetricFamily]:
+def _query_gauges() -> Iterator[GaugeMetricFamily]:
     with transaction.atomic(), connections[DEFAULT_DB_ALIAS].cursor() as cursor:
-        cursor.execute(f"SET LOCAL statement_timeout = {STATEMENT_MS}")
-        for name, (meaning, label_names, query) in GAUGES.items():
-            family = GaugeMetricFamily(f"exports_{name}", meaning, labels=label_names.split())
+        cursor.execute(f"SET LOCAL statement_timeout = {STATEMENT_TIMEOUT_MS}")
+        for name, (description, label_names, query) in GAUGES.items():
+            family = GaugeMetricFamily(f"exports_{name}", description, labels=label_names.split())
             cursor.execute(query)
             for *labels, value in cursor.fetchall():
                 family.add_metric(labels, value)
@@ -134,12 +133,12 @@ def show_gauges(request: HttpRequest) -> HttpResponse:
 
 
 def serve_counters() -> None:
-    """Answer scrapes of this process's counters from a daemon thread; a port that is taken costs nothing else."""
+    """Serve this process's counters on EXPORT_METRICS_PORT, if set. A port conflict is logged, not raised."""
     if get_settings().metrics_port == 0:
         return
     try:
         start_http_server(get_settings().metrics_port, get_settings().metrics_address, registry=metrics.REGISTRY)
     except OSError as error:
-        logger.error(  # noqa: TRY400 - the words say all; a traceback says nothing more
+        logger.error(  # noqa: TRY400 - a traceback would add nothing
             "metrics_server_failed", extra={"port": get_settings().metrics_port, "error": str(error)}
         )

@@ -9,7 +9,6 @@ from datetime import timedelta
 from typing import Any, Final
 
 from django.core.mail import EmailMessage
-from django.db import transaction
 from django.utils.translation import gettext as _
 
 from exports.contracts.contract import Contract
@@ -19,6 +18,7 @@ from exports.delivery.connections import open_session
 from exports.delivery.verdicts.evidence import Reply
 from exports.errors import ExportError
 from exports.files.packing import pack
+from exports.leases import claim_next
 from exports.models import Channel, PrivacyNotice, PrivacyRequest, RequestKind, Subscription
 from exports.models.base import ClockTimestamp
 from exports.notifications.connections import post
@@ -61,12 +61,10 @@ def send_next_notice() -> bool:
     """Try to send the notice that has been due longest, and record the result. Return False if none is due."""
     unsent = PrivacyNotice.objects.filter(closed_at=None)
     due = unsent.filter(due_at__lte=ClockTimestamp())
-    with transaction.atomic():
-        notice = due.select_for_update(skip_locked=True).order_by("due_at").first()
-        if notice is None:
-            return False
-        this = unsent.filter(id=notice.id)
-        this.update(due_at=ClockTimestamp() + LEASE)
+    notice = claim_next(due.order_by("due_at"), due_at=ClockTimestamp() + LEASE)
+    if notice is None:
+        return False
+    this = unsent.filter(id=notice.id)
     content = get_content(notice)
     try:
         sent_to = _send(notice, content)

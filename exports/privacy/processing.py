@@ -10,6 +10,7 @@ from django.db import transaction
 from django.db.models import F
 from django.utils import timezone
 
+from exports.leases import get_retry_delay, lock_next
 from exports.models import ExportAttemptEvent, PrivacyNotice, PrivacyRequest, RequestKind
 from exports.models.base import ClockTimestamp
 from exports.privacy.disclosures import find_disclosures
@@ -35,7 +36,7 @@ def run() -> None:
 def _process_next_request() -> bool:
     due = PrivacyRequest.objects.filter(process_at__lte=ClockTimestamp()).order_by("process_at")
     with transaction.atomic():
-        request = due.select_for_update(skip_locked=True, no_key=True).first()
+        request = lock_next(due)
         if request is None:
             return False
         age = timezone.now() - request.created_at
@@ -46,7 +47,7 @@ def _process_next_request() -> bool:
         except Exception:  # one request must not block the others
             logger.exception("privacy_request_failed", extra={"privacy_request_id": str(request.id)})
             is_finished = False
-        again_at = None if is_finished else ClockTimestamp() + min(max(age, MIN_DELAY), MAX_DELAY)
+        again_at = None if is_finished else ClockTimestamp() + get_retry_delay(age, MIN_DELAY, MAX_DELAY)
         PrivacyRequest.objects.filter(id=request.id).update(process_at=again_at)
     return True
 

@@ -1,1 +1,1 @@
-"""From a committed wake-up to a worker: outbox dispatcher, broker, sweeper and holds."""
+"""Moves wake-ups from the outbox to the workers: dispatcher, broker, sweeper, policy and holds."""

@@ -1,9 +1,9 @@
-"""From the outbox to the broker: publish a batch, then mark it (I5).
+"""The outbox dispatcher: publishes a batch of wake-ups to the broker, and then marks it as published (I5).
 
-A failed publish is ambiguous, so it marks nothing and the rows are published again; duplicates are harmless.
-Rows are found by published_at alone, so one that commits late is never skipped. Two dispatchers pass over each
-other's locked rows. Batches go round the tenants, and no further than the broker's queue is deep: a tenant with one
-export waits neither in the outbox nor in the broker for all of another's ten thousand.
+A failed publish marks nothing, so the rows are published again; duplicates are harmless. Rows are selected by
+`published_at` alone, so a late commit is never skipped. Concurrent dispatchers skip each other's locked rows.
+
+Tenants are served round-robin and the broker's queue is kept short, so that one tenant's backlog cannot starve others.
 """
 
 import logging
@@ -27,35 +27,39 @@ from exports.queue.heartbeats import HEARTBEAT_SECONDS, get_process_name, record
 logger = logging.getLogger(__name__)
 
 BACKOFF_SECONDS = (0.2, 10.0)
-"""First and longest pause while the database or the broker does not answer."""
+"""The minimum and maximum delay between retries."""
 MAX_CONSUMED_PER_SECOND = 2_500
-"""No workers take more. While the broker's queue is deep enough, nobody looks before they could have taken half."""
-UNREACHABLE = (DatabaseError, InterfaceError, KombuError, OperationalError, RedisError, OSError)
-"""What a database or a broker that is down, slow or lying shows; anything else is a bug and ends the process."""
+"""An upper estimate of the workers' throughput, used to compute how long a throttled dispatcher can sleep."""
+TRANSIENT_ERRORS = (DatabaseError, InterfaceError, KombuError, OperationalError, RedisError, OSError)
+"""Errors caused by a database or broker outage. Any other exception is a bug, and terminates the process."""
 
 
 @dataclass(frozen=True, slots=True)
 class DispatchResult:
-    """What one batch did. `is_throttled`: the broker's queue was deep enough, and nothing was taken."""
+    """The result of one batch. `is_throttled` means that the broker's queue was too long to publish anything."""
 
     published: int
     is_throttled: bool = False
     last_tenant: UUID = NO_TENANT
-    """Whose turn it was last; the next batch begins with the tenant after it."""
+    """The last tenant served. The next batch starts with the following tenant."""
 
 
 def run_once(limit: int, after_tenant: UUID = NO_TENANT) -> DispatchResult:
-    """Publish and mark up to `limit` wake-ups; database and broker errors pass through and mark nothing.
+    """Publish one batch of wake-ups. Database and broker errors propagate, and leave the batch unpublished.
 
-    Never deeper than EXPORT_DISPATCH_DEPTH: what the broker holds is served first come, first served, so whoever
-    comes next waits for no more than that. Dispatchers that look at the same moment may each fill it. It is filled
-    again when half is taken: nobody is served later for it, and one look does for hundreds.
+    The broker's queue is refilled to EXPORT_DISPATCH_DEPTH once it is half empty. Concurrent dispatchers may each
+    refill it.
+
+    Args:
+        limit: The maximum batch size.
+        after_tenant: The `last_tenant` of the previous batch.
     """
     outbox = OutboxMessage.objects
     if not outbox.waits():
         return DispatchResult(0, last_tenant=after_tenant)
     with broker.open_producer() as producer:
-        depth, waiting = get_settings().dispatch_depth, broker.count_waiting(producer)
+        depth = get_settings().dispatch_depth
+        waiting = broker.count_waiting(producer)
         if waiting > depth / 2:
             return DispatchResult(0, is_throttled=True, last_tenant=after_tenant)
         with transaction.atomic():
@@ -72,28 +76,31 @@ def run_once(limit: int, after_tenant: UUID = NO_TENANT) -> DispatchResult:
 
 
 def run(stopped: threading.Event) -> None:
-    """Dispatch until `stopped`; an outage of database or broker is waited out with a growing pause.
+    """Dispatch until `stopped` is set, retrying with exponential backoff while the database or broker is down.
 
-    The heartbeat is written by the loop itself: a dispatcher that gets nothing through soon counts as missing.
+    The loop records its own heartbeat, so a dispatcher that cannot publish is reported as down.
     """
-    name, seen_at = get_process_name("dispatcher"), 0.0
-    pause, last_tenant = BACKOFF_SECONDS[0], NO_TENANT
+    name = get_process_name("dispatcher")
+    last_heartbeat = 0.0
+    delay = BACKOFF_SECONDS[0]
+    last_tenant = NO_TENANT
     while not stopped.is_set():
         try:
-            done = run_once(get_settings().dispatch_batch, last_tenant)
-            if time.monotonic() - seen_at >= HEARTBEAT_SECONDS:
-                close_old_connections()  # not at each look: it asks the session whether it is well
+            result = run_once(get_settings().dispatch_batch, last_tenant)
+            if time.monotonic() - last_heartbeat >= HEARTBEAT_SECONDS:
+                close_old_connections()  # Not on every poll, because it triggers a health check query.
                 record_heartbeats([name])
-                seen_at = time.monotonic()
-        except UNREACHABLE as error:
-            logger.warning("dispatch_failed", extra={"error": type(error).__name__, "words": str(error)})
+                last_heartbeat = time.monotonic()
+        except TRANSIENT_ERRORS as error:
+            logger.warning("dispatch_failed", extra={"error": type(error).__name__, "detail": str(error)})
             connection.close()
             broker.close_connections()
-            stopped.wait(pause)
-            pause = min(pause * 2, BACKOFF_SECONDS[1])
+            stopped.wait(delay)
+            delay = min(delay * 2, BACKOFF_SECONDS[1])
             continue
-        pause, last_tenant = BACKOFF_SECONDS[0], done.last_tenant
-        if done.is_throttled:
+        delay = BACKOFF_SECONDS[0]
+        last_tenant = result.last_tenant
+        if result.is_throttled:
             stopped.wait(get_settings().dispatch_depth / 2 / MAX_CONSUMED_PER_SECOND)
-        elif done.published < get_settings().dispatch_batch:  # what is left of a backlog then, the next look takes
+        elif result.published < get_settings().dispatch_batch:
             stopped.wait(get_settings().dispatch_poll_ms / 1000)

@@ -1,9 +1,8 @@
-"""Why queued exports wait, and what wakes them again (I5).
+"""Holds, which are recorded reasons why queued exports wait, and the wake-ups that follow when a hold ends (I5).
 
-A hold is a row. People pause a destination or a tenant, or stop everything; the system holds a destination that cannot
-be reached, refuses files or has as many running exports as its contract allows, and an export whose file looks wrong.
-Policy reads it, and the message is acknowledged without touching the export: whatever ends a hold writes the wake-ups.
-Which holds apply to an export is stated once, in the database's function `exports_holds_on`.
+Users pause a destination or tenant, or freeze all exports. The system holds a destination that is unreachable, refuses
+files or is at its concurrency limit, and an export that fails a safety check. A worker acknowledges the wake-up of a
+held export without changing the export. The database function `exports_holds_on` defines which holds apply.
 """
 
 import logging
@@ -36,32 +35,32 @@ it expires within a minute after that worker has stopped.
 """
 REFUSED_EXTENSION: Final = timedelta(seconds=15)
 IN_FLIGHT_WINDOW: Final = timedelta(seconds=30)
-"""A wake-up written this recently may still reach a worker, and counts as an export that runs."""
-BATCH: Final = 500
-"""How many exports are woken at once where nothing may run: policy refuses or holds each of them."""
+"""A wake-up this recent may still reach a worker, so its export occupies a slot."""
+MAX_BATCH_SIZE: Final = 500
+"""The number of exports woken per run at a destination where policy will reject or hold all of them."""
 MAINTENANCE: Final = "the maintenance worker"
 _IS_FULL: Final = """
     SELECT EXISTS (
         SELECT FROM holds WHERE destination_id = %(destination_id)s AND cause = 'Full' AND ended_at IS NULL)"""
 
 
-def _is_held(*of: Any, ignore: Iterable[HoldCause]) -> Func:
+def _is_held(*columns: Any, ignore: Iterable[HoldCause]) -> Func:
     causes = ", ".join(f"'{cause}'" for cause in ignore)
-    found = f"SELECT FROM exports_holds_on(%(expressions)s) AS h WHERE h.cause NOT IN ({causes})"
-    return Func(*of, template=f"EXISTS ({found})", output_field=BooleanField())
+    query = f"SELECT FROM exports_holds_on(%(expressions)s) AS h WHERE h.cause NOT IN ({causes})"
+    return Func(*columns, template=f"EXISTS ({query})", output_field=BooleanField())
 
 
 IS_EXPORT_HELD: Final = _is_held("id", "version", "destination_id", "tenant_id", ignore=[HoldCause.FULL])
-"""The condition on exports that an open hold keeps them from being claimed."""
+"""A filter for exports that an open hold prevents from being claimed."""
 
 
 def is_destination_held(ignore: Iterable[HoldCause]) -> Func:
-    """Return the condition on destinations that exports there are held, for another cause than these."""
+    """Return a filter for destinations with an open hold whose cause is not in `ignore`."""
     return _is_held(Value(None), Value(None), "id", "tenant_id", ignore=ignore)
 
 
 def hold_destination(destination_id: UUID, cause: HoldCause, reason: str, created_by: str) -> None:
-    """Let the exports to a destination wait; an open hold of the same cause is prolonged instead."""
+    """Open a hold on a destination, or extend its open hold with the same cause."""
     hold = {"destination_id": destination_id, "cause": cause.value, "reason": reason, "created_by": created_by}
     sql.run("open_hold", hold | {"for_seconds": HOLD_SECONDS.get(cause)})
 
@@ -76,7 +75,7 @@ def record_connection_error(destination_id: UUID, contract: Contract, error: Exc
 
 
 def hold_full(destination_id: UUID, created_by: str) -> None:
-    """Record that exports wait for room at a destination: from now on each attempt that ends there wakes the next."""
+    """Open a Full hold on a destination, so that each attempt that ends there wakes the next export."""
     reason = "The limit of concurrent exports is reached."
     hold_destination(destination_id, HoldCause.FULL, reason, created_by)
 
@@ -107,53 +106,54 @@ def hold_uncollected(job: ExportJob, name: str, created_by: str) -> None:
 
 
 def end_refused_hold(destination_id: UUID, ended_by: str) -> None:
-    """Let the exports to a destination go on, because the one that was refused there is through."""
+    """End a destination's Refused hold after the refused delivery has succeeded."""
     held = Hold.objects.filter(destination_id=destination_id, cause=HoldCause.REFUSED, ended_at=None)
-    held.update(ended_at=ClockTimestamp(), ended_by=ended_by, ended_reason="The partner takes files again.")
+    held.update(ended_at=ClockTimestamp(), ended_by=ended_by, ended_reason="The partner accepts files again.")
 
 
 def wake_next(destination_id: UUID) -> None:
-    """Wake the export that has waited longest for room at a destination; called when an attempt ends there."""
+    """Wake the longest-waiting export of a destination with a Full hold. Called when an attempt ends."""
     if sql.execute(_IS_FULL, {"destination_id": destination_id})[0][0]:
         _wake(destination_id, 1, "infinity", None)
 
 
 @dataclass(frozen=True, slots=True)
 class WakeResult:
-    """What one run did: exports woken, and holds that no export waits behind any more."""
+    """The numbers of exports woken and holds released in one run."""
 
     woken: int = 0
     released: int = 0
 
 
 def run() -> WakeResult:
-    """Wake what may go on now, and log it; a maintenance worker does so every second. Two at once are harmless."""
-    done = run_once()
-    if done != WakeResult():
-        logger.info("woken_after_hold", extra=asdict(done))
-    return done
+    """Call `run_once()`, and log the result if anything changed."""
+    result = run_once()
+    if result != WakeResult():
+        logger.info("woken_after_hold", extra=asdict(result))
+    return result
 
 
 def run_once() -> WakeResult:
-    """End holds whose time is over, and wake the exports that ended holds and full destinations kept waiting.
+    """End expired holds, and wake the exports that are no longer held.
 
-    At each destination as many are woken as may run there. Where others are left it counts as full, and each attempt
-    that ends there wakes the next. Only then is a hold released, so that a crash repeats this.
+    Each destination gets at most as many wake-ups as it has free slots, and a Full hold if more exports are waiting. A
+    hold is marked as released only after its exports are woken, so that a crash repeats the work.
     """
     _extend_refused()
-    holds = Hold.objects
+    holds = Hold.objects.all()
     due = holds.filter(ended_at=None, until__lte=ClockTimestamp())
-    due.update(ended_at=F("until"), ended_by=MAINTENANCE, ended_reason="Its time was over.")
+    due.update(ended_at=F("until"), ended_by=MAINTENANCE, ended_reason="The hold expired.")
     canceled = ExportJob.objects.filter(id=OuterRef("job_id"), status=Status.CANCELED)
     obsolete = holds.filter(Exists(canceled), cause=HoldCause.DELAYED, ended_at=None)
     obsolete.update(ended_at=ClockTimestamp(), ended_by=MAINTENANCE, ended_reason="The export was canceled.")
-    woken = released = 0
+    woken = _wake_requested()
+    released = 0
     unreleased = holds.filter(Q(cause=HoldCause.FULL) | Q(ended_at__isnull=False), released_at=None)
     for hold in unreleased.annotate(now=ClockTimestamp()).order_by("ended_at"):
         before = hold.ended_at or hold.now - IN_FLIGHT_WINDOW
         for destination in _find_waiting(hold, before):
-            room = _count_room(destination, before)
-            woken += _wake(destination.id, room, before, hold.job_id)
+            free_slots = _count_free_slots(destination, before)
+            woken += _wake(destination.id, free_slots, before, hold.job_id)
         released += _release(hold)
     return WakeResult(woken, released)
 
@@ -163,13 +163,31 @@ def wake_all() -> int:
 
     Exports beyond a destination's concurrency limit get a Full hold instead, which wakes them one by one.
     """
-    queued = ExportJob.objects.filter(status=Status.QUEUED, destination_id=OuterRef("id")).exclude(IS_EXPORT_HELD)
-    destinations = Destination.objects.exclude(is_destination_held([HoldCause.FULL]))
+    destinations = _find_wakeable().annotate(now=ClockTimestamp())
+    return sum(_wake_destination(destination, destination.now) for destination in destinations)
+
+
+def request_wake_ups(destination_id: UUID) -> None:
+    """Have the maintenance worker wake a destination's queued exports. The API's role cannot wake them itself."""
+    Destination.objects.filter(id=destination_id).update(wake_requested_at=ClockTimestamp())
+
+
+def _wake_requested() -> int:
+    """Serve `request_wake_ups()`. Each request is cleared last, so that a crash repeats it."""
     woken = 0
-    for destination in destinations.filter(Exists(queued)).annotate(now=ClockTimestamp()):
-        woken += _wake(destination.id, _count_room(destination, destination.now), destination.now, None)
-        if destinations.filter(Exists(queued.filter(woken_at__lt=destination.now)), id=destination.id).exists():
-            hold_full(destination.id, MAINTENANCE)
+    for destination in Destination.objects.exclude(wake_requested_at=None).annotate(before=F("wake_requested_at")):
+        woken += _wake_destination(destination, destination.before)
+        Destination.objects.filter(id=destination.id, wake_requested_at=destination.before).update(
+            wake_requested_at=None
+        )
+    return woken
+
+
+def _wake_destination(destination: Destination, before: datetime) -> int:
+    """Fill a destination's free slots with exports last woken before `before`, and open a Full hold for the rest."""
+    woken = _wake(destination.id, _count_free_slots(destination, before), before, None)
+    if _find_wakeable(Q(woken_at__lt=before)).filter(id=destination.id).exists():
+        hold_full(destination.id, MAINTENANCE)
     return woken
 
 
@@ -184,41 +202,41 @@ def _extend_refused() -> None:
     refused.filter(until__lt=now + REFUSED_EXTENSION).update(until=now + REFUSED_EXTENSION)
 
 
+def _find_wakeable(*conditions: Q) -> QuerySet[Destination]:
+    """Return the destinations with a queued export that meets `conditions` and has no hold other than Full."""
+    queued = ExportJob.objects.filter(*conditions, status=Status.QUEUED, destination_id=OuterRef("id"))
+    # Excluding held destinations first avoids scanning their backlog.
+    destinations = Destination.objects.exclude(is_destination_held([HoldCause.FULL]))
+    return destinations.filter(Exists(queued.exclude(IS_EXPORT_HELD)))
+
+
 def _find_waiting(hold: Hold, before: datetime | None) -> QuerySet[Destination]:
-    """Return the destinations where exports wait that this hold kept, and that no other keeps.
-
-    `before`: last woken before that moment.
-    """
-    kept = ExportJob.objects.filter(status=Status.QUEUED, destination_id=OuterRef("id"))
-    if before is not None:
-        kept = kept.filter(woken_at__lt=before)
-    destinations = Destination.objects
+    """Return the destinations with wakeable exports in the hold's scope, last woken before `before` if given."""
+    export_filter = Q() if before is None else Q(woken_at__lt=before)
+    destination_filter = Q() if hold.tenant_id is None else Q(tenant_id=hold.tenant_id)
     if hold.job_id is not None:
-        kept = kept.filter(id=hold.job_id)
+        export_filter &= Q(id=hold.job_id)
     elif hold.destination_id is not None:
-        destinations = destinations.filter(id=hold.destination_id)
-    if hold.tenant_id is not None:
-        destinations = destinations.filter(tenant_id=hold.tenant_id)
-    # First what holds a whole destination: many exports that wait there for something else are not looked through.
-    return destinations.exclude(is_destination_held([HoldCause.FULL])).filter(Exists(kept.exclude(IS_EXPORT_HELD)))
+        destination_filter &= Q(id=hold.destination_id)
+    return _find_wakeable(export_filter).filter(destination_filter)
 
 
-def _count_room(destination: Destination, since: datetime) -> int:
-    """Return how many exports to wake at a destination: as many as may run beside those that do, or were woken since.
+def _count_free_slots(destination: Destination, since: datetime) -> int:
+    """Return a destination's concurrency limit, minus the exports that are running or were woken after `since`.
 
-    Where a destination is closed or its contract cannot be read, policy answers them all.
+    A destination that is disabled or has no valid contract has no limit, because no export will start there.
     """
     contract = find_contract(destination.active_contract_id) if destination.is_enabled else None
     if contract is None:
-        return BATCH
+        return MAX_BATCH_SIZE
     starting = Q(status=Status.QUEUED, woken_at__gte=since) & ~Q(IS_EXPORT_HELD)
     running = Q(status__in=(Status.RUNNING, Status.DELIVERING)) | starting
-    taken = ExportJob.objects.filter(running, destination_id=destination.id)[: contract.concurrency_limit]
-    return contract.concurrency_limit - taken.count()
+    occupied = ExportJob.objects.filter(running, destination_id=destination.id)[: contract.concurrency_limit]
+    return contract.concurrency_limit - occupied.count()
 
 
 def _wake(destination_id: UUID, batch: int, woken_before: datetime | str, job_id: UUID | None) -> int:
-    """Write wake-ups for exports of a destination, those first that were woken longest ago."""
+    """Write wake-ups for up to `batch` exports of a destination, least recently woken first."""
     if batch == 0:
         return 0
     failpoint("wake.before")
@@ -230,13 +248,13 @@ def _wake(destination_id: UUID, batch: int, woken_before: datetime | str, job_id
 
 
 def _release(hold: Hold) -> int:
-    """Close a hold that keeps nobody any more; whether this run did."""
+    """Release a hold that no export depends on any more. Return 1 if this call released it, otherwise 0."""
     unreleased = Hold.objects.filter(id=hold.id, released_at=None)
     if hold.ended_at is not None:
         for destination in _find_waiting(hold, hold.ended_at):
             hold_full(destination.id, MAINTENANCE)
         return unreleased.update(released_at=ClockTimestamp())
-    ended = {"ended_at": ClockTimestamp(), "ended_by": MAINTENANCE, "ended_reason": "Nothing waits there any more."}
-    # In one statement: an export that finds the destination full meanwhile records the hold anew.
-    nobody = ~Exists(_find_waiting(hold, None))
-    return unreleased.filter(nobody).update(released_at=ClockTimestamp(), **ended)
+    ended = {"ended_at": ClockTimestamp(), "ended_by": MAINTENANCE, "ended_reason": "No exports are waiting."}
+    # A single statement, so that an export that finds the destination full afterwards opens a new hold.
+    has_no_waiters = ~Exists(_find_waiting(hold, None))
+    return unreleased.filter(has_no_waiters).update(released_at=ClockTimestamp(), **ended)

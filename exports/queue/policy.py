@@ -1,7 +1,7 @@
-"""May this export go out now? Evaluated from the row, before the claim, without side effects.
+"""Decides whether a queued export may start. Evaluated before the claim.
 
-A duplicate wake-up repeats the evaluation, so it reads and decides, and nothing it does may need to happen
-exactly once. A company with rules of its own sets EXPORT_POLICY to a class with the same `evaluate`.
+A duplicate wake-up repeats the evaluation, so a policy must have no side effects. To add your own rules, set
+EXPORT_POLICY to a class that implements `Policy`.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Allow:
-    """It may go out, under this version of the destination's contract."""
+    """The export may start under this version of the destination's contract."""
 
     contract_id: UUID
     contract: Contract
@@ -37,14 +37,14 @@ class Allow:
 
 @dataclass(frozen=True, slots=True)
 class Reject:
-    """It may never go out in this version of its terms; the reasons are kept."""
+    """The export is rejected permanently. The reasons are stored with it."""
 
     reasons: tuple[str, ...]
 
 
 @dataclass(frozen=True, slots=True)
 class PolicyHold:
-    """Not now: it stays queued, and whatever ends the hold writes its wake-up."""
+    """The export stays queued, and is evaluated again at its next wake-up."""
 
     reason: str
     until: datetime | None = None
@@ -56,7 +56,7 @@ TENANT_NOT_ACTIVE = "The tenant is not active."
 NO_DESTINATION = "The destination does not exist for this tenant."
 DESTINATION_DISABLED = "The partner is disabled."
 NO_CONTRACT = "The contract is not approved yet."
-OUTDATED_CONTRACT = "The destination's contract breaks a rule that was added since. Change it."
+OUTDATED_CONTRACT = "The contract no longer passes validation. Edit it and approve the new version."
 EXPIRED_KEY = "The partner's PGP key has expired. Enter a new one in the contract."
 NO_SIGNING_KEY = "This partner gets signed files, and the workers' PGP_SIGNING_KEY is missing or has expired."
 REJECTION_LABELS = {
@@ -64,36 +64,41 @@ REJECTION_LABELS = {
     NO_DESTINATION: "no_destination",
     DESTINATION_DISABLED: "destination_disabled",
 }
-"""What a reason is counted as; those of a policy of one's own are counted together, for they may say anything."""
+"""The metric label of each built-in reason. A custom policy's reasons share one label, to limit cardinality."""
 
 
 class Policy(Protocol):
-    """What EXPORT_POLICY must name."""
+    """The interface of the class named by EXPORT_POLICY."""
 
     def evaluate(self, job: ExportJob) -> Decision:
-        """Decide about a queued export, read as `ExportJob.objects.woken` does; database errors pass through."""
+        """Return the decision for a queued export. Database errors must propagate."""
 
 
 class BuiltInPolicy:
-    """An active tenant, an enabled destination of its own with an active contract, and no hold."""
+    """The default policy: requires an active tenant, an enabled destination, an approved contract and no hold."""
 
     def evaluate(self, job: Any) -> Decision:
-        """Reject what can never go out, hold what may not go now, allow the rest."""
+        """Reject the export for a permanent problem, hold it for a temporary problem, and otherwise allow it."""
         if reasons := tuple(
             find_rejection_reasons(is_active=job.tenant_is_active, is_enabled=job.destination_is_enabled)
         ):
             return Reject(reasons)
         if job.held_because is not None:
             return PolicyHold(job.held_because)
-        answer = evaluate_contract(job.contract_id)
-        # Asked here and not there, because only workers have the key: the console would see a hold where there is none.
-        if isinstance(answer, Allow) and answer.contract.signed and not can_sign(get_settings().signing_key):
+        decision = evaluate_contract(job.contract_id)
+        # Not part of evaluate_contract(), which the console also calls: only workers have the signing key.
+        if isinstance(decision, Allow) and decision.contract.signed and not can_sign(get_settings().signing_key):
             return PolicyHold(NO_SIGNING_KEY)
-        return answer
+        return decision
 
 
 def find_rejection_reasons(*, is_active: bool | None, is_enabled: bool | None) -> Iterator[str]:
-    """Yield why an export may never go out; None stands for a tenant or destination that does not exist."""
+    """Yield the reasons to reject an export.
+
+    Args:
+        is_active: Whether the tenant is active, or None if it does not exist.
+        is_enabled: Whether the destination is enabled, or None if it does not exist.
+    """
     if not is_active:
         yield TENANT_NOT_ACTIVE
     if is_enabled is None:
@@ -103,7 +108,7 @@ def find_rejection_reasons(*, is_active: bool | None, is_enabled: bool | None) -
 
 
 def evaluate_contract(contract_id: UUID | None) -> Allow | PolicyHold:
-    """Allow under a destination's contract in force; hold without one, and under one that breaks a newer rule."""
+    """Return Allow, or PolicyHold if the contract is missing or invalid, or its PGP keys have expired."""
     if contract_id is None:
         return PolicyHold(NO_CONTRACT)
     contract = find_contract(contract_id)
@@ -137,5 +142,5 @@ def _find_conflict(job: ExportJob, selection: Selection | None, contract: Contra
 
 
 def get_policy() -> Policy:
-    """Return the policy this deployment is set to."""
+    """Return an instance of the class named by EXPORT_POLICY."""
     return cast("Policy", import_string(get_settings().policy)())

@@ -1,4 +1,4 @@
-"""The contracts under which a delivery key may be sent again (I8, I12)."""
+"""Checks whether the current contract allows an export to be replaced (I8, I12)."""
 
 from typing import Final
 
@@ -18,7 +18,7 @@ UNREADABLE: Final = "The contract under which this file was first sent is no lon
 def find_replacement_conflict(job: ExportJob, contract: Contract) -> str:
     """Return why the export's delivery key cannot be replaced under `contract`, or an empty string if it can.
 
-    The name is what identifies a repeat, so the replacement must put the same kind of file in the same folder.
+    Partners detect duplicates by name, so the replacement must put the same kind of file in the same folder.
     """
     if contract.is_sequential:
         return SEQUENTIAL

@@ -1,16 +1,14 @@
-"""The backstop for lost wake-ups: a queued export that nobody has woken for too long gets a new one (I5).
+"""The safety net for lost wake-ups: writes a new wake-up for each export that has been queued too long (I5).
 
-Outboxes, dispatchers, brokers and settled messages can all strand an export; whichever did, its `woken_at` grows
-old. Each batch is one conditional statement and passes over rows that another writer holds; the next sweep
-finds those again. A wake-up too many is harmless: it repeats policy's evaluation, and one claim wins.
+Wherever a message was lost, the export's `woken_at` becomes stale. Each batch is one conditional statement that skips
+locked rows, which the next sweep picks up. A redundant wake-up is harmless, because only one claim can succeed.
 """
-
-from __future__ import annotations
 
 import logging
 import time
-from dataclasses import asdict, dataclass
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
+from dataclasses import asdict, dataclass, replace
+from uuid import UUID
 
 from django.db import DatabaseError, InterfaceError, connection
 from django.db.models import Exists, F, OuterRef
@@ -21,23 +19,17 @@ from exports.failpoints import failpoint
 from exports.models import ExportJob, OutboxMessage
 from exports.queue.policy import PolicyHold, get_policy
 
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-    from uuid import UUID
-
 logger = logging.getLogger(__name__)
 
 MIN_SWEEPS_TO_WARN = 3
-"""One lost wake-up is bad luck; three in a row say that something between the outbox and the workers is broken. Where
-an earlier one still waits in the outbox none is lost: that is a backlog, or a dispatcher that is away. Nor is it where
-policy holds the export without a hold on record: workers have looked at it each time, and left it."""
+"""This many sweeps of one export indicate lost messages, unless an outbox backlog or a policy hold explains them."""
 MAX_POLICY_CHECKS = 100
-"""Exports of a batch that policy is asked about, those swept least often first: what was lost lately is among them."""
+"""The limit on policy evaluations per batch. Exports with the fewest sweeps come first, to report new losses."""
 
 
 @dataclass(frozen=True, slots=True)
 class SweepResult:
-    """What one run did; `finished` is False when its time ran out or the database gave no answer."""
+    """The counters of one sweep. `finished` is False after a timeout or a database error."""
 
     woken: int = 0
     batches: int = 0
@@ -46,7 +38,7 @@ class SweepResult:
 
 
 def run() -> SweepResult:
-    """Sweep within one interval's time, and log what was found."""
+    """Sweep for at most one interval, and log the result."""
     swept = run_once(get_settings().sweep_batch, time_budget_seconds=get_settings().sweep_every_seconds)
     if swept.woken or not swept.finished:
         logger.info("swept", extra=asdict(swept))
@@ -54,22 +46,22 @@ def run() -> SweepResult:
 
 
 def run_once(limit: int, *, time_budget_seconds: float) -> SweepResult:
-    """Wake every export that is due, up to `limit` a statement, until none is left or the time is over."""
-    stop_at = time.monotonic() + time_budget_seconds
+    """Wake overdue exports in batches of `limit`, until none remain or the time budget is spent."""
+    deadline = time.monotonic() + time_budget_seconds
     swept = SweepResult()
     try:
         while True:
             woken = _sweep(limit)
-            swept = _add(swept, woken)
+            swept = _add_batch(swept, woken)
             if len(woken) < limit:
                 return swept
-            if time.monotonic() >= stop_at:
-                return SweepResult(swept.woken, swept.batches, swept.swept_repeatedly, finished=False)
+            if time.monotonic() >= deadline:
+                return replace(swept, finished=False)
     except (DatabaseError, InterfaceError) as error:
-        # Applied or not, the row says so: what was woken is no longer due, the rest still is.
-        logger.warning("sweep_failed", extra={"error": type(error).__name__, "words": str(error)})
+        # The next sweep finds exactly the exports that were not woken.
+        logger.warning("sweep_failed", extra={"error": type(error).__name__, "detail": str(error)})
         connection.close()
-        return SweepResult(swept.woken, swept.batches, swept.swept_repeatedly, finished=False)
+        return replace(swept, finished=False)
 
 
 def _sweep(limit: int) -> list[UUID]:
@@ -79,43 +71,45 @@ def _sweep(limit: int) -> list[UUID]:
     return woken
 
 
-def _add(swept: SweepResult, woken: Sequence[UUID]) -> SweepResult:
-    often = _warn_of_rising_counts(woken)
+def _add_batch(swept: SweepResult, woken: Sequence[UUID]) -> SweepResult:
+    repeated = _report_lost_wake_ups(woken)
     metrics.swept.inc(len(woken))
-    metrics.swept_repeatedly.inc(often)
-    return SweepResult(swept.woken + len(woken), swept.batches + bool(woken), swept.swept_repeatedly + often)
+    metrics.swept_repeatedly.inc(repeated)
+    return SweepResult(swept.woken + len(woken), swept.batches + bool(woken), swept.swept_repeatedly + repeated)
 
 
-def _warn_of_rising_counts(woken: Sequence[UUID]) -> int:
-    lost = [job for job in _swept_often(woken)[:MAX_POLICY_CHECKS] if not _is_held(job)]
+def _report_lost_wake_ups(woken: Sequence[UUID]) -> int:
+    lost = [job for job in _find_repeatedly_swept(woken)[:MAX_POLICY_CHECKS] if not _is_held(job)]
     for job in lost:
         ids = {"job_id": str(job.id), "tenant_id": str(job.tenant_id)}
         logger.warning("swept_repeatedly", extra=ids | {"sweep_count": job.sweep_count})
     return len(lost)
 
 
-def _swept_often(woken: Sequence[UUID]) -> list[ExportJob]:
-    """Return those that were swept often though none of their wake-ups waits and their destination has a contract."""
+def _find_repeatedly_swept(woken: Sequence[UUID]) -> list[ExportJob]:
+    """Return the repeatedly swept exports that have an approved contract and no unpublished earlier wake-up."""
     earlier = OutboxMessage.objects.filter(
         job_id=OuterRef("id"), created_at__lt=OuterRef("woken_at"), published_at=None
     )
-    under = F("destination__active_contract")
-    swept = ExportJob.objects.filter(id__in=woken).annotate(waits=Exists(earlier), under=under)
-    often = []
+    active_contract = F("destination__active_contract")
+    swept = ExportJob.objects.filter(id__in=woken).annotate(
+        has_backlog=Exists(earlier), active_contract=active_contract
+    )
+    repeated = []
     for job in swept.order_by("sweep_count"):
         metrics.sweeps_per_job.observe(job.sweep_count)
-        if job.sweep_count >= MIN_SWEEPS_TO_WARN and not job.waits and job.under is not None:
-            often.append(job)
-    return often
+        if job.sweep_count >= MIN_SWEEPS_TO_WARN and not job.has_backlog and job.active_contract is not None:
+            repeated.append(job)
+    return repeated
 
 
 def _is_held(job: ExportJob) -> bool:
-    """Ask policy as the woken worker will; one that fails holds nothing back, and no worker gets past it either."""
+    """Return whether policy holds the export. A failing policy counts as no hold, so that the export is reported."""
     try:
         woken = ExportJob.objects.woken(job.id)
         return isinstance(get_policy().evaluate(woken), PolicyHold)
     except (DatabaseError, InterfaceError):
         raise
-    except Exception:  # a policy of one's own must not end the sweep of everybody's exports
+    except Exception:  # A faulty custom policy must not abort the sweep.
         logger.exception("policy_evaluation_failed")
         return False

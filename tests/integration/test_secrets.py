@@ -85,7 +85,7 @@ def test_all_stored_credentials_come_under_the_newest_key(settings: Any) -> None
         row.refresh_from_db()
         assert decrypt(bytes(row.ciphertext), [NEW]) == SECRET
     assert "3 credentials" in output.getvalue()
-    assert "older keys can go" in output.getvalue()
+    assert "You can remove the older keys" in output.getvalue()
 
     DestinationSecret.objects.create(destination=destination, ciphertext=encrypt(SECRET, [new_key()]))
     with pytest.raises(CommandError, match="Keep the older keys"):

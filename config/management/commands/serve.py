@@ -27,7 +27,7 @@ class Command(BaseCommand):
         """Serve until SIGINT or SIGTERM. A single process replaces this one, so no parent keeps the master secret."""
         if not set(names) <= PROCESSES.keys() or len(set(names)) < len(names):
             raise CommandError(f"Choose from these processes, each at most once: {', '.join(PROCESSES)}.")
-        environment, limits = read_environment()
+        environment, export_settings = read_environment()
         variables = resolve_variables()
         environments = {name: build_environment(name, variables) for name in names or PROCESSES}
         os.chdir(BASE_DIR)
@@ -37,4 +37,4 @@ class Command(BaseCommand):
             os.execve(command[0], command, environments[names[0]])  # noqa: S606 - a command from the process list
         else:
             logging.config.dictConfig(logging_config(as_json=environment.log_json))
-            run_processes(environments, environment.web_bind, limits.drain_seconds)
+            run_processes(environments, environment.web_bind, export_settings.drain_seconds)

@@ -108,8 +108,8 @@ class Command(BaseCommand):
         for problem in record.problems:
             self.stdout.write(f"Line {problem['line']}: {problem['message']}")
         counts = ", ".join(f"{getattr(record, name):,} {name}" for name in COUNTS)
-        heading = "Imported" if record.status == ImportStatus.COMPLETED else "Preview"
-        self.stdout.write(f"{heading}: {counts}. {record.detail}".strip())
+        label = "Imported" if record.status == ImportStatus.COMPLETED else "Preview"
+        self.stdout.write(f"{label}: {counts}. {record.detail}".strip())
 
 
 def _read_settings(path: Path, options: dict[str, Any]) -> ImportSettings:

@@ -1,6 +1,4 @@
-"""Encrypt all stored credentials with the newest of CREDENTIAL_KEYS, and say whether the older keys can go."""
-
-from __future__ import annotations
+"""The `reencrypt_credentials` management command."""
 
 from typing import Any
 
@@ -12,14 +10,15 @@ from exports.models import ContactStore, DatabaseSync, DestinationSecret, Subscr
 
 
 class Command(BaseCommand):
-    """May run beside everything else: each credential stays readable to whoever has both keys."""
+    """Re-encrypt all stored credentials with the first of CREDENTIAL_KEYS. Safe while the application is running."""
 
     help = __doc__ or ""
     requires_system_checks = ()
 
     def handle(self, *_: Any, **__: Any) -> None:
-        """Go through the credentials of partners and webhooks; exit 1 when one cannot be read with any key."""
-        keys, problems = get_settings().credential_keys, []
+        """Re-encrypt each credential, and exit with status 1 if any cannot be decrypted."""
+        keys = get_settings().credential_keys
+        problems = []
         rows: list[Any] = [
             *DestinationSecret.objects.all(),
             *SubscriptionSecret.objects.all(),
@@ -30,13 +29,13 @@ class Command(BaseCommand):
             try:
                 type(row).objects.filter(pk=row.pk).update(ciphertext=rotate(bytes(row.ciphertext), keys))
             except SecretError as error:
-                problems.append(f"{row._meta.db_table} {row.pk}: {error}")  # noqa: SLF001 - Django's public name for it
+                problems.append(f"{row._meta.db_table} {row.pk}: {error}")  # noqa: SLF001 - _meta is public API
         self.stdout.write(f"{len(rows) - len(problems)} credentials are encrypted with the newest key.")
         if problems:
             raise CommandError(
                 "\n".join([*problems, "Keep the older keys. Add the key that is missing, and run again."])
             )
         self.stdout.write(
-            "The older keys can go from CREDENTIAL_KEYS if every process was restarted with the newest one before this"
+            "You can remove the older keys if every process was restarted with the new CREDENTIAL_KEYS before this"
             " run. If not, restart them and run this again."
         )

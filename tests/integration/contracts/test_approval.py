@@ -77,13 +77,12 @@ def test_exports_that_waited_for_the_first_contract_are_woken(destination: Desti
 
     confirm(propose(destination))
 
-    hold = Hold.objects.get()
-    assert (hold.destination_id, hold.ended_by) == (destination.id, "contract approval")
+    assert not Hold.objects.exists()
     assert find_hold(job) is None
     run_as("worker", run_once)
     assert OutboxMessage.objects.filter(job_id=job.id).count() == 2
     confirm(propose(destination))
-    assert Hold.objects.count() == 1
+    assert Destination.objects.get(id=destination.id).wake_requested_at is None
 
 
 def test_nobody_confirms_what_they_wrote_or_what_builds_upon_it(destination: Destination) -> None:

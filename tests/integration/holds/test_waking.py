@@ -210,4 +210,4 @@ def test_a_contract_that_cannot_be_read_holds_its_exports_and_stops_no_others() 
     assert wake().woken == 2
     decision = evaluate_policy(jobs[0])
     assert isinstance(decision, PolicyHold)
-    assert "breaks a rule that was added since" in decision.reason
+    assert "no longer passes validation" in decision.reason

@@ -84,7 +84,7 @@ def test_a_broker_that_is_down_leaves_every_wake_up_unpublished_for_the_next_try
     waiting = unpublished()
     relay.set_accept_mode(accept_mode)
     relay.cut()
-    with pytest.raises(dispatcher.UNREACHABLE):
+    with pytest.raises(dispatcher.TRANSIENT_ERRORS):
         dispatch()
     assert unpublished() == waiting
 
@@ -102,7 +102,7 @@ def test_a_broker_too_slow_to_answer_is_published_to_again_under_the_same_ids(
     job = ExportFactory.create(destination=recipient.destination)
     waiting = unpublished()
     relay.mute()  # the line stays open, and no answer comes
-    with pytest.raises(dispatcher.UNREACHABLE):
+    with pytest.raises(dispatcher.TRANSIENT_ERRORS):
         dispatch()
     assert unpublished() == waiting
 

@@ -1,7 +1,6 @@
 """What a recovery run concludes from evidence and from looking at partners (I6), and what it does about trouble."""
 
 import json
-import threading
 import time
 from collections.abc import Callable, Iterator
 from io import StringIO
@@ -191,9 +190,8 @@ def test_evidence_appended_while_the_partner_is_looked_at_counts(reachable: Dest
 def silent() -> Iterator[SilentPartner]:
     with SilentPartner() as partner:
         yield partner
-    for thread in threading.enumerate():
-        if thread.name.startswith("look-"):  # it uses the database, which is emptied next
-            thread.join(10)
+    for thread in remote_file_checks._threads.values():
+        thread.join(10)  # The thread uses the database, which is emptied next.
 
 
 @pytest.fixture

@@ -43,4 +43,4 @@ def test_the_old_key_can_go_when_the_command_says_so(
             if keys != new:
                 call_command("reencrypt_credentials", stdout=output)
             worker.until(lambda jobs=jobs: {reload(job).status for job in jobs} == {Status.COMPLETED})  # type: ignore[misc]
-    assert "The older keys can go" in output.getvalue()
+    assert "You can remove the older keys" in output.getvalue()

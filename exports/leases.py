@@ -1,0 +1,61 @@
+"""Leases and retry delays for background work whose queue is a database table.
+
+A worker claims a row in a short transaction, and then works without holding a lock. If the worker dies, the lease
+expires and another worker claims the row, so the work must be idempotent. Exports have their own, stricter protocol.
+"""
+
+import time
+from collections.abc import Callable
+from datetime import timedelta
+from typing import Final, TypeVar
+
+from django.db import transaction
+from django.db.models import Model, Q, QuerySet
+
+from exports.models.base import ClockTimestamp
+
+RowT = TypeVar("RowT", bound=Model)
+
+IS_UNLEASED: Final = Q(lease_expires_at=None) | Q(lease_expires_at__lt=ClockTimestamp())
+
+
+def lock_next(due: QuerySet[RowT]) -> RowT | None:
+    """Lock and return the first row that no other worker has locked, or None. Requires an open transaction."""
+    return due.select_for_update(skip_locked=True, no_key=True, of=("self",)).first()
+
+
+def claim_next(due: QuerySet[RowT], **changes: object) -> RowT | None:
+    """Claim the first available row. Concurrent callers never receive the same row.
+
+    Args:
+        due: The rows that need work, in order of priority.
+        **changes: The field values that mark a row as claimed. They must exclude the row from `due`.
+
+    Returns:
+        The updated row, or None if no row is available.
+    """
+    with transaction.atomic():
+        row = lock_next(due)
+        if row is not None:
+            for name, value in changes.items():
+                setattr(row, name, value)
+            row.save(update_fields=list(changes))
+            row.refresh_from_db(fields=list(changes))  # Replaces SQL expressions with their values.
+    return row
+
+
+def lease_next(due: QuerySet[RowT], duration: timedelta) -> RowT | None:
+    """Claim the first row whose `lease_expires_at` is unset or past, and lease it for `duration`."""
+    return claim_next(due.filter(IS_UNLEASED), lease_expires_at=ClockTimestamp() + duration)
+
+
+def get_retry_delay(failing_for: timedelta, minimum: timedelta, maximum: timedelta) -> timedelta:
+    """Return a delay as long as the failure so far, within limits: exponential backoff without a retry counter."""
+    return min(max(failing_for, minimum), maximum)
+
+
+def run_until_idle(process_next: Callable[[], bool], max_seconds: float) -> None:
+    """Call `process_next` until it returns False or `max_seconds` have passed."""
+    deadline = time.monotonic() + max_seconds
+    while time.monotonic() < deadline and process_next():
+        pass
