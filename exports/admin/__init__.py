@@ -1,7 +1,4 @@
-"""The operator console's pages, and the groups of the people who use them.
-
-The site (site.py) adds the pages itself when it is made: Django makes it while this package is being imported.
-"""
+"""The operator console. Each subpackage is a section of the navigation; site.py registers their pages."""
 
 from django.db.models.signals import post_migrate
 

@@ -1,4 +1,4 @@
-"""Tenant selection, permission checks, auditing, and the base class of the console's model pages."""
+"""Tenant selection, permission checks and audit logging for console requests."""
 
 from collections.abc import Callable
 from functools import wraps
@@ -93,8 +93,8 @@ def current_tenant(request: HttpRequest) -> Tenant:
 
 def covers_all_tenants(request: HttpRequest) -> bool:
     """Return whether the user may access every active tenant."""
-    mine = tenant_scope(request).tenant_ids
-    return mine is None or not Tenant.objects.filter(is_active=True).exclude(id__in=mine).exists()
+    tenant_ids = tenant_scope(request).tenant_ids
+    return tenant_ids is None or not Tenant.objects.filter(is_active=True).exclude(id__in=tenant_ids).exists()
 
 
 def require_permission(request: HttpRequest, permission: str) -> None:

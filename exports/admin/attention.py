@@ -6,14 +6,15 @@ from typing import Any, Final
 from uuid import UUID
 
 from django.core.cache import cache
-from django.http import HttpRequest
+from django.http import HttpRequest, HttpResponse
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext
+from django.views.decorators.http import require_safe
 
 from exports.access import TenantScope
-from exports.admin.access import TENANT_FIELD, per_request, selected_scope
+from exports.admin.access import TENANT_FIELD, per_request, require_permission, selected_scope
 from exports.admin.contacts.imports import list_import_problems
 from exports.admin.exports.action_page import export_url
 from exports.admin.exports.summaries import build_rows
@@ -34,7 +35,7 @@ from exports.queries.attention import (
     find_waiting,
 )
 from exports.queries.exports import any_of, visible_exports
-from exports.queries.holds import Scope
+from exports.queries.holds import ActiveHold, Scope
 from exports.states import HoldCause, Status
 
 COUNT_CACHE_SECONDS: Final = 30
@@ -51,7 +52,8 @@ def _list_blocked_partners(request: HttpRequest, scope: TenantScope) -> Iterator
     queues = {each.destination.id: each for each in find_waiting(scope)}
     action = _("Review") if request.user.has_perm("exports.confirm_destinationcontract") else _("Open")
     for version in find_proposals(scope):
-        partner, summary = version.destination, _("Contract version {} needs approval.").format(version.version)
+        partner = version.destination
+        summary = _("Contract version {} needs approval.").format(version.version)
         if partner.active_contract_id is None and partner.id in queues:
             summary += f" {_count_waiting(queues.pop(partner.id))}"
         url = reverse("admin:exports_destinationcontract_change", args=[version.id])
@@ -67,33 +69,39 @@ def _count_waiting(waiting: Waiting) -> str:
 
 
 def _describe_waiting(request: HttpRequest, waiting: Waiting) -> AttentionItem:
-    partner, held = waiting.destination, waiting.held
+    held = waiting.held
+    label = _("Delayed")
     if held is None:
-        label, reason = _("Delayed"), _("The workers are busy or unavailable.")
-        action, url = _("Check health"), reverse("admin:health")
+        reason = _("The workers are busy or unavailable.")
     elif held.is_full:
-        label, reason = _("Delayed"), _("The partner's limit of concurrent exports is reached.")
-        query = {"destination": str(partner.id), "status": "in_progress"}
-        action, url = _("Open exports"), reverse("admin:exports_exportjob_changelist", query=query)
-    elif held.has_new_host_key and request.user.has_perm("exports.add_destinationcontract"):
-        label, reason = label_hold(held), held.reason
-        action, url = _("Review new host key"), reverse("admin:exports_destination_host_key", args=[partner.id])
-    elif held.scope is Scope.DESTINATION:
-        label, reason = label_hold(held), held.reason
-        action, url = _("Open partner"), reverse("admin:exports_destination_change", args=[partner.id])
+        reason = _("The partner's limit of concurrent exports is reached.")
     else:
-        label, reason = label_hold(held), held.reason
-        action, url = _("Open hold"), reverse("admin:exports_hold_change", args=[held.id])
-    return AttentionItem(
-        "amber", label, partner.name, f"{_count_waiting(waiting)} {reason}", waiting.since, action, url
-    )
+        label = label_hold(held)
+        reason = held.reason
+    summary = f"{_count_waiting(waiting)} {reason}"
+    action, url = _choose_waiting_action(request, waiting.destination, held)
+    return AttentionItem("amber", label, waiting.destination.name, summary, waiting.since, action, url)
+
+
+def _choose_waiting_action(request: HttpRequest, partner: Destination, held: ActiveHold | None) -> tuple[str, str]:
+    if held is None:
+        return _("Check health"), reverse("admin:health")
+    if held.is_full:
+        query = {"destination": str(partner.id), "status": "in_progress"}
+        return _("Open exports"), reverse("admin:exports_exportjob_changelist", query=query)
+    if held.has_new_host_key and request.user.has_perm("exports.add_destinationcontract"):
+        return _("Review new host key"), reverse("admin:exports_destination_host_key", args=[partner.id])
+    if held.scope is Scope.DESTINATION:
+        return _("Open partner"), reverse("admin:exports_destination_change", args=[partner.id])
+    return _("Open hold"), reverse("admin:exports_hold_change", args=[held.id])
 
 
 def _list_stuck_uploads(request: HttpRequest, scope: TenantScope) -> Iterator[AttentionItem]:
     if not request.user.has_perm("exports.view_exportjob"):
         return
     for job, error in find_stuck_uploads(scope):
-        summary, url = error or _("The upload is not making progress."), export_url(job.id)
+        summary = error or _("The upload is not making progress.")
+        url = export_url(job.id)
         since = job.delivery_authorized_at
         yield AttentionItem("amber", _("Upload stuck"), job.destination.name, summary, since, _("Open"), url)
 
@@ -137,7 +145,7 @@ PROVIDERS: Final[list[Provider]] = [
     list_failed_notices,
     list_import_problems,
 ]
-"""Providers can run on any page, so their queries must be bounded and indexed. Each checks the user's permission."""
+"""Providers run at every refresh, so their queries must be bounded and indexed. Each checks the user's permission."""
 
 
 @per_request
@@ -150,17 +158,28 @@ def count_items(request: HttpRequest) -> int:
     return len(_run_providers(request)) + len(find_undecided(request))
 
 
-def format_item_count(request: HttpRequest) -> str:
-    """Return the number for the sidebar, or an empty string if nothing needs attention.
+def refresh_item_count(request: HttpRequest) -> str:
+    """Count the items, and cache and return the text of the sidebar's badge. The text is empty for zero."""
+    count = count_items(request)
+    text = format_count(count, MAX_UNDECIDED) if count else ""
+    cache.set(_get_cache_key(request), text, COUNT_CACHE_SECONDS)
+    return text
 
-    Counting costs more than most pages, so the number is cached. Pages that list the items always count again.
+
+def get_cached_item_count(request: HttpRequest) -> str | None:
+    """Return the cached text of the sidebar's badge, or None if the browser must load it from `count_view()`.
+
+    Counting costs more than most pages, so only the pages that list the items wait for the count.
     """
-    lists_items = request.path in {reverse("admin:index"), reverse("admin:attention")}
-    count = None if lists_items else cache.get(_get_cache_key(request))
-    if count is None:
-        count = count_items(request)
-        cache.set(_get_cache_key(request), count, COUNT_CACHE_SECONDS)
-    return format_count(count, MAX_UNDECIDED) if count else ""
+    text: str | None = cache.get(_get_cache_key(request))
+    return text
+
+
+@require_safe
+def count_view(request: HttpRequest) -> HttpResponse:
+    """Return the text of the sidebar's badge."""
+    require_permission(request, "exports.view_exportjob")
+    return HttpResponse(refresh_item_count(request), content_type="text/plain")
 
 
 def forget_item_count(request: HttpRequest) -> None:
@@ -185,9 +204,11 @@ def list_items(request: HttpRequest, max_exports: int) -> list[AttentionItem]:
     jobs = ExportJob.objects.select_related("destination").filter(any_of("id", find_undecided(request)))
     exports = []
     for row in build_rows(request, list(jobs.order_by("created_at", "id")[:max_exports])):
-        badge, page = row.state.badge, export_url(row.job.id)
+        badge = row.state.badge
+        page = export_url(row.job.id)
         action, url = row.action or (_("Open"), page)
-        subject, summary = row.job.destination.name, row.state.summary
+        subject = row.job.destination.name
+        summary = row.state.summary
         exports.append(
             AttentionItem(badge.tone, str(badge.label), subject, summary, row.history.since, action, url, page)
         )
@@ -210,6 +231,7 @@ class AttentionView(ConsoleView):
         """Add the items."""
         return super().get_context_data(
             items=list_items(self.request, MAX_LISTED_EXPORTS),
+            attention_count=refresh_item_count(self.request),
             export_count=len(find_undecided(self.request)),
             max_exports=MAX_LISTED_EXPORTS,
             **kwargs,

@@ -1,16 +1,18 @@
-"""Formats times, IDs and counts for the console. Every time carries its exact UTC value as a tooltip."""
+"""Formats times and counts for the console. Every time carries its exact UTC value as a tooltip."""
 
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
 from django.db.models import QuerySet
+from django.template.loader import render_to_string
 from django.utils import timezone
 from django.utils.formats import date_format
-from django.utils.html import format_html
 from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 
-MINUTE, HOUR, DAY = timedelta(minutes=1), timedelta(hours=1), timedelta(days=1)
+MINUTE = timedelta(minutes=1)
+HOUR = timedelta(hours=1)
+DAY = timedelta(days=1)
 FORMULA_PREFIXES = ("=", "+", "-", "@", "\t", "\r")
 
 
@@ -32,7 +34,7 @@ def time_tag(at: datetime) -> SafeString:
     age = timezone.now() - at
     template = _("{} ago") if age > timedelta() else _("in {}")
     text = _("now") if abs(age) < MINUTE else template.format(format_duration(abs(age)))
-    return _wrap_time(at, format_html('{}<span class="exact"> ({})</span>', text, format_utc(at)))
+    return _wrap_time(at, text, is_relative=True)
 
 
 def moment_tag(at: datetime) -> SafeString:
@@ -53,13 +55,13 @@ def format_utc(at: datetime) -> str:
     return f"{at.astimezone(UTC):%Y-%m-%d %H:%M:%S} UTC"
 
 
-def _wrap_time(at: datetime, text: str) -> SafeString:
-    return format_html('<time datetime="{}" title="{}">{}</time>', at.isoformat(), format_utc(at), text)
+def _wrap_time(at: datetime, text: str, *, is_relative: bool = False) -> SafeString:
+    return render_component("time", iso=at.isoformat(), utc=format_utc(at), text=text, is_relative=is_relative)
 
 
-def id_tag(text: object) -> SafeString:
-    """Return an ID, file name or hash that one click selects."""
-    return format_html('<span class="id">{}</span>', text)
+def render_component(name: str, **context: object) -> SafeString:
+    """Render `components/<name>.html` without its final newline, so that it can be part of a sentence."""
+    return SafeString(render_to_string(f"components/{name}.html", context).strip())
 
 
 def format_count(count: int, limit: int) -> str:

@@ -2,7 +2,7 @@
 
 from datetime import date, datetime, time
 from enum import Enum, auto
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from django import forms
 from django.core.exceptions import ValidationError
@@ -17,19 +17,21 @@ from django.utils.translation import gettext_lazy
 from exports.ids import validate_request_id
 from exports.models import Destination
 
+if TYPE_CHECKING:
+    from django_stubs_ext import StrOrPromise
+
 MAX_REASON_LENGTH = 2_000
-"""Characters; a reason is read by people in a timeline, not a document."""
 MAX_LINE_LENGTH = 255
-"""Characters of a reference or a source somebody types into one line."""
 MAX_CHOICES = 500
-"""Destinations in one list to choose from."""
-CONFIRMED, CHANGE = "confirmed", "change"
-"""Names of the buttons of the page on which answers are checked."""
+"""The number of partners that a select box offers."""
+CONFIRMED = "confirmed"
+CHANGE = "change"
+"""`CONFIRMED` and `CHANGE` are the button names of a confirmation page."""
 INCOMPLETE_FORM = gettext_lazy("This page is incomplete. Load it again; nothing was done.")
 
 
 class FormStep(Enum):
-    """Where a person is between opening a form and acting."""
+    """The step of a form that has a confirmation page."""
 
     FILL_IN = auto()
     CHECK = auto()
@@ -41,8 +43,8 @@ class ActionForm(forms.Form):
 
     use_required_attribute = False
 
-    def __init__(self, *arguments: Any, **named: Any) -> None:
-        super().__init__(*arguments, **named)
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
         self.label_suffix = ""
         for field in self.fields.values():
             if str(field.error_messages["required"]) == str(forms.Field.default_error_messages["required"]):
@@ -50,56 +52,61 @@ class ActionForm(forms.Form):
 
     @property
     def answers(self) -> list[tuple[str, str]]:
-        """What a person has filled in, by label, as they read it."""
-        return [(str(field.label), _read(field, self.cleaned_data.get(field.name))) for field in self.visible_fields()]
+        """The label and formatted value of each visible field."""
+        return [
+            (str(field.label), _format_value(field, self.cleaned_data.get(field.name)))
+            for field in self.visible_fields()
+        ]
 
 
-class _FirstChoices(ModelChoiceIterator):  # type: ignore[type-arg] # generic to the type checker only
-    """What a list offers: no more than a page can carry."""
+class _LimitedChoiceIterator(ModelChoiceIterator):  # type: ignore[type-arg] # generic to the type checker only
+    """Iterates over the first `MAX_CHOICES` objects."""
 
     def __init__(self, field: Any) -> None:
         super().__init__(field)
         self.queryset = field.queryset[:MAX_CHOICES]
 
 
-class DestinationField(forms.ModelChoiceField):  # type: ignore[type-arg] # the same
-    """One of the destinations in its `queryset`: the first of them are offered, every one is taken."""
+class DestinationField(forms.ModelChoiceField):  # type: ignore[type-arg] # generic to the type checker only
+    """A partner picker that offers up to `MAX_CHOICES` partners, but accepts any in its queryset."""
 
-    iterator = _FirstChoices
+    iterator = _LimitedChoiceIterator
 
     def __init__(self, **options: Any) -> None:
-        nothing: dict[str, Any] = {"queryset": Destination.objects.none(), "empty_label": gettext_lazy("Choose one")}
-        super().__init__(**nothing | options)
+        defaults: dict[str, Any] = {"queryset": Destination.objects.none(), "empty_label": gettext_lazy("Choose one")}
+        super().__init__(**defaults | options)
         self.error_messages["invalid_choice"] = _("This partner is no longer enabled. Choose another one.")
 
 
 def posted_data(request: HttpRequest) -> QueryDict | None:
-    """Return what a form was sent with, be it nothing; None when it is only opened."""
+    """Return the data to bind a form to: the body of a POST request, otherwise None."""
     return request.POST if request.method == "POST" else None
 
 
 def current_step(request: HttpRequest, form: ActionForm) -> FormStep:
-    """Tell what a request asks for: to fill the form in, to check the answers, or to act on them."""
+    """Return whether to show the form, show its confirmation page, or perform the action."""
     if request.method != "POST" or CHANGE in request.POST or not form.is_valid():
         return FormStep.FILL_IN
     return FormStep.ACT if CONFIRMED in request.POST else FormStep.CHECK
 
 
 def long_text(
-    label: Any, *, required: bool = True, help_text: Any = "", rows: int = 3, **named: Any
+    label: "StrOrPromise", *, required: bool = True, help_text: "StrOrPromise" = "", rows: int = 3, **kwargs: Any
 ) -> forms.CharField:
-    """Return a field for a few sentences."""
+    """Return a multi-line text field."""
     widget = forms.Textarea({"rows": rows, "cols": 60})
     return forms.CharField(
-        label=label, required=required, help_text=help_text, max_length=MAX_REASON_LENGTH, widget=widget, **named
+        label=label, required=required, help_text=help_text, max_length=MAX_REASON_LENGTH, widget=widget, **kwargs
     )
 
 
-def short_text(label: Any, *, required: bool = True, help_text: Any = "", **named: Any) -> forms.CharField:
-    """Return a field for one line."""
+def short_text(
+    label: "StrOrPromise", *, required: bool = True, help_text: "StrOrPromise" = "", **kwargs: Any
+) -> forms.CharField:
+    """Return a single-line text field."""
     widget = forms.TextInput({"size": 50, "autocomplete": "off"})
     return forms.CharField(
-        label=label, required=required, help_text=help_text, max_length=MAX_LINE_LENGTH, widget=widget, **named
+        label=label, required=required, help_text=help_text, max_length=MAX_LINE_LENGTH, widget=widget, **kwargs
     )
 
 
@@ -110,24 +117,26 @@ def conditional(field: forms.CharField) -> forms.CharField:
     return field
 
 
-def radio_choice(label: Any, choices: list[tuple[str, Any]], *, help_text: Any = "", **named: Any) -> forms.ChoiceField:
-    """Return a question with a few answers, none of them chosen beforehand."""
-    return forms.ChoiceField(label=label, choices=choices, help_text=help_text, widget=forms.RadioSelect(), **named)
+def radio_choice(
+    label: "StrOrPromise", choices: list[tuple[str, Any]], *, help_text: "StrOrPromise" = "", **kwargs: Any
+) -> forms.ChoiceField:
+    """Return a radio button field without a preselected choice."""
+    return forms.ChoiceField(label=label, choices=choices, help_text=help_text, widget=forms.RadioSelect(), **kwargs)
 
 
-def past_time(label: Any) -> forms.DateTimeField:
+def past_time(label: "StrOrPromise") -> forms.DateTimeField:
     """Return a field for a past time in the user's time zone, defaulting to now."""
     widget = forms.DateTimeInput({"type": "datetime-local"}, format="%Y-%m-%dT%H:%M")
     return forms.DateTimeField(label=label, widget=widget, initial=timezone.now, validators=[_check_past])
 
 
-def _check_past(at: Any) -> None:
+def _check_past(at: datetime) -> None:
     if at > timezone.now():
         raise ValidationError(_("This time is in the future."))
 
 
 def hidden_uuid() -> forms.UUIDField:
-    """Return the field that carries the id of a request from the page to the act."""
+    """Return a hidden field for a form's idempotency key."""
     return forms.UUIDField(
         widget=forms.HiddenInput(),
         validators=[validate_request_id],
@@ -135,12 +144,12 @@ def hidden_uuid() -> forms.UUIDField:
     )
 
 
-def _read(field: BoundField, value: Any) -> str:
+def _format_value(field: BoundField, value: Any) -> str:
     if isinstance(field.field, forms.ChoiceField):
         return str(dict(field.field.choices).get(value, value))  # type: ignore[arg-type] # no groups here
     if value in (None, ""):
         return "—"
-    return f"{timezone.localtime(value):%Y-%m-%d %H:%M}" if hasattr(value, "strftime") else str(value)
+    return f"{timezone.localtime(value):%Y-%m-%d %H:%M}" if isinstance(value, datetime) else str(value)
 
 
 class DateRangeForm(forms.Form):
@@ -158,7 +167,8 @@ class DateRangeForm(forms.Form):
 
     def get_range(self, column: str) -> Q:
         """Return the condition that a timestamp column lies within the range."""
-        condition, zone = Q(), timezone.get_current_timezone()
+        condition = Q()
+        zone = timezone.get_current_timezone()
         if start := self.cleaned_data["start"]:
             condition &= Q(**{f"{column}__gte": datetime.combine(start, time.min, zone)})
         if end := self.cleaned_data["end"]:

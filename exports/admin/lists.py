@@ -6,7 +6,7 @@ from django.contrib import admin
 from django.contrib.admin import ShowFacets
 from django.contrib.admin.options import IncorrectLookupParameters
 from django.contrib.admin.views.main import ChangeList
-from django.core.exceptions import BadRequest
+from django.core.exceptions import BadRequest, PermissionDenied
 from django.core.paginator import Paginator
 from django.db.models import Model, QuerySet
 from django.http import Http404, HttpRequest, HttpResponse
@@ -46,8 +46,8 @@ class KeysetChangeList(ChangeList):
     model_admin: "ConsoleAdmin"
     page: Page
 
-    def __init__(self, *arguments: Any, **named: Any) -> None:
-        super().__init__(*arguments, **named)
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
         self.title = capfirst(str(self.opts.verbose_name_plural))
 
     def get_queryset(self, request: HttpRequest, exclude_parameters: Any = None) -> Any:
@@ -64,8 +64,8 @@ class KeysetChangeList(ChangeList):
             self.page = keyset.page(self.queryset, self.list_per_page, request.GET.get(CURSOR_VAR))
         except InvalidCursorError as error:
             raise IncorrectLookupParameters(str(error)) from error
-        self.result_list = self.model_admin.prepare(request, self.page.rows)
-        # Equal, so that the search form prints no totals: nobody has counted.
+        self.result_list = self.page.rows
+        # Equal counts keep the search form from showing a total, which is not computed.
         self.result_count = self.full_result_count = len(self.page.rows)
         self.show_full_result_count = self.show_admin_actions = False
         self.can_show_all = self.multi_page = False
@@ -77,10 +77,12 @@ class KeysetChangeList(ChangeList):
 
 
 class ConsoleAdmin(_ModelAdmin):
-    """A list and a page of records that nobody edits here.
+    """A read-only change list and detail page, restricted to the user's tenants.
 
-    `keyset` is the order of the list, `tenant_path` leads from a row to its tenant's id, `nothing` says what an
-    empty list means where it shows only a part. A list may be filtered by what `list_filter` names and by nothing else.
+    Attributes:
+        keyset: The order of the list.
+        tenant_path: The lookup from a row to its tenant's ID.
+        empty_text: The message for an empty list.
     """
 
     keyset: ClassVar[Keyset]
@@ -94,7 +96,7 @@ class ConsoleAdmin(_ModelAdmin):
     sortable_by = ()
 
     def get_changelist(self, request: HttpRequest, **kwargs: Any) -> type[KeysetChangeList]:  # noqa: ARG002 - the framework's signature
-        """Return the list that pages by position."""
+        """Use keyset pagination."""
         return KeysetChangeList
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[Any]:
@@ -105,20 +107,16 @@ class ConsoleAdmin(_ModelAdmin):
         """Restrict rows to the tenants in `scope`."""
         return scope.narrow(rows, self.tenant_path)
 
-    def prepare(self, request: HttpRequest, rows: list[Any]) -> list[Any]:  # noqa: ARG002 - for the lists that need it
-        """Attach extra data to a page of rows, in a constant number of queries."""
-        return rows
-
-    def list_links(self, request: HttpRequest) -> list[tuple[str, str]]:  # noqa: ARG002 - for the lists that have some
+    def list_links(self, request: HttpRequest) -> list[tuple[str, str]]:  # noqa: ARG002 - used by subclasses
         """Return the label and URL of each button above the list."""
         return []
 
-    def links(self, request: HttpRequest, obj: Any) -> list[tuple[str, str]]:  # noqa: ARG002 - for the records that have some
+    def links(self, request: HttpRequest, obj: Any) -> list[tuple[str, str]]:  # noqa: ARG002 - used by subclasses
         """Return the label and URL of each button on a record's page."""
         return []
 
     @admin.display(description="history")
-    def history(self, obj: Any) -> SafeString | str:
+    def history(self, obj: Model) -> SafeString:
         """Return the latest audit entries about a record."""
         return render_to_string(
             "components/history.html", {"entries": AuditEntry.objects.about(obj)[:MAX_SHOWN_CHANGES]}
@@ -129,14 +127,14 @@ class ConsoleAdmin(_ModelAdmin):
         raise Http404
 
     def changelist_view(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
-        """Show the list, with what can be done from it."""
+        """Add the buttons from `list_links()`."""
         return super().changelist_view(request, {**(extra_context or {}), "links": self.list_links(request)})
 
     def render_change_form(
-        self, request: HttpRequest, context: dict[str, Any], *rest: Any, **named: Any
+        self, request: HttpRequest, context: dict[str, Any], *args: Any, **kwargs: Any
     ) -> HttpResponse:
-        """Show a record under its own name, with what can be done with it."""
-        obj = named.get("obj")
+        """Use the record's name as the title, and add the buttons from `links()`."""
+        obj = kwargs.get("obj")
         context |= {
             "links": self.links(request, obj),
             "show_save_and_add_another": False,
@@ -144,7 +142,7 @@ class ConsoleAdmin(_ModelAdmin):
         }
         if obj is not None:
             context |= {"title": capfirst(str(obj)), "subtitle": None}
-        return super().render_change_form(request, context, *rest, **named)
+        return super().render_change_form(request, context, *args, **kwargs)
 
     def lookup_allowed(self, lookup: str, value: Any, request: HttpRequest | None = None) -> bool:  # noqa: ARG002 - the framework's signature
         """Allow the declared filters and no other column."""
@@ -160,6 +158,10 @@ class ConsoleAdmin(_ModelAdmin):
         """Check the view permission. `get_queryset()` restricts the tenants."""
         return request.user.has_perm(f"{self.opts.app_label}.view_{self.opts.model_name}")
 
-    def _get_obj_does_not_exist_redirect(self, request: HttpRequest, opts: Any, object_id: str) -> HttpResponse:  # noqa: ARG002 - the framework's signature
-        """Answer 404 for a missing and for another tenant's object alike, instead of a redirect with a message."""
-        raise Http404
+    def get_object(self, request: HttpRequest, object_id: str, from_field: str | None = None) -> Any:
+        """Return a record. Raise Http404 if it is missing or another tenant's, where the admin would redirect."""
+        if not self.has_view_permission(request):
+            raise PermissionDenied
+        if (record := super().get_object(request, object_id, from_field)) is None:
+            raise Http404
+        return record

@@ -1,6 +1,7 @@
 """The sidebar and its tenant switcher."""
 
 from dataclasses import dataclass
+from functools import cached_property
 from typing import Any, Final
 
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
@@ -13,7 +14,7 @@ from django.views.decorators.http import require_POST
 from exports.admin.access import TENANT_FIELD, available_tenants, selected_tenant
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Entry:
     """A sidebar link, shown only to users with `permission`. `url_name` is in the admin namespace."""
 
@@ -21,7 +22,7 @@ class Entry:
     url_name: str
     permission: str
 
-    @property
+    @cached_property
     def url(self) -> str:
         """The path of the entry's page."""
         return reverse(f"admin:{self.url_name}")

@@ -15,7 +15,7 @@ from django.utils.translation import gettext as _
 
 from exports.access import TenantScope
 from exports.admin.access import selected_scope
-from exports.admin.attention import count_items, list_items
+from exports.admin.attention import count_items, list_items, refresh_item_count
 from exports.admin.exports.filter_form import IN_PROGRESS
 from exports.models import AuthorizedFile, Contact, ContactStore, Destination, ExportJob, Schedule
 from exports.states import Status
@@ -49,6 +49,7 @@ def overview_context(request: HttpRequest) -> dict[str, Any]:
     return {
         "checklist": [] if is_set_up else _build_checklist(request, partners, contacts),
         "items": list_items(request, MAX_ITEMS)[:MAX_ITEMS],
+        "attention_count": refresh_item_count(request),
         "has_more_items": count_items(request) > MAX_ITEMS,
         "delivered": delivered.filter(created_at__gte=timezone.now() - timedelta(days=1)).count(),
         "in_progress": exports.filter(status__in=IN_PROGRESS).count(),

@@ -6,25 +6,30 @@ from uuid import UUID
 from django.http import HttpRequest
 from django.utils.crypto import salted_hmac
 
-REQUEST_NUMBER = "click"
-"""The parameter that says which of several deliberate requests a page is for."""
+REQUEST_NUMBER = "request"
+"""The query parameter that distinguishes a new request from a replay."""
 MAX_REQUEST_NUMBER = 1_000
-"""Deliberate requests of one person about one thing in one sign-in; nobody means more."""
+"""The exclusive upper limit of that parameter."""
 
 
-def request_id_for(request: HttpRequest, verb: str, subject: object) -> UUID:
-    """Return the id of this person's request to do something, the same however often its page is opened (I9).
+def request_id_for(request: HttpRequest, action: str, subject: object) -> UUID:
+    """Return an idempotency key that is the same each time a user opens an action's page (I9).
 
-    Two tabs, the back button, a double click and a retry after a lost answer all carry it, and get the one recorded
-    answer. Made from their sign-in, so that nobody else can guess it.
+    A second tab, a double click and a retry therefore replay the first request. The key is derived from the session,
+    so other users cannot guess it.
+
+    Args:
+        request: The request for the action's page.
+        action: The name of the action.
+        subject: The target of the action; its string form is part of the key.
     """
-    meant = ":".join((str(request.session.session_key), verb, str(subject), str(_request_number(request))))
-    digest = salted_hmac("exports.admin.requests", meant, algorithm="sha256").digest()
+    key = ":".join((str(request.session.session_key), action, str(subject), str(_request_number(request))))
+    digest = salted_hmac("exports.admin.requests", key, algorithm="sha256").digest()
     return uuid.UUID(bytes=digest[:16], version=4)
 
 
 def next_request_query(request: HttpRequest) -> str:
-    """Return the query string of the same page for a person who means to ask once more."""
+    """Return the query string that opens the same page with a new idempotency key."""
     return f"?{REQUEST_NUMBER}={_request_number(request) + 1}"
 
 

@@ -1,4 +1,4 @@
-"""The console: Django's AdminSite under this project's name, with its pages and its navigation."""
+"""The console's AdminSite, which registers all pages."""
 
 from datetime import UTC, tzinfo
 from functools import wraps
@@ -20,7 +20,7 @@ from django.views.generic import RedirectView
 
 from exports import models
 from exports.admin.access import TenantRequiredError
-from exports.admin.attention import AttentionView, forget_item_count, format_item_count
+from exports.admin.attention import AttentionView, count_view, forget_item_count, get_cached_item_count
 from exports.admin.contacts.urls import contact_urls
 from exports.admin.exports.action_page import register_action
 from exports.admin.exports.cancel import CANCEL
@@ -40,9 +40,10 @@ from exports.admin.system.audit_log import AuditLogView
 from exports.admin.system.health import HealthView
 from exports.admin.system.holds import HoldAdmin, may_end
 from exports.admin.system.records import (
+    CancellationRequestListView,
+    DeliveryKeyListView,
     ExportAttemptEventAdmin,
     OutboxMessageAdmin,
-    plain_list_urls,
 )
 from exports.admin.system.rewinds import RewindReviewView, may_review
 from exports.admin.team.authentication import has_second_factor
@@ -54,7 +55,7 @@ from exports.models import Hold
 from exports.queries.evidence_text import name_actor
 from exports.states import HoldCause
 
-PAGES: Final[dict[type[Model], type[ConsoleAdmin]]] = {
+MODEL_ADMINS: Final[dict[type[Model], type[ConsoleAdmin]]] = {
     models.ExportJob: ExportJobAdmin,
     models.ExportAttemptEvent: ExportAttemptEventAdmin,
     models.OutboxMessage: OutboxMessageAdmin,
@@ -66,17 +67,16 @@ PAGES: Final[dict[type[Model], type[ConsoleAdmin]]] = {
     models.Client: ClientAdmin,
     models.Subscription: SubscriptionAdmin,
 }
-"""The page of each table; those with composite keys have lists of their own."""
 
 HIDDEN_APPS: Final = frozenset({"account", "auth", "mfa", "socialaccount", "usersessions"})
-"""Libraries whose own pages would show or change what proves who somebody is."""
+"""Apps whose admin pages would expose credentials and sessions."""
 
 
 class ConsoleSite(AdminSite):
-    """The operator console, under /admin/.
+    """The operator console.
 
-    It adds its own pages when it is made: Django makes the site while this package is being imported, so a
-    page that registered itself on import would land on a second site.
+    Pages are registered in the constructor. Django creates the site while this package is being imported, so
+    `@admin.register` would create a second site.
     """
 
     site_title = site_header = "Contact exports"
@@ -85,67 +85,79 @@ class ConsoleSite(AdminSite):
 
     def __init__(self, name: str = "admin") -> None:
         super().__init__(name)
-        for verb in (CANCEL, TERMS, REPLACE, RUN_AGAIN, SEND_NOW, DISMISS):
-            register_action(verb)
-        for model, page in PAGES.items():
-            self.register(model, page)
+        for action in (CANCEL, TERMS, REPLACE, RUN_AGAIN, SEND_NOW, DISMISS):
+            register_action(action)
+        for model, model_admin in MODEL_ADMINS.items():
+            self.register(model, model_admin)
 
-    def register(self, model_or_iterable: Any, *rest: Any, **named: Any) -> None:
-        """Leave out what proves who somebody is: second factors, sessions and tokens."""
+    def register(self, model_or_iterable: Any, *args: Any, **kwargs: Any) -> None:
+        """Register models, except those of `HIDDEN_APPS`."""
         models: list[Any] = [model_or_iterable] if isinstance(model_or_iterable, type) else list(model_or_iterable)
-        super().register([each for each in models if each._meta.app_label not in HIDDEN_APPS], *rest, **named)  # noqa: SLF001 - documented by Django
+        super().register([each for each in models if each._meta.app_label not in HIDDEN_APPS], *args, **kwargs)  # noqa: SLF001 - documented by Django
 
     def each_context(self, request: HttpRequest) -> dict[str, Any]:
-        """Add the navigation, and that all exports are stopped while they are: whoever opens any page has to know."""
+        """Add the sidebar and, while all exports are stopped, the banner."""
         context = {**super().each_context(request), "time_zone": timezone.get_current_timezone_name()}
         if not self.has_permission(request):
             return context
-        context |= {"sidebar": build_sidebar(request), "attention_count": format_item_count(request)}
+        context |= {"sidebar": build_sidebar(request), "attention_count": get_cached_item_count(request)}
         freezes = Hold.objects.filter(cause__in=(HoldCause.FROZEN, HoldCause.REWOUND), ended_at=None)
         frozen = freezes.order_by("-created_at").first()
         if frozen is None:
             return context
-        about = {"frozen_by": name_actor(frozen.created_by), "may_end_freeze": may_end(request, frozen)}
-        about["may_review_rewind"] = frozen.cause == HoldCause.REWOUND and may_review(request)
-        return {**context, "frozen": frozen, **about}
+        banner = {"frozen_by": name_actor(frozen.created_by), "may_end_freeze": may_end(request, frozen)}
+        banner["may_review_rewind"] = frozen.cause == HoldCause.REWOUND and may_review(request)
+        return {**context, "frozen": frozen, **banner}
+
+    def get_app_list(self, request: HttpRequest, app_label: str | None = None) -> list[Any]:  # noqa: ARG002 - the framework's signature
+        """Return an empty list: the sidebar replaces the admin's model index."""
+        return []
 
     def index(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> TemplateResponse:
         """Show the overview."""
         return super().index(request, {**(extra_context or {}), **overview_context(request)})
 
     def get_urls(self) -> list[Any]:
-        """Add the pages that belong to no single table."""
+        """Add the pages that have no ModelAdmin."""
         return [
             path(
                 "password_change/", RedirectView.as_view(pattern_name="account_change_password"), name="password_change"
             ),
             path("tenant/", self.admin_view(switch_tenant), name="switch_tenant"),
             path("attention/", self.admin_view(AttentionView.as_view()), name="attention"),
+            path("attention/count/", self.admin_view(count_view), name="attention_count"),
             path("health/", self.admin_view(HealthView.as_view()), name="health"),
             path("audit-log/", self.admin_view(AuditLogView.as_view()), name="audit_log"),
             path("rewind/", self.admin_view(RewindReviewView.as_view()), name="rewind"),
             *get_privacy_urls(self),
             *contact_urls(self.admin_view),
             *team_urls(self.admin_view),
-            *plain_list_urls(self.admin_view),
+            path(
+                "exports/cancellationrequest/",
+                self.admin_view(CancellationRequestListView.as_view()),
+                name="exports_cancellationrequest_changelist",
+            ),
+            path(
+                "exports/delivery/", self.admin_view(DeliveryKeyListView.as_view()), name="exports_delivery_changelist"
+            ),
             # "View on site" would load a row of any table by ID, without a tenant or permission check.
             *(url for url in super().get_urls() if getattr(url, "name", None) != "view_on_site"),
         ]
 
     def has_permission(self, request: HttpRequest) -> bool:
-        """Tell whether any page opens: to staff who have a second factor where one is asked for."""
+        """Return whether the user is staff and, if required, has a second factor."""
         return bool(super().has_permission(request)) and has_second_factor(request.user)
 
     def admin_view(self, view: Any, cacheable: bool = False) -> Any:  # noqa: FBT001, FBT002 - the framework's signature
-        """Open a page with all times in the browser's time zone, unless its address holds what no page can read."""
-        opened = super().admin_view(view, cacheable)
+        """Wrap a view to authenticate the user, reject null characters and use the browser's time zone."""
+        protected_view = super().admin_view(view, cacheable)
 
-        @wraps(opened)
-        def in_time_zone(request: HttpRequest, *rest: Any, **named: Any) -> Any:
+        @wraps(protected_view)
+        def wrapper(request: HttpRequest, *args: Any, **kwargs: Any) -> Any:
             reject_null_characters(request.GET)
-            with timezone.override(_time_zone(request)):
+            with timezone.override(_get_time_zone(request)):
                 try:
-                    response = opened(request, *rest, **named)
+                    response = protected_view(request, *args, **kwargs)
                     if request.method == "POST":
                         forget_item_count(request)
                     return response.render() if isinstance(response, TemplateResponse) else response
@@ -153,13 +165,13 @@ class ConsoleSite(AdminSite):
                     template = "admin/exports/choose_tenant.html"
                     return render_page(request, template, gettext("Choose a tenant"), []).render()
 
-        return in_time_zone
+        return wrapper
 
     def login(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:  # noqa: ARG002 - the framework's signature
-        """Lead to what this person lacks: signing in, or a second factor."""
-        onward = request.GET.get(REDIRECT_FIELD_NAME) or reverse(f"{self.name}:index")
+        """Redirect to the sign-in page, or to two-factor setup if the user has no second factor."""
+        next_url = request.GET.get(REDIRECT_FIELD_NAME) or reverse(f"{self.name}:index")
         if not request.user.is_authenticated:
-            return redirect_to_login(onward, reverse("account_login"))
+            return redirect_to_login(next_url, reverse("account_login"))
         if not super().has_permission(request):
             raise PermissionDenied
         return redirect("mfa_index" if not self.has_permission(request) else f"{self.name}:index")
@@ -169,13 +181,13 @@ class ConsoleSite(AdminSite):
         return redirect(f"{self.name}:index")
 
     def autocomplete_view(self, request: HttpRequest) -> HttpResponse:  # noqa: ARG002 - the framework's signature
-        """Offer none: no form here uses it, and it would count whole tables."""
+        """Raise Http404: no form uses autocompletion, which would count whole tables."""
         raise Http404
 
 
-def _time_zone(request: HttpRequest) -> tzinfo:
-    """Return the browser's time zone, which the page's own script keeps in a cookie; without a script, UTC."""
+def _get_time_zone(request: HttpRequest) -> tzinfo:
+    """Return the time zone that console.js stores in a cookie, or UTC."""
     try:
         return ZoneInfo(request.COOKIES["timezone"])
-    except (KeyError, ValueError, OSError):  # no cookie, no such zone, or no name of one
+    except (KeyError, ValueError, OSError):  # the cookie is missing or invalid
         return UTC

@@ -13,7 +13,7 @@ from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from exports.admin.formats import moment_tag
+from exports.admin.formats import moment_tag, render_component
 from exports.admin.views import Notice
 from exports.models import AttemptProgress, CancellationRequest, DatabaseRewind, ExportJob, Hold, RewindScan
 from exports.queries.evidence_text import (
@@ -74,7 +74,8 @@ class StatusText:
 
 def describe_status(history: History, held: ActiveHold | None = None) -> StatusText:
     """Describe an export's status, given the hold that applies to it, if any."""
-    status, badge = Status(history.job.status), BADGES[history.job.status]
+    status = Status(history.job.status)
+    badge = BADGES[history.job.status]
     match status:
         case Status.QUEUED:
             return _describe_queued(held)
@@ -144,7 +145,7 @@ def _describe_delay(start: datetime) -> StatusText:
     summary = format_html(_("Starts at {}"), moment_tag(start))
     headline = format_html("{}.", summary)
     if (seconds := max(0, round((start - timezone.now()).total_seconds()))) <= MAX_COUNTDOWN_SECONDS:
-        timer = format_html('<span role="timer" data-seconds-left="{0}">{0}</span>', seconds)
+        timer = render_component("timer", seconds=seconds)
         headline = format_html(_("Starts in {} s."), timer)
     return StatusText(BADGES[Status.QUEUED], headline, _("Nothing has been sent."), summary)
 
@@ -178,11 +179,11 @@ def _add_contradiction(text: StatusText, history: History) -> StatusText:
     return text
 
 
-def describe_next(job: ExportJob, held: ActiveHold | None, refused: tuple[str, ...]) -> str:
-    """Describe what happens without user action. `refused` holds the reasons for which policy will reject it."""
+def describe_next(job: ExportJob, held: ActiveHold | None, rejections: tuple[str, ...]) -> str:
+    """Describe what happens without user action. `rejections` are the reasons why the policy will reject it."""
     match Status(job.status):
-        case Status.QUEUED if refused:
-            return _("It will not be allowed: {}").format(" ".join(refused))
+        case Status.QUEUED if rejections:
+            return _("It will not be allowed: {}").format(" ".join(rejections))
         case Status.QUEUED:
             return _describe_hold_end(held) if held else _("It starts as soon as a worker is free.")
         case Status.RUNNING if job.stop_request_id is None:
@@ -276,9 +277,9 @@ def describe_cancellation(request: CancellationRequest, history: History) -> Not
         case CancellationOutcome.STOP_REQUESTED:
             return Notice("green", _("Stop requested in time. Nothing will be sent."))
         case CancellationOutcome.STOP_ALREADY_REQUESTED:
-            first = history.stop_request
+            cancellation = history.stop_request
             template = _("{} already asked it to stop at {}. Your request is recorded too.")
-            return Notice("amber", _name_requester(template, first, _("It had already been asked to stop.")))
+            return Notice("amber", _name_requester(template, cancellation, _("It had already been asked to stop.")))
         case CancellationOutcome.ALREADY_CANCELED:
             template = _("{} had already cancelled it at {}.")
             return Notice("grey", _name_requester(template, history.cancellation, _("It had already been cancelled.")))
@@ -292,8 +293,12 @@ def describe_cancellation(request: CancellationRequest, history: History) -> Not
             assert_never(outcome)
 
 
-def _name_requester(template: str, first: CancellationRequest | None, otherwise: str) -> str | SafeString:
-    return format_html(template, name_actor(first.requested_by), moment_tag(first.recorded_at)) if first else otherwise
+def _name_requester(template: str, cancellation: CancellationRequest | None, fallback: str) -> str | SafeString:
+    return (
+        format_html(template, name_actor(cancellation.requested_by), moment_tag(cancellation.recorded_at))
+        if cancellation
+        else fallback
+    )
 
 
 HOLD_CAUSES: Mapping[HoldCause, Promise] = {

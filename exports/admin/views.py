@@ -21,14 +21,14 @@ from exports.admin.access import current_tenant
 from exports.models import Tenant
 
 REFRESH_HEADER = "X-Refresh"
-"""The header by which a page's own script asks for the page again: nobody did anything."""
+"""Marks a background request by a script, which does not count as user activity."""
 Breadcrumbs = list[tuple[str, str]]
-"""Names and addresses from the overview down to a page's parent."""
+"""The label and URL of each parent page, outermost first."""
 
 
 @dataclass(frozen=True, slots=True)
 class Notice:
-    """What an act came to: its tone (a class of the style sheet), one sentence, what to know besides, and links."""
+    """A message box with a headline, optional notes and links. `tone` is a CSS color class."""
 
     tone: str
     sentence: str | SafeString
@@ -55,23 +55,27 @@ class AttentionItem:
 
 
 def reject_null_characters(fields: QueryDict) -> None:
-    """Raise BadRequest for a null character: no stored text has one, and the database takes none as a question."""
+    """Raise BadRequest if a value contains a null character, which PostgreSQL rejects in text."""
     if any("\0" in value for _, values in fields.lists() for value in values):
-        raise BadRequest("a null character in an address or a filter")
+        raise BadRequest("Null characters are not allowed.")
+
+
+def _get_shell_context(request: HttpRequest, title: str, breadcrumbs: Breadcrumbs) -> dict[str, Any]:
+    return admin.site.each_context(request) | {"title": title, "breadcrumbs": breadcrumbs}
 
 
 def render_page(
     request: HttpRequest, template: str, title: str, breadcrumbs: Breadcrumbs, *, status: int = 200, **context: Any
 ) -> TemplateResponse:
-    """Return a page in the console's frame."""
-    frame = {**admin.site.each_context(request), "title": title, "breadcrumbs": breadcrumbs, **context}
-    return TemplateResponse(request, template, frame, status=status)
+    """Render a template with the sidebar, title and breadcrumbs. Class-based views use `ConsoleMixin`."""
+    shell = _get_shell_context(request, title, breadcrumbs)
+    return TemplateResponse(request, template, shell | context, status=status)
 
 
 def render_notice(
     request: HttpRequest, title: str, breadcrumbs: Breadcrumbs, notice: Notice, *, status: int
 ) -> TemplateResponse:
-    """Return a page that only says what an act came to."""
+    """Render a page that shows only a notice."""
     return render_page(request, "admin/exports/notice.html", title, breadcrumbs, status=status, notice=notice)
 
 
@@ -96,8 +100,8 @@ class ConsoleMixin(PermissionRequiredMixin, ContextMixin):
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         """Add the context of the shell."""
-        heading = {"title": self.get_title(), "breadcrumbs": self.get_breadcrumbs()}
-        return admin.site.each_context(self.request) | heading | super().get_context_data(**kwargs)
+        shell = _get_shell_context(self.request, self.get_title(), self.get_breadcrumbs())
+        return shell | super().get_context_data(**kwargs)
 
 
 class ConsoleView(ConsoleMixin, TemplateView):

@@ -138,10 +138,22 @@ CREATE INDEX ix_x_attempt_events_rare ON export_attempt_events (kind, id)
 CREATE INDEX ix_x_attempt_events_time ON export_attempt_events USING brin (recorded_at)
     WITH (pages_per_range = 32, autosummarize = on);
 
--- Evidence that came after the attempt's own steps. The pattern is exports.queries.attention.WRITTEN_ON_THE_WAY, to the
--- letter: the server uses the index only for the same one.
+-- Whether evidence is part of an ordinary delivery: a step of the attempt, or a positive acknowledgment.
+CREATE FUNCTION exports_is_routine_evidence(detail text) RETURNS boolean LANGUAGE plpgsql IMMUTABLE COST 1000 AS $routine$
+DECLARE
+    evidence jsonb;
+BEGIN
+    evidence := detail::jsonb;
+    RETURN evidence ->> 'kind' IN ('about_to_publish', 'published', 'not_published', 'interrupted')
+        OR evidence @> '{"kind": "acknowledged", "accepted": true}';
+EXCEPTION WHEN data_exception OR program_limit_exceeded THEN
+    RETURN false;  -- Unreadable evidence must still be recorded.
+END
+$routine$;
+
+-- The remaining evidence, which the console checks for contradictions.
 CREATE INDEX ix_x_attempt_events_late ON export_attempt_events (id)
-    WHERE kind = 'DeliveryEvidence' AND detail !~ '^\{"kind":"(about_to_publish|published|not_published|interrupted|acknowledged","binding":"[a-z]+","accepted":true)';
+    WHERE kind = 'DeliveryEvidence' AND NOT exports_is_routine_evidence(detail);
 """
 
 CANCELLATION_REQUESTS = """
@@ -195,7 +207,6 @@ CREATE INDEX ix_x_export_rejections_time ON export_rejections USING brin (record
 """
 # The audit log reads each of these tables newest first.
 AUDIT_LOG = """
-CREATE INDEX ix_x_creation_requests_audit ON creation_requests (recorded_at, tenant_id) WHERE requested_by LIKE 'user:%';
 CREATE INDEX ix_x_attempt_events_audit ON export_attempt_events (recorded_at) WHERE observed_by LIKE 'user:%';
 CREATE INDEX ix_x_holds_audit_created ON holds (created_at) WHERE created_by LIKE 'user:%';
 CREATE INDEX ix_x_holds_audit_ended ON holds (ended_at) WHERE ended_by LIKE 'user:%';

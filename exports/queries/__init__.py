@@ -1,1 +1,1 @@
-"""Reads of the console and the API: narrowed by scope, bounded in size, on an index."""
+"""Tenant-scoped, indexed read queries for the console and the API."""

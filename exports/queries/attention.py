@@ -1,7 +1,4 @@
-"""Which exports need a person, and where exports wait longer than they should.
-
-Each question is bounded and answered by an index, at the same cost however many exports there are.
-"""
+"""Queries for exports that need a decision, are delayed or are stuck."""
 
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -9,7 +6,7 @@ from datetime import datetime, timedelta
 from uuid import UUID
 
 from django.contrib.postgres.expressions import ArraySubquery
-from django.db.models import BooleanField, Exists, F, Func, OuterRef, Q, QuerySet, Subquery, Value
+from django.db.models import BooleanField, Exists, Func, OuterRef, Q, QuerySet, Subquery, Value
 from django.db.models.functions import Coalesce, Now
 
 from exports.access import TenantScope
@@ -28,10 +25,11 @@ from exports.queries.exports import any_of, visible_exports
 from exports.queries.holds import ActiveHold, find_holds
 from exports.states import EventKind, HoldCause, Status
 
-MOST_EXPORTS = 5_000
-"""Exports found to need a person, the oldest; whoever has more acts on these first."""
-MOST_LATE = 1_000
-"""Late records looked at, the newest."""
+MAX_EXPORTS = 5_000
+MAX_RECENT_EVIDENCE = 5_000
+"""The number of non-routine evidence records that are checked for contradictions, newest first."""
+MAX_RECENT_DECISIONS = 1_000
+"""The number of reconciliations, and of corrections, that are checked for later evidence, newest first."""
 MAX_WAITING = 50
 """Queued exports counted per destination."""
 MAX_STUCK = 50
@@ -39,70 +37,62 @@ MIN_WAIT = timedelta(seconds=30)
 """Exports normally start within seconds, so a shorter wait is not reported."""
 STUCK_AFTER = timedelta(minutes=2)
 
-WRITTEN_ON_THE_WAY = (
-    r'^\{"kind":"(about_to_publish|published|not_published|interrupted'
-    r'|acknowledged","binding":"[a-z]+","accepted":true)'
-)
-"""How the records begin that an attempt writes before its end, and the acknowledgments that a partner sends for every
-delivery. ix_x_attempt_events_late leaves out the same, to the letter."""
 
+def find_attention(scope: TenantScope, limit: int = MAX_EXPORTS) -> list[UUID]:
+    """Return the IDs of up to `limit` exports that need a user's decision.
 
-def find_attention(scope: TenantScope, most: int = MOST_EXPORTS) -> list[UUID]:
-    """Return the exports in scope that need a person, by id.
-
-    They failed or may not have arrived, and nobody has sent them again or set them aside; their file looked wrong; or
-    evidence that came later says otherwise than their record.
+    These are open failures and unknown outcomes (oldest first), exports held by a safety check, and exports whose
+    outcome is contradicted by later evidence.
     """
     guards = Hold.objects.filter(
         cause=HoldCause.GUARD, ended_at=None, job_id=OuterRef("id"), version=OuterRef("version")
     )
-    guarded = Hold.objects.filter(cause=HoldCause.GUARD, ended_at=None).values("job_id")[:most]
+    guarded = Hold.objects.filter(cause=HoldCause.GUARD, ended_at=None).values("job_id")[:limit]
     queued = scope.narrow(ExportJob.objects.filter(Exists(guards), id__in=guarded, status=Status.QUEUED))
-    failed = find_open_failures(scope).order_by("created_at", "id").values_list("id", flat=True)[:most]
+    failed = find_open_failures(scope).order_by("created_at", "id").values_list("id", flat=True)[:limit]
     found = dict.fromkeys([*failed, *queued.values_list("id", flat=True), *_find_contradictions(scope)])
-    return list(found)[:most]
+    return list(found)[:limit]
 
 
 def find_open_failures(scope: TenantScope) -> QuerySet[ExportJob]:
     """Return the Failed and OutcomeUnknown exports that were neither replaced nor dismissed."""
     original = Coalesce(OuterRef("replaces_job_id"), OuterRef("id"))
-    again = ExportJob.objects.filter(replaces_job_id=original, created_at__gt=OuterRef("created_at"))
-    sent_again = again.exclude(status__in=(Status.CANCELED, Status.STOPPED, Status.REJECTED))
-    arrived = ExportJob.objects.filter(id=OuterRef("replaces_job_id"), status=Status.COMPLETED)
+    later = ExportJob.objects.filter(replaces_job_id=original, created_at__gt=OuterRef("created_at"))
+    replacements = later.exclude(status__in=(Status.CANCELED, Status.STOPPED, Status.REJECTED))
+    delivered_original = ExportJob.objects.filter(id=OuterRef("replaces_job_id"), status=Status.COMPLETED)
     failed = scope.narrow(ExportJob.objects.filter(status__in=(Status.FAILED, Status.OUTCOME_UNKNOWN)))
-    return failed.exclude(Exists(sent_again)).exclude(Exists(arrived)).filter(_is_not_set_aside())
+    return failed.exclude(Exists(replacements)).exclude(Exists(delivered_original)).filter(_is_not_dismissed())
 
 
-def _is_not_set_aside() -> Coalesce:
-    """Return the condition that nobody has set an export of the outer query aside, or that it was taken back."""
+def _is_not_dismissed() -> Coalesce:
+    """Return the condition that the outer query's export is not currently dismissed."""
     latest = SetAside.objects.filter(job_id=OuterRef("id")).order_by("-id").values("is_undone")[:1]
-    return Coalesce(Subquery(latest), Value(True))  # noqa: FBT003 - a value of SQL
+    return Coalesce(Subquery(latest), Value(True))  # noqa: FBT003 - an SQL literal
 
 
-class _Unlike(Func):
-    """Whether a text does not match a pattern, as the index has it."""
+def _find_late_evidence() -> list[ExportAttemptEvent]:
+    """Return recent evidence that was recorded after the last transition of its attempt."""
+    events = ExportAttemptEvent.objects.order_by("-id")
+    evidence = events.filter(kind=EventKind.DELIVERY_EVIDENCE)
+    # This is the predicate of the index ix_x_attempt_events_late.
+    is_routine = Func("detail", function="exports_is_routine_evidence", output_field=BooleanField())
+    candidates = list(evidence.exclude(is_routine).values_list("id", flat=True)[:MAX_RECENT_EVIDENCE])
 
-    template = "%(expressions)s"
-    arg_joiner = " !~ "
-    output_field = BooleanField()
+    # Routine evidence can also be late: a stalled worker may record it after a user has decided the outcome.
+    following = ArraySubquery(evidence.filter(job_id=OuterRef("job_id"), id__gt=OuterRef("id")).order_by().values("id"))
+    for kind in (EventKind.RECONCILED, EventKind.CORRECTED):
+        for ids in events.filter(kind=kind).values_list(following, flat=True)[:MAX_RECENT_DECISIONS]:
+            candidates += ids
+
+    transitions = events.exclude(kind=EventKind.DELIVERY_EVIDENCE)
+    later = transitions.filter(job_id=OuterRef("job_id"), attempt_id=OuterRef("attempt_id"), id__gt=OuterRef("id"))
+    return list(events.filter(any_of("id", candidates), ~Exists(later)).only("job_id", "attempt_id", "detail"))
 
 
 def _find_contradictions(scope: TenantScope) -> Iterator[UUID]:
-    """Yield exports of which evidence that came late says something else than is recorded, and nobody set that aside.
-
-    It is what partners and people have said, and what a worker found after a person had decided.
-    """
-    moves = ExportAttemptEvent.objects.exclude(kind=EventKind.DELIVERY_EVIDENCE).order_by("-id")
-    later = moves.filter(job_id=OuterRef("job_id"), attempt_id=OuterRef("attempt_id"), id__gt=OuterRef("id"))
-    evidence = ExportAttemptEvent.objects.filter(kind=EventKind.DELIVERY_EVIDENCE).order_by("-id")
-    decided = moves.filter(kind__in=(EventKind.RECONCILED, EventKind.CORRECTED)).values_list("job_id", flat=True)
-    from_outside = evidence.filter(_Unlike(F("detail"), Value(WRITTEN_ON_THE_WAY)))
-    late = [
-        event
-        for rows in (from_outside, evidence.filter(job_id__in=list(decided[:MOST_LATE])))
-        for event in rows.exclude(Exists(later)).only("job_id", "attempt_id", "detail")[:MOST_LATE]
-    ]
-    candidates = ExportJob.objects.filter(any_of("id", {event.job_id for event in late}), _is_not_set_aside())
+    """Yield the IDs of undismissed exports whose recorded outcome is contradicted by later evidence."""
+    late = _find_late_evidence()
+    candidates = ExportJob.objects.filter(any_of("id", {event.job_id for event in late}), _is_not_dismissed())
     compared = ("status", "attempt_id", "expected_file_name", "expected_file_bytes", "expected_file_sha256")
     jobs = scope.narrow(candidates).only(*compared).in_bulk()
     for event in late:
@@ -112,7 +102,7 @@ def _find_contradictions(scope: TenantScope) -> Iterator[UUID]:
 
 @dataclass(frozen=True, slots=True)
 class Waiting:
-    """Exports that wait to be sent to one destination: how many, since when, and what holds them if anything does."""
+    """A destination's queued exports: their number, the start of the longest wait, and the hold, if any."""
 
     destination: Destination
     count: int
@@ -148,7 +138,7 @@ def find_proposals(scope: TenantScope) -> QuerySet[DestinationContract]:
 
 
 def find_stuck_uploads(scope: TenantScope) -> list[tuple[ExportJob, str | None]]:
-    """Return deliveries that are failing, with the server's error, or that stalled for `STUCK_AFTER`, with None."""
+    """Return failing or stalled deliveries, each with the server's error if there is one."""
     threshold = Now() - STUCK_AFTER
     progress = AttemptProgress.objects.filter(attempt_id=OuterRef("attempt_id"), updated_at__gt=threshold)
     errors = Hold.objects.filter(

@@ -16,6 +16,7 @@ from django.utils.translation import gettext_lazy as _
 
 from exports import models
 from exports.access import TenantScope
+from exports.queries.exports import expand_actor_name, match_creators
 from exports.states import Approval, EventKind, HoldCause
 
 USER = "user:"
@@ -24,7 +25,8 @@ USER = "user:"
 class Category(TextChoices):
     """A group of actions that the log can be filtered by."""
 
-    EXPORTS = "exports", _("Exports")
+    STARTS = "starts", _("Started exports")
+    EXPORTS = "exports", _("Changes to exports")
     RECONCILIATION = "reconciliation", _("Reconciliation")
     CONTRACTS = "contracts", _("Contracts")
     HOLDS = "holds", _("Holds")
@@ -43,25 +45,27 @@ class LogLine:
     export_id: UUID | None
 
 
-def read_audit_log(scope: TenantScope, condition: Q, category: str, limit: int) -> list[LogLine]:
+def read_audit_log(scope: TenantScope, condition: Q, *, actor: str, category: str, limit: int) -> list[LogLine]:
     """Return up to `limit` lines, newest first.
 
     Args:
         scope: The tenants to include. Only an unrestricted scope includes lines that belong to no tenant.
         condition: A filter on the fields of `LogLine`.
+        actor: The name of a user or API client, or empty for all.
         category: A `Category` value, or empty for all.
         limit: Also bounds the rows read from each table.
 
     """
-    lines = [
-        LogLine(*values)
-        for its_category, rows in _list_sources()
-        if category in ("", its_category)
-        for values in scope.narrow(rows, "owner")
-        .filter(condition)
-        .order_by("-at")
-        .values_list("at", "who", "what", "subject", "note", "export_id")[:limit]
-    ]
+    lines = []
+    for source_category, source in _list_sources():
+        if category not in ("", source_category):
+            continue
+        rows = scope.narrow(source, "owner").filter(condition).order_by("-at")
+        if actor:
+            is_export = source_category is Category.STARTS
+            rows = rows.filter(who__in=match_creators(actor) if is_export else expand_actor_name(actor))
+        values = rows.values_list("at", "who", "what", "subject", "note", "export_id")
+        lines += [LogLine(*row) for row in values[:limit]]
     return sorted(lines, key=lambda line: line.at, reverse=True)[:limit]
 
 
@@ -91,6 +95,7 @@ def _list_sources() -> Iterator[tuple[Category, QuerySet[Any]]]:
         owner="tenant_id",
     )
     yield Category.OTHER, entries
+    yield Category.STARTS, _select_started_exports()
     yield from ((Category.EXPORTS, rows) for rows in _list_export_sources())
     yield from ((Category.RECONCILIATION, rows) for rows in _list_reconciliation_sources())
     yield from ((Category.CONTRACTS, rows) for rows in _list_contract_sources())
@@ -100,17 +105,22 @@ def _list_sources() -> Iterator[tuple[Category, QuerySet[Any]]]:
 _OF_EXPORT = {"subject": "job__destination__name", "export_id": "job_id", "owner": "job__tenant_id"}
 
 
-def _list_export_sources() -> Iterator[QuerySet[Any]]:
-    # Routine exports by schedules and API clients would drown everything else. The export list has them.
-    yield _select(
-        models.CreationRequest.objects.filter(requested_by__startswith=USER),
-        who="requested_by",
+def _select_started_exports() -> QuerySet[Any]:
+    # Read from the job table, which is already indexed by time, tenant and creator.
+    request = models.CreationRequest.objects.filter(job_id=OuterRef("id"))
+    return _select(
+        models.ExportJob.objects.all(),
+        at="created_at",
+        who="created_by",
         what=_label("replaces_job_id", {None: "Started export"}, "Replaced export"),
-        subject="destination__name",
-        note=Subquery(models.ExportJob.objects.filter(id=OuterRef("job_id")).values("replacement_reason")),
-        export_id="job_id",
+        subject=Subquery(request.values("destination__name")),
+        note="replacement_reason",
+        export_id="id",
         owner="tenant_id",
     )
+
+
+def _list_export_sources() -> Iterator[QuerySet[Any]]:
     outcomes = {"CanceledWhileQueued": "Cancelled export", "StopRequested": "Stopped export"}
     yield _select(
         models.CancellationRequest.objects.all(),

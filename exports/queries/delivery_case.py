@@ -1,4 +1,4 @@
-"""Loads what a verdict on a delivery rests on: for the worker, recovery, acknowledgments and the console alike."""
+"""Loads a delivery's case: the contract, files and evidence from which its verdict is computed."""
 
 from collections import defaultdict
 from collections.abc import Sequence
@@ -18,15 +18,15 @@ from exports.states import EventKind
 
 
 def load_case(job: ExportJob) -> Case | None:
-    """Return the case of the job's current attempt, judged by the contract it was claimed under.
+    """Return the case of the job's current attempt, under the contract that it was claimed with.
 
-    None before cutoff 2, or when this release cannot read the contract.
+    Return None if delivery was not authorized or the contract cannot be parsed.
     """
     return load_cases([job])[job.id]
 
 
 def load_cases(jobs: Sequence[ExportJob]) -> dict[UUID, Case | None]:
-    """Return the case of each job by its id, as `load_case` does, with one query for all their events."""
+    """Return `load_case()` for each job by ID, reading all events in one query."""
     events = ExportAttemptEvent.objects.filter(
         job_id__in=[job.id for job in jobs], kind__in=(EventKind.CLAIMED, EventKind.DELIVERY_EVIDENCE)
     )
@@ -35,10 +35,10 @@ def load_cases(jobs: Sequence[ExportJob]) -> dict[UUID, Case | None]:
         details[job_id, attempt_id, kind].append(detail)
     cases: dict[UUID, Case | None] = {}
     for job in jobs:
-        claimed, evidence = (
-            details[job.id, job.attempt_id, kind] for kind in (EventKind.CLAIMED, EventKind.DELIVERY_EVIDENCE)
-        )
-        file, contract = read_expected_file(job), find_contract(claimed[0] if claimed else None)
+        claimed = details[job.id, job.attempt_id, EventKind.CLAIMED]
+        evidence = details[job.id, job.attempt_id, EventKind.DELIVERY_EVIDENCE]
+        file = read_expected_file(job)
+        contract = find_contract(claimed[0] if claimed else None)
         cases[job.id] = None
         if file is not None and contract is not None:
             case = build_case(job, contract, file, tuple(map(decode, evidence)))
@@ -59,7 +59,7 @@ def find_namesakes(job: ExportJob, contract: Contract) -> QuerySet[ExportJob]:
 
 
 def build_case(job: ExportJob, contract: Contract, file: ExpectedFile, evidence: tuple[Evidence, ...] = ()) -> Case:
-    """Return the case of delivering `file` for this job. A replacement's also has what is known of its original."""
+    """Return the case for delivering `file`. For a replacement, include the original's file and acknowledgment."""
     if file.rows is None and any(control.content is ControlContent.ROW_COUNT for control in contract.control_files):
         file = replace(file, rows=AuthorizedFile.objects.get(pk=str(job.attempt_id)).rows)
     original = None
@@ -76,8 +76,10 @@ def build_case(job: ExportJob, contract: Contract, file: ExpectedFile, evidence:
 
 
 def read_expected_file(job: ExportJob) -> ExpectedFile | None:
-    """Return the file recorded at cutoff 2, or None for a job that was never authorized."""
-    name, size, sha256 = job.expected_file_name, job.expected_file_bytes, job.expected_file_sha256
+    """Return the file recorded at delivery authorization, or None if the job was never authorized."""
+    name = job.expected_file_name
+    size = job.expected_file_bytes
+    sha256 = job.expected_file_sha256
     if name is None or size is None or sha256 is None:
         return None
     return ExpectedFile(name, size, bytes(sha256).hex())
@@ -98,5 +100,5 @@ def load_evidence(job: ExportJob) -> tuple[Evidence, ...]:
 
 
 def _is_acknowledgment(record: Evidence) -> bool:
-    """Whether the partner acknowledged this very attempt's file."""
+    """Return whether a record is a positive acknowledgment of this specific attempt."""
     return isinstance(record, Acknowledged) and record.accepted and record.binding is Binding.ATTEMPT

@@ -30,8 +30,8 @@ def name_actor(actor: str | None) -> str:
             return make_printable(actor or "")
 
 
-def describe_evidence(record: seen.Evidence) -> str:  # noqa: C901, PLR0912 - one line for each kind there is
-    """Return one sentence about one record."""
+def describe_evidence(record: seen.Evidence) -> str:  # noqa: C901, PLR0912 - one branch per kind of evidence
+    """Return a one-sentence description of an evidence record."""
     match record:
         case seen.AboutToPublish(files=files):
             return _("The upload is complete. Publishing {}.").format(", ".join(file.final for file in files))
@@ -43,8 +43,8 @@ def describe_evidence(record: seen.Evidence) -> str:  # noqa: C901, PLR0912 - on
             return _("The database went back in time during this delivery. Later records may have been lost.")
         case seen.Interrupted(text=text):
             return _("The delivery was interrupted and tried again{}.").format(_quote(text))
-        case seen.LaterCheck(files=looks):
-            found = ", ".join(f"{name}: {_describe_sighting(sighting)}" for name, sighting in looks.items())
+        case seen.LaterCheck(files=stats):
+            found = ", ".join(f"{name}: {_describe_stat(stat)}" for name, stat in stats.items())
             return _("Checked the server. {}.").format(found)
         case seen.Fenced():
             return _("A later export started. It prevents this attempt from publishing out of order.")
@@ -68,23 +68,23 @@ def describe_evidence(record: seen.Evidence) -> str:  # noqa: C901, PLR0912 - on
 
 
 def _describe_published(file: seen.PublishedFile) -> str:
-    answers = {
+    replies = {
         seen.Reply.ACCEPTED: _("the partner's server accepted it"),
         seen.Reply.REFUSED: _("the partner's server refused it"),
         seen.Reply.NO_RESPONSE: _("the partner's server did not respond"),
         seen.Reply.NOT_SENT: _("it was not sent"),
     }
-    answer = f"{answers[file.response.reply]}{_quote(file.response.text)}"
-    return _("Publishing {}: {}. Found afterwards: {}.").format(file.final, answer, _describe_sighting(file.after))
+    answer = f"{replies[file.response.reply]}{_quote(file.response.text)}"
+    return _("Publishing {}: {}. Found afterwards: {}.").format(file.final, answer, _describe_stat(file.after))
 
 
-def _describe_sighting(sighting: seen.StatResult) -> str:
-    match sighting.found:
+def _describe_stat(stat: seen.StatResult) -> str:
+    match stat.found:
         case seen.Found.ABSENT:
             return _("no file")
         case seen.Found.PRESENT:
-            what = _("a file") if sighting.is_file else _("something that is not a file")
-            return what if sighting.size is None else f"{what}, {filesizeformat(sighting.size)}"
+            entry = _("a file") if stat.is_file else _("something that is not a file")
+            return entry if stat.size is None else f"{entry}, {filesizeformat(stat.size)}"
         case seen.Found.HIDDEN:
             return _("the server does not allow the check")
         case seen.Found.NO_RESPONSE:
@@ -96,21 +96,25 @@ def _quote(text: str) -> str:
 
 
 def failure_detail(job: ExportJob, history: History | None = None) -> str:
-    """Return why an export failed or may not have arrived, in the server's own words, and what to do; else nothing."""
+    """Return the cause and next step for a Failed or OutcomeUnknown export, or else an empty string."""
     if job.status not in {Status.FAILED, Status.OUTCOME_UNKNOWN}:
         return ""
     history = history or load_history(job)
     cause = _find_cause(history)
     if job.status == Status.OUTCOME_UNKNOWN:
         return f"{cause} " + _("Ask the partner whether {} arrived.").format(history.name_at_partner)
-    move = history.last_transition
-    if move is not None and is_user_decision(move):
+    transition = history.last_transition
+    if transition is not None and is_user_decision(transition):
         return _("{} recorded that it did not arrive: {}.").format(
-            name_actor(move.observed_by), get_decision_reference(move)
+            name_actor(transition.observed_by), get_decision_reference(transition)
         )
     match FailureReason(str(job.failure_reason)):
         case FailureReason.BUILD_FAILED:
-            cause_text = make_printable(move.detail or "") if move is not None and move.kind == EventKind.FAILED else ""
+            cause_text = (
+                make_printable(transition.detail or "")
+                if transition is not None and transition.kind == EventKind.FAILED
+                else ""
+            )
             return _("The file could not be built{}. Nothing was sent.").format(_quote(cause_text.rstrip(".")))
         case FailureReason.ATTEMPTS_EXHAUSTED:
             return ngettext(
@@ -132,21 +136,22 @@ def failure_detail(job: ExportJob, history: History | None = None) -> str:
 
 def summarize_failure(history: History) -> str:
     """Return only the cause of a Failed or OutcomeUnknown export, for lists."""
-    job, move = history.job, history.last_transition
+    job = history.job
+    transition = history.last_transition
     if job.status == Status.OUTCOME_UNKNOWN:
         return _find_cause(history)
-    if job.failure_reason == FailureReason.BUILD_FAILED and move is not None and move.detail:
-        sentence, period, _advice = make_printable(move.detail).partition(". ")
+    if job.failure_reason == FailureReason.BUILD_FAILED and transition is not None and transition.detail:
+        sentence, period, _advice = make_printable(transition.detail).partition(". ")
         return sentence + period.strip()
     return failure_detail(job, history)
 
 
 def describe_contradiction(history: History) -> str:
     """Describe the first evidence that was recorded after the outcome and contradicts it, or return an empty string."""
-    move = history.last_transition
+    transition = history.last_transition
     for event in history.events:
         record = history.evidence.get(event.id)
-        if record and move and event.id > move.id and contradicts(history.job, event, record):
+        if record and transition and event.id > transition.id and contradicts(history.job, event, record):
             return describe_evidence(record)
     return ""
 
@@ -175,30 +180,30 @@ def _find_cause(history: History) -> str:
 
 
 def describe_proof(history: History) -> str:
-    """Return how we know that a delivered export arrived."""
-    move = history.last_transition
-    if move is None:
+    """Describe the proof that a completed export arrived."""
+    transition = history.last_transition
+    if transition is None:
         return ""
-    if is_user_decision(move):
-        return _("{} confirmed it: {}.").format(name_actor(move.observed_by), get_decision_reference(move))
-    if move.kind == EventKind.RECONCILED:
+    if is_user_decision(transition):
+        return _("{} confirmed it: {}.").format(name_actor(transition.observed_by), get_decision_reference(transition))
+    if transition.kind == EventKind.RECONCILED:
         return _("The partner acknowledged it.")
-    reason = (move.detail or "").partition(": ")[2]
+    reason = (transition.detail or "").partition(": ")[2]
     return make_printable(_(reason)) if reason else ""
 
 
 def is_user_decision(event: ExportAttemptEvent) -> bool:
-    """Whether a person decided this, and not a worker or the acknowledgment rule."""
+    """Return whether an event is a reconciliation or correction by a user."""
     return event.kind in {EventKind.RECONCILED, EventKind.CORRECTED} and (event.observed_by or "").startswith("user:")
 
 
 def get_decision_reference(event: ExportAttemptEvent) -> str:
-    """Return what a person's decision rests on: its detail reads "STATUS: REFERENCE; REASON"."""
+    """Return the evidence reference of a decision, whose detail is "STATUS: REFERENCE; REASON"."""
     return make_printable((event.detail or "").partition(": ")[2].partition("; ")[0])
 
 
 class Side(StrEnum):
-    """What one record says about the delivery, taken by itself."""
+    """Whether one evidence record supports delivery, contradicts it, or is inconclusive."""
 
     FOR = "for"
     AGAINST = "against"
@@ -206,14 +211,14 @@ class Side(StrEnum):
 
 
 def classify_evidence(record: seen.Evidence, expected: ExpectedFile | None) -> Side:
-    """Return which side a record is on; `expected` is the file that was to be delivered."""
+    """Return whether a record supports or contradicts delivery of the `expected` file."""
     match record:
         case seen.Published(files=(data, *_others)):
             if data.response.reply is seen.Reply.ACCEPTED:
                 return Side.FOR
-            return Side.AGAINST if data.response.reply is seen.Reply.REFUSED else _judge_sighting(data.after, expected)
-        case seen.LaterCheck(files=looks) if expected is not None and expected.name in looks:
-            return _judge_sighting(looks[expected.name], expected)
+            return Side.AGAINST if data.response.reply is seen.Reply.REFUSED else _classify_stat(data.after, expected)
+        case seen.LaterCheck(files=stats) if expected is not None and expected.name in stats:
+            return _classify_stat(stats[expected.name], expected)
         case (
             seen.Acknowledged(binding=seen.Binding.ATTEMPT, accepted=arrived) | seen.PartnerStatement(received=arrived)
         ):
@@ -224,19 +229,19 @@ def classify_evidence(record: seen.Evidence, expected: ExpectedFile | None) -> S
             return Side.OPEN
 
 
-def _judge_sighting(sighting: seen.StatResult, expected: ExpectedFile | None) -> Side:
-    if sighting.found is seen.Found.ABSENT:
+def _classify_stat(stat: seen.StatResult, expected: ExpectedFile | None) -> Side:
+    if stat.found is seen.Found.ABSENT:
         return Side.AGAINST
-    if sighting.found is not seen.Found.PRESENT or (sighting.size, sighting.sha256) == (None, None):
+    if stat.found is not seen.Found.PRESENT or (stat.size, stat.sha256) == (None, None):
         return Side.OPEN
-    return Side.FOR if expected and identify(sighting, expected, size_identifies=True) else Side.AGAINST
+    return Side.FOR if expected and identify(stat, expected, size_identifies=True) else Side.AGAINST
 
 
 def contradicts(job: ExportJob, event: ExportAttemptEvent, record: seen.Evidence) -> bool:
-    """Tell whether evidence that came late says something else than what is recorded of the export.
+    """Return whether late evidence contradicts an export's recorded outcome.
 
-    Of an attempt that was superseded, whatever speaks for a delivery does. A file that is gone later contradicts no
-    delivery: partners take their files away.
+    Any sign of delivery by a superseded attempt is a contradiction. A file that is missing later is not, because
+    partners remove the files that they collect.
     """
     side = classify_evidence(record, read_expected_file(job))
     if event.attempt_id != job.attempt_id:

@@ -1,4 +1,4 @@
-"""Finding exports: one by its id, what a pasted text means, or all that a person or client may see."""
+"""Looks up and searches exports within a tenant scope."""
 
 import logging
 import re
@@ -16,9 +16,9 @@ from exports.queries.keyset import Keyset
 from exports.states import Status
 
 NEWEST_FIRST = Keyset(("created_at", "id"))
-"""The order of every list of exports; one index by tenant and one over all carry it."""
+"""The indexed order of export lists."""
 MAX_MATCHES = 100
-"""Exports that one pasted text may mean: a key belongs to one original a tenant and its few replacements."""
+"""The maximum number of exports that one ID, key or file name can match."""
 
 access_log = logging.getLogger("exports.access")
 
@@ -27,44 +27,41 @@ _FINAL_NAME = re.compile(r"(?:.*/)?(?:contacts-)?(?P<key>[A-Za-z0-9-]{1,200})(?:
 
 
 def as_uuid(text: str) -> UUID | None:
-    """Read an id from a URL or a form; None when it is none, so that it looks like any unknown id."""
+    """Parse a UUID, or return None so that a malformed ID is treated like an unknown ID."""
     return uuid.UUID(text) if _UUID.fullmatch(text) else None
 
 
-def any_of(column: str, ids: Iterable[UUID]) -> Func:
-    """Return the condition that a column is one of these ids, all sent as one value.
-
-    `column__in` sends each as a value of its own, which for thousands costs more than the server's answer.
-    """
+def any_of(column: str, ids: Iterable[UUID] | Iterable[int]) -> Func:
+    """Return the condition `column = ANY(ids)`, which Django compiles much faster than `__in` for long lists."""
     condition = "%(expressions)s)"
     return Func(F(column), Value(list(ids)), template=condition, arg_joiner=" = ANY(", output_field=BooleanField())
 
 
 def visible_exports(scope: TenantScope) -> QuerySet[Any]:
-    """Return every export in scope, with the names that pages and payloads show."""
+    """Return the exports in scope, with their tenants and destinations."""
     return scope.narrow(ExportJob.objects.select_related("tenant", "destination"))
 
 
 def find_export(scope: TenantScope, job_id: UUID | None, *, actor: str) -> ExportJob | None:
-    """Return one export in scope, or None: nobody's and somebody else's alike.
+    """Return an export, or None if it is missing or belongs to a tenant outside `scope`.
 
-    Read by id alone and judged afterwards, so that both cases cost the same one row; the access log knows
-    which it was, the asker never does (SECURITY: another tenant's data).
+    Both cases run the same query, so timing does not reveal whether the ID exists. Only the access log, which names
+    `actor`, distinguishes them.
     """
     rows = ExportJob.objects.select_related("tenant", "destination").filter(id=job_id)
     job: ExportJob | None = rows.first() if job_id else None
     if job is not None and scope.covers(job.tenant_id):
-        # Every later line of the request that asked carries them.
+        # Add both IDs to the remaining log lines of this request.
         bind_contextvars(job_id=str(job.id), tenant_id=str(job.tenant_id))
         return job
-    why = "missing" if job is None else "foreign"
-    access_log.warning("export_not_accessible", extra={"actor": actor, "asked_for": str(job_id), "why": why})
+    reason = "missing" if job is None else "other_tenant"
+    access_log.warning("export_not_accessible", extra={"actor": actor, "requested_id": str(job_id), "reason": reason})
     return None
 
 
 def search_exports(rows: QuerySet[Any], text: str, scope: TenantScope) -> QuerySet[Any]:
     """Filter by an ID, delivery key or file name (including replacements), or else by part of a partner's name."""
-    ids = _find_originals(_keys_in(text), scope) | _find_by_dated_name(text.strip().rpartition("/")[2], scope)
+    ids = _find_originals(_extract_keys(text), scope) | _find_by_file_name(text.strip().rpartition("/")[2], scope)
     found = _UUID.search(text)
     if found:
         ids |= _find_by_id(uuid.UUID(found.group()), scope)
@@ -75,15 +72,15 @@ def search_exports(rows: QuerySet[Any], text: str, scope: TenantScope) -> QueryS
 
 
 def filter_by_delivery_key(rows: QuerySet[Any], key: str, scope: TenantScope) -> QuerySet[Any]:
-    """Keep the exports of one delivery key: each tenant's original, which its index knows, and its replacements."""
+    """Filter by delivery key, matching the original export and its replacements."""
     ids = _find_originals({key}, scope)
     return rows.filter(id__in=ids | _find_replacements(ids))
 
 
-def sort_by_urgency(rows: QuerySet[Any], most: int) -> list[tuple[UUID, UUID]]:
-    """Return ids and tenants of up to `most` exports: those being prepared, those that wait longest, then the rest.
+def sort_by_urgency(rows: QuerySet[Any], limit: int) -> list[tuple[UUID, UUID]]:
+    """Return the ID and tenant ID of up to `limit` exports: running, then queued, then all others.
 
-    One statement, whose parts are each read in their order from an index: an export that starts meanwhile is in one.
+    A single statement reads all three groups, so an export that is claimed concurrently appears exactly once.
     """
     parts = (
         rows.filter(status=Status.RUNNING).order_by("created_at", "id"),
@@ -91,41 +88,46 @@ def sort_by_urgency(rows: QuerySet[Any], most: int) -> list[tuple[UUID, UUID]]:
         rows.exclude(status__in=(Status.RUNNING, Status.QUEUED)).order_by(*NEWEST_FIRST.ordering()),
     )
     ranked = [
-        part.annotate(rank=Value(rank, IntegerField())).values_list("rank", "created_at", "id", "tenant_id")[:most]
+        part.annotate(rank=Value(rank, IntegerField())).values_list("rank", "created_at", "id", "tenant_id")[:limit]
         for rank, part in enumerate(parts)
     ]
-    return [(job_id, tenant_id) for _, _, job_id, tenant_id in sorted(ranked[0].union(*ranked[1:], all=True))[:most]]
+    return [(job_id, tenant_id) for _, _, job_id, tenant_id in sorted(ranked[0].union(*ranked[1:], all=True))[:limit]]
+
+
+def expand_actor_name(name: str) -> list[str]:
+    """Return the stored forms of a name that a user typed, such as `user:ann` and `client:ann` for "ann"."""
+    return [name, f"user:{name}", f"client:{name}"]
 
 
 def match_creators(name: str) -> list[str]:
-    """Return who is meant by a name as people type it, of those who have created anything.
+    """Return the stored forms of an actor's name that have created an export.
 
-    Mostly that is one, and one creator's exports are read in their order from an index, which several are not.
+    There is usually one, which lets PostgreSQL read that creator's exports from an index in order.
     """
     first, *others = (
         ExportJob.objects.filter(created_by=each)
         .order_by("-created_at", "-id")
         .values_list("created_by", flat=True)[:1]
-        for each in (name, f"user:{name}", f"client:{name}")
+        for each in expand_actor_name(name)
     )
     return list(first.union(*others, all=True))
 
 
-def _keys_in(text: str) -> set[str]:
-    """Return the delivery keys that a text may name. Ours are in small letters; whoever reads one out may not be."""
-    named = _FINAL_NAME.fullmatch(text.strip())
-    pasted = _UUID.search(text)
-    keys = {match.group(group) for match, group in ((named, "key"), (pasted, 0)) if match}
+def _extract_keys(text: str) -> set[str]:
+    """Return the delivery keys that a search term may contain, as typed and in lowercase."""
+    file_name = _FINAL_NAME.fullmatch(text.strip())
+    searched_id = _UUID.search(text)
+    keys = {match.group(group) for match, group in ((file_name, "key"), (searched_id, 0)) if match}
     return keys | {key.lower() for key in keys}
 
 
 def _find_originals(keys: set[str], scope: TenantScope) -> set[UUID]:
-    rows = _with_tenant(Delivery.objects.filter(delivery_key__in=sorted(keys)), scope)
+    rows = _filter_by_tenant(Delivery.objects.filter(delivery_key__in=sorted(keys)), scope)
     return set(rows.values_list("original_job_id", flat=True)[:MAX_MATCHES])
 
 
-def _find_by_dated_name(name: str, scope: TenantScope) -> set[UUID]:
-    """Return the exports whose file has this name, of those without the delivery key in it: an index has only them."""
+def _find_by_file_name(name: str, scope: TenantScope) -> set[UUID]:
+    """Return the IDs of exports with this file name. Only names without a delivery key are indexed."""
     has_no_key = Func(
         *("delivery_key", "expected_file_name"),
         template="position(%(expressions)s) = 0",
@@ -140,18 +142,18 @@ def _find_replacements(ids: set[UUID]) -> set[UUID]:
     return set(ExportJob.objects.filter(replaces_job_id__in=ids).values_list("id", flat=True)[:MAX_MATCHES])
 
 
-def _find_by_id(pasted: UUID, scope: TenantScope) -> set[UUID]:
-    """Return the exports that an id names: their own, a cancellation's, a wake-up's or a web request's."""
+def _find_by_id(searched_id: UUID, scope: TenantScope) -> set[UUID]:
+    """Return the export IDs that match the ID of an export, cancellation, outbox message or HTTP request."""
     rows: tuple[QuerySet[Any], ...] = (
-        CreationRequest.objects.filter(web_request_id=str(pasted)),
-        _with_tenant(CancellationRequest.objects.filter(id=pasted), scope),
-        OutboxMessage.objects.filter(message_id=pasted),
+        CreationRequest.objects.filter(web_request_id=str(searched_id)),
+        _filter_by_tenant(CancellationRequest.objects.filter(id=searched_id), scope),
+        OutboxMessage.objects.filter(message_id=searched_id),
     )
-    return {pasted, *(job_id for each in rows for job_id in each.values_list("job_id", flat=True)[:MAX_MATCHES])}
+    return {searched_id, *(job_id for each in rows for job_id in each.values_list("job_id", flat=True)[:MAX_MATCHES])}
 
 
-def _with_tenant(rows: QuerySet[Any], scope: TenantScope) -> QuerySet[Any]:
-    """Name the tenants even where all are meant: the primary keys of these tables begin with theirs."""
+def _filter_by_tenant(rows: QuerySet[Any], scope: TenantScope) -> QuerySet[Any]:
+    """Filter by tenant even for an unrestricted scope, because the primary key starts with the tenant ID."""
     if scope.tenant_ids is None:
         return rows.filter(tenant_id__in=Tenant.objects.values("id"))
     return scope.narrow(rows)

@@ -1,10 +1,10 @@
-"""Everything that is recorded about an export, for a list in as many queries as for one."""
+"""Loads the records of one or many exports in a constant number of queries."""
 
 from collections import defaultdict
 from collections.abc import Iterable
 from datetime import datetime
 from functools import cached_property
-from typing import Any
+from typing import Any, TypeVar
 from uuid import UUID
 
 from django.db.models import Model, Q, QuerySet
@@ -29,11 +29,14 @@ from exports.queries.exports import as_uuid
 from exports.states import EventKind, Status
 
 MAX_HISTORY_ROWS = 1_000
-"""Rows of each table that are read for one page; older ones are a matter for the lists under System and the API."""
+"""The number of rows read from each table, newest first."""
+
+
+Row = TypeVar("Row", bound=Model)
 
 
 class History:
-    """One export's records, oldest first. What only its own page shows is read when it is asked for."""
+    """One export's records, oldest first. Records that lists do not need are loaded lazily."""
 
     def __init__(
         self,
@@ -42,11 +45,14 @@ class History:
         cancellations: list[CancellationRequest],
         rejections: list[ExportRejection],
     ) -> None:
-        self.job, self.events, self.cancellations, self.rejections = job, events, cancellations, rejections
+        self.job = job
+        self.events = events
+        self.cancellations = cancellations
+        self.rejections = rejections
 
     @cached_property
     def evidence(self) -> dict[int, Evidence]:
-        """What was observed, by the id of the event that holds it."""
+        """The decoded evidence records, by event ID."""
         return {each.id: decode(each.detail) for each in self.events if each.kind == EventKind.DELIVERY_EVIDENCE}
 
     @property
@@ -56,9 +62,9 @@ class History:
 
     @property
     def last_transition(self) -> ExportAttemptEvent | None:
-        """The event that brought the export into its status, unless it waits, was refused or cancelled."""
-        moves = [event for event in self.events if event.kind != EventKind.DELIVERY_EVIDENCE]
-        return moves[-1] if moves else None
+        """The latest attempt event that changed the export's status, if any."""
+        transitions = [event for event in self.events if event.kind != EventKind.DELIVERY_EVIDENCE]
+        return transitions[-1] if transitions else None
 
     @property
     def stop_request(self) -> CancellationRequest | None:
@@ -87,18 +93,18 @@ class History:
         claims = [event.recorded_at for event in self.events if event.kind == EventKind.CLAIMED]
         return claims[-1] if claims else self.since
 
-    def _cancellation(self, request_id: Any) -> CancellationRequest | None:
+    def _cancellation(self, request_id: UUID | None) -> CancellationRequest | None:
         return next((each for each in self.cancellations if each.id == request_id), None)
 
     @cached_property
     def terms(self) -> list[TermsChange]:
-        """The changes of its destination."""
+        """The changes of the export's destination."""
         rows = TermsChange.objects.select_related("from_destination", "to_destination").filter(job_id=self.job.id)
         return _newest(rows, "version")
 
     @cached_property
     def set_asides(self) -> list[SetAside]:
-        """Who set its failure aside, and who took that back."""
+        """The export's dismissals and their reversals."""
         return _newest(SetAside.objects.filter(job_id=self.job.id), "id")
 
     @property
@@ -120,7 +126,7 @@ class History:
 
     @cached_property
     def outbox_messages(self) -> list[OutboxMessage]:
-        """The messages that asked a worker to look at it."""
+        """The export's outbox messages."""
         return _newest(OutboxMessage.objects.filter(job_id=self.job.id), "created_at")
 
     @cached_property
@@ -132,7 +138,7 @@ class History:
 
     @cached_property
     def request(self) -> CreationRequest | None:
-        """What was first asked for."""
+        """The request that created the export."""
         return CreationRequest.objects.filter(job_id=self.job.id).first()
 
     @property
@@ -142,25 +148,25 @@ class History:
 
     @cached_property
     def file(self) -> AuthorizedFile | None:
-        """How many contacts the current attempt's file has."""
+        """The row counts of the current attempt's authorized file."""
         return AuthorizedFile.objects.filter(attempt_id=self.job.attempt_id).first() if self.job.attempt_id else None
 
     @cached_property
     def progress(self) -> AttemptProgress | None:
-        """How far the current attempt is."""
+        """The progress of the current attempt."""
         return AttemptProgress.objects.filter(attempt_id=self.job.attempt_id).first() if self.job.attempt_id else None
 
     @cached_property
     def holds(self) -> list[Hold]:
-        """What held the export while it waited: itself, its destinations, its tenant, or everything."""
+        """The holds of any scope that applied while the export was queued."""
         until = Q(created_at__lt=self.waited_until) if self.waited_until else Q()
         waited = Q(ended_at=None) | Q(ended_at__gt=self.job.created_at)
         held = Hold.objects.select_related("tenant", "destination").filter(until, waited)
-        places = {self.job.destination_id, *(change.from_destination_id for change in self.terms)}
+        destination_ids = {self.job.destination_id, *(change.from_destination_id for change in self.terms)}
         wider = held.filter(destination=None, job_id=None)
-        # One question with a part for each scope: each of them has an index, their alternative has none.
+        # A UNION can use each scope's index, but an OR cannot.
         found = held.filter(job_id=self.job.id).union(
-            held.filter(destination_id__in=places),
+            held.filter(destination_id__in=destination_ids),
             wider.filter(tenant_id=self.job.tenant_id),
             wider.filter(tenant=None),
         )
@@ -177,18 +183,20 @@ def load_histories(jobs: Iterable[ExportJob]) -> dict[UUID, History]:
     """Return the history of each export, in three queries for all of them."""
     listed = list(jobs)
     ids = [job.id for job in listed]
-    events = _by_job(ExportAttemptEvent.objects.filter(job_id__in=ids), "id")
-    cancellations = _by_job(CancellationRequest.objects.filter(job_id__in=ids), "recorded_at", "id")
-    rejections = _by_job(ExportRejection.objects.filter(job_id__in=ids), "version")
+    events = _group_by_job(ExportAttemptEvent.objects.filter(job_id__in=ids), "id")
+    cancellations = _group_by_job(CancellationRequest.objects.filter(job_id__in=ids), "recorded_at", "id")
+    rejections = _group_by_job(ExportRejection.objects.filter(job_id__in=ids), "version")
     return {job.id: History(job, events[job.id], cancellations[job.id], rejections[job.id]) for job in listed}
 
 
 def prefetch_attempts(histories: Iterable[History]) -> None:
     """Load `file` and `progress` of many histories in two queries."""
     by_attempt = {history.job.attempt_id: history for history in histories if history.job.attempt_id}
-    files, progress = AuthorizedFile.objects.in_bulk(by_attempt), AttemptProgress.objects.in_bulk(by_attempt)
+    files = AuthorizedFile.objects.in_bulk(by_attempt)
+    progress = AttemptProgress.objects.in_bulk(by_attempt)
     for attempt_id, history in by_attempt.items():
-        history.file, history.progress = files.get(attempt_id), progress.get(attempt_id)
+        history.file = files.get(attempt_id)
+        history.progress = progress.get(attempt_id)
 
 
 def load_history(job: ExportJob) -> History:
@@ -196,14 +204,14 @@ def load_history(job: ExportJob) -> History:
     return load_histories([job])[job.id]
 
 
-def _by_job(rows: QuerySet[Any], *columns: str) -> dict[UUID, list[Any]]:
+def _group_by_job(rows: QuerySet[Any], *columns: str) -> dict[UUID, list[Any]]:
     found = defaultdict(list)
     for row in _newest(rows, *columns):
         found[row.job_id].append(row)
     return found
 
 
-def _newest(rows: QuerySet[Any], *columns: str) -> list[Any]:
-    """Return the newest rows, oldest first."""
-    latest: list[Model] = list(rows.order_by(*(f"-{column}" for column in columns))[:MAX_HISTORY_ROWS])
+def _newest(rows: QuerySet[Row], *columns: str) -> list[Row]:
+    """Return the last `MAX_HISTORY_ROWS` rows in ascending order of `columns`."""
+    latest = list(rows.order_by(*(f"-{column}" for column in columns))[:MAX_HISTORY_ROWS])
     return latest[::-1]

@@ -1,4 +1,4 @@
-"""Why queued exports wait (I5): the holds in force, and what policy would answer."""
+"""Finds the holds and policy decisions that keep exports queued (I5)."""
 
 import logging
 from collections.abc import Iterable
@@ -19,7 +19,7 @@ logger = logging.getLogger(__name__)
 
 
 class Scope(StrEnum):
-    """How much a hold holds, the narrowest first."""
+    """The extent of a hold, from narrowest to widest."""
 
     EXPORT = "export"
     DESTINATION = "destination"
@@ -56,26 +56,26 @@ _HOLDS: Final = """
 
 
 def find_holds(jobs: Iterable[ExportJob]) -> dict[UUID, ActiveHold]:
-    """Return what holds each queued export that is held, in one query for all of them, read with their destinations.
+    """Return the narrowest active hold of each held export, by export ID.
 
-    An export need not exist yet: a page asks beforehand whether it would wait.
-    Where several apply, the narrowest is named: it is the one that somebody who asks can do most about.
+    Args:
+        jobs: Exports loaded with their destinations. They may be unsaved, to predict whether a new export would wait.
     """
     waiting = {job.id: job for job in jobs if job.status in (Status.QUEUED, Status.DELIVERING)}
     if not waiting:
         return {}
     found: dict[UUID, list[Hold]] = {}
-    asked = {
+    params = {
         "ids": list(waiting),
         "versions": [job.version for job in waiting.values()],
         "destinations": [job.destination_id for job in waiting.values()],
         "tenants": [job.tenant_id for job in waiting.values()],
     }
-    holds: Any = Hold.objects.raw(_HOLDS, asked)
+    holds: Any = Hold.objects.raw(_HOLDS, params)
     for hold in holds:
         if waiting[hold.held].status == Status.QUEUED or hold.cause in _PARTNER_ERRORS:
             found.setdefault(hold.held, []).append(hold)
-    held = {job_id: _as_held(min(mine, key=_narrowest)) for job_id, mine in found.items()}
+    held = {job_id: _to_active_hold(min(job_holds, key=_narrowest)) for job_id, job_holds in found.items()}
     return held | _find_missing_contracts(
         [job for job in waiting.values() if job.status == Status.QUEUED and job.id not in held]
     )
@@ -85,7 +85,7 @@ def _narrowest(hold: Hold) -> tuple[int, datetime]:
     return list(Scope).index(scope_of(hold)), hold.created_at
 
 
-def _as_held(hold: Hold) -> ActiveHold:
+def _to_active_hold(hold: Hold) -> ActiveHold:
     return ActiveHold(
         hold.id,
         scope_of(hold),
@@ -99,43 +99,49 @@ def _as_held(hold: Hold) -> ActiveHold:
 
 
 def _find_missing_contracts(jobs: list[ExportJob]) -> dict[UUID, ActiveHold]:
-    """Return what policy answers for destinations whose contract lets nothing go: no hold is on record for that."""
-    answered = ((job.id, policy.evaluate_contract(job.destination.active_contract_id)) for job in jobs)
+    """Return a policy hold for each export whose destination has no usable contract."""
+    decisions = ((job.id, policy.evaluate_contract(job.destination.active_contract_id)) for job in jobs)
     return {
-        job_id: _by_policy(Scope.DESTINATION, each) for job_id, each in answered if isinstance(each, policy.PolicyHold)
+        job_id: _from_policy(Scope.DESTINATION, each)
+        for job_id, each in decisions
+        if isinstance(each, policy.PolicyHold)
     }
 
 
-def _by_policy(scope: Scope, answer: policy.PolicyHold) -> ActiveHold:
-    return ActiveHold(None, scope, answer.reason, "policy", None, answer.until)
+def _from_policy(scope: Scope, decision: policy.PolicyHold) -> ActiveHold:
+    return ActiveHold(None, scope, decision.reason, "policy", None, decision.until)
 
 
 def find_hold(job: ExportJob) -> tuple[ActiveHold | None, tuple[str, ...]]:
-    """Return what holds one export, and why policy will refuse it once a worker takes it."""
+    """Return an export's active hold, if any, and the reasons why the policy would reject the export."""
     if job.status != Status.QUEUED:
         return find_holds([job]).get(job.id), ()
-    held, answer = find_holds([job]).get(job.id), _ask_policy(job)
-    if isinstance(answer, policy.Reject):
-        return held, answer.reasons
-    return (_by_policy(Scope.EXPORT, answer) if held is None and isinstance(answer, policy.PolicyHold) else held), ()
+    held = find_holds([job]).get(job.id)
+    decision = _evaluate_policy(job)
+    if isinstance(decision, policy.Reject):
+        return held, decision.reasons
+    return (
+        _from_policy(Scope.EXPORT, decision) if held is None and isinstance(decision, policy.PolicyHold) else held
+    ), ()
 
 
-def _ask_policy(job: ExportJob) -> policy.Decision | None:
-    """Return what a company's own policy says; the built-in one refuses by what has been read already."""
+def _evaluate_policy(job: ExportJob) -> policy.Decision | None:
+    """Return the policy's decision. The built-in policy is checked only for rejections, without a query."""
     try:
-        own = policy.get_policy()
-        if type(own) is not policy.BuiltInPolicy:
-            return own.evaluate(ExportJob.objects.woken(job.id))
-        tenant, destination = job.tenant, job.destination
+        configured = policy.get_policy()
+        if type(configured) is not policy.BuiltInPolicy:
+            return configured.evaluate(ExportJob.objects.woken(job.id))
+        tenant = job.tenant
+        destination = job.destination
         reasons = tuple(policy.find_rejection_reasons(is_active=tenant.is_active, is_enabled=destination.is_enabled))
         return policy.Reject(reasons) if reasons else None
-    except Exception:  # a policy of one's own may need what only workers have; the page about the export opens
+    except Exception:  # a custom policy may work only on workers, and must not break the page
         logger.exception("policy_evaluation_failed")
         return None
 
 
 def filter_holds(holds: QuerySet[Hold], scope: TenantScope) -> QuerySet[Hold]:
-    """Keep the holds on tenants in scope, and those on everything, which hold everybody's exports."""
+    """Return the holds of the tenants in scope, and global holds."""
     if scope.tenant_ids is None:
         return holds
     ids = sorted(scope.tenant_ids)
@@ -144,7 +150,7 @@ def filter_holds(holds: QuerySet[Hold], scope: TenantScope) -> QuerySet[Hold]:
 
 
 def scope_of(hold: Hold) -> Scope:
-    """Return how much a hold holds."""
+    """Return whether a hold applies to an export, a destination, a tenant or everything."""
     if hold.job_id is not None:
         return Scope.EXPORT
     if hold.destination_id is not None:

@@ -1,7 +1,6 @@
-"""Pages by position instead of number: constant cost at any depth, and nothing is ever counted.
+"""Keyset pagination, which has a constant cost at any depth and never counts rows.
 
-A page is asked for by a cursor that says where the last one ended. Rows that arrive meanwhile never shift a
-page, so nothing is shown twice or skipped.
+A signed cursor marks the edge of a page, so concurrent inserts cannot make a page repeat or skip rows.
 """
 
 from __future__ import annotations
@@ -19,12 +18,12 @@ if TYPE_CHECKING:
 
 
 class InvalidCursorError(ValueError):
-    """The cursor is not one this server handed out for this list."""
+    """The cursor is malformed or was issued for another list."""
 
 
 @dataclass(frozen=True, slots=True)
 class Page:
-    """Rows in the list's order, and the cursors of its neighbours; None where there is none."""
+    """One page of rows, with the cursors of the next and previous pages if they exist."""
 
     rows: list[Any]
     following: str | None
@@ -50,20 +49,21 @@ class Keyset:
     partitions: tuple[Q, ...] = ()
 
     def ordering(self, *, backwards: bool = False) -> tuple[str, ...]:
-        """Return the `order_by` of the list, or of the list read from its other end."""
+        """Return the arguments for `order_by()`, reversed if `backwards` is true."""
         return tuple(f"-{name}" if self.descending is not backwards else name for name in self.columns)
 
     def page(self, rows: QuerySet[Any], size: int, cursor: str | None = None) -> Page:
-        """Return up to `size` rows at the cursor; raise InvalidCursorError when it is not one of this list."""
-        here = _read(rows.model, self.columns, cursor) if cursor else None
-        if here is None:
+        """Return up to `size` rows at the cursor, or raise InvalidCursorError."""
+        position = _parse_cursor(rows.model, self.columns, cursor) if cursor else None
+        if position is None:
             found = self._fetch(rows, size + 1, backwards=False)
             return self._page(found[:size], after=len(found) > size, before=False)
-        found = self._fetch(rows.filter(self._beyond(here)), size + 1, backwards=here.backwards)
-        more, kept = len(found) > size, found[:size]
-        if here.backwards:
-            return self._page(kept[::-1], after=True, before=more)
-        return self._page(kept, after=more, before=True)
+        found = self._fetch(rows.filter(self._build_condition(position)), size + 1, backwards=position.backwards)
+        has_more = len(found) > size
+        kept = found[:size]
+        if position.backwards:
+            return self._page(kept[::-1], after=True, before=has_more)
+        return self._page(kept, after=has_more, before=True)
 
     def _fetch(self, rows: QuerySet[Any], limit: int, *, backwards: bool) -> list[Any]:
         ordered = rows.order_by(*self.ordering(backwards=backwards))
@@ -79,14 +79,13 @@ class Keyset:
             preceding=self._cursor(rows[0], backwards=True) if rows and before else None,
         )
 
-    def _beyond(self, here: _Position) -> Q:
-        """Keep the rows strictly past a position, led by a plain range that an index can start from."""
-        comparison = "lt" if self.descending is not here.backwards else "gt"
-        first, *rest = zip(self.columns, here.values, strict=True)
-        if not rest:
-            return Q(**{f"{first[0]}__{comparison}": first[1]})
-        tie = Q(**{f"{first[0]}__{comparison}": first[1]}) | Q(**{f"{rest[0][0]}__{comparison}": rest[0][1]})
-        return Q(**{f"{first[0]}__{comparison}e": first[1]}) & tie
+    def _build_condition(self, position: _Position) -> Q:
+        """Match the rows past a position, with a range on the first column for the index scan."""
+        comparison = "lt" if self.descending is not position.backwards else "gt"
+        is_past = Q()
+        for column, value in zip(self.columns, position.values, strict=True):
+            is_past |= Q((f"{column}__{comparison}", value))
+        return Q((f"{self.columns[0]}__{comparison}e", position.values[0])) & is_past
 
     def _cursor(self, row: Any, *, backwards: bool) -> str:
         values = [_field(type(row), name).value_to_string(row) for name in self.columns]
@@ -98,15 +97,15 @@ def _salt(model: type[Model], columns: tuple[str, ...]) -> str:
 
 
 def _field(model: type[Model], name: str) -> Field[Any, Any]:
-    field = model._meta.get_field(name)  # noqa: SLF001 - documented by Django under this very name
-    assert isinstance(field, Field), f"{name} is no column"  # noqa: S101 - a keyset names columns
+    field = model._meta.get_field(name)  # noqa: SLF001 - documented by Django
+    assert isinstance(field, Field), f"{name} is not a column"  # noqa: S101 - a keyset names columns
     return field
 
 
-def _read(model: type[Model], columns: tuple[str, ...], cursor: str) -> _Position:
+def _parse_cursor(model: type[Model], columns: tuple[str, ...], cursor: str) -> _Position:
     try:
         backwards, *texts = signing.loads(cursor, salt=_salt(model, columns))
         values = tuple(_field(model, name).to_python(text) for name, text in zip(columns, texts, strict=True))
     except (signing.BadSignature, ValidationError, ValueError, TypeError) as error:
-        raise InvalidCursorError("This is no cursor of this list.") from error
+        raise InvalidCursorError("The cursor is invalid. Start again from the first page.") from error
     return _Position(bool(backwards), values)

@@ -8,11 +8,10 @@ from typing import Any
 from django import forms, template
 from django.forms.formsets import BaseFormSet
 from django.template.loader import render_to_string
-from django.utils.html import format_html
 
 from exports.admin.access import TENANT_FIELD, selected_tenant
-from exports.admin.formats import clock_tag, format_utc, moment_tag, time_tag
-from exports.admin.status_text import BADGES, Badge
+from exports.admin.formats import clock_tag, format_utc, moment_tag, render_component, time_tag
+from exports.admin.status_text import BADGES, OUTCOMES, Badge
 from exports.queries.evidence_text import name_actor
 from exports.queries.keyset import Page
 
@@ -42,6 +41,12 @@ def in_utc(at: datetime | None) -> str:
 
 
 @register.filter
+def cancellation_outcome(outcome: str) -> str:
+    """Describe the recorded outcome of a cancellation request."""
+    return str(OUTCOMES[outcome])
+
+
+@register.filter
 def number(value: float | str | None) -> str:
     """Format a number with thousands separators, and a missing value as a dash."""
     return f"{value:,}" if isinstance(value, int | float) else value or NO_VALUE
@@ -56,7 +61,7 @@ def card(content: str, title: str = "", *, note: str = "", flush: bool = False) 
 @register.simple_block_tag
 def fact(content: str, label: str) -> str:
     """Render one row of a `<dl class="facts">`."""
-    return format_html("<div><dt>{}</dt><dd>{}</dd></div>", label, content)
+    return render_component("fact", label=label, content=content)
 
 
 @register.inclusion_tag("components/badge.html")
@@ -123,8 +128,7 @@ def pagination(context: template.RequestContext, page: Page) -> dict[str, Any]:
     return {"page": page, "query": context.request.GET, "path": context.request.path}
 
 
-@register.simple_tag(takes_context=True)
-def tenant_input(context: template.RequestContext) -> str:
+@register.inclusion_tag("components/tenant_input.html", takes_context=True)
+def tenant_input(context: template.RequestContext) -> dict[str, Any]:
     """Bind a form to the selected tenant, so that switching tenants in another tab cannot redirect its submission."""
-    tenant = selected_tenant(context.request)
-    return format_html('<input type="hidden" name="{}" value="{}">', TENANT_FIELD, tenant.id) if tenant else ""
+    return {"name": TENANT_FIELD, "tenant": selected_tenant(context.request)}

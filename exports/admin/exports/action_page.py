@@ -1,4 +1,4 @@
-"""The registry of actions on one export, and the frame that their pages share."""
+"""The registry of actions on one export, and the rendering helpers that their pages share."""
 
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -19,7 +19,7 @@ from django.utils.functional import Promise
 from django.utils.translation import gettext as _
 
 from exports.access import actor_name
-from exports.admin.access import require_permission, tenant_scope
+from exports.admin.access import per_request, require_permission, tenant_scope
 from exports.admin.forms import ActionForm
 from exports.admin.status_text import describe_page_status
 from exports.admin.views import Breadcrumbs, Notice, render_page
@@ -64,18 +64,23 @@ class ExportAction:
         return request.user.has_perm(f"exports.{self.permission}")
 
 
-_verbs: dict[str, ExportAction] = {}
+_actions: dict[str, ExportAction] = {}
 
 
-def register_action(verb: ExportAction) -> None:
+def register_action(action: ExportAction) -> None:
     """Register an action. Must be called before the URLconf is loaded."""
-    _verbs[verb.name] = verb
+    _actions[action.name] = action
+
+
+@per_request
+def _list_allowed_actions(request: HttpRequest) -> list[ExportAction]:
+    registered = [_actions[name] for name in dict.fromkeys((*ORDER, *_actions)) if name in _actions]
+    return [action for action in registered if action.is_allowed(request)]
 
 
 def find_actions(request: HttpRequest, job: ExportJob) -> dict[str, ExportAction]:
     """Return the actions that the user can take on an export now, by name and in `ORDER`."""
-    registered = [_verbs[name] for name in (*ORDER, *_verbs) if name in _verbs]
-    offered = {verb.name: verb for verb in registered if verb.is_allowed(request) and verb.is_offered(job)}
+    offered = {action.name: action for action in _list_allowed_actions(request) if action.is_offered(job)}
     if "replace" in offered:
         offered.pop("again", None)  # that page would only lead to the replacement
     return offered
@@ -85,12 +90,12 @@ def export_urls(admin_view: Callable[[View], View]) -> list[URLPattern]:
     """Return the URL patterns of all registered actions."""
     return [
         path(
-            f"<str:job_id>/{verb.name}/{route}",
-            admin_view(partial(_dispatch, verb, view)),
+            f"<str:job_id>/{action.name}/{route}",
+            admin_view(partial(_dispatch, action, view)),
             name=f"exports_exportjob_{name}",
         )
-        for verb in _verbs.values()
-        for route, name, view in (("", verb.name, verb.view), *verb.pages)
+        for action in _actions.values()
+        for route, name, view in (("", action.name, action.view), *action.pages)
     ]
 
 
@@ -103,17 +108,17 @@ def get_export_or_404(request: HttpRequest, job_id: str) -> ExportJob:
     return job
 
 
-def _dispatch(verb: ExportAction, view: View, request: HttpRequest, job_id: str, **kwargs: Any) -> HttpResponseBase:
+def _dispatch(action: ExportAction, view: View, request: HttpRequest, job_id: str, **kwargs: Any) -> HttpResponseBase:
     job = get_export_or_404(request, job_id)
-    if not verb.is_allowed(request):
+    if not action.is_allowed(request):
         raise PermissionDenied
-    guarded: View = reauthentication_required(view) if verb.requires_reauthentication else view
+    guarded: View = reauthentication_required(view) if action.requires_reauthentication else view
     return guarded(request, job, **kwargs)
 
 
-def export_url(job_id: UUID, screen: str = "change", *args: object) -> str:
+def export_url(job_id: UUID, page: str = "change", *args: object) -> str:
     """Return the URL of an export's page or of one of its subpages."""
-    return reverse(f"admin:exports_exportjob_{screen}", args=[job_id, *args])
+    return reverse(f"admin:exports_exportjob_{page}", args=[job_id, *args])
 
 
 def repeat_url(job: ExportJob) -> str:
@@ -139,7 +144,7 @@ def render_export_page(
     request: HttpRequest, job: ExportJob, template: str, title: str, *, status: int = 200, **context: Any
 ) -> TemplateResponse:
     """Render an action's page with the export's current status on top."""
-    held, _refused = find_hold(job)
+    held, _rejections = find_hold(job)
     defaults = {
         "job": job,
         "state": describe_page_status(context.get("history") or load_history(job), held),
@@ -163,10 +168,10 @@ def render_check(
     return render_export_page(request, job, "admin/exports/check.html", title, form=form, **context)
 
 
-def render_busy(request: HttpRequest, sentence: str | Promise, back: str, seconds: int) -> HttpResponse:
+def render_busy(request: HttpRequest, message: str | Promise, back: str, seconds: int) -> HttpResponse:
     """Offer to resubmit the same request (status 503), without querying a database that may be unavailable."""
     context = {
-        "notice": Notice("amber", str(sentence)),
+        "notice": Notice("amber", str(message)),
         "back": back,
     }
     response = render(request, "admin/exports/busy.html", context, status=503)

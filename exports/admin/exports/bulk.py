@@ -3,10 +3,9 @@
 import csv
 import io
 from collections import Counter
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from dataclasses import dataclass
-from itertools import islice
-from typing import Any, ClassVar
+from typing import Any, ClassVar, NamedTuple
 from uuid import UUID
 
 from django.contrib import messages
@@ -37,20 +36,20 @@ from exports.actions.bulk_action import (
 )
 from exports.actions.dismiss_export import DISMISSIBLE_STATUSES
 from exports.actions.request_cancellation import decide
-from exports.admin.access import require_permission, tenant_scope
+from exports.admin.access import current_user, require_permission, tenant_scope
 from exports.admin.exports.filter_form import ExportFilterForm
 from exports.admin.exports.replace import may_be_replaced
-from exports.admin.exports.replace_form import build_bulk_form
+from exports.admin.exports.replace_form import ReplaceForm, build_bulk_form
 from exports.admin.formats import escape_formula
 from exports.admin.forms import ActionForm, long_text, posted_data
 from exports.admin.status_text import OUTCOMES
 from exports.admin.views import Notice, reject_null_characters, render_page
-from exports.models import BulkAction, BulkActionItem, ExportJob
+from exports.models import BulkAction, ExportJob
 from exports.queries.exports import any_of, as_uuid, sort_by_urgency, visible_exports
 from exports.states import CancellationOutcome, Status
 
 MAX_SHOWN = 200
-"""Exports in the table of the page; the download has them all."""
+"""The number of results on the page. The CSV download has all of them."""
 
 
 class ReasonForm(ActionForm):
@@ -62,17 +61,24 @@ class ReasonForm(ActionForm):
 
 @dataclass(frozen=True, slots=True)
 class BulkActionType:
-    """What can be done to many exports: its name on buttons, who may, and what the page is called.
+    """An action that can be applied to many exports.
 
-    `make_form` returns the form on which it is decided, with `reason` and `proposal`. `plan_page` takes the place of
-    the whole page; it calls `render_bulk`.
+    Attributes:
+        label: The text of its button.
+        permission: A permission codename of this app.
+        title: The heading of its pages.
+        is_dangerous: Whether the confirmation button is red.
+        make_form: Returns the confirmation form, given the posted data and the bulk action.
+        plan_page: A view that replaces the default confirmation page.
     """
 
     label: Promise
     permission: str
     title: Promise
     is_dangerous: bool = False
-    make_form: Callable[[QueryDict | None, BulkAction], Any] = lambda data, _action: ReasonForm(data)
+    make_form: Callable[[QueryDict | None, BulkAction], ReasonForm | ReplaceForm] = lambda data, _action: ReasonForm(
+        data
+    )
     plan_page: Callable[[HttpRequest, BulkAction], HttpResponseBase] | None = None
 
 
@@ -89,7 +95,7 @@ BULK_ACTION_TYPES = {
         make_form=build_bulk_form,
     ),
 }
-"""By the names under which the server carries them out; the reconciliation app adds its own."""
+"""Keyed by the name that a BulkAction stores. The reconciliation app registers its own type."""
 RESULTS: dict[str, Promise] = {
     **OUTCOMES,
     BUSY: gettext_lazy("Busy; nothing was changed. It can be tried again"),
@@ -101,19 +107,20 @@ RESULTS: dict[str, Promise] = {
     NOT_REPLACEABLE: gettext_lazy("Cannot be replaced; nothing was changed"),
 }
 DONE = (CancellationOutcome.CANCELED_WHILE_QUEUED, SET_ASIDE, SENT_AGAIN)
-"""What needs no second look: it comes last in the table."""
+"""Successful outcomes, which are listed last."""
 
 
 @require_POST
 def plan_view(request: HttpRequest) -> HttpResponseBase:
     """Store the selected exports, or all that match the posted filter, as an unconfirmed bulk action."""
     verb = request.GET.get("verb", "")
-    _require(request, verb)
+    _check_permission(request, verb)
     chosen_by = None
     if "matching" in request.GET:
         reject_null_characters(request.POST)
         form = ExportFilterForm(request, request.POST)
-        rows, chosen_by = form.get_exports(), list(form.describe().values())
+        rows = form.get_exports()
+        chosen_by = list(form.describe().values())
     else:
         ids = [each for each in map(as_uuid, request.POST.getlist("job")) if each is not None]
         rows = visible_exports(tenant_scope(request)).filter(any_of("id", ids))
@@ -121,12 +128,12 @@ def plan_view(request: HttpRequest) -> HttpResponseBase:
     if not job_ids:
         messages.warning(request, _("No exports were selected."))
         return HttpResponseRedirect(reverse("admin:exports_exportjob_changelist"))
-    user: Any = request.user
+    user = current_user(request)
     action = plan(verb, user, job_ids, requested_by=actor_name(user), chosen_by=chosen_by)
     return HttpResponseRedirect(bulk_url(action.id))
 
 
-def _require(request: HttpRequest, verb: str) -> None:
+def _check_permission(request: HttpRequest, verb: str) -> None:
     """Raise Http404 for an unknown action, and PermissionDenied if the user lacks its permission."""
     if verb not in BULK_ACTION_TYPES:
         raise Http404
@@ -134,15 +141,15 @@ def _require(request: HttpRequest, verb: str) -> None:
     require_permission(request, f"exports.{BULK_ACTION_TYPES[verb].permission}")
 
 
-def bulk_url(action_id: UUID, screen: str = "bulk") -> str:
-    """Return the address of one of an action's pages."""
-    return reverse(f"admin:exports_exportjob_{screen}", args=[action_id])
+def bulk_url(action_id: UUID, page: str = "bulk") -> str:
+    """Return the URL of a bulk action's page."""
+    return reverse(f"admin:exports_exportjob_{page}", args=[action_id])
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
 def bulk_view(request: HttpRequest, action_id: UUID) -> HttpResponseBase:
     """Show and confirm the plan; after confirmation, show the progress."""
-    action = _find(request, action_id)
+    action = _get_action_or_404(request, action_id)
     if request.method == "POST" or action.confirmed_at is None:
         _require_all_tenants(request, action)
     plan_page = BULK_ACTION_TYPES[action.verb].plan_page
@@ -166,20 +173,20 @@ def _require_all_tenants(request: HttpRequest, action: BulkAction) -> None:
         raise PermissionDenied
 
 
-def _find(request: HttpRequest, action_id: UUID) -> BulkAction:
+def _get_action_or_404(request: HttpRequest, action_id: UUID) -> BulkAction:
     """Return the user's own bulk action. Another user's is treated as missing."""
-    user: Any = request.user
+    user = current_user(request)
     action = BulkAction.objects.filter(id=action_id, user=user).first()
     if action is None:
         if any(request.user.has_perm(f"exports.{verb.permission}") for verb in BULK_ACTION_TYPES.values()):
             raise Http404
         raise PermissionDenied
-    _require(request, action.verb)
+    _check_permission(request, action.verb)
     return action
 
 
 def render_bulk(request: HttpRequest, action: BulkAction, template: str, **context: Any) -> TemplateResponse:
-    """Return a page about an action."""
+    """Render a bulk action's page with its title and breadcrumbs."""
     verb = BULK_ACTION_TYPES[action.verb]
     breadcrumbs = [(_("Exports"), reverse("admin:exports_exportjob_changelist"))]
     return render_page(
@@ -188,14 +195,16 @@ def render_bulk(request: HttpRequest, action: BulkAction, template: str, **conte
 
 
 def _render_plan(request: HttpRequest, action: BulkAction, form: ActionForm) -> TemplateResponse:
-    """Show which exports were chosen, where they go, and what it would most likely come to."""
+    """Show the selected exports, counted by partner and by expected outcome."""
     jobs = tenant_scope(request).narrow(ExportJob.objects.filter(id__in=action.items.values("job_id"))).order_by()
-    by_place = jobs.values_list("tenant__name", "destination__name").annotate(count=Count("id")).order_by("-count")
-    by_status = jobs.annotate(asked=Q(stop_request_id__isnull=False)).values_list("status", "failure_reason", "asked")
-    likely: Counter[str] = Counter()
-    for status, reason, asked, count in by_status.annotate(count=Count("id")):
+    by_partner = jobs.values_list("tenant__name", "destination__name").annotate(count=Count("id")).order_by("-count")
+    by_status = jobs.annotate(stop_requested=Q(stop_request_id__isnull=False)).values_list(
+        "status", "failure_reason", "stop_requested"
+    )
+    expected: Counter[str] = Counter()
+    for status, reason, stop_requested, count in by_status.annotate(count=Count("id")):
         job = ExportJob(status=status, failure_reason=reason)
-        likely[_foresee(action.verb, job, stop_requested=asked)] += count
+        expected[_predict_outcome(action.verb, job, stop_requested=stop_requested)] += count
     total = action.items.count()
     return render_bulk(
         request,
@@ -204,15 +213,15 @@ def _render_plan(request: HttpRequest, action: BulkAction, form: ActionForm) -> 
         status=400 if form.errors else 200,
         form=form,
         total=total,
-        is_cut=total == MOST_EXPORTS,
-        places=list(by_place[:MAX_SHOWN]),
-        likely=[(count, RESULTS[outcome]) for outcome, count in likely.most_common()],
+        is_truncated=total == MOST_EXPORTS,
+        partners=list(by_partner[:MAX_SHOWN]),
+        expected=[(count, RESULTS[outcome]) for outcome, count in expected.most_common()],
         button=_("{} {} exports").format(str(BULK_ACTION_TYPES[action.verb].label), total),
         back=reverse("admin:exports_exportjob_changelist"),
     )
 
 
-def _foresee(verb: str, job: ExportJob, *, stop_requested: bool) -> str:
+def _predict_outcome(verb: str, job: ExportJob, *, stop_requested: bool) -> str:
     if verb == "dismiss":
         return SET_ASIDE if job.status in DISMISSIBLE_STATUSES else NOTHING_TO_DO
     if verb == "replace":
@@ -224,6 +233,7 @@ def _render_progress(request: HttpRequest, action: BulkAction) -> TemplateRespon
     counted = action.items.values_list("outcome").annotate(count=Count("id")).order_by("-count")
     counts = dict(counted)
     left = counts.pop(None, 0)
+    results = [] if left else _list_results(request, action, MAX_SHOWN)
     return render_bulk(
         request,
         action,
@@ -232,40 +242,55 @@ def _render_progress(request: HttpRequest, action: BulkAction) -> TemplateRespon
         left=left,
         busy=counts.get(BUSY, 0) + counts.get(ERROR, 0),
         counts=[(count, RESULTS[outcome]) for outcome, count in counts.items()],
-        rows=[]
-        if left
-        else [(each, RESULTS[str(each.outcome)]) for each in islice(_results(request, action), MAX_SHOWN)],
+        rows=[(result, RESULTS[str(result.outcome)]) for result in results],
         max_shown=MAX_SHOWN,
         table=bulk_url(action.id, "bulk_table"),
     )
 
 
-def _results(request: HttpRequest, action: BulkAction) -> Iterator[BulkActionItem]:
-    """Yield what became of each export still in scope; what needs a second look comes first."""
+class Result(NamedTuple):
+    """The outcome of a bulk action for one export. `outcome` is None until the export is processed."""
+
+    job_id: UUID
+    tenant_slug: str
+    tenant: str
+    partner: str
+    outcome: str | None
+
+
+def _list_results(request: HttpRequest, action: BulkAction, limit: int | None = None) -> list[Result]:
+    """Return the results in the user's tenants. Those that may need a follow-up come first."""
     items = tenant_scope(request).narrow(action.items.all(), "job__tenant_id")
-    items = items.select_related("job__tenant", "job__destination").order_by("outcome", "id")
-    yield from items.exclude(outcome__in=DONE).iterator()
-    yield from items.filter(outcome__in=DONE).iterator()
+    ordered = items.alias(is_done=Q(outcome__in=DONE, outcome__isnull=False)).order_by("is_done", "outcome", "id")
+    rows = ordered.values_list("job_id", "job__tenant__slug", "job__tenant__name", "job__destination__name", "outcome")
+    return [Result(*row) for row in rows[:limit]]
 
 
 @require_safe
-def table_view(request: HttpRequest, action_id: UUID) -> HttpResponse:
+def download_results_view(request: HttpRequest, action_id: UUID) -> HttpResponse:
     """Return each export's outcome as CSV."""
-    action, text = _find(request, action_id), io.StringIO()
+    action = _get_action_or_404(request, action_id)
+    text = io.StringIO()
     writer = csv.writer(text)
     writer.writerow(("export", "tenant", "destination", "outcome", "reason"))
-    for item in _results(request, action):
-        outcome = RESULTS[item.outcome] if item.outcome else _("Not done yet")
-        written = (item.job.tenant.slug, item.job.destination.name, str(outcome), action.reason)
-        writer.writerow((item.job_id, *map(escape_formula, written)))
-    answer = HttpResponse(text.getvalue(), content_type="text/csv; charset=utf-8")
-    answer["Content-Disposition"] = f'attachment; filename="exports-{action.id}.csv"'
-    return answer
+    labels = {outcome: str(label) for outcome, label in RESULTS.items()}
+    pending = _("Not done yet")
+    for result in _list_results(request, action):
+        cells = (
+            result.tenant_slug,
+            result.partner,
+            labels[result.outcome] if result.outcome else pending,
+            action.reason,
+        )
+        writer.writerow((result.job_id, *map(escape_formula, cells)))
+    response = HttpResponse(text.getvalue(), content_type="text/csv; charset=utf-8")
+    response["Content-Disposition"] = f'attachment; filename="exports-{action.id}.csv"'
+    return response
 
 
 def describe_unfinished(request: HttpRequest) -> list[Notice]:
     """Return a notice for each of the user's bulk actions that is still running."""
-    user: Any = request.user
+    user = current_user(request)
     unfinished = BulkAction.objects.filter(user=user, confirmed_at__isnull=False, finished_at=None)
     return [
         Notice(

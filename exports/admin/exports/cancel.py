@@ -6,7 +6,6 @@ from uuid import UUID
 from django.http import Http404, HttpRequest, HttpResponseRedirect
 from django.http.response import HttpResponseBase
 from django.template.response import TemplateResponse
-from django.utils.html import format_html
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 from django.views.decorators.http import require_http_methods, require_safe
@@ -30,13 +29,11 @@ from exports.admin.exports.action_page import (
     render_export_notice,
     render_export_page,
 )
-from exports.admin.formats import clock_tag, id_tag
 from exports.admin.forms import ActionForm, hidden_uuid, long_text
 from exports.admin.request_ids import next_request_query, request_id_for
 from exports.admin.status_text import BUSY, BUSY_UNKNOWN, LIKELY, NOT_FOUND, REUSED, describe_cancellation
 from exports.admin.views import Notice
 from exports.models import CancellationRequest, ExportJob
-from exports.queries.evidence_text import name_actor
 from exports.queries.history import load_history
 from exports.states import Status
 
@@ -54,61 +51,64 @@ class CancelForm(ActionForm):
 def cancel_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
     """Show the form, or record the request and redirect to its outcome."""
     if request.method != "POST":
-        return _form_page(request, job, CancelForm(initial={"request_id": request_id_for(request, "cancel", job.id)}))
+        return _render_form(request, job, CancelForm(initial={"request_id": request_id_for(request, "cancel", job.id)}))
     form = CancelForm(request.POST)
     if not form.is_valid():
-        return _form_page(request, job, form, status=400)
-    click = CancellationInput(
+        return _render_form(request, job, form, status=400)
+    cancellation = CancellationInput(
         tenant_id=job.tenant_id,
         job_id=job.id,
         request_id=form.cleaned_data["request_id"],
         requested_by=actor_name(request.user),
         reason=form.cleaned_data["reason"] or None,
     )
-    return _answer(request, job, request_cancellation(click))
+    return _respond(request, job, request_cancellation(cancellation))
 
 
-def _form_page(request: HttpRequest, job: ExportJob, form: CancelForm, *, status: int = 200) -> TemplateResponse:
-    likely, button = LIKELY[decide(Status(job.status), stop_requested=job.stop_request_id is not None)]
+def _render_form(request: HttpRequest, job: ExportJob, form: CancelForm, *, status: int = 200) -> TemplateResponse:
+    effect, button = LIKELY[decide(Status(job.status), stop_requested=job.stop_request_id is not None)]
     earlier = _find_request(job, request_id_for(request, "cancel", job.id))
-    shown: dict[str, Any] = {"form": form, "effects": [likely], "button": button, "is_dangerous": True}
+    context: dict[str, Any] = {"form": form, "effects": [effect], "button": button, "is_dangerous": True}
     if earlier is not None:
-        answer, anew = export_url(job.id, "cancel_outcome", earlier.id), next_request_query(request)
-        links = ((_("Show the outcome"), answer), (_("Make a new request"), anew))
-        shown["notice"] = Notice("grey", _("You have already made this request."), (), links)
-    return render_export_page(request, job, "admin/exports/form.html", str(TITLE), status=status, **shown)
+        outcome_url = export_url(job.id, "cancel_outcome", earlier.id)
+        new_url = next_request_query(request)
+        links = ((_("Show the outcome"), outcome_url), (_("Make a new request"), new_url))
+        context["notice"] = Notice("grey", _("You have already made this request."), (), links)
+    return render_export_page(request, job, "admin/exports/form.html", str(TITLE), status=status, **context)
 
 
-def _answer(request: HttpRequest, job: ExportJob, answer: CancellationResult) -> HttpResponseBase:
-    match answer:
+def _respond(request: HttpRequest, job: ExportJob, result: CancellationResult) -> HttpResponseBase:
+    match result:
         case Recorded(recorded):
             return HttpResponseRedirect(export_url(job.id, "cancel_outcome", recorded.id))
         case Busy(_, cause, retry_after_seconds):
-            sentence = BUSY if cause is BusyCause.REFUSED else BUSY_UNKNOWN
-            return render_busy(request, sentence, export_url(job.id), retry_after_seconds)
+            message = BUSY if cause is BusyCause.REFUSED else BUSY_UNKNOWN
+            return render_busy(request, message, export_url(job.id), retry_after_seconds)
         case RequestIdReused():
             links = ((_("Make a new request"), export_url(job.id, "cancel") + next_request_query(request)),)
             return render_export_notice(request, job, str(TITLE), Notice("red", str(REUSED), links=links), status=409)
         case NotFound():
             return render_export_notice(request, job, str(TITLE), Notice("red", str(NOT_FOUND)), status=404)
         case _:
-            assert_never(answer)
+            assert_never(result)
 
 
 @require_safe
 def outcome_view(request: HttpRequest, job: ExportJob, request_id: UUID) -> TemplateResponse:
-    """Show what was recorded for one request, and the export's state now; it is followed until it has ended."""
+    """Show a cancellation request's recorded outcome and the export's current status."""
     recorded = _find_request(job, request_id)
     if recorded is None:
         raise Http404
     history = load_history(job)
-    facts = [
-        (_("Recorded"), format_html(_("{} by {}"), clock_tag(recorded.recorded_at), name_actor(recorded.requested_by))),
-        (_("Reason"), recorded.reason or "—"),
-        (_("Request ID"), id_tag(recorded.id)),
-    ]
-    shown: dict[str, Any] = {"history": history, "notice": describe_cancellation(recorded, history), "facts": facts}
-    return render_export_page(request, job, "admin/exports/notice.html", _("Cancellation request"), **shown)
+    return render_export_page(
+        request,
+        job,
+        "admin/exports/cancel_outcome.html",
+        _("Cancellation request"),
+        history=history,
+        notice=describe_cancellation(recorded, history),
+        cancellation=recorded,
+    )
 
 
 def _find_request(job: ExportJob, request_id: UUID) -> CancellationRequest | None:

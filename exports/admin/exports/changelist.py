@@ -17,7 +17,13 @@ from django.views.decorators.http import require_safe
 
 from exports.admin.access import require_permission
 from exports.admin.exports.action_page import export_urls
-from exports.admin.exports.bulk import BULK_ACTION_TYPES, bulk_view, describe_unfinished, plan_view, table_view
+from exports.admin.exports.bulk import (
+    BULK_ACTION_TYPES,
+    bulk_view,
+    describe_unfinished,
+    download_results_view,
+    plan_view,
+)
 from exports.admin.exports.detail import contacts_view, export_view, receipt_view
 from exports.admin.exports.filter_form import TABS, ExportFilterForm
 from exports.admin.exports.start import StartExportView
@@ -31,6 +37,8 @@ from exports.queries.keyset import Keyset
 from exports.states import Status
 
 COUNTED_TABS: Final = ("in_progress", Status.OUTCOME_UNKNOWN, "failed")
+UNCOUNTED_FILTERS: Final = frozenset({"q", "destination", "created_by", "attention"})
+"""Filters that hide the tab counts: no index combines them with the status, so counting would grow with the table."""
 MAX_TAB_COUNT: Final = 100
 MAX_DOWNLOAD_ROWS: Final = 50_000
 CSV_COLUMNS: Final = {
@@ -62,17 +70,18 @@ class ExportListView(ConsoleView):
         """Add the filter, tabs, rows and bulk actions."""
         request = self.request
         form = ExportFilterForm(request, request.GET)
-        exports, active = form.get_exports_in_any_status(), form.describe()
+        exports = form.get_exports_in_any_status()
+        active = form.describe()
         keyset = Keyset(
             NEWEST_FIRST.columns,
             descending="attention" not in active,
             partitions=tuple(Q(status=status) for status in form.statuses),
         )
         page = paginate(request, exports, keyset, PAGE_SIZE)
-        verbs = {
-            name: verb
-            for name, verb in BULK_ACTION_TYPES.items()
-            if request.user.has_perm(f"exports.{verb.permission}")
+        bulk_actions = {
+            name: action_type
+            for name, action_type in BULK_ACTION_TYPES.items()
+            if request.user.has_perm(f"exports.{action_type.permission}")
         }
         if form.cleaned_data.get("status") in TABS:
             active.pop("status", None)
@@ -80,20 +89,24 @@ class ExportListView(ConsoleView):
             form=form,
             is_filtered=bool(active or form.errors),
             hidden_filters=[text for name, text in active.items() if form[name].is_hidden],
-            tabs=list(_build_tabs(exports)),
+            tabs=list(_build_tabs(Counter() if UNCOUNTED_FILTERS & active.keys() else _count_statuses(exports))),
             page=page,
             rows=build_rows(request, page.rows),
-            bulk_actions=verbs,
-            unfinished=describe_unfinished(request) if verbs else [],
+            bulk_actions=bulk_actions,
+            unfinished=describe_unfinished(request) if bulk_actions else [],
             **kwargs,
         )
 
 
-def _build_tabs(exports: QuerySet[ExportJob]) -> Iterator[tuple[str, str, str]]:
-    """Yield each tab's parameter value, label and count. Counts are capped, so their cost is bounded."""
+def _count_statuses(exports: QuerySet[ExportJob]) -> Counter[str]:
+    """Count the exports in each status of `COUNTED_TABS`, up to `MAX_TAB_COUNT`."""
     newest = exports.order_by(*NEWEST_FIRST.ordering()).values_list("status", flat=True)
     first, *others = (newest.filter(status=status)[:MAX_TAB_COUNT] for key in COUNTED_TABS for status in TABS[key][1])
-    counts = Counter(first.union(*others, all=True))
+    return Counter(first.union(*others, all=True))
+
+
+def _build_tabs(counts: Counter[str]) -> Iterator[tuple[str, str, str]]:
+    """Yield each tab's parameter value, label and formatted count."""
     for key, (label, statuses) in TABS.items():
         count = sum(counts[status] for status in statuses)
         yield key, str(label), format_count(count, MAX_TAB_COUNT) if count else ""
@@ -137,7 +150,7 @@ class ExportJobAdmin(ConsoleAdmin):
             path("download/", view(download_view), name="exports_exportjob_download"),
             path("many/", view(plan_view), name="exports_exportjob_many"),
             path("many/<uuid:action_id>/", view(bulk_view), name="exports_exportjob_bulk"),
-            path("many/<uuid:action_id>/table/", view(table_view), name="exports_exportjob_bulk_table"),
+            path("many/<uuid:action_id>/table/", view(download_results_view), name="exports_exportjob_bulk_table"),
             path("<str:job_id>/change/", view(export_view), name="exports_exportjob_change"),
             path("<str:job_id>/receipt/", view(receipt_view), name="exports_exportjob_receipt"),
             path("<str:job_id>/contacts/", view(contacts_view), name="exports_exportjob_contacts"),

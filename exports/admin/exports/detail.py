@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from django.core.exceptions import BadRequest
-from django.db.models import Model
+from django.db.models import Field, Model
 from django.http import HttpRequest, HttpResponse
 from django.template.loader import render_to_string
 from django.template.response import TemplateResponse
@@ -52,13 +52,13 @@ def export_view(request: HttpRequest, job_id: str) -> TemplateResponse:
     """Show an export's status, next action, stages, timeline and file."""
     job = get_export_or_404(request, job_id)
     history = load_history(job)
-    held, refused = find_hold(job)
+    held, rejections = find_hold(job)
     state = describe_page_status(history, held)
     context: dict[str, Any] = {
         "job": job,
         "history": history,
         "state": state,
-        "next": describe_next(job, held, refused),
+        "next": describe_next(job, held, rejections),
         "is_live": job.status not in TERMINAL,
         "buttons": list(_list_buttons(request, history, state, held))[::-1],
         "is_delayed": held is not None and held.cause == HoldCause.DELAYED,
@@ -82,16 +82,16 @@ def _list_buttons(
     if held is not None and held.id is not None:
         holds = Hold.objects.select_related("destination").filter(id=held.id)
         yield from ((label, url, "primary") for label, url in end_links(request, holds))
-    verbs = find_actions(request, job)
-    if "replace" in verbs and (history.replacement is not None or find_refusal(job)):
-        verbs.pop("replace", None)
+    actions = find_actions(request, job)
+    if "replace" in actions and (history.replacement is not None or find_refusal(job)):
+        actions.pop("replace", None)
     if job.status == Status.COMPLETED and state.badge is not DISPUTED:
-        verbs.pop("dismiss", None)
+        actions.pop("dismiss", None)
     next_steps = ("correct",) if state.badge is DISPUTED else ("reconcile", "replace")
-    primary = next((name for name in next_steps if name in verbs), None)
-    for name, verb in sorted(verbs.items(), key=lambda item: item[0] != primary):
-        label = _("Undo dismissal") if name == "dismiss" and history.dismissal else str(verb.label)
-        style = "dangerous" if verb.is_dangerous else ""
+    primary = next((name for name in next_steps if name in actions), None)
+    for name, action in sorted(actions.items(), key=lambda item: item[0] != primary):
+        label = _("Undo dismissal") if name == "dismiss" and history.dismissal else str(action.label)
+        style = "dangerous" if action.is_dangerous else ""
         yield label, export_url(job.id, name), "primary" if name == primary else style
 
 
@@ -145,8 +145,8 @@ def _dump_records(history: History) -> Iterator[tuple[str, int, str]]:
 
 
 def _get_columns(row: Model) -> dict[str, Any]:
-    fields = row._meta.concrete_fields  # noqa: SLF001 - documented by Django
-    return {field.attname: getattr(row, field.attname) for field in fields if field.column}
+    fields = row._meta.get_fields()  # noqa: SLF001 - documented by Django
+    return {field.attname: getattr(row, field.attname) for field in fields if isinstance(field, Field) and field.column}
 
 
 def _to_text(value: object) -> str:
@@ -156,7 +156,8 @@ def _to_text(value: object) -> str:
 @require_safe
 def receipt_view(request: HttpRequest, job_id: str) -> HttpResponse:
     """Show the printable delivery receipt or, with `?format=json`, download the same document as the API returns."""
-    job, title = get_export_or_404(request, job_id), _("Delivery receipt")
+    job = get_export_or_404(request, job_id)
+    title = _("Delivery receipt")
     history = load_history(job)
     receipt = build_receipt(history)
     if receipt is None:

@@ -26,8 +26,9 @@ def dismiss_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
     undo = is_dismissed(job.id)
     form = DismissForm(posted_data(request))
     if request.method == "POST" and form.is_valid():
-        who, reason = actor_name(request.user), form.cleaned_data["reason"]
-        if dismiss_export(job.id, recorded_by=who, reason=reason, undo="undo" in request.POST):
+        actor = actor_name(request.user)
+        reason = form.cleaned_data["reason"]
+        if dismiss_export(job.id, recorded_by=actor, reason=reason, undo="undo" in request.POST):
             messages.success(request, _("The dismissal was undone.") if undo else _("Dismissed."))
         return HttpResponseRedirect(export_url(job.id))
     effects = [
@@ -37,9 +38,9 @@ def dismiss_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
         _("Nothing is sent, and the export's record stays as it is."),
     ]
     title = _("Undo dismissal") if undo else _("Dismiss this export")
-    shown = {"form": form, "effects": effects, "button": title, "button_name": "undo" if undo else "dismiss"}
+    context = {"form": form, "effects": effects, "button": title, "button_name": "undo" if undo else "dismiss"}
     status = 400 if form.errors else 200
-    return render_export_page(request, job, "admin/exports/form.html", title, status=status, **shown)
+    return render_export_page(request, job, "admin/exports/form.html", title, status=status, **context)
 
 
 DISMISS = ExportAction(

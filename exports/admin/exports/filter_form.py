@@ -73,7 +73,8 @@ class ExportFilterForm(DateRangeForm):
         self.full_clean()
 
         # A link to one partner or tenant takes precedence over the tenant switcher.
-        partner, tenant = self.cleaned_data.get("destination"), self.cleaned_data.get("tenant")
+        partner = self.cleaned_data.get("destination")
+        tenant = self.cleaned_data.get("tenant")
         tenant = tenant or (partner and partner.tenant)
         self.scope = TenantScope(frozenset({tenant.id})) if tenant else selected_scope(request)
 

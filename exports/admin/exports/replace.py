@@ -42,7 +42,7 @@ TITLE = gettext_lazy("Replace this export")
 def replace_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
     """Show the form, or create the replacement. A replacement is resolved to its original."""
     original = action.find_original(job.tenant_id, job.id)
-    assert original is not None, "an export that was found has an original"  # noqa: S101 - a foreign key holds it
+    assert original is not None, "an export that was found has an original"  # noqa: S101 - guaranteed by a foreign key
     history = load_history(original)
     # The ID changes with each replacement, so that a failed one can be followed by another.
     request_id = request_id_for(request, "replace", f"{original.id}:{len(history.related)}")

@@ -1,4 +1,4 @@
-"""The replacement form. It asks only the questions that the records do not answer (I8)."""
+"""The replacement form, which omits questions that the records already answer (I8)."""
 
 from collections.abc import Mapping
 from dataclasses import asdict
@@ -65,7 +65,9 @@ class ReplaceForm(ActionForm):
         initial: dict[str, Any],
     ) -> None:
         super().__init__(data, initial=initial)
-        self.original, self.is_unsent, self.known = original, is_unsent, known
+        self.original = original
+        self.is_unsent = is_unsent
+        self.known = known
         self.known_answers = [(self.fields[name].label, answer) for name, answer in known.items()]
         for name in QUESTIONS if is_unsent else known:
             del self.fields[name], self.fields[f"{name}_source"]

@@ -1,6 +1,7 @@
 """Start an export, send a waiting one now, or run a finished one again."""
 
 import uuid
+from datetime import datetime
 from typing import Any, assert_never
 
 import psycopg
@@ -55,9 +56,9 @@ class StartForm(SelectionForm):
         help_text = _("In the time zone {}. Leave empty to start as soon as possible.")
         self.fields["not_before"].help_text = help_text.format(timezone.get_current_timezone_name())
 
-    def clean_not_before(self) -> Any:
+    def clean_not_before(self) -> datetime | None:
         """Reject a past time, which is probably a typo. The time may pass while the user reviews the export."""
-        not_before = self.cleaned_data["not_before"]
+        not_before: datetime | None = self.cleaned_data["not_before"]
         if not_before and not_before < timezone.now() and CONFIRMED not in self.data:
             raise forms.ValidationError(_("This time is in the past."))
         return not_before
@@ -146,7 +147,7 @@ class StartExportView(SelectionFormView):
 
 
 @require_safe
-def again_view(request: HttpRequest, job: ExportJob) -> HttpResponse:
+def run_again_view(request: HttpRequest, job: ExportJob) -> HttpResponse:
     """Continue to a new export, after offering a replacement if the partner may lack this export's file."""
     original = find_original(job.tenant_id, job.id)
     if original is None or not REPLACE.is_offered(original):
@@ -157,7 +158,7 @@ def again_view(request: HttpRequest, job: ExportJob) -> HttpResponse:
         links.insert(0, (str(REPLACE.label), export_url(original.id, REPLACE.name)))
     else:
         notes.append(_("Replacing requires the role Export replacement approvers."))
-    text = _("A replacement reuses the delivery key, so that the partner receives the file only once.")
+    text = _("A replacement reuses the delivery key, so that the partner can recognize a duplicate.")
     notice = Notice("amber", text, tuple(notes), tuple(links))
     return render_export_notice(request, job, _("Run this export again"), notice, status=200)
 
@@ -174,7 +175,7 @@ RUN_AGAIN = ExportAction(
     name="again",
     label=gettext_lazy("Run again"),
     permission="add_exportjob",
-    view=again_view,
+    view=run_again_view,
     is_offered=lambda job: job.status in TERMINAL,
 )
 SEND_NOW = ExportAction(

@@ -29,7 +29,8 @@ class ExportRow:
 
 def build_rows(request: HttpRequest, jobs: Sequence[ExportJob]) -> list[ExportRow]:
     """Summarize exports, which must be loaded with their destinations, in a constant number of queries."""
-    histories, holds = load_histories(jobs), find_holds(jobs)
+    histories = load_histories(jobs)
+    holds = find_holds(jobs)
     prefetch_attempts(histories.values())
     failures = find_open_failures(tenant_scope(request)).filter(id__in=[job.id for job in jobs])
     undecided = set(failures.values_list("id", flat=True))
@@ -51,5 +52,5 @@ def _choose_action(
 ) -> tuple[str, str] | None:
     if held is not None and held.cause == HoldCause.GUARD and request.user.has_perm("exports.release_guard"):
         return _("Review"), reverse("admin:exports_hold_end", args=[held.id])
-    verbs = find_actions(request, job)
-    return next(((str(verbs[name].label), export_url(job.id, name)) for name in candidates if name in verbs), None)
+    actions = find_actions(request, job)
+    return next(((str(actions[name].label), export_url(job.id, name)) for name in candidates if name in actions), None)

@@ -79,7 +79,8 @@ def _list_holds(history: History) -> Iterator[Entry]:
 
 
 def _describe(event: ExportAttemptEvent, history: History) -> Entry:
-    at, actor = event.recorded_at, event.observed_by or ""
+    at = event.recorded_at
+    actor = event.observed_by or ""
     match kind := EventKind(event.kind):
         case EventKind.DELIVERY_EVIDENCE:
             return Entry(at, describe_evidence(history.evidence[event.id]), actor)

@@ -52,7 +52,8 @@ class SubscriptionForm(forms.ModelForm):  # type: ignore[type-arg] # generic to 
     def __init__(self, *args: Any, request: HttpRequest, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.user = current_user(request)
-        scope, exists = tenant_scope(request), self.instance.pk is not None
+        scope = tenant_scope(request)
+        exists = self.instance.pk is not None
         channels = list(Channel) if self.user.has_perm(MANAGE_WEBHOOKS) else [Channel.MAIL]
         self.fields["tenant"] = forms.ModelChoiceField(
             scope.narrow(Tenant.objects.all(), "id"), label=_("Tenant"), empty_label=None, disabled=exists

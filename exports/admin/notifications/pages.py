@@ -79,7 +79,7 @@ class SubscriptionView(AddSubscriptionView):
         return get_object_or_404(find_subscriptions(self.request), pk=self.kwargs["pk"])
 
     def get_title(self) -> str:
-        """Name the channel."""
+        """Return a title that names the channel."""
         return str(self.subscription)
 
     def get_form_kwargs(self) -> dict[str, Any]:
@@ -172,7 +172,7 @@ class RedeliverView(BaseWebhookView):
         return get_object_or_404(FeedEvent, tenant=self.webhook.tenant_id, number=self.kwargs["number"])
 
     def get_title(self) -> str:
-        """Name the event."""
+        """Return a title that names the event."""
         return _("Redeliver event {}: {}").format(self.event.number, _get_title(self.event.kind))
 
     def form_valid(self, form: forms.Form) -> HttpResponse:  # noqa: ARG002 - the framework's signature

@@ -1,1 +1,1 @@
-"""Pages about partners: adding one, its contract, the connection test and the second person's approval."""
+"""Pages for partners, their contracts, connection tests and approvals."""

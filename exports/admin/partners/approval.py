@@ -96,7 +96,7 @@ class VersionView(PartnerMixin, ConsoleFormView):
 
     @cached_property
     def report(self) -> ConnectionReport:
-        """The results of that test so far."""
+        """The results of the latest connection test, which may be incomplete."""
         return ConnectionReport.model_validate(self.test.report if self.test and self.test.report else {})
 
     @property
@@ -122,7 +122,7 @@ class VersionView(PartnerMixin, ConsoleFormView):
 
     @cached_property
     def baseline_choices(self) -> tuple[BaselineChoice, ...]:
-        """The choices of which this user must confirm one to approve the version."""
+        """The delta baseline options that the approver must choose from."""
         return list_baseline_choices(self.versions) if self.is_proposed and not self.needs_other_approver else ()
 
     def get_form_kwargs(self) -> dict[str, Any]:
@@ -130,7 +130,7 @@ class VersionView(PartnerMixin, ConsoleFormView):
         return super().get_form_kwargs() | {"choices": self.baseline_choices}
 
     def get_title(self) -> str:
-        """Name the version and the partner."""
+        """Return a title that names the version and the partner."""
         return f"Contract with {self.destination.name}, version {self.version.version}"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:

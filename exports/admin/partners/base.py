@@ -66,7 +66,7 @@ class PartnerMixin(ConsoleMixin):
         return get_fields(self.destination.tenant_id)
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Lead back to the partner."""
+        """Link to the partner."""
         return get_breadcrumbs(self.destination)
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:

@@ -103,7 +103,7 @@ class EditorMixin(PartnerMixin):
         return authorize_count(current_user(self.request), query, find_contract(self.destination.active_contract_id))
 
     def get_title(self) -> str:
-        """Name the partner."""
+        """Return a title that names the partner."""
         return f"Contract with {self.destination.name}"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
@@ -157,12 +157,12 @@ class StepView(EditorMixin, ConsoleView):
         return redirect(destination_url(self.destination, names[names.index(self.step) + 1]))
 
     def save(self, form: Any) -> bool:
-        """Save the form to the draft. Return True if that added something that the user must see on this step."""
+        """Save the form to the draft, and return whether the user must review this step again."""
         self.draft.save(form.terms)
         return False
 
     def get_preview(self, terms: dict[str, Any]) -> dict[str, Any]:
-        """Return the `preview` or else the `problem`, and the match `count` if at least the conditions are valid."""
+        """Return the preview's context: `preview` or `problem`, plus `count` if the conditions are valid."""
         context: dict[str, Any] = {"total": Contact.objects.filter(tenant=self.destination.tenant).count}
         show_contacts = self.request.user.has_perm("exports.view_contact")
         try:

@@ -57,15 +57,15 @@ class PartnerView(PartnerMixin, ConsoleView):
     template_name = "admin/exports/partner/partner.html"
 
     def get_title(self) -> str:
-        """Name the partner."""
+        """Return a title that names the partner."""
         return self.destination.name
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Lead back to the list."""
+        """Link to the list."""
         return get_breadcrumbs()
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add everything that the page shows."""
+        """Add the partner's terms, holds, schedules and history."""
         destination = self.destination
         holds = list(_find_holds(destination).order_by("created_at"))
         tests = ConnectionTest.objects.filter(contract=self.versions.active or self.versions.latest)

@@ -22,14 +22,14 @@ class ResendForm(ActionForm):
 
 
 class ResendView(PartnerMixin, ConsoleFormView):
-    """Puts every key of the delta baseline in doubt. It does not start an export."""
+    """Marks the whole delta baseline for resending, without starting an export."""
 
     permission_required = "exports.add_exportjob"
     form_class = ResendForm
     submit_label = "Resend all contacts"
 
     def get_title(self) -> str:
-        """Name the partner."""
+        """Return a title that names the partner."""
         return f"Resend all contacts to {self.destination.name}"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:

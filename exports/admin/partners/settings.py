@@ -51,11 +51,11 @@ class AddPartnerView(ConsoleFormView):
     submit_label = "Continue"
 
     def get_title(self) -> str:
-        """Name the tenant whose contacts the partner will receive."""
+        """Return a title that names the tenant whose contacts the partner will receive."""
         return f"Add a partner of {self.tenant.name}"
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Lead back to the list."""
+        """Link to the list."""
         return get_breadcrumbs()
 
     def get_initial(self) -> dict[str, Any]:
@@ -96,7 +96,7 @@ class SettingsView(PartnerMixin, ConsoleFormView):
     form_class = SettingsForm
 
     def get_title(self) -> str:
-        """Name the partner."""
+        """Return a title that names the partner."""
         return f"Settings of {self.destination.name}"
 
     def get_initial(self) -> dict[str, Any]:

@@ -76,7 +76,7 @@ class ScheduleView(AddScheduleView):
         return ["exports.view_schedule" if self.request.method in {"GET", "HEAD"} else "exports.change_schedule"]
 
     def get_title(self) -> str:
-        """Name the partner."""
+        """Return a title that names the partner."""
         return _("Schedule for {}").format(self.schedule.destination)
 
     def get_partners(self) -> QuerySet[Destination]:
@@ -94,7 +94,8 @@ class ScheduleView(AddScheduleView):
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         """Add the runs and recent changes."""
-        schedule, first = self.schedule, self.schedule.next_run_at
+        schedule = self.schedule
+        first = self.schedule.next_run_at
         runs = schedule.runs.order_by("-due_at")[:MAX_RECENT_RUNS]
         return super().get_context_data(
             schedule=schedule,

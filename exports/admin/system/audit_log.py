@@ -30,10 +30,8 @@ class AuditFilterForm(DateRangeForm):
     at = forms.DateTimeField(required=False, widget=forms.HiddenInput)
 
     def get_condition(self) -> Q:
-        """Return the filter on log lines."""
+        """Return the condition for the date range and the cursor."""
         condition = self.get_range("at")
-        if name := self.cleaned_data["actor"]:
-            condition &= Q(who__in=(name, f"user:{name}", f"client:{name}"))
         if cursor := self.cleaned_data["at"]:
             condition &= Q(at__lte=cursor)
         return condition
@@ -48,10 +46,15 @@ class AuditLogView(ConsoleView):
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         """Add the filter and one page of lines."""
-        form, lines = AuditFilterForm(self.request.GET), []
+        form = AuditFilterForm(self.request.GET)
+        lines = []
         if form.is_valid():
             lines = read_audit_log(
-                self._get_scope(), form.get_condition(), form.cleaned_data["category"], PAGE_SIZE + 1
+                self._get_scope(),
+                form.get_condition(),
+                actor=form.cleaned_data["actor"],
+                category=form.cleaned_data["category"],
+                limit=PAGE_SIZE + 1,
             )
         following = lines.pop().at.isoformat() if len(lines) > PAGE_SIZE else None
         return super().get_context_data(form=form, page=Page(lines, following, None), **kwargs)

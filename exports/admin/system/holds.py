@@ -11,6 +11,7 @@ from django.core.exceptions import PermissionDenied
 from django.db.models import QuerySet
 from django.http import Http404, HttpRequest, HttpResponseRedirect
 from django.http.response import HttpResponseBase
+from django.shortcuts import get_object_or_404
 from django.template.loader import render_to_string
 from django.urls import URLPattern, path, reverse
 from django.utils.html import format_html
@@ -34,7 +35,7 @@ from exports.actions.holds import (
 )
 from exports.admin.access import covers_all_tenants, require_permission, tenant_scope
 from exports.admin.filters import OpenHoldFilter
-from exports.admin.formats import count_text, moment_tag, time_tag
+from exports.admin.formats import count_text, moment_tag, render_component, time_tag
 from exports.admin.forms import ActionForm, hidden_uuid, long_text, posted_data
 from exports.admin.lists import ConsoleAdmin
 from exports.admin.request_ids import request_id_for
@@ -49,23 +50,22 @@ from exports.states import HoldCause, Status
 
 Links = list[tuple[str, str]]
 MAX_COUNTED = 1_000
-"""Exports counted to tell how many wait."""
-FORM = "admin/exports/form.html"
-
-
-def _refuse_everything() -> str:
-    return _("This affects the exports of all tenants, so it requires membership of every tenant.")
+"""The limit for counting the exports that a new hold affects."""
+FORM_TEMPLATE = "admin/exports/form.html"
+ALL_TENANTS_REQUIRED = gettext_lazy(
+    "This affects the exports of all tenants, so it requires membership of every tenant."
+)
 
 
 class HoldAdmin(ConsoleAdmin):
-    """Holds, the latest first."""
+    """Lists holds, newest first."""
 
     keyset = Keyset(("created_at", "id"))
-    list_display = ("what", "cause_text", "reason", "opened", "ended")
+    list_display = ("applies_to", "cause_text", "reason", "opened", "ended")
     empty_text = gettext_lazy("No holds yet. Pauses, connection failures and safety checks appear here.")
     list_filter = (OpenHoldFilter,)
     list_select_related = ("tenant", "destination")
-    fields = ("what", "cause_text", "reason", "opened", "until", "ended", "ended_reason")
+    fields = ("applies_to", "cause_text", "reason", "opened", "until", "ended", "ended_reason")
 
     def get_urls(self) -> list[URLPattern]:
         """Add the pause, freeze and end pages."""
@@ -84,15 +84,15 @@ class HoldAdmin(ConsoleAdmin):
     def list_links(self, request: HttpRequest) -> Links:
         """Offer to stop all exports, if the user administers every tenant."""
         frozen = Hold.objects.filter(cause=HoldCause.FROZEN, ended_at=None)
-        may = request.user.has_perm("exports.add_hold") and covers_all_tenants(request) and not frozen.exists()
-        return [(_("Stop all exports"), reverse("admin:exports_hold_freeze"))] if may else []
+        is_allowed = request.user.has_perm("exports.add_hold") and covers_all_tenants(request) and not frozen.exists()
+        return [(_("Stop all exports"), reverse("admin:exports_hold_freeze"))] if is_allowed else []
 
-    def links(self, request: HttpRequest, obj: Any) -> Links:
+    def links(self, request: HttpRequest, obj: Hold) -> Links:
         """Offer to end the hold, if the user may."""
         return end_links(request, [obj])
 
     @admin.display(description=gettext_lazy("applies to"))
-    def what(self, hold: Hold) -> str:
+    def applies_to(self, hold: Hold) -> str:
         """Return the hold's scope."""
         return name_hold(hold)
 
@@ -104,14 +104,14 @@ class HoldAdmin(ConsoleAdmin):
     @admin.display(description=gettext_lazy("since"))
     def opened(self, hold: Hold) -> SafeString:
         """Return when and by whom the hold was opened."""
-        return format_html('{}<span class="under">{}</span>', time_tag(hold.created_at), name_actor(hold.created_by))
+        return render_component("byline", at=hold.created_at, by=hold.created_by)
 
     @admin.display(description=gettext_lazy("ended"))
     def ended(self, hold: Hold) -> SafeString | str:
         """Return when and by whom the hold was ended."""
         if hold.ended_at is None:
             return render_to_string("components/badge.html", {"label": _("Active"), "tone": "amber"})
-        return format_html('{}<span class="under">{}</span>', time_tag(hold.ended_at), name_actor(hold.ended_by))
+        return render_component("byline", at=hold.ended_at, by=hold.ended_by)
 
 
 def may_end(request: HttpRequest, hold: Hold) -> bool:
@@ -120,8 +120,8 @@ def may_end(request: HttpRequest, hold: Hold) -> bool:
     if hold.ended_at is not None or cause not in MANUALLY_ENDED_CAUSES:
         return False
     permission = "exports.release_guard" if cause is HoldCause.GUARD else "exports.change_hold"
-    is_theirs = covers_all_tenants(request) if scope_of(hold) is Scope.EVERYTHING else _may_see(request, hold)
-    return request.user.has_perm(permission) and is_theirs
+    is_in_scope = covers_all_tenants(request) if scope_of(hold) is Scope.EVERYTHING else _may_see(request, hold)
+    return request.user.has_perm(permission) and is_in_scope
 
 
 def _may_see(request: HttpRequest, hold: Hold) -> bool:
@@ -147,17 +147,17 @@ def hold_links(request: HttpRequest, *, tenant_id: UUID, destination_id: UUID | 
     holds = list(Hold.objects.filter(**scope, job_id=None, ended_at=None).select_related("tenant", "destination"))
     links = end_links(request, holds)
     if request.user.has_perm("exports.add_hold") and not any(hold.cause == HoldCause.PAUSED for hold in holds):
-        subject = {"destination": destination_id} if destination_id else {"tenant": tenant_id}
-        links.append((_("Pause"), f"{reverse('admin:exports_hold_pause')}?{urlencode(subject)}"))
+        target = {"destination": destination_id} if destination_id else {"tenant": tenant_id}
+        links.append((_("Pause"), f"{reverse('admin:exports_hold_pause')}?{urlencode(target)}"))
     return links
 
 
 @dataclass(frozen=True, slots=True)
-class _Subject:
-    """What is to be held: the title and button of the page, where it leads back, and the scope of the hold."""
+class _HoldTarget:
+    """The target of a new hold: the page title, the URL to return to, and the hold's scope columns."""
 
     title: str
-    address: str
+    url: str
     scope: Mapping[str, UUID | None]
 
 
@@ -170,78 +170,78 @@ class PauseForm(ActionForm):
 
 @require_http_methods(["GET", "HEAD", "POST"])
 def pause_view(request: HttpRequest) -> HttpResponseBase:
-    """Pause the destination or the tenant that the address names; a malformed, missing and foreign id look alike."""
+    """Pause the partner or tenant in the query string. An invalid or inaccessible ID raises Http404."""
     require_permission(request, "exports.add_hold")
-    destination_id, tenant_id = (as_uuid(request.GET.get(name, "")) for name in ("destination", "tenant"))
-    place = (
-        tenant_scope(request).narrow(Destination.objects.filter(id=destination_id)).first() if destination_id else None
-    )
-    tenant = tenant_scope(request).narrow(Tenant.objects.filter(id=tenant_id), "id").first() if tenant_id else None
-    if place is not None:
-        address = reverse("admin:exports_destination_change", args=[place.id])
-        of_place = {"tenant_id": place.tenant_id, "destination_id": place.id}
-        return _hold(request, _Subject(_("Pause {}").format(place.name), address, of_place))
-    if tenant is None:
-        raise Http404
-    address = reverse("admin:exports_tenant_change", args=[tenant.id])
-    of_tenant = {"tenant_id": tenant.id, "destination_id": None}
-    return _hold(request, _Subject(_("Pause all exports of {}").format(tenant.name), address, of_tenant))
+    scope = tenant_scope(request)
+    if destination_id := as_uuid(request.GET.get("destination", "")):
+        partner = get_object_or_404(scope.narrow(Destination.objects.all()), id=destination_id)
+        title = _("Pause {}").format(partner.name)
+        url = reverse("admin:exports_destination_change", args=[partner.id])
+        return _open_hold_view(
+            request, _HoldTarget(title, url, {"tenant_id": partner.tenant_id, "destination_id": partner.id})
+        )
+    tenant = get_object_or_404(scope.narrow(Tenant.objects.all(), "id"), id=as_uuid(request.GET.get("tenant", "")))
+    title = _("Pause all exports of {}").format(tenant.name)
+    url = reverse("admin:exports_tenant_change", args=[tenant.id])
+    return _open_hold_view(request, _HoldTarget(title, url, {"tenant_id": tenant.id, "destination_id": None}))
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
 def freeze_view(request: HttpRequest) -> HttpResponseBase:
-    """Stop everything: nothing starts and nothing more is released for sending, anywhere."""
+    """Stop all exports: none is claimed or authorized for delivery until the hold ends."""
     require_permission(request, "exports.add_hold")
     everything = {"tenant_id": None, "destination_id": None}
-    subject = _Subject(_("Stop all exports"), reverse("admin:exports_hold_changelist"), everything)
+    target = _HoldTarget(_("Stop all exports"), reverse("admin:exports_hold_changelist"), everything)
     if not covers_all_tenants(request):
-        return render_notice(request, subject.title, _breadcrumbs(), Notice("amber", _refuse_everything()), status=403)
-    return _hold(request, subject)
+        return render_notice(
+            request, target.title, _breadcrumbs(), Notice("amber", str(ALL_TENANTS_REQUIRED)), status=403
+        )
+    return _open_hold_view(request, target)
 
 
 def _breadcrumbs() -> Links:
     return [(_("Holds"), reverse("admin:exports_hold_changelist"))]
 
 
-def _hold(request: HttpRequest, subject: _Subject) -> HttpResponseBase:
-    held = Hold.objects.filter(**subject.scope, job_id=None, cause__in=(HoldCause.PAUSED, HoldCause.FROZEN))
-    open_hold_now = held.filter(ended_at=None).first()
-    if open_hold_now is not None and request.method != "POST":
+def _open_hold_view(request: HttpRequest, target: _HoldTarget) -> HttpResponseBase:
+    held = Hold.objects.filter(**target.scope, job_id=None, cause__in=(HoldCause.PAUSED, HoldCause.FROZEN))
+    active_hold = held.filter(ended_at=None).first()
+    if active_hold is not None and request.method != "POST":
         notice = Notice(
             "amber",
-            _("It is on hold already: {}").format(open_hold_now.reason),
+            _("It is on hold already: {}").format(active_hold.reason),
             (),
-            tuple(end_links(request, [open_hold_now])),
+            tuple(end_links(request, [active_hold])),
         )
-        return render_notice(request, subject.title, _breadcrumbs(), notice, status=200)
-    # A new id once the last one has ended: pausing again is another decision, a second window is not.
-    lived = f"{subject.scope} {held.exclude(ended_at=None).count()}"
-    form = PauseForm(posted_data(request), initial={"hold_id": request_id_for(request, "pause", lived)})
+        return render_notice(request, target.title, _breadcrumbs(), notice, status=200)
+    # The ID changes when a pause ends, so that a later pause is a new request but a second tab is a replay.
+    request_key = f"{target.scope} {held.exclude(ended_at=None).count()}"
+    form = PauseForm(posted_data(request), initial={"hold_id": request_id_for(request, "pause", request_key)})
     if request.method == "POST" and form.is_valid():
         pause = PauseRequest(
             id=form.cleaned_data["hold_id"],
             created_by=actor_name(request.user),
             reason=form.cleaned_data["reason"],
-            **subject.scope,
+            **target.scope,
         )
         match open_hold(pause):
             case HoldOpened():
-                messages.success(request, _("Done: {}.").format(subject.title))
-                return HttpResponseRedirect(subject.address)
+                messages.success(request, _("Done: {}.").format(target.title))
+                return HttpResponseRedirect(target.url)
             case IdReused():
-                return render_notice(request, subject.title, _breadcrumbs(), Notice("red", str(REUSED)), status=409)
-            case answer:
-                assert_never(answer)
-    shown = {"effects": _describe_hold(request, subject), "button": subject.title, "back": subject.address}
+                return render_notice(request, target.title, _breadcrumbs(), Notice("red", str(REUSED)), status=409)
+            case result:
+                assert_never(result)
+    context = {"effects": _describe_effects(request, target), "button": target.title, "back": target.url}
     status = 400 if form.errors else 200
     return render_page(
-        request, FORM, subject.title, _breadcrumbs(), status=status, form=form, is_dangerous=True, **shown
+        request, FORM_TEMPLATE, target.title, _breadcrumbs(), status=status, form=form, is_dangerous=True, **context
     )
 
 
-def _describe_hold(request: HttpRequest, subject: _Subject) -> list[str]:
-    running, queued = (_count(request, subject, status) for status in (Status.RUNNING, Status.QUEUED))
-    if subject.scope["tenant_id"] is None:
+def _describe_effects(request: HttpRequest, target: _HoldTarget) -> list[str]:
+    running, queued = (_count_exports(request, target, status) for status in (Status.RUNNING, Status.QUEUED))
+    if target.scope["tenant_id"] is None:
         return [
             _("No export starts, of any tenant, to any partner. Waiting now: {}.").format(queued),
             _("Being prepared now: {}. They are not sent, and wait as well.").format(running),
@@ -254,8 +254,8 @@ def _describe_hold(request: HttpRequest, subject: _Subject) -> list[str]:
     ]
 
 
-def _count(request: HttpRequest, subject: _Subject, status: Status) -> str:
-    scope = {name: value for name, value in subject.scope.items() if value is not None}
+def _count_exports(request: HttpRequest, target: _HoldTarget, status: Status) -> str:
+    scope = {name: value for name, value in target.scope.items() if value is not None}
     return count_text(tenant_scope(request).narrow(ExportJob.objects.filter(status=status, **scope)), MAX_COUNTED)
 
 
@@ -267,7 +267,7 @@ class EndForm(ActionForm):
 
 @require_http_methods(["GET", "HEAD", "POST"])
 def end_view(request: HttpRequest, hold_id: UUID) -> HttpResponseBase:
-    """End a hold that this person may end."""
+    """Show the form for ending a hold, or end the hold."""
     require_permission(request, "exports.view_hold")
     hold = Hold.objects.select_related("tenant", "destination").filter(id=hold_id).first()
     if hold is None or not _may_see(request, hold):
@@ -279,21 +279,21 @@ def end_view(request: HttpRequest, hold_id: UUID) -> HttpResponseBase:
     if not may_end(request, hold):
         if hold.cause != HoldCause.FROZEN or not request.user.has_perm("exports.change_hold"):
             raise PermissionDenied
-        return render_notice(request, title, _breadcrumbs(), Notice("amber", _refuse_everything()), status=403)
+        return render_notice(request, title, _breadcrumbs(), Notice("amber", str(ALL_TENANTS_REQUIRED)), status=403)
     form = EndForm(posted_data(request))
     if request.method == "POST" and form.is_valid():
         return _end(request, hold, form, title)
     is_guard = hold.cause == HoldCause.GUARD
-    again = _("The file is prepared again, and sent if it looks like the one described here.")
-    starts = _("Waiting exports start within seconds, unless another hold applies to them.")
+    release_effect = _("The file is prepared again, and sent if it looks like the one described here.")
+    resume_effect = _("Waiting exports start within seconds, unless another hold applies to them.")
     since = format_html(_("On hold since {}: {}"), moment_tag(hold.created_at), hold.reason)
-    shown = {
-        "effects": [since, again if is_guard else starts],
+    context = {
+        "effects": [since, release_effect if is_guard else resume_effect],
         "button": END_HOLD[HoldCause(hold.cause)],
-        "back": _held_page(hold),
+        "back": _get_target_url(hold),
     }
     status = 400 if form.errors else 200
-    return render_page(request, FORM, title, _breadcrumbs(), status=status, form=form, **shown)
+    return render_page(request, FORM_TEMPLATE, title, _breadcrumbs(), status=status, form=form, **context)
 
 
 def _end(request: HttpRequest, hold: Hold, form: EndForm, title: str) -> HttpResponseBase:
@@ -301,17 +301,17 @@ def _end(request: HttpRequest, hold: Hold, form: EndForm, title: str) -> HttpRes
     match end_hold(ending):
         case HoldEnded():
             messages.success(request, _("The hold has ended."))
-            return HttpResponseRedirect(_held_page(hold))
-        case AlreadyEnded(now):
-            return render_notice(request, title, _breadcrumbs(), _describe_ended(now), status=409)
+            return HttpResponseRedirect(_get_target_url(hold))
+        case AlreadyEnded(current):
+            return render_notice(request, title, _breadcrumbs(), _describe_ended(current), status=409)
         case NotEndable():
             raise PermissionDenied
-        case answer:
-            assert_never(answer)
+        case result:
+            assert_never(result)
 
 
-def _held_page(hold: Hold) -> str:
-    """Return the address of what is held."""
+def _get_target_url(hold: Hold) -> str:
+    """Return the URL of the export, partner or tenant that a hold applies to."""
     for name, key in (("exportjob", hold.job_id), ("destination", hold.destination_id), ("tenant", hold.tenant_id)):
         if key is not None:
             return reverse(f"admin:exports_{name}_change", args=[key])
@@ -319,6 +319,6 @@ def _held_page(hold: Hold) -> str:
 
 
 def _describe_ended(hold: Hold) -> Notice:
-    assert hold.ended_at is not None, "it has ended"  # noqa: S101 - a caller's bug
+    assert hold.ended_at is not None  # noqa: S101 - narrows the type
     by = format_html(_("{} ended it {}: {}"), name_actor(hold.ended_by), time_tag(hold.ended_at), hold.ended_reason)
     return Notice("grey", _("This hold has ended already."), (by,))

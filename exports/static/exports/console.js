@@ -1,6 +1,7 @@
 /* Progressive enhancements. Every action also works without this script.
 
    data-live        Replace this element (it needs an id) periodically, unless it is in use. "always" skips that check.
+   data-load        Load this element's text from the given URL.
    data-preview     On input, post this form with preview=yes and replace the elements with the listed ids.
    data-submit      Submit this form when one of its select boxes changes.
    data-copy        Copy the attribute's value.
@@ -21,6 +22,17 @@
 
     async function parse(response) {
         return new DOMParser().parseFromString(await response.text(), "text/html");
+    }
+
+    /* The header keeps the request from extending an idle session. */
+    function fetchInBackground(url) {
+        const signal = AbortSignal.timeout(TIMEOUT_MS);
+        return fetch(url, { headers: { "X-Refresh": "yes" }, redirect: "manual", signal });
+    }
+
+    async function loadText(element) {
+        const response = await fetchInBackground(element.dataset.load).catch(() => null);
+        if (response?.ok) element.textContent = await response.text();
     }
 
     function announce(text) {
@@ -70,8 +82,7 @@
 
         async refresh() {
             try {
-                const signal = AbortSignal.timeout(TIMEOUT_MS);
-                const response = await fetch(location.href, { headers: { "X-Refresh": "yes" }, redirect: "manual", signal });
+                const response = await fetchInBackground(location.href);
                 if (response.type === "opaqueredirect") return this.indicate("Signed out: reload the page", "red");
                 if (!response.ok) throw new Error(String(response.status));
                 this.update(await parse(response));
@@ -151,5 +162,6 @@
 
     document.querySelector(".error-summary")?.focus();
     document.querySelectorAll("form[data-preview]").forEach(enablePreview);
+    document.querySelectorAll("[data-load]").forEach(loadText);
     if (document.querySelector("[data-live]")) new LiveUpdates();
 })();

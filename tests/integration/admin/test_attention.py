@@ -1,6 +1,6 @@
 """What needs a person: everything that does, the oldest first, until somebody has acted, and nothing else."""
 
-import re
+import json
 from typing import Any, get_args
 
 import pytest
@@ -11,7 +11,6 @@ from exports.delivery.verdicts import evidence as seen
 from exports.delivery.verdicts.facts import ExpectedFile
 from exports.files.safety import Check, Finding
 from exports.models import Destination, ExportJob, Hold
-from exports.queries.attention import WRITTEN_ON_THE_WAY
 from exports.queries.evidence_text import Side, classify_evidence
 from exports.queue.holds import hold_for_review
 from exports.states import Status
@@ -60,7 +59,7 @@ def test_everything_that_needs_a_person_is_listed_oldest_first_and_counted(
     assert list(dict.fromkeys(listed(operator, "/admin/attention/"))) == [str(job.id) for job in waiting]
     assert "Needs attention 3 Schedules" in text_of(operator.get("/admin/exports/hold/"))
     fill(operator, f"{EXPORTS}{waiting[1].id}/dismiss/", reason="Not needed.")
-    assert "Needs attention 2 Schedules" in text_of(operator.get("/admin/exports/hold/"))
+    assert "Needs attention 2 Schedules" in text_of(operator.get("/admin/"))
 
 
 def test_what_was_sent_again_or_set_aside_needs_nobody_until_that_is_taken_back(
@@ -150,14 +149,21 @@ def test_a_file_that_looked_wrong_on_earlier_terms_needs_nobody(
     assert listed(staff, ATTENTION) == []
 
 
-def test_only_what_an_attempt_writes_on_its_way_is_left_out_of_the_index_of_late_evidence() -> None:
-    kinds = {each.model_fields["kind"].default for each in get_args(seen.Evidence)}
-    on_the_way = {kind for kind in kinds if re.match(WRITTEN_ON_THE_WAY, f'{{"kind":"{kind}"')}
-    accepted = seen.encode(seen.Acknowledged(binding=seen.Binding.KEY))
+def is_routine(detail: str) -> bool:
+    with connections["default"].cursor() as cursor:
+        cursor.execute("SELECT exports_is_routine_evidence(%s)", [detail])
+        return bool(cursor.fetchone()[0])
 
-    assert on_the_way == {"about_to_publish", "published", "not_published", "interrupted"}
-    assert re.match(WRITTEN_ON_THE_WAY, accepted)
-    assert not re.match(WRITTEN_ON_THE_WAY, seen.encode(REFUSED))
+
+def test_late_evidence_index_omits_only_routine_records() -> None:
+    kinds = {each.model_fields["kind"].default for each in get_args(seen.Evidence)}
+    routine = {kind for kind in kinds if is_routine(json.dumps({"text": "", "kind": kind}))}
+
+    assert routine == {"about_to_publish", "published", "not_published", "interrupted"}
+    assert is_routine(seen.encode(seen.Acknowledged(binding=seen.Binding.KEY)))
+    assert not is_routine(seen.encode(REFUSED))
+    assert not is_routine("not JSON")
+    assert not is_routine("[" * 100_000)
 
 
 def test_a_longer_list_asks_the_database_no_more_questions(

@@ -3,6 +3,7 @@
 from typing import Any
 
 import pytest
+from tests.support.people import a_schedule
 
 from exports.models import AuditEntry, Destination, Hold, Tenant
 from exports.states import Status
@@ -71,3 +72,16 @@ def test_pages_contain_each_line_once(tenant: Tenant, monkeypatch: pytest.Monkey
 
     assert list_actions(admin) == ["c", "b"]
     assert list_actions(admin, at=admin.get(LOG).context["page"].following) == ["a"]
+
+
+def test_audit_log_includes_exports_of_schedules_and_api_clients(destination: Destination) -> None:
+    admin = one_of("Export administrators", destination.tenant)
+    an_export(destination, created_by=a_schedule(destination).actor)
+    an_export(destination, created_by="client:crm")
+
+    text = text_of(admin.get(LOG, {"category": "starts"}))
+
+    assert f"a schedule Started export {destination.name}" in text
+    assert f"crm (API client) Started export {destination.name}" in text
+    assert list_actions(admin, actor="crm") == ["Started export"]
+    assert list_actions(admin, category="exports") == []

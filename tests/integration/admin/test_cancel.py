@@ -134,7 +134,7 @@ def test_a_request_that_is_meant_anew_and_one_of_somebody_else_count(
     job = ExportFactory.create(destination=destination, running=True)
     request_cancel(operator, job)
 
-    anew = operator.get(f"{page_of(job)}?click=2")
+    anew = operator.get(f"{page_of(job)}?request=2")
     assert "olga already asked it to stop" in text_of(operator.post(page_of(job), fields_of(anew), follow=True))
     request_cancel(one_of("Export operators", tenant, username="otto"), job)
 

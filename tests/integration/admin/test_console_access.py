@@ -11,7 +11,7 @@ from django.contrib.contenttypes.models import ContentType
 from django.urls import reverse
 
 from exports.access import GROUPS
-from exports.admin.site import PAGES
+from exports.admin.site import MODEL_ADMINS
 from exports.files.safety import Check, Finding
 from exports.models import (
     BulkAction,
@@ -138,7 +138,7 @@ def test_each_group_opens_its_records_for_its_own_tenant_and_finds_nothing_of_an
     mine = a_world()
     own, foreign = mine.records(), a_world().records()
     browser = one_of(group, mine.tenant)
-    assert set(own) | OF_PERSONS == {str(model._meta.model_name) for model in PAGES}
+    assert set(own) | OF_PERSONS == {str(model._meta.model_name) for model in MODEL_ADMINS}
 
     for name, key in own.items():
         may = group == ADMINISTRATORS or name not in ADMINISTERED
@@ -285,7 +285,7 @@ def test_nobody_adds_changes_or_deletes_a_record_by_djangos_own_forms() -> None:
     keys = a_world().records()
     browser = signed_in(UserFactory.create(is_superuser=True))
 
-    for model in PAGES.keys() - {Client, Schedule, Subscription}:
+    for model in MODEL_ADMINS.keys() - {Client, Schedule, Subscription}:
         name, rows = str(model._meta.model_name), list(model._default_manager.order_by("pk").values())
         listed = reverse(f"admin:exports_{name}_changelist")
         assert browser.post(f"{listed}add/", {"name": "new"}).status_code in {403, 404}, name

@@ -169,7 +169,7 @@ def test_the_exports_of_what_no_filter_offers_are_listed_from_its_own_page(
     job, first = ExportFactory.create(destination=destination), TenantFactory.create(slug="a-first")
     Membership.objects.create(user=Membership.objects.get().user, tenant=first)
     ExportFactory.create(destination=DestinationFactory.create(tenant=first, name="a first"))
-    monkeypatch.setattr("exports.admin.exports.filter_form.MOST_CHOICES", 1)
+    monkeypatch.setattr("exports.admin.exports.filter_form.MAX_CHOICES", 1)
     key = destination.id if whose == "destination" else destination.tenant_id
 
     page = viewer.get(f"/admin/exports/{whose}/{key}/change/").content.decode()

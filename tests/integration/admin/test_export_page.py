@@ -222,7 +222,7 @@ def test_what_strangers_wrote_is_shown_as_text_with_its_tricks_visible(
 def test_a_long_life_asks_the_database_no_more_questions_and_is_cut_with_a_word(
     viewer: RoleClient, destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    for module in ("queries.history", "admin.export_detail"):
+    for module in ("queries.history", "admin.exports.detail"):
         monkeypatch.setattr(f"exports.{module}.MAX_HISTORY_ROWS", 20)
     export, counts = ExportFactory.create(destination=destination, delivering=True), []
     page(viewer, export)

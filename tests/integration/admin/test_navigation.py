@@ -6,6 +6,7 @@ from exports.admin.access import current_tenant
 from exports.models import Destination, Hold, Membership
 from tests.support.console.pages import EXPORTS, fields_of, listed, one_of, text_of
 from tests.support.constants import ALIASES
+from tests.support.contracts import propose
 from tests.support.factories import DestinationFactory, ExportFactory, TenantFactory
 from tests.support.routing import RoleClient
 
@@ -54,3 +55,15 @@ def test_open_form_keeps_its_tenant_after_a_switch_in_another_tab() -> None:
     browser.post(SWITCH, {"_tenant": second.id})
 
     assert current_tenant(browser.post(url, form).wsgi_request) == first
+
+
+@pytest.mark.usefixtures("healthy_processes")
+def test_attention_count_is_loaded_separately_and_cached(viewer: RoleClient, destination: Destination) -> None:
+    propose(destination)
+    assert b'data-load="/admin/attention/count/"' in viewer.get(EXPORTS).content
+
+    assert viewer.get("/admin/attention/count/").content == b"1"
+
+    response = viewer.get(EXPORTS)
+    assert "Needs attention 1" in text_of(response)
+    assert b"data-load" not in response.content

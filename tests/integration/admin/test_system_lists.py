@@ -71,4 +71,4 @@ def test_pages_lead_to_all_of_ones_own_once_and_back(path: str, viewer: RoleClie
     assert both_pages(signed_in(UserFactory.create(is_superuser=True))) == sorted(
         str(job.id) for job in (*jobs, foreign)
     )
-    assert viewer.get(f"{path}?at=nonsense")["Location"] == path
+    assert viewer.get(f"{path}?at=nonsense").status_code == 400

@@ -187,8 +187,8 @@ def test_asking_for_a_foreign_export_is_logged_as_such(
 
     (logged,) = (record.__dict__ for record in caplog.records if record.name == "exports.access")
     assert logged["msg"] == "export_not_accessible"
-    assert (logged["actor"], logged["asked_for"]) == (f"client:{stranger.name}", str(foreign.id))
-    assert logged["why"] == "foreign"
+    assert (logged["actor"], logged["requested_id"]) == (f"client:{stranger.name}", str(foreign.id))
+    assert logged["reason"] == "other_tenant"
 
 
 @pytest.mark.parametrize("method", ["PUT", "PATCH", "DELETE"])

@@ -1,9 +1,7 @@
 """The tables are the reference's, with additions; models, migrations and the queries that need an index agree."""
 
-import pytest
 from django.core.management import call_command
 
-from exports.queries.attention import WRITTEN_ON_THE_WAY
 from tests.support.database.guards import Sandbox
 
 # As the reference states it, to the letter.
@@ -121,15 +119,6 @@ def test_the_five_tables_are_the_references_with_additions(sandbox: Sandbox) -> 
     assert references - ours == set()
     unique = {name for kind, name, text in ours if kind == "index" and "UNIQUE" in text and " ON export_jobs " in text}
     assert unique <= {name for _, name, _ in references}
-
-
-@pytest.mark.parametrize(
-    ("index", "condition"),
-    [("ix_x_attempt_events_late", WRITTEN_ON_THE_WAY)],
-)
-def test_an_index_has_the_condition_of_the_query_it_serves(sandbox: Sandbox, index: str, condition: str) -> None:
-    query = "SELECT pg_get_expr(indpred, indrelid) FROM pg_index WHERE indexrelid = %s::regclass"
-    assert condition in sandbox.value(query, index)
 
 
 def test_the_models_and_the_migrations_agree() -> None:

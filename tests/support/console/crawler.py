@@ -67,6 +67,7 @@ OF_A_RECORD = {
 PLAIN = (
     "index",
     "attention",
+    "attention_count",
     "switch_tenant",
     "audit_log",
     "health",
@@ -215,6 +216,8 @@ def _others(tenant: Tenant) -> Iterator[tuple[str, str]]:
         yield f"events: {kind}", f"{events}?kind={kind}"
     yield "events of an export", f"{events}?q={event.job_id}"
     yield "messages of an export", f"{reverse('admin:exports_outboxmessage_changelist')}?q={event.job_id}"
+    for actor in ("crm", "rare", "nobody"):
+        yield f"audit log: {actor}", reverse("admin:audit_log", query={"actor": actor})
     yield "deliveries", reverse("admin:exports_delivery_changelist")
     yield "holds: open", f"{reverse('admin:exports_hold_changelist')}?state=open"
     yield "pause", f"{reverse('admin:exports_hold_pause')}?tenant={tenant.id}"

@@ -33,9 +33,7 @@ def come_to_rest(scenario: Scenario, job_id: uuid.UUID) -> ExportJob:
     job: ExportJob | None = None
     for _ in range(ROUNDS):
         job = ExportJob.objects.filter(id=job_id).first()
-        if job is not None and (
-            job.status in scenario.ends or (job.status in TERMINAL and not requires_reauthentication(scenario))
-        ):
+        if job is not None and (job.status in scenario.ends or (job.status in TERMINAL and not asks_again(scenario))):
             rested: ExportJob = job
             return rested
         go_on(scenario, job_id)
@@ -47,7 +45,7 @@ def go_on(scenario: Scenario, job_id: uuid.UUID) -> None:
     for connection in connections.all(initialized_only=True):
         connection.close()  # whoever goes on is another process
     job = ExportJob.objects.filter(id=job_id).first()
-    if requires_reauthentication(scenario):
+    if asks_again(scenario):
         scenario.act(job_id, scenario.role)
     if job is not None and job.status == Status.QUEUED:
         wake(job_id, "worker")
@@ -56,7 +54,7 @@ def go_on(scenario: Scenario, job_id: uuid.UUID) -> None:
         run_as("worker", recovery.recover)
 
 
-def requires_reauthentication(scenario: Scenario) -> bool:
+def asks_again(scenario: Scenario) -> bool:
     """Whether whoever got no answer does the same again: a client or person, or the collector at its next run."""
     return scenario.role in {"api", "acknowledger"}
 
