@@ -34,7 +34,7 @@ BUSY = "Busy"
 """The outcome of an export whose row was held for too long; it can be tried again."""
 ERROR = "Error"
 """The outcome of an item that raised an exception; it can be tried again."""
-SET_ASIDE, NOTHING_TO_DO = "SetAside", "NothingToDo"
+SET_ASIDE, NOTHING_TO_DO = "Dismissal", "NothingToDo"
 SENT_AGAIN, SENT_BEFORE, NOT_REPLACEABLE = "SentAgain", "SentAgainBefore", "NotReplaceable"
 _ANSWERS: TypeAdapter[Answers | None] = TypeAdapter(Answers | None)
 BATCH = 200

@@ -148,7 +148,7 @@ def create_replacement(request: ReplacementRequest) -> Replacement:
 def find_original(tenant_id: UUID, job_id: UUID) -> ExportJob | None:
     """Return the original of a replacement, or else the export itself. Return None if the tenant has no such export."""
     jobs = ExportJob.objects.filter(tenant_id=tenant_id)
-    job: ExportJob | None = jobs.filter(id=job_id).recorded()
+    job: ExportJob | None = jobs.filter(id=job_id).first()
     if job is None or job.replaces_job_id is None:
         return job
     original: ExportJob = jobs.get(id=job.replaces_job_id)
@@ -244,7 +244,7 @@ class _PlannedReplacement:
         others = ExportJob.objects.filter(tenant_id=self.original.tenant_id, replaces_job_id=self.original.id)
         unsent = (Status.CANCELED, Status.REJECTED, Status.STOPPED, Status.FAILED)
         blocking = others.exclude(status__in=unsent) | others.filter(failure_reason=FailureReason.ORIGINAL_DELIVERED)
-        replacement_id: UUID | None = blocking.values_list("id", flat=True).recorded()
+        replacement_id: UUID | None = blocking.values_list("id", flat=True).first()
         return replacement_id
 
     def _not_replaceable(self) -> Replacement:

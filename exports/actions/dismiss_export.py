@@ -3,7 +3,7 @@
 from typing import Final
 from uuid import UUID
 
-from exports.models import ExportJob, SetAside
+from exports.models import Dismissal, ExportJob
 from exports.states import Status
 
 DISMISSIBLE_STATUSES: Final = frozenset({Status.FAILED, Status.OUTCOME_UNKNOWN, Status.COMPLETED})
@@ -21,11 +21,11 @@ def dismiss_export(job_id: UUID, *, recorded_by: str, reason: str, undo: bool = 
     job = ExportJob.objects.get(id=job_id)
     if Status(job.status) not in DISMISSIBLE_STATUSES or is_dismissed(job_id) is not undo:
         return False
-    SetAside.objects.create(job_id=job_id, is_undone=undo, reason=reason, recorded_by=recorded_by)
+    Dismissal.objects.create(job_id=job_id, is_undone=undo, reason=reason, recorded_by=recorded_by)
     return True
 
 
 def is_dismissed(job_id: UUID) -> bool:
     """Return whether an export is currently dismissed."""
-    latest = SetAside.objects.filter(job_id=job_id).order_by("-id").first()
+    latest = Dismissal.objects.filter(job_id=job_id).order_by("-id").first()
     return latest is not None and not latest.is_undone

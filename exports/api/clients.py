@@ -89,7 +89,7 @@ class ScopePermission(BasePermission):
         """Return whether the action is allowed. An unsupported method passes, and returns 405 later."""
         client: object = request.user  # the stubs type this as a User
         scope = view.required_scopes.get(view.action)
-        return isinstance(client, Client) and (scope is None or scope in client.verbs)
+        return isinstance(client, Client) and (scope is None or scope in client.scopes)
 
 
 class ClientViewSet(GenericViewSet[Any]):

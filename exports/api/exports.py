@@ -240,7 +240,7 @@ class ExportViewSet(ClientViewSet):
         approver = self.approver
         if approver is None or not approver.is_active or not can_approve(approver, [job.tenant_id]):
             return error_response(403, "PersonRequired", PERSON_REQUIRED)
-        if ClientScope.REPLACE not in self.client.verbs:
+        if ClientScope.REPLACE not in self.client.scopes:
             raise exceptions.PermissionDenied
         body = self.read_body(ReplacementBody)
         decided_by = actor_name(approver)

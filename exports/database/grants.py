@@ -108,7 +108,7 @@ GRANTS: dict[Role, dict[str, Verbs]] = {
         "invitation_roles": insert("invitation_id group_id") | {"DELETE": ALL},
         "invitation_tenants": insert("invitation_id tenant_id") | {"DELETE": ALL},
         # A client's name stands in the history; it is never changed, never freed.
-        "api_clients": insert("name verbs is_active") | update("verbs is_active"),
+        "api_clients": insert("name scopes is_active") | update("scopes is_active"),
         "api_client_tenants": insert("client_id tenant_id") | {"DELETE": ALL},
         "api_tokens": insert("digest beginning client_id approver_id request_id created_at expires_at used_at")
         | {"UPDATE": "used_at", "DELETE": ALL},
@@ -135,7 +135,7 @@ GRANTS: dict[Role, dict[str, Verbs]] = {
         "database_rewinds": READ,
         "rewind_scans": update("started_at finished_at"),
         "rewind_releases": insert("rewind_id job_id released_by released_at"),
-        "set_asides": insert("job_id is_undone reason recorded_by recorded_at"),
+        "dismissals": insert("job_id is_undone reason recorded_by recorded_at"),
         # Planned in the console, and carried out by a worker with the same login.
         "bulk_actions": insert(
             "id verb user_id requested_by chosen_by reason created_at confirmed_at finished_at lease_expires_at"

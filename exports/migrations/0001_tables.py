@@ -211,7 +211,7 @@ CREATE INDEX ix_x_attempt_events_audit ON export_attempt_events (recorded_at) WH
 CREATE INDEX ix_x_holds_audit_created ON holds (created_at) WHERE created_by LIKE 'user:%';
 CREATE INDEX ix_x_holds_audit_ended ON holds (ended_at) WHERE ended_by LIKE 'user:%';
 CREATE INDEX ix_x_terms_changes_audit ON terms_changes (recorded_at);
-CREATE INDEX ix_x_set_asides_audit ON set_asides (recorded_at);
+CREATE INDEX ix_x_dismissals_audit ON dismissals (recorded_at);
 CREATE INDEX ix_x_overwrite_agreements_audit ON overwrite_agreements (recorded_at);
 """
 HOLDS = "CREATE INDEX ix_x_holds_recent ON holds (created_at DESC, id DESC)"
@@ -299,7 +299,7 @@ class Migration(migrations.Migration):
                     "tenants",
                     models.ManyToManyField("exports.tenant", related_name="clients", db_table="api_client_tenants"),
                 ),
-                ("verbs", models.JSONField(default=list)),
+                ("scopes", models.JSONField(default=list)),
                 ("is_active", models.BooleanField(default=True, verbose_name="active")),
             ],
             options={
@@ -1262,7 +1262,7 @@ class Migration(migrations.Migration):
         ),
         # What people decide about exports that need somebody
         migrations.CreateModel(
-            name="SetAside",
+            name="Dismissal",
             fields=[
                 ("id", models.BigAutoField(primary_key=True, serialize=False)),
                 ("job", bare_reference("exports.exportjob")),
@@ -1272,9 +1272,9 @@ class Migration(migrations.Migration):
                 ("recorded_at", models.DateTimeField(db_default=NOW)),
             ],
             options={
-                "db_table": "set_asides",
+                "db_table": "dismissals",
                 "default_permissions": (),
-                "indexes": [models.Index(fields=["job", "-id"], name="ix_x_set_asides_job")],
+                "indexes": [models.Index(fields=["job", "-id"], name="ix_x_dismissals_job")],
             },
         ),
         migrations.CreateModel(

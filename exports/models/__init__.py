@@ -2,7 +2,7 @@
 
 from exports.models.audit import AuditEntry
 from exports.models.contacts import Contact, ContactField, ContactStore
-from exports.models.decisions import BulkAction, BulkActionItem, SetAside
+from exports.models.decisions import BulkAction, BulkActionItem, Dismissal
 from exports.models.destinations import (
     ConnectionTest,
     ContractDecision,
@@ -73,6 +73,7 @@ __all__ = [
     "Destination",
     "DestinationContract",
     "DestinationSecret",
+    "Dismissal",
     "ExportAttemptEvent",
     "ExportJob",
     "ExportRejection",
@@ -101,7 +102,6 @@ __all__ = [
     "Schedule",
     "ScheduleRun",
     "Selection",
-    "SetAside",
     "Subscription",
     "SubscriptionSecret",
     "Suppression",

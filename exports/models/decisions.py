@@ -8,7 +8,7 @@ from django.db import models
 from exports.models.base import ClockTimestamp, bare_reference
 
 
-class SetAside(models.Model):
+class Dismissal(models.Model):
     """Somebody has seen that an export failed, or may not have arrived, and nothing more needs doing. Append-only.
 
     The latest row of an export counts; `is_undone` takes the one before it back.
@@ -22,9 +22,9 @@ class SetAside(models.Model):
     recorded_at = models.DateTimeField(db_default=ClockTimestamp())
 
     class Meta:
-        db_table = "set_asides"
+        db_table = "dismissals"
         default_permissions = ()
-        indexes = (models.Index(fields=("job", "-id"), name="ix_x_set_asides_job"),)
+        indexes = (models.Index(fields=("job", "-id"), name="ix_x_dismissals_job"),)
 
     def __str__(self) -> str:
         return self.reason

@@ -103,7 +103,7 @@ class Client(models.Model):
 
     name = models.SlugField(unique=True, max_length=60, help_text="Shown in the audit log. It cannot be changed.")
     tenants = models.ManyToManyField(Tenant, related_name="clients", db_table="api_client_tenants")
-    verbs = models.JSONField(default=list)
+    scopes = models.JSONField(default=list)
     is_active = models.BooleanField("active", default=True)
 
     is_authenticated = True

@@ -15,10 +15,10 @@ from exports.models import (
     AttemptProgress,
     Destination,
     DestinationContract,
+    Dismissal,
     ExportAttemptEvent,
     ExportJob,
     Hold,
-    SetAside,
 )
 from exports.queries.evidence_text import contradicts
 from exports.queries.exports import any_of, visible_exports
@@ -66,7 +66,7 @@ def find_open_failures(scope: TenantScope) -> QuerySet[ExportJob]:
 
 def _is_not_dismissed() -> Coalesce:
     """Return the condition that the outer query's export is not currently dismissed."""
-    latest = SetAside.objects.filter(job_id=OuterRef("id")).order_by("-id").values("is_undone")[:1]
+    latest = Dismissal.objects.filter(job_id=OuterRef("id")).order_by("-id").values("is_undone")[:1]
     return Coalesce(Subquery(latest), Value(True))  # noqa: FBT003 - an SQL literal
 
 

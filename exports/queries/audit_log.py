@@ -135,7 +135,7 @@ def _list_export_sources() -> Iterator[QuerySet[Any]]:
         **_OF_EXPORT | {"subject": "to_destination__name"},
     )
     dismissed = _label("is_undone", {True: "Undid dismissal"}, "Dismissed export")
-    yield _select(models.SetAside.objects.all(), who="recorded_by", what=dismissed, **_OF_EXPORT)
+    yield _select(models.Dismissal.objects.all(), who="recorded_by", what=dismissed, **_OF_EXPORT)
 
 
 def _list_reconciliation_sources() -> Iterator[QuerySet[Any]]:

@@ -16,13 +16,13 @@ from exports.models import (
     CancellationRequest,
     CreationRequest,
     DestinationContract,
+    Dismissal,
     ExportAttemptEvent,
     ExportJob,
     ExportRejection,
     Hold,
     OutboxMessage,
     Selection,
-    SetAside,
     TermsChange,
 )
 from exports.queries.exports import as_uuid
@@ -103,9 +103,9 @@ class History:
         return _newest(rows, "version")
 
     @cached_property
-    def set_asides(self) -> list[SetAside]:
+    def dismissals(self) -> list[Dismissal]:
         """The export's dismissals and their reversals."""
-        return _newest(SetAside.objects.filter(job_id=self.job.id), "id")
+        return _newest(Dismissal.objects.filter(job_id=self.job.id), "id")
 
     @property
     def name_at_partner(self) -> str | None:
@@ -114,9 +114,9 @@ class History:
         return next(filter(None, collected), self.job.expected_file_name)
 
     @property
-    def dismissal(self) -> SetAside | None:
+    def dismissal(self) -> Dismissal | None:
         """The dismissal in force, if any."""
-        return self.set_asides[-1] if self.set_asides and not self.set_asides[-1].is_undone else None
+        return self.dismissals[-1] if self.dismissals and not self.dismissals[-1].is_undone else None
 
     @property
     def replacement(self) -> ExportJob | None:

@@ -56,7 +56,7 @@ def run_dispatcher(bench: Bench) -> AbstractContextManager[Process]:
 @contextmanager
 def run_web(bench: Bench, place: BenchDestination) -> Iterator["Api"]:
     """Run the web process; yield a client system that may cancel for this tenant."""
-    client = Client.objects.create(name=f"bench-{uuid.uuid4().hex[:8]}", verbs=ClientScope.values)
+    client = Client.objects.create(name=f"bench-{uuid.uuid4().hex[:8]}", scopes=ClientScope.values)
     client.tenants.add(Tenant.objects.get(id=place.tenant_id))
     token = str(ClientToken.issue(client, timedelta(days=1), uuid.uuid4()))
     with listen_on_free_port([find_free_port()]) as listener:

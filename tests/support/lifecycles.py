@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 from django.conf import settings
 
 from exports.actions.create_export import create_export
-from exports.actions.request_cancellation import request_cancellation
+from exports.actions.request_cancellation import CancellationInput, request_cancellation
 from exports.models import CancellationRequest, Destination, ExportJob
 from exports.notifications import sending
 from exports.queue import holds

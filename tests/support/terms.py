@@ -26,7 +26,7 @@ class GermanList(Series):
             account, local_worker, columns=["external_id"], filters=[{"field": "country", "values": ["DE"]}]
         )
         self.tenant, self.destination = self.recipient.tenant, self.recipient.destination
-        self.caller = CallerFactory.create(tenants=[self.tenant], verbs=ClientScope.values)
+        self.caller = CallerFactory.create(tenants=[self.tenant], scopes=ClientScope.values)
         save_contacts(self.tenant.id, CONTACTS)
 
     def post(self, **body: Any) -> Any:

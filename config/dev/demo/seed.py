@@ -123,7 +123,7 @@ def seed_user(spec: Mapping[str, Any], tenants: Iterable[Tenant]) -> None:
 
 def seed_client(name: str, tenant: Tenant) -> str:
     """Create an API client for a tenant, revoke its earlier tokens and return a new token."""
-    client, _ = Client.objects.get_or_create(name=name, defaults={"verbs": ClientScope.values})
+    client, _ = Client.objects.get_or_create(name=name, defaults={"scopes": ClientScope.values})
     client.tenants.add(tenant)
     client.tokens.all().delete()
     token = ClientToken.issue(client, _TOKEN_LIFETIME, uuid4())

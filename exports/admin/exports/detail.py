@@ -138,7 +138,7 @@ def _dump_records(history: History) -> Iterator[tuple[str, int, str]]:
     single = (history.job, history.request, history.file, history.progress)
     tables: list[list[Any]] = [[each] for each in single if each is not None]
     tables += [history.events, history.cancellations, history.outbox_messages, history.terms, history.rejections]
-    for rows in filter(None, (*tables, history.set_asides)):
+    for rows in filter(None, (*tables, history.dismissals)):
         # ASCII escapes keep control characters and direction marks in a partner's messages visible.
         text = json.dumps([_get_columns(row) for row in rows], indent=1, default=_to_text)
         yield rows[0]._meta.db_table, len(rows), text[:MAX_DUMP_LENGTH]  # noqa: SLF001 - documented by Django

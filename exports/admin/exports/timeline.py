@@ -65,7 +65,7 @@ def _list_decisions(history: History) -> Iterator[Entry]:
         yield Entry(request.recorded_at, title, request.requested_by, request.reason or "")
     for rejection in history.rejections:
         yield Entry(rejection.recorded_at, _("Not allowed"), note=" ".join(map(str, rejection.reasons)))
-    for dismissal in history.set_asides:
+    for dismissal in history.dismissals:
         title = _("Dismissal undone") if dismissal.is_undone else _("Dismissed")
         yield Entry(dismissal.recorded_at, title, dismissal.recorded_by, dismissal.reason)
 

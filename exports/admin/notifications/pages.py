@@ -28,7 +28,7 @@ from exports.admin.views import Breadcrumbs, ConsoleFormView, render_page
 from exports.models import AuditEntry, Channel, FeedEvent, Subscription
 from exports.notifications.messages import TEXTS
 from exports.notifications.retries import MOST_REFUSED
-from exports.notifications.subscribe import OVERLAP, change_subscription, issue_secret, redeliver, subscribe
+from exports.notifications.subscribe import SECRET_OVERLAP, change_subscription, issue_secret, redeliver, subscribe
 from exports.queries.keyset import Keyset
 from exports.states import FeedKind
 
@@ -141,7 +141,9 @@ class IssueSecretView(BaseWebhookView):
         """Explain the rotation."""
         effects = (
             _("The secret is shown once. The receiver uses it to verify the signature of each request."),
-            _("For {} hours, requests are also signed with earlier secrets.").format(OVERLAP // timedelta(hours=1)),
+            _("For {} hours, requests are also signed with earlier secrets.").format(
+                SECRET_OVERLAP // timedelta(hours=1)
+            ),
         )
         return super().get_context_data(effects=effects, **kwargs)
 

@@ -34,7 +34,7 @@ def may_change(request: HttpRequest, client: Client) -> bool:
     return (
         request.user.has_perm("exports.change_client")
         and all(tenant_scope(request).covers(tenant.id) for tenant in client.tenants.all())
-        and set(client.verbs) <= set(get_grantable_scopes(current_user(request)))
+        and set(client.scopes) <= set(get_grantable_scopes(current_user(request)))
     )
 
 
@@ -49,7 +49,7 @@ class ClientForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the ty
 
     class Meta:
         model = Client
-        fields = ("name", "tenants", "verbs", "is_active")
+        fields = ("name", "tenants", "scopes", "is_active")
 
     def __init__(self, *args: Any, request: HttpRequest, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -61,7 +61,7 @@ class ClientForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the ty
             widget=forms.CheckboxSelectMultiple,
             initial=tenants if len(tenants) == 1 else None,
         )
-        self.fields["verbs"] = forms.MultipleChoiceField(
+        self.fields["scopes"] = forms.MultipleChoiceField(
             label=_("Scopes"),
             choices=[(scope.value, scope.label) for scope in get_grantable_scopes(current_user(request))],
             widget=forms.CheckboxSelectMultiple,
@@ -136,7 +136,7 @@ class ClientView(BaseClientView):
     def get_form(self, form_class: Any = None) -> Any:
         """Warn that additional access revokes the tokens."""
         form = super().get_form(form_class)
-        form.fields["verbs"].help_text = _("Adding a scope or a tenant revokes the client's existing tokens.")
+        form.fields["scopes"].help_text = _("Adding a scope or a tenant revokes the client's existing tokens.")
         return form
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
@@ -160,7 +160,7 @@ class ClientView(BaseClientView):
                 self.client.tokens.all().delete()
                 audit_client(self.request, "Revoked all tokens", self.client, "The client gained a tenant or scope.")
                 messages.warning(self.request, _("The client's tokens were revoked. Issue a new token."))
-            self.client.save(update_fields=["verbs", "is_active"])
+            self.client.save(update_fields=["scopes", "is_active"])
             self.client.tenants.set(tenants)
             audit_client(self.request, "Changed API client", self.client, _describe(self.client))
         messages.success(self.request, _("Saved {}.").format(self.client))
@@ -168,13 +168,13 @@ class ClientView(BaseClientView):
 
     def _gains_access(self, form: ClientForm) -> bool:
         stored = Client.objects.select_for_update().get(id=self.client.id)
-        new_scopes = set(form.cleaned_data["verbs"]) - set(stored.verbs)
+        new_scopes = set(form.cleaned_data["scopes"]) - set(stored.scopes)
         new_tenants = set(form.cleaned_data["tenants"]) - set(stored.tenants.all())
         return bool(new_scopes or new_tenants)
 
 
 def _describe(client: Client) -> str:
-    return f"{'Active' if client.is_active else 'Inactive'}. Scopes: {', '.join(client.verbs)}."
+    return f"{'Active' if client.is_active else 'Inactive'}. Scopes: {', '.join(client.scopes)}."
 
 
 class TokenForm(ActionForm):
@@ -211,7 +211,7 @@ class IssueTokenView(BaseClientView):
         """Offer replacements only for a client with that scope."""
         form = super().get_form(form_class)
         form.initial["request_id"] = uuid.uuid4()
-        if ClientScope.REPLACE not in self.client.verbs:
+        if ClientScope.REPLACE not in self.client.scopes:
             del form.fields["may_replace"]
         return form
 
@@ -308,7 +308,7 @@ class ClientAdmin(ConsoleAdmin):
     @admin.display(description=gettext_lazy("scopes"))
     def scopes(self, client: Client) -> str:
         """List the client's scopes."""
-        return ", ".join(client.verbs)
+        return ", ".join(client.scopes)
 
     @admin.display(description=gettext_lazy("last request"))
     def last_request(self, client: Any) -> SafeString | str:

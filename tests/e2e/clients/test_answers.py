@@ -75,7 +75,7 @@ def test_a_deliberate_fault_is_found(
     commit_a_fault(monkeypatch, partner.directory)
     recipient = RecipientFactory.create(account=partner)
     place, job, answers = str(recipient.destination.id), str(uuid.uuid4()), list[Answer]()
-    headers = CallerFactory.create(tenants=[recipient.tenant], verbs=list(ClientScope)).headers | {
+    headers = CallerFactory.create(tenants=[recipient.tenant], scopes=list(ClientScope)).headers | {
         "Content-Type": "application/json"
     }
     client = partial(ask_api, Line(urlsplit(address).port or 0, headers))

@@ -47,7 +47,7 @@ def make_clients(recipient: Recipient, port: int) -> tuple[Client, Client]:
     """Return a client system and a person, who may do everything in this tenant."""
     person = UserFactory.create(tenants=[recipient.tenant], role="Export replacement approvers")
     person.groups.add(Group.objects.get(name="Export operators"))
-    caller = CallerFactory.create(tenants=[recipient.tenant], verbs=list(ClientScope), approver=person)
+    caller = CallerFactory.create(tenants=[recipient.tenant], scopes=list(ClientScope), approver=person)
     browser, token = RoleClient(), "t" * 32
     browser.force_login(person)
     cookies = f"csrftoken={token}; sessionid={browser.cookies['sessionid'].value}"

@@ -31,7 +31,7 @@ def destination() -> Destination:
 @pytest.fixture
 def caller(destination: Destination) -> Caller:
     """Return a client that may see and cancel the tenant's exports."""
-    return CallerFactory.create(tenants=[destination.tenant], verbs=("view", "cancel"))
+    return CallerFactory.create(tenants=[destination.tenant], scopes=("view", "cancel"))
 
 
 def click(caller: Caller, job_id: Any, **body: Any) -> Any:
@@ -130,7 +130,7 @@ def test_wrong_fields_are_400_by_name(destination: Destination, caller: Caller, 
 
 
 def test_a_client_without_the_verb_is_403(destination: Destination) -> None:
-    viewer = CallerFactory.create(tenants=[destination.tenant], verbs=("view",))
+    viewer = CallerFactory.create(tenants=[destination.tenant], scopes=("view",))
     job = ExportFactory.create(destination=destination)
 
     assert click(viewer, job.id).status_code == 403

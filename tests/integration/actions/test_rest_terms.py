@@ -33,7 +33,7 @@ def elsewhere(destination: Destination) -> Destination:
 @pytest.fixture
 def caller(destination: Destination) -> Caller:
     """Return a client that may see the tenant's exports and change their terms."""
-    return CallerFactory.create(tenants=[destination.tenant], verbs=("view", "terms"))
+    return CallerFactory.create(tenants=[destination.tenant], scopes=("view", "terms"))
 
 
 def edit(caller: Caller, job: ExportJob, to: Destination, **body: Any) -> Any:
@@ -122,6 +122,6 @@ def test_wrong_fields_are_400_by_name(
 
 
 def test_a_client_without_the_verb_is_403(destination: Destination, elsewhere: Destination) -> None:
-    viewer = CallerFactory.create(tenants=[destination.tenant], verbs=("view", "cancel"))
+    viewer = CallerFactory.create(tenants=[destination.tenant], scopes=("view", "cancel"))
 
     assert edit(viewer, ExportFactory.create(destination=destination), elsewhere).status_code == 403

@@ -8,7 +8,7 @@ import pytest
 from django.db import ProgrammingError
 
 from exports.actions import bulk_action
-from exports.models import BulkAction, BulkActionItem, CancellationRequest, Destination, ExportJob, SetAside, Tenant
+from exports.models import BulkAction, BulkActionItem, CancellationRequest, Destination, Dismissal, ExportJob, Tenant
 from exports.states import Status
 from tests.integration.admin.test_replace import ANSWERS
 from tests.support import transitions
@@ -163,7 +163,7 @@ def test_failures_are_set_aside_together_and_then_need_no_decision(
 
     work()
 
-    assert set(SetAside.objects.values_list("job_id", "recorded_by", "reason")) == {
+    assert set(Dismissal.objects.values_list("job_id", "recorded_by", "reason")) == {
         (job.id, "user:olga", "the wrong list") for job in failed
     }
     assert {row["outcome"] for row in table(operator, path)} == {"Dismissed", "Nothing to dismiss"}

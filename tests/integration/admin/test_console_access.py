@@ -17,13 +17,13 @@ from exports.models import (
     BulkAction,
     CancellationRequest,
     Client,
+    Dismissal,
     ExportAttemptEvent,
     ExportJob,
     Hold,
     OutboxMessage,
     OverwriteAgreement,
     Schedule,
-    SetAside,
     Subscription,
     Tenant,
 )
@@ -116,7 +116,7 @@ def page_of(name: str, key: object) -> str:
 
 def written() -> tuple[int, ...]:
     """Count what the verbs write."""
-    tables: tuple[Any, ...] = (CancellationRequest, ExportAttemptEvent, ExportJob, OverwriteAgreement, SetAside)
+    tables: tuple[Any, ...] = (CancellationRequest, ExportAttemptEvent, ExportJob, OverwriteAgreement, Dismissal)
     return (*(table.objects.count() for table in tables), Hold.objects.filter(ended_at=None).count())
 
 

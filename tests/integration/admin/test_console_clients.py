@@ -43,7 +43,7 @@ def send(browser: RoleClient, path: str, **filled: Any) -> Any:
 def test_a_client_is_created_for_a_tenant_and_its_token_is_shown_once(
     ada: RoleClient, tenant: Tenant, destination: Destination
 ) -> None:
-    filled = {"name": "crm", "tenants": [str(tenant.id)], "verbs": ["create", "view"]}
+    filled = {"name": "crm", "tenants": [str(tenant.id)], "scopes": ["create", "view"]}
     created = send(ada, f"{CLIENTS}add/", **filled)
     page = send(ada, created["Location"], days="30")
 
@@ -61,7 +61,7 @@ def test_a_client_is_created_for_a_tenant_and_its_token_is_shown_once(
 def test_a_name_is_never_given_twice_and_nothing_out_of_reach(ada: RoleClient, tenant: Tenant) -> None:
     taken = CallerFactory.create(tenants=[tenant]).name
     for name, place in ((taken, tenant), ("crm", TenantFactory.create())):
-        page = send(ada, f"{CLIENTS}add/", name=name, tenants=[str(place.id)], verbs=["view"])
+        page = send(ada, f"{CLIENTS}add/", name=name, tenants=[str(place.id)], scopes=["view"])
         assert page.status_code == 400, "the form is shown again"
     assert Client.objects.count() == 1
 
@@ -123,14 +123,14 @@ def test_what_a_client_may_do_is_changed_from_its_next_request_on(
     caller, job = CallerFactory.create(tenants=[tenant]), ExportFactory.create(destination=destination)
     wanted = {"tenants": [str(tenant.id)], "is_active": "on"}
 
-    assert send(ada, page_of(caller), verbs=["create"], **wanted).status_code == 302
+    assert send(ada, page_of(caller), scopes=["create"], **wanted).status_code == 302
     assert caller.get(f"{job.id}/").status_code == 403
-    assert send(ada, page_of(caller), verbs=["create"], **wanted | {"is_active": ""}).status_code == 302
+    assert send(ada, page_of(caller), scopes=["create"], **wanted | {"is_active": ""}).status_code == 302
     assert caller.get(f"{job.id}/").status_code == 401
 
 
 def test_only_the_approvers_own_token_replaces_in_their_name(ada: RoleClient, destination: Destination) -> None:
-    caller = CallerFactory.create(tenants=[destination.tenant], verbs=["replace"])
+    caller = CallerFactory.create(tenants=[destination.tenant], scopes=["replace"])
     ruth = UserFactory.create(tenants=[destination.tenant], role=APPROVERS, username="ruth")
     ruth.groups.add(Group.objects.get(name="Export administrators"))
     issue = page_of(caller, "tokens/issue")
@@ -155,7 +155,7 @@ def test_whoever_administers_one_of_its_tenants_takes_away_but_gives_nothing(ada
     caller = CallerFactory.create(tenants=[tenant, TenantFactory.create()])
 
     assert ada.get(page_of(caller)).status_code == 200
-    assert ada.post(page_of(caller), {"verbs": ["view"]}).status_code == 403
+    assert ada.post(page_of(caller), {"scopes": ["view"]}).status_code == 403
     assert ada.post(page_of(caller, "tokens/issue"), {"days": "7"}).status_code == 403
     assert send(ada, page_of(caller, f"tokens/{caller.token[:8]}/revoke")).status_code == 302
     assert caller.get().status_code == 401
@@ -171,7 +171,7 @@ def test_another_clients_tokens_are_not_found(ada: RoleClient, tenant: Tenant) -
 
 
 def test_the_page_shows_when_each_token_was_used_last_and_when_it_ends(ada: RoleClient, tenant: Tenant) -> None:
-    caller = CallerFactory.create(tenants=[tenant], verbs=())
+    caller = CallerFactory.create(tenants=[tenant], scopes=())
     issue_token(caller.client, timedelta(seconds=-60))
     page = text_of(ada.get(page_of(caller)))
     assert page.count("Never") == 2
@@ -186,10 +186,10 @@ def test_the_page_shows_when_each_token_was_used_last_and_when_it_ends(ada: Role
 
 @pytest.mark.parametrize("scope", sorted(set(ClientScope.values) - {"create", "view", "cancel", "terms", "replace"}))
 def test_token_gives_its_issuer_no_access_to_contacts(ada: RoleClient, tenant: Tenant, scope: str) -> None:
-    privileged = CallerFactory.create(tenants=[tenant], verbs=[scope])
+    privileged = CallerFactory.create(tenants=[tenant], scopes=[scope])
 
-    assert send(ada, f"{CLIENTS}add/", name="crm", verbs=[scope]).status_code == 400
-    assert send(ada, page_of(CallerFactory.create(tenants=[tenant])), verbs=[scope]).status_code == 400
+    assert send(ada, f"{CLIENTS}add/", name="crm", scopes=[scope]).status_code == 400
+    assert send(ada, page_of(CallerFactory.create(tenants=[tenant])), scopes=[scope]).status_code == 400
     assert ada.get(page_of(privileged, "tokens/issue")).status_code == 403
 
 
@@ -197,9 +197,9 @@ def test_token_gives_its_issuer_no_access_to_contacts(ada: RoleClient, tenant: T
 def test_additional_access_revokes_existing_tokens(tenant: Tenant, tenant_count: int, scopes: list[str]) -> None:
     tenants = [tenant, TenantFactory.create()][:tenant_count]
     administrator = one_of("Export administrators", *tenants)
-    caller = CallerFactory.create(tenants=[tenant], verbs=["view"])
+    caller = CallerFactory.create(tenants=[tenant], scopes=["view"])
     assert caller.get().status_code == 200
 
-    send(administrator, page_of(caller), tenants=[str(each.id) for each in tenants], verbs=scopes, is_active="on")
+    send(administrator, page_of(caller), tenants=[str(each.id) for each in tenants], scopes=scopes, is_active="on")
 
     assert caller.get().status_code == 401

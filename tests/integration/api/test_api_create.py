@@ -177,7 +177,7 @@ def test_for_a_client_of_several_tenants_the_destination_decides() -> None:
 
 
 def test_a_client_that_may_only_look_creates_nothing(tenant: Tenant, destination: Destination) -> None:
-    answer = CallerFactory.create(tenants=[tenant], verbs=("view",)).post(asked(destination))
+    answer = CallerFactory.create(tenants=[tenant], scopes=("view",)).post(asked(destination))
 
     assert (answer.status_code, answer.json()["code"]) == (403, "Forbidden")
     assert nothing_was_written()

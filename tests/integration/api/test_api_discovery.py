@@ -29,7 +29,7 @@ def test_destinations_are_those_of_the_clients_tenants(tenant: Tenant) -> None:
     assert versions == {approved.name: 1, draft.name: None}
     assert [each["id"] for each in list_destinations(caller, tenant=second.slug).json()["results"]] == [str(draft.id)]
     assert list_destinations(caller, tenant=hidden.tenant.slug).json()["results"] == []
-    assert list_destinations(CallerFactory.create(tenants=[tenant], verbs=["cancel"])).status_code == 403
+    assert list_destinations(CallerFactory.create(tenants=[tenant], scopes=["cancel"])).status_code == 403
 
 
 def test_exports_have_partner_name_contact_count_and_end_time(caller: Caller, destination: Destination) -> None:

@@ -30,7 +30,7 @@ SHELL_SECONDS = 60  # two requests on loopback, on a machine that may be busy
 def caller(tenant: Tenant) -> Caller:
     return CallerFactory.create(
         tenants=[tenant],
-        verbs=ClientScope.values,
+        scopes=ClientScope.values,
         approver=UserFactory.create(tenants=[tenant], role="Export replacement approvers"),
     )
 

@@ -335,6 +335,6 @@ def test_an_index_answers_every_read(caller: Caller, destination: Destination) -
 
 def test_a_client_without_the_verb_to_look_sees_nothing(tenant: Tenant, destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
-    caller = CallerFactory.create(tenants=[tenant], verbs=("create",))
+    caller = CallerFactory.create(tenants=[tenant], scopes=("create",))
 
     assert caller.get().status_code == caller.get(f"{job.id}/").status_code == 403

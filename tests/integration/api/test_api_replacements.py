@@ -29,9 +29,9 @@ NEVERTHELESS = {**ANSWERS, "why_nevertheless": "nobody can settle it any more"}
 BODY: dict[str, Any] = {"reason": "the partner lost it", "answers": ANSWERS}
 
 
-def bound_to(person: User | None, *tenants: Tenant, verbs: tuple[str, ...] = ("replace",)) -> Caller:
+def bound_to(person: User | None, *tenants: Tenant, scopes: tuple[str, ...] = ("replace",)) -> Caller:
     """Return a client that acts for the person."""
-    return CallerFactory.create(tenants=tenants, verbs=verbs, approver=person)
+    return CallerFactory.create(tenants=tenants, scopes=scopes, approver=person)
 
 
 @pytest.fixture
@@ -95,8 +95,8 @@ def test_a_replacements_id_is_resolved_to_its_original(caller: Caller, failed: E
 
 
 def test_a_client_bound_to_nobody_is_told_that_a_person_is_required(tenant: Tenant, failed: ExportJob) -> None:
-    for verbs in (("replace",), ("add", "view")):
-        refused(ask(bound_to(None, tenant, verbs=verbs), failed), 403, "PersonRequired")
+    for scopes in (("replace",), ("add", "view")):
+        refused(ask(bound_to(None, tenant, scopes=scopes), failed), 403, "PersonRequired")
     assert replacements() == 0
 
 
@@ -123,7 +123,7 @@ def test_whoever_leaves_the_group_or_the_tenant_approves_nothing_any_more(
 
 
 def test_a_client_without_the_verb_may_not(tenant: Tenant, ruth: User, failed: ExportJob) -> None:
-    refused(ask(bound_to(ruth, tenant, verbs=("create", "view", "cancel")), failed), 403, "Forbidden")
+    refused(ask(bound_to(ruth, tenant, scopes=("create", "view", "cancel")), failed), 403, "Forbidden")
 
 
 def test_a_missing_and_another_tenants_export_look_alike(caller: Caller, ruth: User, failed: ExportJob) -> None:

@@ -101,7 +101,7 @@ def client(tenant: Tenant) -> Caller:
     """Return a client that may do everything, also send again for a person."""
     return CallerFactory.create(
         tenants=[tenant],
-        verbs=ClientScope.values,
+        scopes=ClientScope.values,
         approver=UserFactory.create(tenants=[tenant], role="Export replacement approvers"),
     )
 

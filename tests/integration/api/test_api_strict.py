@@ -35,7 +35,7 @@ def object_schemas(node: Any, components: dict[str, Any]) -> Iterator[dict[str, 
 
 
 def test_unknown_query_parameter_is_rejected_by_every_operation(document: Any, tenant: Tenant) -> None:
-    headers = CallerFactory.create(tenants=[tenant], verbs=ClientScope.values).headers
+    headers = CallerFactory.create(tenants=[tenant], scopes=ClientScope.values).headers
     for path, operations in document["paths"].items():
         url = re.sub(r"\{\w+\}", str(uuid4()), path)
         for method in operations:

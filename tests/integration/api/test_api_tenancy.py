@@ -44,7 +44,7 @@ def test_the_walk_takes_in_what_there_is() -> None:
 @pytest.mark.parametrize(("name", "method"), WALKS)
 def test_another_tenants_export_looks_missing_on_every_path(browser: RoleClient, name: str, method: str) -> None:
     theirs = ExportFactory.create(destination=DestinationFactory.create())
-    stranger = CallerFactory.create(tenants=[TenantFactory.create()], verbs=ClientScope.values)
+    stranger = CallerFactory.create(tenants=[TenantFactory.create()], scopes=ClientScope.values)
 
     foreign = ask(browser, stranger, name, method, theirs.id)
     missing = ask(browser, stranger, name, method, uuid.uuid4())
@@ -60,5 +60,5 @@ def test_every_path_needs_a_token_and_its_verb(browser: RoleClient, name: str, m
     tenant = TenantFactory.create()
     job = ExportFactory.create(destination=DestinationFactory.create(tenant=tenant))
 
-    assert ask(browser, CallerFactory.create(tenants=[tenant], verbs=()), name, method, job.id).status_code == 403
+    assert ask(browser, CallerFactory.create(tenants=[tenant], scopes=()), name, method, job.id).status_code == 403
     assert browser.generic(method.upper(), reverse(f"api:{name}", args=[job.id])).status_code == 401

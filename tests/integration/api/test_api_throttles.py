@@ -20,7 +20,7 @@ def _few(monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.fixture
 def caller(tenant: Tenant) -> Caller:
-    return CallerFactory.create(tenants=[tenant], verbs=("create", "view", "cancel"))
+    return CallerFactory.create(tenants=[tenant], scopes=("create", "view", "cancel"))
 
 
 def create(caller: Caller, destination: Destination) -> Any:

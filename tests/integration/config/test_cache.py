@@ -63,7 +63,7 @@ def test_cancellation_and_limits_survive_redis_fault(
 ) -> None:
     monkeypatch.setitem(ScopedRateThrottle.THROTTLE_RATES, "cancel", "1/min")
     destination = DestinationFactory.create(approved=True)
-    caller = CallerFactory.create(tenants=[destination.tenant], verbs=("view", "cancel"))
+    caller = CallerFactory.create(tenants=[destination.tenant], scopes=("view", "cancel"))
     path = f"{ExportFactory.create(destination=destination).id}/cancellation-requests/"
     assert not is_locked_out()
     if fault == "down":

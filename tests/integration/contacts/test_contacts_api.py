@@ -27,7 +27,7 @@ JSON_LINES = "application/x-ndjson"
 
 @pytest.fixture
 def caller(tenant: Tenant) -> Caller:
-    return CallerFactory.create(tenants=[tenant], verbs=ClientScope.values)
+    return CallerFactory.create(tenants=[tenant], scopes=ClientScope.values)
 
 
 def call(caller: Caller, request: str, body: Any = "", media_type: str = "text/csv", **extra: Any) -> Any:
@@ -55,7 +55,7 @@ def test_import_is_idempotent(caller: Caller, tenant: Tenant) -> None:
     assert call(caller, f"POST imports/?{query}", "id\n2\n").json()["code"] == "IdReused"
     assert call(caller, f"POST imports/?{query}&mode=full", "id\n1\n").status_code == 409
     assert (
-        call(CallerFactory.create(tenants=[tenant], verbs=["import"]), f"POST imports/?{query}", "id\n1\n").status_code
+        call(CallerFactory.create(tenants=[tenant], scopes=["import"]), f"POST imports/?{query}", "id\n1\n").status_code
         == 409
     )
     assert call(caller, "GET imports/").json()["results"] == [result]
@@ -146,13 +146,13 @@ def test_requests_check_scope_and_tenant(caller: Caller, tenant: Tenant) -> None
 
     for scope, request, body in requests:
         without_scope = CallerFactory.create(
-            tenants=[other], verbs=[each for each in ClientScope.values if each != scope]
+            tenants=[other], scopes=[each for each in ClientScope.values if each != scope]
         )
         assert [call(each, request, body).status_code for each in (caller, without_scope)] == [404, 403], request
     assert call(caller, "GET imports/").json()["results"] == []
     assert (
         "tenant"
-        in call(CallerFactory.create(tenants=[tenant, other], verbs=["read_contacts"]), "GET contacts/1/").json()[
+        in call(CallerFactory.create(tenants=[tenant, other], scopes=["read_contacts"]), "GET contacts/1/").json()[
             "fields"
         ]
     )

@@ -152,7 +152,7 @@ def test_a_client_reads_its_own_tenants_events_in_the_form_of_standard_webhooks(
     }
     assert read(CallerFactory.create(tenants=[TenantFactory.create()])) == []
     assert RoleClient().get(FEED).status_code == 401
-    assert RoleClient().get(FEED, headers=CallerFactory.create(tenants=[tenant], verbs=()).headers).status_code == 403
+    assert RoleClient().get(FEED, headers=CallerFactory.create(tenants=[tenant], scopes=()).headers).status_code == 403
 
 
 @pytest.mark.parametrize("after", ["x", "-1", str(2**63)])

@@ -24,7 +24,7 @@ URL = "/api/v1/privacy-requests/"
 
 @pytest.fixture
 def crm(recipient: Recipient) -> Caller:
-    return CallerFactory.create(tenants=[recipient.tenant], verbs=["privacy"])
+    return CallerFactory.create(tenants=[recipient.tenant], scopes=["privacy"])
 
 
 def post(caller: Caller, path: str = "", **body: Any) -> Any:
@@ -82,7 +82,7 @@ def test_endpoints_check_scope_and_tenant(recipient: Recipient) -> None:
     request = suppress(recipient.tenant, external_id=ID)
     unscoped, outsider = (
         CallerFactory.create(tenants=[recipient.tenant]),
-        CallerFactory.create(tenants=[TenantFactory.create()], verbs=["privacy"]),
+        CallerFactory.create(tenants=[TenantFactory.create()], scopes=["privacy"]),
     )
     responses = get(unscoped), get(unscoped, f"{request.id}/"), post(unscoped), post(unscoped, "search/")
     assert {each.status_code for each in responses} == {403}

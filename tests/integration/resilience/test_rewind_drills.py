@@ -97,7 +97,7 @@ def test_rewind_freezes_before_anything_is_sent(
     delivered = ExportFactory.create(destination=recipient.destination)
     cancelled = ExportFactory.create(destination=recipient.destination)
     restore = back_up(cluster, tmp_path)
-    crm = CallerFactory.create(tenants=[recipient.tenant], verbs=["cancel"])
+    crm = CallerFactory.create(tenants=[recipient.tenant], scopes=["cancel"])
     assert crm.post({"request_id": uuid.uuid4()}, f"{cancelled.id}/cancellation-requests/").status_code == 201
     worker = services.start("worker", "dispatcher")
     worker.until(lambda: reload(delivered).status == Status.COMPLETED)

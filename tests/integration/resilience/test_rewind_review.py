@@ -194,7 +194,7 @@ def test_found_file_counts_as_possibly_disclosed(recipient: Recipient, administr
     assert f"Possibly disclosed {recipient.destination.name}: {name}" in text_of(administrator.get(url))
     assert f"{recipient.destination.name},Possibly disclosed" in administrator.post(url, {"download": "yes"}).text
     for tenant, expected in ((recipient.tenant, [[name]]), (TenantFactory.create(), [])):
-        headers = CallerFactory.create(tenants=[tenant], verbs=["privacy"]).headers
+        headers = CallerFactory.create(tenants=[tenant], scopes=["privacy"]).headers
         response = RoleClient().post(
             "/api/v1/privacy-requests/search/", {"external_id": "000003"}, "application/json", headers=headers
         )

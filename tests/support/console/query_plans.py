@@ -32,7 +32,7 @@ GROWS_WITH_EXPORTS = frozenset(
         "outbox",
         "overwrite_agreements",
         "schedule_runs",
-        "set_asides",
+        "dismissals",
         "terms_changes",
     }
 )

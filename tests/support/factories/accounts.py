@@ -64,7 +64,7 @@ class ClientFactory(factory.django.DjangoModelFactory[Client]):
         model = Client
 
     name = unique_name("crm")
-    verbs = ("create", "view")
+    scopes = ("create", "view")
 
     @classmethod
     def _create(cls, *_: Any, tenants: Sequence[Tenant] = (), **values: Any) -> Client:
