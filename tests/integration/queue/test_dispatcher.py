@@ -76,7 +76,7 @@ def test_a_batch_is_bounded_and_the_rest_follows(recipient: Recipient, empty_bro
     assert len(set(ids(empty_broker))) == 5
 
 
-@pytest.mark.parametrize("doors", [AcceptMode.CLOSED, AcceptMode.RESET, AcceptMode.SILENT])
+@pytest.mark.parametrize("accept_mode", [AcceptMode.CLOSED, AcceptMode.RESET, AcceptMode.SILENT])
 def test_a_broker_that_is_down_leaves_every_wake_up_unpublished_for_the_next_try(
     accept_mode: AcceptMode, recipient: Recipient, relay: Relay, empty_broker: redis.Redis
 ) -> None:

@@ -51,7 +51,7 @@ def all_published() -> bool:
     return not OutboxMessage.objects.filter(published_at=None).exists()
 
 
-@pytest.mark.parametrize("doors", [AcceptMode.CLOSED, AcceptMode.RESET])
+@pytest.mark.parametrize("accept_mode", [AcceptMode.CLOSED, AcceptMode.RESET])
 def test_an_outage_of_the_broker_is_waited_out(
     accept_mode: AcceptMode, dispatching: Process, relay: Relay, recipient: Recipient, empty_broker: redis.Redis
 ) -> None:
@@ -69,7 +69,7 @@ def test_an_outage_of_the_broker_is_waited_out(
     assert job.id in {message.job_id for message in queued(empty_broker)}
 
 
-@pytest.mark.parametrize("doors", [AcceptMode.CLOSED, AcceptMode.RESET])
+@pytest.mark.parametrize("accept_mode", [AcceptMode.CLOSED, AcceptMode.RESET])
 def test_an_outage_of_the_database_is_waited_out(
     accept_mode: AcceptMode, dispatching: Process, proxy: WireProxy, recipient: Recipient, empty_broker: redis.Redis
 ) -> None:

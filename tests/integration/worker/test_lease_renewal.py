@@ -87,7 +87,14 @@ def test_a_lease_that_lapsed_without_a_takeover_is_renewed(recipient: Recipient,
 
 
 def test_a_row_that_somebody_holds_delays_no_other_lease(recipient: Recipient, kept: Keeping) -> None:
-    held, free = running(recipient, get_settings().lease_seconds), running(recipient, get_settings().lease_seconds)
+    held, free = (
+        ExportFactory.create(
+            destination=recipient.destination, running=True, lease_seconds=get_settings().lease_seconds
+        ),
+        ExportFactory.create(
+            destination=recipient.destination, running=True, lease_seconds=get_settings().lease_seconds
+        ),
+    )
     with lock_export_row(held):
         kept.hold(held)
         kept.hold(free)
@@ -98,7 +105,14 @@ def test_a_row_that_somebody_holds_delays_no_other_lease(recipient: Recipient, k
 
 
 def test_a_lost_attempt_stops_alone(recipient: Recipient, kept: Keeping) -> None:
-    lost, other = running(recipient, get_settings().lease_seconds), running(recipient, get_settings().lease_seconds)
+    lost, other = (
+        ExportFactory.create(
+            destination=recipient.destination, running=True, lease_seconds=get_settings().lease_seconds
+        ),
+        ExportFactory.create(
+            destination=recipient.destination, running=True, lease_seconds=get_settings().lease_seconds
+        ),
+    )
     ExportJob.objects.filter(id=lost.id).update(attempt_id=None, status="Queued")
     kept.hold(lost)
     kept.hold(other)
@@ -109,7 +123,9 @@ def test_a_lost_attempt_stops_alone(recipient: Recipient, kept: Keeping) -> None
 
 def test_an_outage_of_the_database_is_outlived(proxy: WireProxy, lossy: str, recipient: Recipient) -> None:
     kept = Keeping(lossy)
-    job = running(recipient, get_settings().lease_seconds)
+    job = ExportFactory.create(
+        destination=recipient.destination, running=True, lease_seconds=get_settings().lease_seconds
+    )
     kept.hold(job)
     renewals(job, 1)
     refused = proxy.accepted
@@ -126,7 +142,9 @@ def test_the_own_deadline_is_counted_from_before_the_renewal_was_sent(
     proxy: WireProxy, lossy: str, recipient: Recipient
 ) -> None:
     kept = Keeping(lossy)
-    job = running(recipient, get_settings().lease_seconds)
+    job = ExportFactory.create(
+        destination=recipient.destination, running=True, lease_seconds=get_settings().lease_seconds
+    )
     injected = proxy.inject("renew_lease", Fault.HOLD_REPLY)
     lease = kept.hold(job)
     injected.wait()
@@ -181,7 +199,9 @@ def test_finishing_waits_for_the_renewal_under_way(proxy: WireProxy, lossy: str,
 
 
 def test_without_leases_no_session_is_kept(recipient: Recipient, kept: Keeping) -> None:
-    job = running(recipient, get_settings().lease_seconds)
+    job = ExportFactory.create(
+        destination=recipient.destination, running=True, lease_seconds=get_settings().lease_seconds
+    )
     lease = kept.hold(job)
     renewals(job, 1)
     connections["worker"].close()

@@ -61,7 +61,7 @@ class Scenario:
         """Make the world this life takes place in."""
         return RecipientFactory.create(account=account, terms=self.contract or {})
 
-    def limits(self) -> ExportSettings:
+    def get_settings(self) -> ExportSettings:
         """Return this process's limits with what is particular to this life."""
         return replace(get_settings(), max_attempts=self.max_attempts)
 
