@@ -1,5 +1,6 @@
-"""The oracle's negative controls: it finds each of these past faults when it is put back into the product."""
+"""Negative controls: the oracle must find each of these past faults when the fault is reintroduced."""
 
+import os
 from collections.abc import Iterator
 from contextlib import AbstractContextManager, contextmanager
 from typing import Any
@@ -59,5 +60,6 @@ FAULTS: dict[str, tuple[AbstractContextManager[Any], str]] = {
 
 @pytest.mark.parametrize(("fault", "violation"), FAULTS.values(), ids=FAULTS)
 def test_oracle_finds_the_fault(servers: Servers, fault: AbstractContextManager[Any], violation: str) -> None:
-    with fault, pytest.raises(AssertionError, match=f"^{violation}"):
-        run_oracle(servers, steps=10_000, first_seed=1)
+    with fault, pytest.raises(AssertionError, match=f"^{violation}") as raised:
+        run_oracle(servers, steps=2_000, first_seed=int(os.environ.get("EXPORT_TEST_SEED", "1")))
+    print(raised.value.__notes__[-1])  # noqa: T201 - with -s, shows how many histories were needed

@@ -48,7 +48,7 @@ from reconciliation.polling import poll_destination
 from reconciliation.recovery import recover
 from tests.support import contracts, decisions, privacy
 from tests.support.database.cleanup import empty_tables
-from tests.support.factories import TenantFactory
+from tests.support.factories import DestinationFactory, TenantFactory
 from tests.support.oracle.model import IDS, Terms, Values
 from tests.support.oracle.partner import PUBLIC_KEY
 from tests.support.queries import get_export
@@ -199,7 +199,7 @@ class Product:
     def add_partner(self, terms: Terms) -> None:
         """Create a partner with an approved contract."""
         index = len(self.destinations)
-        self.destinations.append(Destination.objects.create(tenant=self.tenant, name=f"Partner {index}"))
+        self.destinations.append(DestinationFactory.create(tenant=self.tenant, name=f"Partner {index}"))
         self.change_contract(index, terms, is_new_list=False)
 
     def change_contract(self, index: int, terms: Terms, *, is_new_list: bool) -> None:

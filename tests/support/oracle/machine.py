@@ -45,9 +45,9 @@ TERMS: dict[str, tuple[Any, ...]] = {
     "account": (0, 1),
     "folder": ("in", "live"),
     "file_name": ("c_{yyyy}{mm}{dd}_{nnn}.csv", "people-{key}.csv", "list_{yyyy}{mm}{dd}_{nnn}.csv", "people.csv"),
-    "country": ("", "DE", "not FR"),
+    "country": ("", "", "DE", "not FR"),
     "has_removals": (True, True, False),
-    "reports_rejections": (True, True, False),
+    "reports_rejections": (True, True, True, False),
     "brand": ("acme", "100% acme"),
     "delimiter": (",", ";"),
     "encoding": ("utf-8", "windows-1252"),
@@ -60,6 +60,8 @@ TERMS: dict[str, tuple[Any, ...]] = {
 BASELINE_TERMS = ("key", "account", "folder")
 """The terms whose changes affect a delta baseline most. Half of all changes are to one of them."""
 FIELDS = {"email": list(EMAILS), "phone": list(PHONES), "country": list(COUNTRIES), "notes": list(NOTES)}
+FAULTS = (Outcome.UNKNOWN_ARRIVED, Outcome.UNKNOWN_LOST, Outcome.FAILED, Outcome.LOST_BY_PARTNER)
+"""The outcomes that a history can disable. Rejections are enabled by the contract instead."""
 PARTNER_INDEXES = (0, 0, 0, 0, 1)
 """Most faults need several operations on one partner. The second partner checks the isolation between partners."""
 
@@ -91,9 +93,9 @@ class Oracle(RuleBasedStateMachine):
     def start(self, data: st.DataObject) -> None:
         """Choose the history's outcomes and operations, import contacts and approve two contracts."""
         self.data = data
-        faults = [each for each in Outcome if each is not Outcome.DELIVERED and self._flip(f"allow {each.name}")]
+        faults = [each for each in FAULTS if self._flip(f"allow {each.name}")]
         assume(faults)  # This also skips the minimal example, which Hypothesis tries first with every seed.
-        self.outcomes = [Outcome.DELIVERED] * len(faults) + faults
+        self.outcomes = [Outcome.DELIVERED, Outcome.DELIVERED, Outcome.REJECTED] * len(faults) + faults * 2
         optional = (self.swap_addresses, self.delete, self.lift, self.resend_all, self.run_retention)
         self.disabled = [each for each in optional if self._flip(f"disable {each.__name__}")]
         self._import({person: data.draw(values, person) for person in IDS[:5]}, is_full=True)
@@ -337,7 +339,7 @@ def run_oracle(servers: Servers, *, steps: int, first_seed: int, shrinks: bool =
     counts: Counter[str] = Counter()
     options = settings(
         max_examples=1,
-        stateful_step_count=STEPS_PER_HISTORY,
+        stateful_step_count=STEPS_PER_HISTORY + 1,  # Hypothesis counts the initialization as a step.
         phases=(Phase.generate, Phase.shrink) if shrinks else (Phase.generate,),
         database=None,
         report_multiple_bugs=False,
