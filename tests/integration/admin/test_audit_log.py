@@ -3,7 +3,6 @@
 from typing import Any
 
 import pytest
-from tests.support.people import a_schedule
 
 from exports.models import AuditEntry, Destination, Hold, Tenant
 from exports.states import Status
@@ -11,7 +10,7 @@ from tests.support import decisions
 from tests.support.console.pages import EXPORTS, fill, one_of, signed_in, text_of
 from tests.support.constants import ALIASES
 from tests.support.contracts import confirm, propose
-from tests.support.factories import DestinationFactory, ExportFactory, TenantFactory, UserFactory
+from tests.support.factories import DestinationFactory, ExportFactory, ScheduleFactory, TenantFactory, UserFactory
 from tests.support.queries import reload
 from tests.support.routing import RoleClient
 from tests.support.transitions import cancel
@@ -76,8 +75,8 @@ def test_pages_contain_each_line_once(tenant: Tenant, monkeypatch: pytest.Monkey
 
 def test_audit_log_includes_exports_of_schedules_and_api_clients(destination: Destination) -> None:
     admin = one_of("Export administrators", destination.tenant)
-    an_export(destination, created_by=a_schedule(destination).actor)
-    an_export(destination, created_by="client:crm")
+    ExportFactory.create(destination=destination, created_by=ScheduleFactory.create(destination=destination).actor)
+    ExportFactory.create(destination=destination, created_by="client:crm")
 
     text = text_of(admin.get(LOG, {"category": "starts"}))
 
