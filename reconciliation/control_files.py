@@ -46,7 +46,7 @@ def deliver_missing_files(
             # Numbered by the evidence, which grows with each try: no other file has this name.
             file.temporary = make_temporary_name(contract, final, attempt_id, 1_000 + len(case.evidence))
             planned = FileToPublish(temporary="" if directly else file.temporary, final=final, before=before)
-            record = AboutToPublish(files=(planned,), directly=directly)
+            record = AboutToPublish(files=(planned,), directly=directly, host_key=session.host_key)
             answer = _publish(session, contract, file, partial(announce, record))
             left = session.inspect(file.temporary, contract.temporary_folder)
             yield PublishedFile(final=final, response=answer, after=session.inspect(final), temporary=left)

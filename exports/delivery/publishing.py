@@ -255,7 +255,10 @@ class PartnerDelivery:
             for file in files
         ]
         record = AboutToPublish(
-            files=tuple(planned), directly=self._directly, existing_responses=self._existing_responses
+            files=tuple(planned),
+            directly=self._directly,
+            host_key=self._connection.session.host_key,
+            existing_responses=self._existing_responses,
         )
         if not self._recorder.announce(record):
             raise DeliveryAbortedError(NotPublishedReason.NOT_OWNER, "The deadline passed, or recovery took over.")

@@ -46,7 +46,7 @@ class SftpSession:
 
     def __init__(self, contract: Contract, connection: SftpConnection) -> None:
         self.server: Final = connection.server_version
-        self.host_key: Final = connection.host_key.fingerprint
+        self.host_key: Final = f"{connection.host_key.get_name()} {connection.host_key.fingerprint}"
         self._contract: Final = contract
         self._connection: Final = connection
         self._channel: Final = connection.channel

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, Final
 from django.utils import timezone
 from rest_framework import serializers
 
-from exports.contracts.checks import decode_host_key, fingerprint
+from exports.delivery.verdicts.evidence import AboutToPublish
 from exports.queries.evidence_text import describe_contradiction, describe_evidence, describe_proof, failure_detail
 from exports.queries.history import History
 from exports.queries.summaries import SelectionSerializer
@@ -36,15 +36,14 @@ class ReceiptFileSerializer(_Serializer):
 class ReceiptServerSerializer(_Serializer):
     """The partner's SFTP server."""
 
-    host = serializers.CharField()
-    port = serializers.IntegerField()
-    user = serializers.CharField()
-    folder = serializers.CharField()
-    host_keys = serializers.SerializerMethodField(help_text="The server had to authenticate with one of these keys.")
-
-    def get_host_keys(self, terms: dict[str, Any]) -> list[str]:
-        """Return the type and fingerprint of each approved host key."""
-        return [f"{key.split()[0]} {fingerprint(decode_host_key(key))}" for key in terms["host_keys"]]
+    host = serializers.CharField(source="terms.host")
+    port = serializers.IntegerField(source="terms.port")
+    user = serializers.CharField(source="terms.user")
+    folder = serializers.CharField(source="terms.folder")
+    host_keys = serializers.ListField(
+        child=serializers.CharField(),
+        help_text="The host keys that the server presented during publishing. Empty if publishing never began.",
+    )
 
 
 class ReceiptContractSerializer(_Serializer):
@@ -87,7 +86,7 @@ class ReceiptSerializer(_Serializer):
     replaces_export_id = serializers.UUIDField(source="job.replaces_job_id", allow_null=True)
     overwrite_agreement_ref = serializers.CharField(source="job.overwrite_agreement_ref", allow_null=True)
     file = ReceiptFileSerializer(source="*")
-    server = ReceiptServerSerializer(source="contract.terms", allow_null=True)
+    server = ReceiptServerSerializer(allow_null=True)
     contract = ReceiptContractSerializer(allow_null=True)
     selection = SelectionSerializer(allow_null=True)
     evidence = ReceiptRecordSerializer(many=True)
@@ -114,6 +113,7 @@ def build_receipt(history: History) -> dict[str, Any] | None:
         "file": history.file,
         "sha256": bytes(job.expected_file_sha256 or b"").hex(),
         "contract": history.contract_version,
+        "server": _describe_server(history),
         "selection": history.selection,
         "explanation": describe_proof(history) if job.status == Status.COMPLETED else failure_detail(job, history),
         "contradiction": describe_contradiction(history) or None,
@@ -123,6 +123,14 @@ def build_receipt(history: History) -> dict[str, Any] | None:
         "decisions": _list_decisions(history),
     }
     return dict(ReceiptSerializer(source).data)
+
+
+def _describe_server(history: History) -> dict[str, Any] | None:
+    if history.contract_version is None:
+        return None
+    records = history.evidence.values()
+    host_keys = [record.host_key for record in records if isinstance(record, AboutToPublish) and record.host_key]
+    return {"terms": history.contract_version.terms, "host_keys": list(dict.fromkeys(host_keys))}
 
 
 def _list_decisions(history: History) -> list[dict[str, Any]]:

@@ -37,6 +37,7 @@ class Nowhere:
 
     is_broken = False
     has_posix_rename = True
+    host_key = ""
 
     def __init__(self) -> None:
         self._sizes: dict[str, int] = {}

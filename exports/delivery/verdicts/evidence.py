@@ -106,6 +106,8 @@ class AboutToPublish(EvidenceRecord):
     kind: Literal["about_to_publish"] = "about_to_publish"
     files: tuple[FileToPublish, ...]
     directly: bool = False
+    host_key: Text = ""
+    """The type and fingerprint of the host key that the server presented on the publishing connection."""
     existing_responses: dict[str, StatResult] = Field(default_factory=dict)
     """Acknowledgment and rejection files that were already present, by path. They concern another delivery."""
 

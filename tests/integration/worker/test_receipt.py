@@ -13,6 +13,7 @@ from tests.support.console.pages import EXPORTS, one_of, signed_in, text_of
 from tests.support.constants import UNUSED_HOST_KEY
 from tests.support.factories import CallerFactory, ContractFactory, ExportFactory, Recipient, TenantFactory, UserFactory
 from tests.support.recovery import recover
+from tests.support.sftp.servers import make_key, public_line
 from tests.support.worker import LocalWorker
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "lossy", "reconciliation"])
@@ -28,7 +29,11 @@ def test_receipt_describes_the_delivered_file_after_a_contract_change(
         destination=recipient.destination,
         account=partner,
         active=True,
-        terms={"columns": ["external_id", "country"], "filters": [ICELAND]},
+        terms={
+            "columns": ["external_id", "country"],
+            "filters": [ICELAND],
+            "host_keys": [public_line(make_key()), partner.host_key],
+        },
     )
     approval = {"decision": "Confirmed", "proposed_by": version.created_by, "decided_by": "user:bob"}
     ContractDecision.objects.update_or_create(contract=version, defaults=approval)
