@@ -21,7 +21,7 @@ class PartnerRefusedError(ExportError):
 
 @dataclass(frozen=True)
 class EarlierFile:
-    """A temporary file that an earlier attempt can still publish, until `harmless_at` (monotonic).
+    """A temporary file or trash folder that an earlier attempt can still use, until `harmless_at` (monotonic).
 
     `folder` is None if this delivery cannot remove the file.
     """
@@ -29,6 +29,12 @@ class EarlierFile:
     name: str
     folder: str | None
     harmless_at: float
+    is_trash: bool = False
+
+    def remove(self, session: SftpSession) -> bool:
+        """Try to remove the file or folder, and return whether it is gone."""
+        remove = session.remove_trash if self.is_trash else session.remove
+        return self.folder is not None and remove(self.name, self.folder).reply is Reply.ACCEPTED
 
 
 def remove_earlier_files(
@@ -40,10 +46,8 @@ def remove_earlier_files(
         BuildStopped: `stop` was set during a wait.
     """
     for file in files:
-        if contract.may_remove and file.folder is not None:
-            response = session.remove(file.name, file.folder)
-            if response.reply is Reply.ACCEPTED or session.is_broken:
-                continue
+        if contract.may_remove and (file.remove(session) or session.is_broken):
+            continue
         if stop.wait(max(0.0, file.harmless_at - time.monotonic())):
             raise BuildStopped
 

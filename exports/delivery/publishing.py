@@ -23,7 +23,7 @@ from exports.delivery.delivery_connection import (
 )
 from exports.delivery.final_names import NOT_OBSERVED, FinalNames
 from exports.delivery.preflight import EarlierFile, PartnerRefusedError, remove_earlier_files, require_visibility
-from exports.delivery.reused_names import find_existing_responses, remove_control_files
+from exports.delivery.reused_names import find_existing_responses, remove_control_file
 from exports.delivery.session import SftpSession
 from exports.delivery.temporary_files import (
     CollectedOnCloseError,
@@ -81,6 +81,7 @@ class PartnerDelivery:
         progress: Progress,
     ) -> None:
         self._case = case
+        self._attempt_id: Final = attempt_id
         self._contract: Final = case.contract
         self._directly: Final = case.contract.publishing is Publishing.DIRECT
         self._recorder: Final = recorder
@@ -242,10 +243,8 @@ class PartnerDelivery:
     def _remove_old_control_files(self, session: SftpSession, observed: dict[str, StatResult]) -> dict[str, StatResult]:
         """Remove control files that would otherwise vouch for the new data, last first; return their new state."""
         names = [file.name for file in reversed(self._case.files[1:]) if observed[file.name].found is Found.PRESENT]
-        # After a takeover, these files could belong to a later export.
-        if names and not self._recorder.confirm_ownership():
-            raise DeliveryAbortedError(NotPublishedReason.NOT_OWNER, "The attempt has lost its lease.")
-        remove_control_files(session, names)
+        for name in names:
+            remove_control_file(session, self._contract, name, self._attempt_id, self._recorder)
         return dict.fromkeys(names, StatResult(found=Found.ABSENT))
 
     def _announce(self, files: Sequence[File], before: dict[str, StatResult]) -> None:

@@ -1,12 +1,13 @@
 """Checks for files that an earlier delivery, or the partner's response to it, left under the same name."""
 
-from collections.abc import Iterable
+from uuid import UUID
 
 from exports.contracts.contract import Contract
-from exports.delivery.delivery_connection import RetryableError
+from exports.delivery.delivery_connection import DeliveryAbortedError, DeliveryRecorder, RetryableError
 from exports.delivery.session import SftpSession
 from exports.delivery.temporary_files import explain_refusal
-from exports.delivery.verdicts.evidence import Found, Reply, StatResult
+from exports.delivery.verdicts.evidence import Found, NotPublishedReason, Reply, StatResult
+from exports.sftp.packets import NO_SUCH_FILE
 
 
 def stat_final_names(session: SftpSession, contract: Contract, name: str) -> set[Found]:
@@ -34,9 +35,41 @@ def find_existing_responses(session: SftpSession, contract: Contract, name: str)
     return existing
 
 
-def remove_control_files(session: SftpSession, names: Iterable[str]) -> None:
-    """Remove the control files of an earlier delivery, or raise RetryableError."""
-    for name in names:
-        response = session.remove(name)
-        if response.reply is not Reply.ACCEPTED:
-            raise explain_refusal("remove", f"The server refuses to remove the previous {name}", response)
+def make_trash_name(contract: Contract, attempt_id: UUID) -> str:
+    """Return the name of the temporary folder through which an attempt removes old control files."""
+    return contract.temporary_name.replace("{name}", f"trash.{attempt_id}")
+
+
+def remove_control_file(
+    session: SftpSession, contract: Contract, name: str, attempt_id: UUID, recorder: DeliveryRecorder
+) -> None:
+    """Remove an earlier delivery's control file in a way that a later export can fence (I12).
+
+    SFTP has no conditional removal, so a frozen worker could resume and remove a later export's file. Instead, the
+    attempt creates a trash folder, confirms its ownership, and moves the file there. A later export removes the
+    folder before it publishes, which makes a late move fail.
+
+    Raises:
+        RetryableError: A request failed.
+        DeliveryAbortedError: The attempt no longer owns the export.
+    """
+    trash = make_trash_name(contract, attempt_id)
+    folder = contract.temporary_folder
+    session.remove_trash(trash, folder)  # A broken connection may have left it behind.
+    response = session.create_trash(trash, folder)
+    if response.reply is not Reply.ACCEPTED:
+        message = (
+            f"Overwriting {name} safely needs a temporary subfolder. Ask the partner to allow creating folders, or "
+            "change the contract to wait for collection. The server refused to create the folder"
+        )
+        raise explain_refusal("remove", message, response)
+    try:
+        if not recorder.confirm_ownership():
+            raise DeliveryAbortedError(NotPublishedReason.NOT_OWNER, "The attempt has lost its lease.")
+        response = session.move_to_trash(name, trash, folder)
+    finally:
+        session.remove_trash(trash, folder)
+    if response.code == NO_SUCH_FILE:  # The partner collected the file, or this attempt was fenced.
+        raise RetryableError("remove", response.text)
+    if response.reply is not Reply.ACCEPTED:
+        raise explain_refusal("remove", f"The server refuses to move the previous {name}", response)

@@ -228,6 +228,20 @@ class SftpSession:
         response = _to_response(lambda: self._requests.remove(self._path(name, folder)))
         return _ACCEPTED if response.code == NO_SUCH_FILE else response
 
+    def create_trash(self, trash: str, folder: str) -> ServerResponse:
+        """Create the subfolder `trash`, which can hold one discarded file."""
+        return _to_response(lambda: self._requests.mkdir(self._path(trash, folder)))
+
+    def move_to_trash(self, name: str, trash: str, folder: str) -> ServerResponse:
+        """Move the file `name` from the delivery folder into a trash folder. This fails if the trash was removed."""
+        return _to_response(self._requests.begin_rename(self._path(name, ""), self._path(f"{trash}/{trash}", folder)))
+
+    def remove_trash(self, trash: str, folder: str) -> ServerResponse:
+        """Remove a trash folder and its file. A folder that is already missing counts as removed."""
+        self.remove(f"{trash}/{trash}", folder)
+        response = _to_response(lambda: self._requests.rmdir(self._path(trash, folder)))
+        return _ACCEPTED if response.code == NO_SUCH_FILE else response
+
     def set_deadline(self, seconds: float) -> None:
         """Close the connection in `seconds`, even during a request. This replaces the previous deadline."""
         self._deadline = time.monotonic() + seconds

@@ -88,6 +88,13 @@ class Attempt:
         """Read from the database between the attempt's writes, for as long as the lease is certainly current."""
         return retry_read(read, give_up_at=self.lease.current_until)
 
+    def write(self, statement: Callable[[], T]) -> T:
+        """Run an idempotent write, retrying after a lost connection while the lease is valid.
+
+        Status changes are not idempotent and must go through `writes`.
+        """
+        return retry_read(statement, give_up_at=self.lease.current_until)
+
     def append(self, record: Evidence) -> None:
         """Append evidence of this attempt."""
         if isinstance(record, Interrupted):

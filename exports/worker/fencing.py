@@ -7,16 +7,17 @@ its temporary files leaves it nothing to rename. Where that is impossible, the l
 import time
 from collections.abc import Iterator
 from contextlib import closing
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import UTC, datetime, timedelta
-from functools import partial
+from functools import lru_cache, partial
 from typing import Final
 from uuid import UUID
 
 from exports.contracts.contract import Contract
 from exports.delivery.connections import open_session
 from exports.delivery.preflight import EarlierFile
-from exports.delivery.verdicts.evidence import AboutToPublish, Fenced, Reply, encode
+from exports.delivery.reused_names import make_trash_name
+from exports.delivery.verdicts.evidence import AboutToPublish, Fenced, encode
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.queries.delivery_case import load_contract, load_evidence
 from exports.sftp.connection import ConnectError
@@ -25,45 +26,58 @@ from exports.worker.attempt import Attempt
 
 MAX_CLOCK_SKEW: Final = timedelta(minutes=1)
 
-# The latest sequential delivery fenced everything before it, so the cost does not grow with the history.
+# A sequential export searches back to the latest sequential delivery, which fenced everything before it. Any other
+# export has work only if the latest delivery was sequential. Either way, the cost does not grow with the history.
 _UNFENCED: Final = """
-SELECT j.id, j.attempt_id, finished.id IS NOT NULL
-FROM export_jobs j
-LEFT JOIN export_attempt_events finished
-  ON finished.job_id = j.id AND finished.attempt_id = j.attempt_id AND finished.kind = 'Finished'
+SELECT j.id, j.attempt_id, history.has_ended_itself
+FROM export_jobs j, exports_claimed_contract(j.id, j.attempt_id) contract,
+     LATERAL (SELECT bool_or(kind = 'Finished') AS has_ended_itself,
+                     bool_or(kind IN ('Reconciled', 'Corrected')) AS is_reconciled
+              FROM exports_history(j.id, j.attempt_id)) history
 WHERE j.destination_id = %(destination_id)s AND j.status <> 'Delivering'
   AND j.delivery_authorized_at >= coalesce((
       SELECT delivery_authorized_at FROM export_jobs
       WHERE destination_id = %(destination_id)s AND delivery_authorized_at IS NOT NULL
-        AND exports_is_sequential((exports_claimed_contract(id, attempt_id)).terms)
+        AND (NOT %(is_sequential)s OR exports_is_sequential((exports_claimed_contract(id, attempt_id)).terms))
       ORDER BY delivery_authorized_at DESC LIMIT 1), '-infinity')
-  AND starts_with(finished.detail, 'Completed') IS NOT TRUE
-  AND exports_about_to_publish(j.id, j.attempt_id)
+  AND (%(is_sequential)s OR exports_is_sequential(contract.terms))
+  AND NOT (j.status = 'Completed' AND history.has_ended_itself AND NOT history.is_reconciled)
+  AND (exports_about_to_publish(j.id, j.attempt_id) OR contract.terms ->> 'if_name_taken' = 'overwrite')
+"""
+
+_WAS_SEQUENTIAL: Final = """
+SELECT EXISTS (
+    SELECT FROM destination_contracts claimed JOIN destination_contracts earlier USING (destination_id)
+    WHERE claimed.id = %(contract_id)s AND earlier.version < claimed.version AND exports_is_sequential(earlier.terms))
 """
 
 
 @dataclass(frozen=True, slots=True)
 class _EarlierAttempt:
-    """An attempt that can publish until `harmless_at` (monotonic). A file written directly has an empty name here."""
+    """The contract of an attempt that must be fenced, and the remote files that the attempt can still use."""
 
     contract: Contract
-    temporary_names: tuple[str, ...]
-    harmless_at: float
+    files: list[EarlierFile]
 
 
 def begin_fencing(attempt: Attempt) -> list[EarlierFile]:
     """Fence earlier attempts that used another account, and return the files left for the delivery to remove or await.
 
-    A replacement fences the attempts for its delivery key. An export to a sequential destination fences all attempts
-    there. Other exports fence nothing.
+    A replacement fences the attempts for its delivery key. A sequential export fences all attempts at its destination.
+    The first export after a switch to a non-sequential contract fences the last sequential attempt.
     """
-    if attempt.contract.is_sequential:
-        earlier = attempt.read(partial(_mark_predecessors, attempt))
-    elif attempt.job.replaces_job_id:
-        earlier = attempt.read(partial(_find_attempts_for_key, attempt))
-    else:
-        return []
+    earlier: list[_EarlierAttempt] = []
+    if attempt.contract.is_sequential or attempt.read(partial(_was_sequential, attempt.contract_id)):
+        earlier += attempt.write(partial(_mark_predecessors, attempt))
+    if attempt.job.replaces_job_id:
+        earlier += attempt.read(partial(_find_attempts_for_key, attempt))
     return [file for each in earlier for file in _fence(attempt, each)]
+
+
+@lru_cache(maxsize=1_024)
+def _was_sequential(contract_id: UUID) -> bool:
+    """Return whether an earlier version of a contract is sequential. Versions are immutable, so this is cached."""
+    return bool(execute(_WAS_SEQUENTIAL, {"contract_id": contract_id}, prepare=False)[0][0])
 
 
 def _find_attempts_for_key(attempt: Attempt) -> list[_EarlierAttempt]:
@@ -77,14 +91,14 @@ def _mark_predecessors(attempt: Attempt) -> list[_EarlierAttempt]:
     A late control file is published in the opposite order (record the name, then check for a fence), so at least one
     side sees the other.
     """
-    found = []
-    rows = execute(_UNFENCED, {"destination_id": attempt.job.destination_id}, prepare=False)
-    for job_id, attempt_id, has_ended_itself in rows:
+    predecessors = []
+    params = {"destination_id": attempt.job.destination_id, "is_sequential": attempt.contract.is_sequential}
+    for job_id, attempt_id, has_ended_itself in execute(_UNFENCED, params, prepare=False):
         job = ExportJob.objects.get(id=job_id)
         if not any(isinstance(record, Fenced) for record in load_evidence(job)):
             _record_fence(attempt, job_id, attempt_id)
-        found.append(_load_attempt(attempt, job, must_wait=not has_ended_itself))
-    return found
+        predecessors.append(_load_attempt(attempt, job, must_wait=not has_ended_itself))
+    return predecessors
 
 
 def _record_fence(attempt: Attempt, job_id: UUID, attempt_id: UUID) -> None:
@@ -98,35 +112,40 @@ def _record_fence(attempt: Attempt, job_id: UUID, attempt_id: UUID) -> None:
 
 def _load_attempt(attempt: Attempt, job: ExportJob, *, must_wait: bool) -> _EarlierAttempt:
     contract = load_contract(job) or attempt.contract
-    announced = [record for record in load_evidence(job) if isinstance(record, AboutToPublish)]
-    names = dict.fromkeys(file.temporary for record in announced for file in record.files)
     harmless_at = time.monotonic()
     if must_wait and job.delivery_authorized_at:
         deadline = job.delivery_authorized_at + timedelta(seconds=contract.deadline_seconds) + MAX_CLOCK_SKEW
         harmless_at += (deadline - datetime.now(UTC)).total_seconds()
-    return _EarlierAttempt(contract, tuple(names), harmless_at)
+
+    folder = contract.temporary_folder or contract.folder
+    announced = [record for record in load_evidence(job) if isinstance(record, AboutToPublish)]
+    files = []
+    for name in dict.fromkeys(file.temporary for record in announced for file in record.files):
+        if name:
+            files.append(EarlierFile(name, folder, harmless_at))
+        elif attempt.contract.is_sequential or contract.is_sequential:
+            # A direct write leaves nothing to remove. Exclusive creation protects a replacement, but not a sequence.
+            files.append(EarlierFile(name, None, harmless_at))
+    if contract.overwrites and contract.control_files and job.attempt_id:
+        files.append(EarlierFile(make_trash_name(contract, job.attempt_id), folder, harmless_at, is_trash=True))
+    return _EarlierAttempt(contract, files)
 
 
 def _fence(attempt: Attempt, earlier: _EarlierAttempt) -> Iterator[EarlierFile]:
-    folder = earlier.contract.temporary_folder or earlier.contract.folder
-    for name in earlier.temporary_names:
-        if not name:
-            # A replacement relies on exclusive creation of the shared name, which cannot order different files.
-            if attempt.contract.is_sequential:
-                yield EarlierFile(name, None, earlier.harmless_at)
-        elif earlier.contract.account == attempt.contract.account:
-            yield EarlierFile(name, folder, earlier.harmless_at)
-        elif not _remove_with_old_account(attempt, earlier.contract, name):
-            yield EarlierFile(name, None, earlier.harmless_at)
+    for file in earlier.files:
+        if file.folder is None or earlier.contract.account == attempt.contract.account:
+            yield file
+        elif not _remove_with_old_account(attempt, earlier.contract, file):
+            yield replace(file, folder=None)
 
 
-def _remove_with_old_account(attempt: Attempt, contract: Contract, name: str) -> bool:
-    """Return whether the file is gone. Under another account, the same path can be a different folder."""
+def _remove_with_old_account(attempt: Attempt, contract: Contract, file: EarlierFile) -> bool:
+    """Return whether the file was removed. Under another account, the same path can be a different folder."""
     if not contract.may_remove:
         return False
     try:
         with closing(open_session(contract, attempt.stop)) as session:
             session.set_deadline(contract.timeout_seconds)
-            return session.remove(name, contract.temporary_folder).reply is Reply.ACCEPTED
+            return file.remove(session)
     except ConnectError:
         return False

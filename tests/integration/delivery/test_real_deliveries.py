@@ -8,13 +8,20 @@ import pytest
 
 from exports.contracts.delivery import ControlContent
 from exports.delivery import temporary_files
+from exports.delivery.verdicts.evidence import Reply
 from exports.delivery.verdicts.proof_rules import Conclusion
-from exports.stop_signal import StopSignal
 from tests.support.sftp.partner import Export, TestPartner
 from tests.support.sftp.servers import require_program, run_openssh, run_proftpd
 
 MOST_REQUESTS = 10
 """Of one delivery over a kept connection, without reading the file back. Each costs a far partner a round trip."""
+OVERWRITE_WITH_MARKER = {
+    "file_name": "people.csv",
+    "if_name_taken": "overwrite",
+    "overwrite_agreement": "Ticket 7",
+    "may_read": True,
+    "control_files": [{"suffix": ".ready"}],
+}
 
 
 def test_a_file_arrives_and_nothing_else_is_left(partner: TestPartner) -> None:
@@ -80,11 +87,7 @@ def test_a_file_that_cannot_be_written_is_not_left_open(open_path: Path) -> None
     logging = f"ForceCommand /usr/lib/openssh/sftp-server -e -l DEBUG3 -P write 2>>{log}"
     with run_openssh(open_path / "refusing", logging) as partner:
         export = Export(partner.agree(may_read=True))
-        delivery = export.plan()
-        export.recorder.on_hold = delivery.request_shutdown  # else it would try until its deadline
-        assert delivery.prepare(StopSignal()) is None
-        assert delivery.run().conclusion is Conclusion.NOT_DELIVERED
-        delivery.close()
+        assert export.deliver_until_held().conclusion is Conclusion.NOT_DELIVERED
     handles = re.findall(r"request \d+: (open|close)\b", log.read_text())
     assert handles.count("open") == handles.count("close") >= len(["to write", "to read"])
 
@@ -105,10 +108,34 @@ def test_a_file_over_proftpds_quota_is_never_completed(open_path: Path, monkeypa
     with run_proftpd(open_path / "quota", *configuration, modules=modules) as partner:
         Export(partner, content=b"short").deliver_completely()
         export = Export(partner)
-        delivery = export.plan()
-        export.recorder.on_hold = delivery.request_shutdown  # else it would try until its deadline
-        assert delivery.prepare(StopSignal()) is None
-        assert delivery.run().conclusion is Conclusion.NOT_DELIVERED
-        delivery.close()
+        assert export.deliver_until_held().conclusion is Conclusion.NOT_DELIVERED
         assert "Our quota may be exceeded" in export.recorder.holds[0][1]
         assert export.file.name not in partner.names()
+
+
+def test_overwrite_replaces_marker_and_leaves_no_trash_folder(partner: TestPartner) -> None:
+    partner.put("people.csv.ready", b"old")
+
+    Export(partner.agree(**OVERWRITE_WITH_MARKER), may_overwrite=True).deliver_completely()
+
+    assert partner.read("people.csv.ready") == b""
+    assert list(partner.root.glob(".trash.*")) == []
+
+
+def test_move_fails_after_another_session_removes_the_trash_folder(partner: TestPartner) -> None:
+    partner.put("later.ready", b"later")
+    with partner.session() as frozen, partner.session() as later:
+        assert later.remove_trash("missing", "").reply is Reply.ACCEPTED
+        assert frozen.create_trash("trash", "").reply is Reply.ACCEPTED
+        assert later.remove_trash("trash", "").reply is Reply.ACCEPTED
+        assert frozen.move_to_trash("later.ready", "trash", "").reply is Reply.REFUSED
+    assert partner.read("later.ready") == b"later"
+
+
+def test_overwrite_with_marker_holds_partner_that_forbids_mkdir(tmp_path: Path) -> None:
+    with run_openssh(tmp_path, "ForceCommand internal-sftp -P mkdir") as partner:
+        partner.put("people.csv.ready", b"old")
+        export = Export(partner.agree(**OVERWRITE_WITH_MARKER), may_overwrite=True)
+        assert export.deliver_until_held().conclusion is Conclusion.NOT_DELIVERED
+        assert partner.names() == ["people.csv.ready"]
+    assert "allow creating folders" in export.recorder.holds[0][1]

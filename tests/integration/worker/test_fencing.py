@@ -30,7 +30,7 @@ def test_fencing_uses_folder_and_deadline_of_earlier_contract(
         destination=recipient.destination, account=partner, active=True, terms={"deadline_seconds": 10, **changes}
     )
     attempt: Any = SimpleNamespace(
-        job=job, contract=Contract(**version.terms), read=lambda query: run_as("worker", query)
+        job=job, contract_id=version.id, contract=Contract(**version.terms), read=lambda query: run_as("worker", query)
     )
 
     [file] = begin_fencing(attempt)

@@ -9,6 +9,8 @@ from django.db.models import F
 from config.dev.partner import PartnerAccount
 from exports import failpoints
 from exports.actions.create_replacement import ReplacementRefused
+from exports.delivery.session import SftpSession
+from exports.delivery.verdicts.evidence import ServerResponse
 from exports.delivery.verdicts.proof_rules import Conclusion, Evaluator, evaluate
 from exports.models import ExportJob, FeedEvent, Hold
 from exports.queries.delivery_case import load_case
@@ -122,6 +124,46 @@ def test_worker_frozen_during_upload_leaves_later_marker(series: Series) -> None
     assert series.recipient.list_files() == ["people.csv", "people.csv.ready"]
 
 
+@pytest.mark.parametrize("is_fenced", [True, False], ids=["fenced", "negative control"])
+def test_worker_frozen_before_marker_removal_leaves_later_marker(
+    series: Series, monkeypatch: pytest.MonkeyPatch, *, is_fenced: bool
+) -> None:
+    move_to_trash = SftpSession.move_to_trash
+
+    def pause_and_move(session: SftpSession, *arguments: str) -> ServerResponse:
+        failpoints.failpoint("test.before_move")
+        return move_to_trash(session, *arguments)
+
+    monkeypatch.setattr(SftpSession, "move_to_trash", pause_and_move)
+    if not is_fenced:
+        monkeypatch.setattr("exports.worker.preparing.begin_fencing", lambda _: [])
+    series.change_contract(**OVERWRITE, **MARKER)
+    series.deliver()
+
+    with series.freeze("test.before_move"):
+        series.deliver()
+
+    names = sorted(path.name for path in series.account.directory.iterdir())
+    assert names == (["people.csv", "people.csv.ready"] if is_fenced else ["people.csv"])
+
+
+def test_first_non_sequential_export_fences_last_sequential_attempt(series: Series) -> None:
+    with series.freeze():
+        series.change_contract(file_name="contacts-{key}.csv")
+        later = series.deliver()
+
+    assert series.recipient.list_files() == [later.expected_file_name]
+    assert find_violations() == []
+
+
+def test_non_sequential_exports_do_not_fence_each_other(series: Series) -> None:
+    series.change_contract(file_name="contacts-{key}.csv")
+    with series.freeze() as frozen:
+        series.deliver()
+
+    assert series.path(frozen).exists()
+
+
 def test_numbers_follow_delivery_order_without_gaps(series: Series) -> None:
     series.change_contract(**DELTAS)
     stopped, *jobs = (ExportFactory.create(destination=series.recipient.destination) for _ in range(9))
@@ -161,10 +203,14 @@ def test_worker_frozen_before_rename_is_fenced(series: Series, terms: dict[str, 
     assert find_violations() == []
 
 
-def test_frozen_worker_publishes_late_without_fencing(series: Series, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Negative control of the previous test."""
+@pytest.mark.parametrize("next_name", ["people.csv", "contacts-{key}.csv"])
+def test_frozen_worker_publishes_late_without_fencing(
+    series: Series, next_name: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """Negative control: without fencing, the late file appears and the audit reports it."""
     monkeypatch.setattr("exports.worker.preparing.begin_fencing", lambda _: [])
     with series.freeze() as frozen:
+        series.change_contract(file_name=next_name)
         series.path(later := series.deliver()).unlink()
 
     assert series.recipient.list_files() == ["people.csv"]

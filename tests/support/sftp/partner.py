@@ -4,7 +4,7 @@ import hashlib
 import os
 import uuid
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 from dataclasses import dataclass, field, replace
 from io import BytesIO
 from pathlib import Path
@@ -173,3 +173,10 @@ class Export:
         verdict = self.deliver()
         assert verdict.conclusion is Conclusion.COMPLETED, (verdict, self.recorder)
         return verdict
+
+    def deliver_until_held(self) -> Verdict:
+        """Deliver, but shut down at the first hold instead of retrying until the deadline."""
+        with closing(self.plan()) as delivery:
+            self.recorder.on_hold = delivery.request_shutdown
+            assert delivery.prepare(StopSignal()) is None
+            return delivery.run()

@@ -11,7 +11,8 @@ WITH delivery AS (
     WINDOW sent AS (PARTITION BY j.destination_id ORDER BY j.delivery_authorized_at))
 SELECT id, CASE WHEN has_lower_number THEN 'has a lower number than ' ELSE 'did not fence ' END || previous_id
 FROM delivery
-WHERE exports_is_sequential((exports_claimed_contract(id, attempt_id)).terms)
+WHERE (exports_is_sequential((exports_claimed_contract(id, attempt_id)).terms)
+       OR exports_is_sequential((exports_claimed_contract(previous_id, previous_attempt_id)).terms))
   AND (has_lower_number OR exports_about_to_publish(previous_id, previous_attempt_id) AND NOT EXISTS (
       SELECT FROM exports_history(previous_id, previous_attempt_id) e
       WHERE e.recorded_at < delivery_authorized_at
