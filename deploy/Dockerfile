@@ -1,7 +1,8 @@
 # By default, the image sets up the database and runs all processes. Its files belong to root; it runs unprivileged.
 FROM debian:trixie-slim AS python
+# GnuPG encrypts to partners' legacy PGP keys, and needs its agent to sign.
 RUN apt-get update \
-    && apt-get install -y --no-install-recommends python3 ca-certificates tzdata \
+    && apt-get install -y --no-install-recommends python3 ca-certificates tzdata gpg gpg-agent \
     && rm -rf /var/lib/apt/lists/* /var/cache/apt/*
 
 FROM python AS build

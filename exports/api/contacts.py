@@ -3,9 +3,7 @@
 import logging
 from typing import Any, ClassVar, Final
 
-from django.db import OperationalError
 from drf_spectacular.utils import OpenApiParameter, extend_schema_field
-from psycopg.errors import LockNotAvailable
 from rest_framework import exceptions, serializers
 from rest_framework.request import Request
 from rest_framework.response import Response
@@ -15,6 +13,7 @@ from exports.api.clients import ClientViewSet
 from exports.api.errors import RETRY_AFTER_SECONDS, error_response
 from exports.api.strict import StrictSerializer, TenantQuery
 from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields
+from exports.contacts.locks import is_lock_timeout
 from exports.contacts.normalization import DateOrder, ParseOptions, normalize_country
 from exports.contacts.readers import UNREADABLE, to_text
 from exports.contacts.store import (
@@ -77,7 +76,7 @@ class ContactSerializer(serializers.Serializer[Any]):
 
 
 PATH_ID: Final = OpenApiParameter("external_id", str, OpenApiParameter.PATH, description="The ID in your CRM.")
-BUSY: Final = {503: schema.response("`Busy` (an import is running) or `Unavailable`. Repeat the request.")}
+BUSY: Final = {503: schema.response("`Busy` (an import is saving its changes) or `Unavailable`. Repeat the request.")}
 PUT_RESPONSES: Final = {
     **schema.WRITE_ERRORS,
     **BUSY,
@@ -133,9 +132,9 @@ class ContactViewSet(ClientViewSet):
 
     def handle_exception(self, exc: Exception) -> Response:
         """Report a timeout on the tenant's lock as Busy."""
-        if isinstance(exc, OperationalError) and isinstance(exc.__cause__, LockNotAvailable):
+        if is_lock_timeout(exc):
             return error_response(
-                503, "Busy", "An import is running. Repeat the request.", retry_after=RETRY_AFTER_SECONDS
+                503, "Busy", "An import is saving its changes. Repeat the request.", retry_after=RETRY_AFTER_SECONDS
             )
         return super().handle_exception(exc)
 

@@ -1,20 +1,31 @@
-"""Changes a field's key or type. Both are immutable once a contract uses the field (I11).
+"""Renames, converts and deletes fields. None of this is allowed once a contract uses the field (I11).
 
-A type change parses the stored values again, so it runs as an import whose table is the field itself.
+A conversion or deletion rewrites stored values, so it runs as an import whose table is the field itself.
 """
 
 from collections.abc import Iterator
 from uuid import UUID
 
+from django.db import transaction
 from django.db.models import Q
 
 from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields, validate_key
 from exports.contacts.import_settings import ImportSettings
+from exports.contacts.locks import lock_fields
 from exports.contacts.readers import Row
-from exports.contacts.store import BATCH_SIZE, changing_contacts
+from exports.contacts.store import BATCH_SIZE
 from exports.contacts.tables import Table
-from exports.models import Contact, ContactField, ContactImport, DestinationContract, ImportSource
-from exports.states import FieldType
+from exports.models import (
+    Contact,
+    ContactField,
+    ContactImport,
+    DestinationContract,
+    ExportJob,
+    ImportSource,
+    Schedule,
+    Selection,
+)
+from exports.states import FieldType, Status
 
 
 def find_partners_using(field: ContactField) -> list[str]:
@@ -29,16 +40,12 @@ def find_partners_using(field: ContactField) -> list[str]:
 def rename_field(field: ContactField, key: str) -> None:
     """Change a field's key. Raise ContactDataError if the field is in use or the key is malformed or taken."""
     validate_key(key)
-    with changing_contacts(field.tenant_id):
+    with transaction.atomic():
+        lock_fields(field.tenant_id)
         _require_unused(field)
         if key in get_fields(field.tenant_id):
             raise ContactDataError(f"The field “{key}” already exists.")
-        # Remembered mappings follow the field. Otherwise its column would be ignored from now on.
-        mapped = ContactImport.objects.filter(tenant_id=field.tenant_id, settings__columns__icontains=f'"{field.key}"')
-        for record in mapped.only("settings"):
-            columns = record.settings["columns"]
-            columns.update({name: key for name in columns if columns[name] == field.key})
-            record.save(update_fields=["settings"])
+        _remap_columns(field, key)
         field.key = key
         field.save(update_fields=["key"])
 
@@ -47,25 +54,23 @@ def request_conversion(
     field: ContactField, field_type: FieldType, settings: ImportSettings, created_by: str
 ) -> ContactImport:
     """Queue the preview of a type change. `settings` has the conventions for parsing the stored values."""
-    settings = settings.replace(
-        id_column=EXTERNAL_ID, columns={field.key: field.key}, field_types={field.key: field_type}
-    )
-    return ContactImport.objects.create(
-        tenant_id=field.tenant_id,
-        source=ImportSource.FIELD,
-        name=f"Change {field.label} to {field_type}",
-        settings=settings.as_json(),
-        needs_review=True,
-        created_by=created_by,
-    )
+    settings = settings.replace(field_types={field.key: field_type})
+    return _queue_preview(field, f"Change {field.label} to {field_type}", settings, created_by)
+
+
+def request_deletion(field: ContactField, created_by: str) -> ContactImport:
+    """Queue the preview of deleting a field and its values. Raise ContactDataError if the field is in use."""
+    _require_unused(field)
+    return _queue_preview(field, f"Delete the field {field.label}", ImportSettings(deletes_field=True), created_by)
 
 
 def read_field(tenant_id: UUID, settings: ImportSettings) -> Table:
-    """Return the non-empty values of the field that `settings` converts. Rows are queried as they are read."""
-    field = _get_converted_field(tenant_id, settings)
+    """Return the table of a field change: a row for each contact with a value. For a deletion, the cells are empty."""
+    field = _get_unused_field(tenant_id, settings)
     contacts = Contact.objects.filter(tenant_id=tenant_id).order_by("external_id")
     values = contacts.values_list("external_id", f"originals__{field.position - 1}")
-    total, line = contacts.count(), 0
+    total = contacts.count()
+    line = 0
 
     def read_rows() -> Iterator[Row]:
         nonlocal line
@@ -74,26 +79,61 @@ def read_field(tenant_id: UUID, settings: ImportSettings) -> Table:
             for after, value in page:
                 line += 1
                 if value:
-                    yield line, [after, value]
+                    yield line, [after, "" if settings.deletes_field else value]
 
     return Table([EXTERNAL_ID, field.key], read_rows(), lambda: 100 * line // max(total, line, 1))
 
 
-def convert_field(tenant_id: UUID, settings: ImportSettings) -> None:
-    """Set a field's new type, in the transaction that parses its values. Raise ContactDataError if it is in use."""
-    field = _get_converted_field(tenant_id, settings)
-    _require_unused(field)
-    field.type = settings.field_types[field.key]
-    field.save(update_fields=["type"])
+def begin_field_change(tenant_id: UUID, settings: ImportSettings) -> None:
+    """Set a converted field's new type before its values are parsed. Raise ContactDataError if the field is in use."""
+    field = _get_unused_field(tenant_id, settings)
+    if not settings.deletes_field:
+        field.type = settings.field_types[field.key]
+        field.save(update_fields=["type"])
 
 
-def _get_converted_field(tenant_id: UUID, settings: ImportSettings) -> ContactField:
-    field = ContactField.objects.filter(tenant_id=tenant_id, key__in=settings.field_types).first()
+def finish_field_change(tenant_id: UUID, settings: ImportSettings) -> None:
+    """Check that the changed field is still unused, and complete a deletion by removing the field's definition."""
+    field = _get_unused_field(tenant_id, settings)
+    if settings.deletes_field:
+        _remap_columns(field, "")
+        field.delete()
+
+
+def _queue_preview(field: ContactField, name: str, settings: ImportSettings, created_by: str) -> ContactImport:
+    return ContactImport.objects.create(
+        tenant_id=field.tenant_id,
+        source=ImportSource.FIELD,
+        name=name,
+        settings=settings.replace(id_column=EXTERNAL_ID, columns={field.key: field.key}).as_json(),
+        needs_review=True,
+        created_by=created_by,
+    )
+
+
+def _remap_columns(field: ContactField, key: str) -> None:
+    """Point the remembered mappings of a field to a new key. An empty key makes later imports ignore the column."""
+    imports = ContactImport.objects.filter(tenant_id=field.tenant_id, settings__has_key="columns")
+    for record in imports.exclude(source=ImportSource.FIELD).only("settings"):
+        columns = record.settings["columns"]
+        if changes := {name: key for name in columns if columns[name] == field.key}:
+            columns.update(changes)
+            record.save(update_fields=["settings"])
+
+
+def _get_unused_field(tenant_id: UUID, settings: ImportSettings) -> ContactField:
+    field = ContactField.objects.filter(tenant_id=tenant_id, key__in=settings.columns).first()
     if field is None:
-        raise ContactDataError("The field was renamed. Change its type again.")
+        raise ContactDataError("The field has been renamed or deleted since this change was requested.")
+    _require_unused(field)
     return field
 
 
 def _require_unused(field: ContactField) -> None:
     if partners := find_partners_using(field):
-        raise ContactDataError(f"The key and type of “{field.key}” are fixed by contracts with: {', '.join(partners)}.")
+        raise ContactDataError(f"The field “{field.key}” is used by contracts with: {', '.join(partners)}.")
+    selections = Selection.objects.filter(tenant_id=field.tenant_id, conditions__contains=[{"field": field.key}])
+    if Schedule.objects.filter(selection__in=selections).exists():
+        raise ContactDataError(f"The field “{field.key}” is used by a schedule. Change its conditions first.")
+    if ExportJob.objects.filter(selection__in=selections, status__in=(Status.QUEUED, Status.RUNNING)).exists():
+        raise ContactDataError(f"The field “{field.key}” is used by an unfinished export. Wait for it or cancel it.")

@@ -4,9 +4,10 @@ import re
 from typing import Final
 from uuid import UUID
 
-from django.db import connection, transaction
+from django.db import transaction
 from psycopg import sql
 
+from exports.contacts.locks import lock_fields
 from exports.errors import ExportError
 from exports.models import ContactField
 from exports.states import FieldType
@@ -28,17 +29,6 @@ def get_fields(tenant_id: UUID) -> dict[str, ContactField]:
     return {field.key: field for field in (external_id, *stored)}
 
 
-def lock_store(tenant_id: UUID) -> None:
-    """Serialize changes to a tenant's fields and contacts until the current transaction ends. Reads do not wait.
-
-    Raises:
-        OperationalError: The lock timeout passed, usually because an import is running.
-
-    """
-    with connection.cursor() as cursor:
-        cursor.execute("SELECT pg_advisory_xact_lock(hashtextextended(%s, 0))", [f"exports.contacts:{tenant_id}"])
-
-
 def validate_key(key: str) -> None:
     """Raise ContactDataError unless `key` is a well-formed field key."""
     if not _KEY.fullmatch(key):
@@ -57,7 +47,7 @@ def add_field(tenant_id: UUID, key: str, label: str, field_type: FieldType) -> C
     """
     validate_key(key)
     with transaction.atomic():
-        lock_store(tenant_id)
+        lock_fields(tenant_id)
         fields = get_fields(tenant_id)
         if key in fields:
             raise ContactDataError(f"The field “{key}” already exists.")

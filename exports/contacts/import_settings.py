@@ -36,6 +36,8 @@ class ImportSettings(BaseModel):
     """Field keys by header. An empty key ignores the column."""
     field_types: dict[str, FieldType] = {}
     """The types of the fields that the import adds or converts, by key."""
+    deletes_field: bool = False
+    """Whether the import clears its only mapped field and then deletes that field."""
     unknown_columns: UnknownColumns = UnknownColumns.IGNORE
 
     date_order: DateOrder | None = None

@@ -4,7 +4,6 @@ A preview is the same run, rolled back, so it cannot differ from what the import
 """
 
 import logging
-import time
 import traceback
 import uuid
 from collections.abc import Iterator
@@ -13,15 +12,15 @@ from tempfile import TemporaryFile
 from typing import IO, Any, Final
 from uuid import UUID
 
-from django.db import Error, OperationalError, connection, transaction
-from psycopg.errors import LockNotAvailable
+from django.db import Error, connection, transaction
 
-from exports.contacts.field_changes import convert_field, read_field
-from exports.contacts.fields import ContactDataError, add_field, get_fields, lock_store
+from exports.contacts.field_changes import begin_field_change, finish_field_change, read_field
+from exports.contacts.fields import ContactDataError, add_field, get_fields
 from exports.contacts.hashing import get_store
 from exports.contacts.import_settings import AUTOMATIC, ImportSettings
 from exports.contacts.lease import ImportLease, ImportStoppedError, Progress, lease_expiry
 from exports.contacts.lifecycle import finish_imports
+from exports.contacts.locks import is_lock_timeout, lock_fields, lock_store, wait_for_lock
 from exports.contacts.mapping import resolve_settings
 from exports.contacts.pipeline import COUNTS, Pipeline
 from exports.contacts.store import changing_contacts
@@ -56,9 +55,20 @@ def import_file(
     allow_deletions: bool = False,
     on_progress: Progress | None = None,
 ) -> ContactImport:
-    """Import a seekable file in the calling process, and return the import in its resulting state.
+    """Import a file in the calling process.
 
-    `allow_deletions` confirms any number of deletions in advance. Errors in the file result in the status Failed.
+    Args:
+        tenant_id: The tenant whose contacts are changed.
+        file: A seekable CSV, XLSX or JSON Lines file.
+        created_by: The actor that the import history shows.
+        mode: Whether missing contacts are deleted.
+        name: The file name that the import history shows.
+        settings: The format and mapping. Missing settings are detected or remembered.
+        allow_deletions: Confirms any number of deletions in advance.
+        on_progress: Called after each batch.
+
+    Returns:
+        The import in its resulting state. An error in the file results in the status Failed, not in an exception.
     """
     record = ContactImport.objects.create(
         tenant_id=tenant_id,
@@ -90,7 +100,7 @@ def check_file(
 
 
 def run_import(record: ContactImport, file: IO[bytes] | None = None, on_progress: Progress | None = None) -> None:
-    """Take a Running import to its next state. `file` is its data, unless that is stored or comes from a query."""
+    """Run a claimed import and record its result. Pass `file` unless the data is stored or comes from a sync."""
     with ImportLease(record, on_progress) as lease, ExitStack() as files:
         try:
             if record.size is not None:
@@ -144,41 +154,32 @@ def _open_mapped(record: ContactImport, file: IO[bytes]) -> tuple[Table, ImportS
 
 @contextmanager
 def _import_transaction(tenant_id: UUID, checkpoint: Progress) -> Iterator[None]:
-    """Open a transaction and wait for the tenant's lock, for longer than the role's lock timeout allows."""
-    get_store(tenant_id)  # others would wait for an uncommitted row
-    deadline = time.monotonic() + MAX_LOCK_WAIT_SECONDS
+    """Open a transaction that holds the tenant's field lock."""
+    get_store(tenant_id)  # created outside the transaction, because other writers would wait for an uncommitted row
     with transaction.atomic():
-        while not _try_lock(tenant_id):
-            checkpoint(0, 0)
-            if time.monotonic() > deadline:
-                raise ContactDataError("Another import kept the contacts locked for an hour.")
+        wait_for_lock(lock_fields, tenant_id, MAX_LOCK_WAIT_SECONDS, lambda: checkpoint(0, 0))
         execute(_CONFIGURE, {})
         yield
 
 
-def _try_lock(tenant_id: UUID) -> bool:
-    try:
-        with transaction.atomic():
-            lock_store(tenant_id)
-    except OperationalError as error:
-        if not isinstance(error.__cause__, LockNotAvailable):
-            raise
-        return False
-    return True
-
-
 def _apply(record: ContactImport, table: Table, settings: ImportSettings, checkpoint: Progress) -> dict[str, Any]:
     """Change the fields and contacts, and return the result as attributes of ContactImport."""
-    is_conversion = record.source == ImportSource.FIELD
-    with changing_contacts(record.tenant_id):
-        if is_conversion:
-            convert_field(record.tenant_id, settings)
-        else:
-            _add_fields(record.tenant_id, table, settings)
-        is_full = record.mode == ImportMode.FULL
-        report = Pipeline(record.tenant_id, table, settings, is_full=is_full, checkpoint=checkpoint).run()
-        if is_conversion:
-            convert_field(record.tenant_id, settings)  # fails if a contract started to use the field meanwhile
+    tenant_id = record.tenant_id
+    is_field_change = record.source == ImportSource.FIELD
+    if is_field_change:
+        # The table is read from the store, so a write during the scan would be lost.
+        wait_for_lock(lock_store, tenant_id, MAX_LOCK_WAIT_SECONDS, lambda: checkpoint(0, 0))
+        begin_field_change(tenant_id, settings)
+    else:
+        _add_fields(tenant_id, table, settings)
+    pipeline = Pipeline(tenant_id, table, settings, is_full=record.mode == ImportMode.FULL, checkpoint=checkpoint)
+    with TemporaryFile() as spool:
+        pipeline.scan(spool)
+        wait_for_lock(lock_store, tenant_id, MAX_LOCK_WAIT_SECONDS, pipeline.report_progress)
+        with changing_contacts(tenant_id):
+            report = pipeline.apply(spool)
+    if is_field_change:
+        finish_field_change(tenant_id, settings)
     used = {settings.id_column, *(name for name, key in settings.columns.items() if key)}
     return {
         **{name: report.counts[name] for name in COUNTS},
@@ -249,6 +250,8 @@ def _pause(record: ContactImport, file: IO[bytes] | None, table: Table, lease: I
 def _describe_failure(record: ContactImport, error: Exception) -> str:
     if isinstance(error, ContactDataError):
         return str(error)
+    if is_lock_timeout(error):
+        return "The contacts stayed locked by another operation. Try again later."
     if isinstance(error, SecretError):
         return "A stored secret cannot be decrypted. Check CREDENTIAL_KEYS."
     kind = type(error.__cause__ or error).__name__

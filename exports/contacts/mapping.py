@@ -91,14 +91,16 @@ def validate_columns(settings: ImportSettings, fields: Mapping[str, ContactField
 
 def with_new_fields(settings: ImportSettings, types: Mapping[str, FieldType], taken: Collection[str]) -> ImportSettings:
     """Return settings that add a field for each header in `types`, with keys that are not in `taken`."""
-    columns, field_types = dict(settings.columns), dict(settings.field_types)
+    columns = dict(settings.columns)
+    field_types = dict(settings.field_types)
     for name, field_type in types.items():
         key = stem = _make_key(name)
         number = 1
         while key in taken or key in field_types:
             number += 1
             key = f"{stem}_{number}"
-        columns[name], field_types[key] = key, field_type
+        columns[name] = key
+        field_types[key] = field_type
     return settings.replace(columns=columns, field_types=field_types)
 
 

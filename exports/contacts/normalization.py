@@ -7,11 +7,13 @@ import gettext
 import re
 import unicodedata
 from collections import defaultdict
+from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import date
 from enum import StrEnum
-from functools import cache
+from functools import cache, partial
 from importlib.metadata import version
+from itertools import filterfalse
 from typing import Final
 
 import phonenumbers
@@ -69,25 +71,26 @@ class ParseOptions:
 
 DEFAULT_OPTIONS: Final = ParseOptions()
 
+Parser = Callable[[str], str | None]
+
 
 def normalize(field_type: str, text: str, options: ParseOptions = DEFAULT_OPTIONS) -> str | None:
     """Return the canonical form of a value of a `FieldType`, or None if the value is empty or invalid."""
-    match field_type:
-        case FieldType.TEXT:
-            return normalize_text(text) or None
-        case FieldType.EMAIL:
-            return normalize_email(text)
-        case FieldType.PHONE:
-            return normalize_phone(text, options.default_country)
-        case FieldType.COUNTRY:
-            return normalize_country(text)
-        case FieldType.DATE:
-            return normalize_date(text, options.date_order)
-        case FieldType.NUMBER:
-            return normalize_number(text, options.decimal_separator)
-        case FieldType.BOOLEAN:
-            return normalize_boolean(text)
-    raise ValueError(f"Unknown field type: {field_type}")
+    return get_parser(field_type, options)(text) or None
+
+
+def get_parser(field_type: str, options: ParseOptions) -> Parser:
+    """Return the function that normalizes non-blank values of a `FieldType`."""
+    parsers: dict[str, Parser] = {
+        FieldType.TEXT: normalize_text,
+        FieldType.EMAIL: normalize_email,
+        FieldType.PHONE: partial(normalize_phone, country=options.default_country),
+        FieldType.COUNTRY: normalize_country,
+        FieldType.DATE: partial(normalize_date, order=options.date_order),
+        FieldType.NUMBER: partial(normalize_number, decimal_separator=options.decimal_separator),
+        FieldType.BOOLEAN: normalize_boolean,
+    }
+    return parsers[field_type]
 
 
 def normalize_text(text: str) -> str:
@@ -155,7 +158,7 @@ def fold(text: str) -> str:
     """Remove case and accents, for comparing names."""
     if text.isascii():
         return text.lower()
-    return "".join(char for char in unicodedata.normalize("NFKD", text.casefold()) if not unicodedata.combining(char))
+    return "".join(filterfalse(unicodedata.combining, unicodedata.normalize("NFKD", text.casefold())))
 
 
 def _simplify_country(name: str) -> str:

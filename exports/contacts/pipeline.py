@@ -1,17 +1,22 @@
-"""Applies a table to a tenant's contacts, in one pass and in batches.
+"""Applies a table to a tenant's contacts in two steps: a scan that writes nothing, then the writes.
 
-Each contact stores a hash of the row that it was imported from. A row with the same hash is neither parsed nor written,
-so a daily import costs little more than reading the file. Memory use is a few batches, plus one byte per contact.
+Each contact stores a hash of the row that it was imported from. The scan discards the rows with an unchanged hash and
+spools the others to a temporary file. A daily import therefore costs little more than reading the file, and locks the
+contacts only briefly. Memory use is a few batches, plus a few bits per contact.
 """
 
 import json
-from collections import Counter, defaultdict
+import pickle
+from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field
 from hashlib import blake2b
+from itertools import islice
 from operator import itemgetter
-from typing import Any, Final
+from typing import IO, Final
 from uuid import UUID
+
+from pyroaring import BitMap64
 
 from exports.contacts.fields import ContactDataError, get_fields
 from exports.contacts.import_settings import ImportSettings
@@ -20,7 +25,7 @@ from exports.contacts.normalization import PARSER_VERSION, normalize_email
 from exports.contacts.readers import ABSENT, UNREADABLE
 from exports.contacts.store import BATCH_SIZE, Change, ContactWriter, Outcome, delete_contacts, is_valid_id
 from exports.contacts.tables import Table
-from exports.sql import execute
+from exports.sql import Row, execute
 from exports.states import FieldType
 
 COUNTS: Final = ("added", "changed", "unchanged", "deleted", "invalid", "skipped", "unreadable")
@@ -28,20 +33,22 @@ MAX_LISTED_PROBLEMS: Final = 100
 """The number of rows that a report lists of each kind. All rows are counted."""
 MAX_BATCH_BYTES: Final = 4 * 1024 * 1024
 
+_SCAN_PERCENT: Final = 50
+"""The share of the progress bar that the scan fills."""
 _VALUE_SEPARATOR: Final = " ::: "  # Google Contacts puts several addresses or numbers in one cell
-_PAGE_SIZE: Final = 1_024
+_CELL_SEPARATOR: Final = UNREADABLE  # no storable value contains this character
 _FIND: Final = """
 SELECT external_id, id, row_hash, has_invalid FROM contacts
 WHERE tenant_id = %(tenant_id)s AND external_id = ANY (ARRAY(SELECT json_array_elements_text(%(ids)s::json)))
 """
 _LIST_NUMBERS: Final = """
-SELECT json_agg(id ORDER BY id), max(external_id)
+SELECT json_agg(id), max(external_id)
 FROM (SELECT id, external_id FROM contacts WHERE tenant_id = %(tenant_id)s AND external_id > %(after)s
       ORDER BY external_id LIMIT 20000) AS page
 """
 
-_Batch = dict[str, tuple[int, bytes, list[str]]]
-"""The line, hash and cells of rows, by external ID."""
+_Batch = dict[str, tuple[int, bytes, bytes]]
+"""Each row's line number, hash and data, by external ID. The data is the ID cell and the mapped cells, joined."""
 
 
 @dataclass(slots=True)
@@ -49,7 +56,7 @@ class Report:
     """The effect of an import (I13). `counts` has the keys in COUNTS. Problems name lines, never values."""
 
     counts: Counter[str] = field(default_factory=Counter)
-    problems: list[dict[str, Any]] = field(default_factory=list)
+    problems: list[dict[str, int | str]] = field(default_factory=list)
     deleted_hash: blake2b = field(default_factory=lambda: blake2b(digest_size=16))
 
     def add_problem(self, kind: str, line: int, message: str) -> None:
@@ -59,7 +66,7 @@ class Report:
             self.problems.append({"line": line, "message": message})
 
     def skip(self, line: int, reason: str) -> None:
-        """Record a row that is not imported because it is not a new piece of contact data."""
+        """Record a row that is skipped on purpose, such as a footer or an exact duplicate."""
         self.add_problem("skipped", line, f"Skipped: {reason}.")
 
     def reject(self, line: int, reason: str) -> None:
@@ -75,12 +82,15 @@ class Report:
 
 
 class Pipeline:
-    """Writes one table to the store. Use it inside `changing_contacts`, and roll back for a preview.
+    """Imports one table. Call `scan` under the field lock, then `apply` inside `changing_contacts`.
+
+    Other writers can change a contact between the two steps. The import overwrites such a change only if the scan
+    found that contact's row changed, invalid or missing.
 
     Args:
         settings: Resolved settings, whose fields all exist.
         is_full: Whether contacts that are missing from the table are deleted.
-        checkpoint: Called after each batch with the rows and the percentage read. It raises to abort the import.
+        checkpoint: Called after each batch with the rows read and the percentage done. It raises to abort the import.
     """
 
     def __init__(
@@ -94,51 +104,82 @@ class Pipeline:
     ) -> None:
         self._tenant_id = tenant_id
         self._table = table
+        self._options = settings.parse_options
         self._is_full = is_full
         self._checkpoint = checkpoint
         self._report = Report()
         self._rows_read = 0
-        self._seen: defaultdict[int, bytearray] = defaultdict(lambda: bytearray(_PAGE_SIZE))
-        self._writer = ContactWriter(tenant_id, settings.parse_options)
+        self._percent = 0
+        self._invalid_to_list = MAX_LISTED_PROBLEMS
+        self._unlisted_invalid = 0
+        self._deletable = BitMap64()  # the contacts that existed before the scan of a full import
+        self._scanned = BitMap64()  # the contacts that the scan found in the table
+        self._finished = BitMap64()  # the contacts that are saved or known to be unchanged
 
         fields = get_fields(tenant_id)
         keys = {index: key for index, name in enumerate(table.header) if (key := settings.columns.get(name))}
-        self._columns = [(index, key, fields[key].type in FALLBACK_TYPES) for index, key in keys.items()]
+        self._columns = [(key, fields[key].type in FALLBACK_TYPES) for key in keys.values()]
         self._id_index = table.header.index(str(settings.id_column))
         self._id_is_email = self._id_index in keys and fields[keys[self._id_index]].type == FieldType.EMAIL
-        self._get_mapped_cells: Callable[[list[str]], Sequence[str]] = itemgetter(self._id_index, *keys)
+        self._get_cells: Callable[[list[str]], Sequence[str]] = (
+            itemgetter(self._id_index, *keys) if keys else lambda cells: [cells[self._id_index]]
+        )
         # Everything that affects parsing is part of each row's hash.
         targets = [(key, fields[key].position, fields[key].type) for key in keys.values()]
         clears_absent = is_full and settings.is_json_lines
-        configuration = repr((PARSER_VERSION, settings.parse_options, targets, clears_absent))
+        configuration = repr((PARSER_VERSION, self._options, targets, clears_absent))
         self._row_hash = blake2b(salt=blake2b(configuration.encode(), digest_size=16).digest(), digest_size=16)
 
-    def run(self) -> Report:
-        """Import all rows.
+    def scan(self, spool: IO[bytes]) -> None:
+        """Read the table, and write the rows that differ from the store to `spool`, a private temporary file.
 
         Raises:
             ContactDataError: The file is malformed, or two different rows have the same ID.
         """
         for line in self._table.lines_above:
             self._report.skip(line, "above the header")
+        if self._is_full:
+            self._load_deletable()
         # Changed rows are collected across batches: each write statement has a fixed cost, and usually few rows change.
         pending: _Batch = {}
         pending_size = 0
         for batch in self._read_batches():
-            repeats_id = not pending.keys().isdisjoint(batch.keys())  # duplicates are detected among saved rows
-            if repeats_id or len(pending) >= BATCH_SIZE or pending_size > MAX_BATCH_BYTES:
-                self._save(pending)
-                pending, pending_size = {}, 0
             self._rows_read += len(batch)
             self._remove_unchanged(batch)
+            repeats_id = not pending.keys().isdisjoint(batch.keys())
+            if repeats_id or len(pending) >= BATCH_SIZE or pending_size > MAX_BATCH_BYTES:
+                pickle.dump(pending, spool)
+                pending = {}
+                pending_size = 0
             pending |= batch
-            pending_size += sum(len("".join(cells)) for _, _, cells in batch.values())
-            self._checkpoint(self._rows_read, self._table.get_percent())
-        self._save(pending)
-        if self._is_full:
-            self._delete_missing()
+            pending_size += sum(len(data) for _, _, data in batch.values())
+            self._percent = self._table.get_percent() * _SCAN_PERCENT // 100
+            self.report_progress()
+        pickle.dump(pending, spool)
+
+    def apply(self, spool: IO[bytes]) -> Report:
+        """Save the rows that `scan` wrote to `spool`, and delete the contacts that a full import lacks.
+
+        Raises:
+            ContactDataError: Two different rows have the same ID.
+        """
+        writer = ContactWriter(self._tenant_id, self._options)
+        size = spool.tell()
+        spool.seek(0)
+        while spool.tell() < size:
+            batch = pickle.load(spool)  # noqa: S301 - written by this process to an unnamed file
+            self._remove_duplicates(batch)
+            self._save(batch, writer)
+            self._percent = _SCAN_PERCENT + (100 - _SCAN_PERCENT) * spool.tell() // size
+            self.report_progress()
+        self._delete_missing()
+        self._report.counts["invalid"] += self._unlisted_invalid
         self._report.problems.sort(key=itemgetter("line"))
         return self._report
+
+    def report_progress(self) -> None:
+        """Pass the current progress to the checkpoint callback, which raises if the import must stop."""
+        self._checkpoint(self._rows_read, self._percent)
 
     def _read_batches(self) -> Iterator[_Batch]:
         batch: _Batch = {}
@@ -146,17 +187,18 @@ class Pipeline:
         rows = self._table.read_body(self._id_index, lambda line: self._report.skip(line, "below the last contact"))
         for count, (line, cells) in enumerate(rows, start=1):
             if external_id := self._read_id(line, cells):
-                data = "\0".join(self._get_mapped_cells(cells)).encode(errors="surrogatepass")
+                data = _CELL_SEPARATOR.join(self._get_cells(cells)).encode("utf-8", "surrogatepass")
                 row_hash = self._row_hash.copy()
                 row_hash.update(data)
                 if external_id in batch:
                     self._skip_duplicate(line, is_identical=batch[external_id][1] == row_hash.digest())
                 else:
-                    batch[external_id] = line, row_hash.digest(), cells
+                    batch[external_id] = line, row_hash.digest(), data
                     size += len(data)
             if count % BATCH_SIZE == 0 or size > MAX_BATCH_BYTES:
                 yield batch
-                batch, size = {}, 0
+                batch = {}
+                size = 0
         yield batch
 
     def _read_id(self, line: int, cells: list[str]) -> str | None:
@@ -181,52 +223,63 @@ class Pipeline:
         self._report.skip(line, "duplicate of an earlier row")
 
     def _remove_unchanged(self, batch: _Batch) -> None:
-        """Mark the batch's known contacts as seen, and remove the rows that need no parsing from the batch."""
-        counts = self._report.counts
-        # A report lists invalid values by line even if they did not change, which takes parsing those rows again.
-        lists_invalid = counts["invalid"] < MAX_LISTED_PROBLEMS
-        unchanged = invalid = 0
-        for external_id, number, stored_hash, has_invalid in self._query(_FIND, ids=json.dumps(list(batch))):
-            line, row_hash, _ = batch[external_id]
-            if not self._mark_seen(number):
+        """Count the rows that need no parsing, and remove them from the batch."""
+        found = self._query(_FIND, ids=json.dumps(list(batch)))
+        numbers = BitMap64([row[1] for row in found])
+        repeated = set(numbers & self._scanned)
+        unchanged = []
+        for external_id, number, stored_hash, has_invalid in found:
+            if batch[external_id][1] != stored_hash or number in repeated:
+                continue
+            if has_invalid:
+                if self._invalid_to_list:  # parse the row again, so that the report can name the invalid fields
+                    self._invalid_to_list -= 1
+                    continue
+                self._unlisted_invalid += 1
+            unchanged.append(number)
+            del batch[external_id]
+        self._scanned |= numbers
+        self._finished.update(unchanged)
+        self._report.counts["unchanged"] += len(unchanged)
+
+    def _remove_duplicates(self, batch: _Batch) -> None:
+        """Remove the rows whose ID also occurs in an earlier batch."""
+        for external_id, number, stored_hash, _ in self._query(_FIND, ids=json.dumps(list(batch))):
+            if number in self._finished:
+                line, row_hash, _ = batch.pop(external_id)
                 self._skip_duplicate(line, is_identical=row_hash == stored_hash)
-                del batch[external_id]
-            elif row_hash == stored_hash and not (has_invalid and lists_invalid):
-                unchanged += 1
-                invalid += has_invalid
-                del batch[external_id]
-        counts.update(unchanged=unchanged, invalid=invalid)
 
-    def _mark_seen(self, number: int) -> bool:
-        """Record that the table contains a contact. Return False if that was already recorded."""
-        page = self._seen[number // _PAGE_SIZE]
-        if page[number % _PAGE_SIZE]:
-            return False
-        page[number % _PAGE_SIZE] = True
-        return True
-
-    def _save(self, batch: _Batch) -> None:
+    def _save(self, batch: _Batch, writer: ContactWriter) -> None:
         changes = {}
-        for external_id, (line, row_hash, cells) in batch.items():
-            if problem := _find_encoding_problem("".join(self._get_mapped_cells(cells))):
-                self._report.reject(line, problem)
-            else:
+        for external_id, (line, row_hash, data) in batch.items():
+            if (cells := self._decode_cells(line, data)) is not None:
                 changes[line] = Change(external_id, self._read_values(line, cells), row_hash)
         if not changes:
             return
-        for line, saved in zip(changes, self._writer.save(list(changes.values())), strict=True):
+        for line, saved in zip(changes, writer.save(list(changes.values())), strict=True):
             if saved.outcome is Outcome.ERASED or saved.number is None:
                 self._report.skip(line, "this person was erased")
                 continue
-            self._mark_seen(saved.number)
+            self._finished.add(saved.number)
             self._report.counts[saved.outcome] += 1
             if saved.invalid:
                 self._report.add_problem("invalid", line, f"Invalid value in: {', '.join(saved.invalid)}.")
 
+    def _decode_cells(self, line: int, data: bytes) -> list[str] | None:
+        """Return a row's mapped cells, or report why the row is unreadable."""
+        try:
+            _, *cells = data.decode().split(_CELL_SEPARATOR)
+        except UnicodeDecodeError:
+            self._report.reject(line, "the row is not in the file's encoding")
+            return None
+        if len(cells) != len(self._columns):
+            self._report.reject(line, "a value is not plain text")
+            return None
+        return cells
+
     def _read_values(self, line: int, cells: list[str]) -> dict[str, str]:
         values: dict[str, str] = {}
-        for index, key, has_fallbacks in self._columns:
-            text = cells[index]
+        for (key, has_fallbacks), text in zip(self._columns, cells, strict=True):
             if text == ABSENT:
                 if self._is_full:
                     values.setdefault(key, "")
@@ -239,25 +292,18 @@ class Pipeline:
                 values[key] = text
         return values
 
-    def _delete_missing(self) -> None:
-        after = ""
-        while True:
+    def _load_deletable(self) -> None:
+        after: str | None = ""
+        while after is not None:
             ((numbers, after),) = self._query(_LIST_NUMBERS, after=after)
-            if numbers is None:
-                return
-            missing = [number for number in numbers if not self._seen[number // _PAGE_SIZE][number % _PAGE_SIZE]]
-            for start in range(0, len(missing), BATCH_SIZE):
-                self._report.counts["deleted"] += delete_contacts(self._tenant_id, missing[start : start + BATCH_SIZE])
-            self._report.deleted_hash.update(repr(missing).encode())
-            self._checkpoint(self._rows_read, 100)
+            self._deletable.update(numbers or [])
 
-    def _query(self, statement: str, **parameters: object) -> list[tuple[Any, ...]]:
+    def _delete_missing(self) -> None:
+        missing = iter(self._deletable - self._scanned - self._finished)
+        while numbers := list(islice(missing, BATCH_SIZE)):
+            self._report.counts["deleted"] += delete_contacts(self._tenant_id, numbers)
+            self._report.deleted_hash.update(repr(numbers).encode())
+            self.report_progress()
+
+    def _query(self, statement: str, **parameters: object) -> list[Row]:
         return execute(statement, {"tenant_id": self._tenant_id, **parameters}, prepare=False)
-
-
-def _find_encoding_problem(text: str) -> str | None:
-    try:
-        text.encode()
-    except UnicodeEncodeError:
-        return "the row is not in the file's encoding"
-    return "a value is not plain text" if UNREADABLE in text else None

@@ -69,7 +69,8 @@ def read_csv(file: IO[bytes], settings: ImportSettings) -> Iterator[Row]:
     first_lines = list(islice(lines, SAMPLE_ROWS))
     delimiter = settings.delimiter
     if first_lines and (hint := _DELIMITER_HINT.fullmatch(first_lines[0])):  # written by Excel
-        delimiter, first_lines[0] = delimiter or hint[1], "\n"
+        delimiter = delimiter or hint[1]
+        first_lines[0] = "\n"
     delimiter = delimiter or max(DELIMITERS, key=partial(_rate_delimiter, first_lines))
     reader = csv.reader(chain(first_lines, lines), delimiter=delimiter, strict=True)
     line = 1

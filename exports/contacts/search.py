@@ -42,7 +42,8 @@ def search_contacts(tenant_id: UUID, text: str, limit: int) -> list[Contact]:
 
     Exact matches use keyed hashes, so they include deleted contacts and former addresses.
     """
-    contacts, hasher = Contact.all_objects.filter(tenant_id=tenant_id), get_hasher(tenant_id)
+    contacts = Contact.all_objects.filter(tenant_id=tenant_id)
+    hasher = get_hasher(tenant_id)
     is_exact = Q(id_hash=hasher.hash_id(text))
     if address := normalize_email(text):
         is_exact |= Q(known_email_hashes__contains=[hasher.hash_email(address)])

@@ -1,20 +1,21 @@
 """Writes contacts. Every front end goes through `ContactWriter`, so a stored value is always parsed the same way."""
 
-import json
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from enum import StrEnum
-from typing import Any, Final, NamedTuple
+from functools import lru_cache
+from typing import Final, NamedTuple, TypedDict
 from uuid import UUID
 
 from django.db import transaction
 from django.db.models import F
+from pydantic_core import to_json
 
 from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields
-from exports.contacts.fields import lock_store as lock_store  # noqa: PLC0414 - part of this module's interface
 from exports.contacts.hashing import get_hasher
-from exports.contacts.normalization import DEFAULT_OPTIONS, ParseOptions, normalize, normalize_phone
+from exports.contacts.locks import lock_store
+from exports.contacts.normalization import DEFAULT_OPTIONS, ParseOptions, Parser, get_parser, normalize_phone
 from exports.contacts.search import is_searchable, split_terms
 from exports.models import Contact, ContactStore, PrivacyRequest, RequestKind
 from exports.models.base import ClockTimestamp
@@ -24,6 +25,9 @@ from exports.states import FieldType
 BATCH_SIZE: Final = 2_000
 """Contacts per statement: enough to amortize round trips, and far below the statement timeout."""
 MAX_ID_LENGTH: Final = 255
+MAX_CACHED_VALUES: Final = 1_024
+
+_REPETITIVE_TYPES: Final = (FieldType.BOOLEAN, FieldType.COUNTRY, FieldType.DATE, FieldType.NUMBER)
 
 Values = list[str | None]
 
@@ -94,6 +98,21 @@ class _Stored(NamedTuple):
     normalized: Sequence[str | None] = ()
 
 
+class _ContactRow(TypedDict):
+    """A row of `contacts` as it is sent to PostgreSQL in JSON. Hashes are in the text format of `bytea`."""
+
+    id: int | None
+    external_id: str
+    id_hash: str
+    originals: Values
+    normalized: Values
+    has_invalid: bool
+    email_hashes: list[str]
+    search_terms: list[str]
+    row_hash: str | None
+    is_changed: bool
+
+
 class ContactWriter:
     """Parses and writes a tenant's contacts. Use it inside `changing_contacts`."""
 
@@ -104,7 +123,7 @@ class ContactWriter:
         fields = {each.position - 1: each for each in get_fields(tenant_id).values() if each.key != EXTERNAL_ID}
         self._has_erasures = PrivacyRequest.objects.filter(tenant_id=tenant_id, kind=RequestKind.ERASURE).exists()
         self._width = max(fields, default=-1) + 1
-        self._fields = {each.key: (index, each.type) for index, each in fields.items()}
+        self._fields = {each.key: (index, _make_parser(each.type, options)) for index, each in fields.items()}
         self._typed = {index: each.key for index, each in fields.items() if each.type != FieldType.TEXT}
         self._emails = [index for index, each in fields.items() if each.type == FieldType.EMAIL]
         self._phones = {index: each.key for index, each in fields.items() if each.type == FieldType.PHONE}
@@ -128,13 +147,13 @@ class ContactWriter:
         if self._has_erasures:
             rows = self._skip_erased(rows, results)
         if updates := [row for row in rows if row["id"] is not None]:
-            self._execute(_UPDATE, rows=json.dumps(updates))
+            self._execute(_UPDATE, rows=to_json(updates).decode())
         if inserts := [row for row in rows if row["id"] is None]:
-            for external_id, number in self._execute(_INSERT, rows=json.dumps(inserts)):
+            for external_id, number in self._execute(_INSERT, rows=to_json(inserts).decode()):
                 results[external_id].number = number
         return list(results.values())
 
-    def _skip_erased(self, rows: list[dict[str, Any]], results: dict[str, Saved]) -> list[dict[str, Any]]:
+    def _skip_erased(self, rows: list[_ContactRow], results: dict[str, Saved]) -> list[_ContactRow]:
         """Return the rows that do not add an erased ID or address, and mark the results of the others.
 
         An existing contact that has an erased address is only suppressed, so it is still updated.
@@ -144,11 +163,11 @@ class ContactWriter:
             for row in rows
             if results[row["external_id"]].outcome is Outcome.ADDED
         }
-        for (external_id,) in self._execute(_ERASED, additions=json.dumps(additions)):
+        for (external_id,) in self._execute(_ERASED, additions=to_json(additions).decode()):
             results[external_id] = Saved(Outcome.ERASED, None, [])
         return [row for row in rows if results[row["external_id"]].outcome is not Outcome.ERASED]
 
-    def _prepare(self, change: Change, id_hash: bytes, stored: _Stored) -> tuple[Saved, dict[str, Any]]:
+    def _prepare(self, change: Change, id_hash: bytes, stored: _Stored) -> tuple[Saved, _ContactRow]:
         """Return the result of a change, and the row to write."""
         originals, normalized = self._parse(change.values, stored)
         if not stored.is_live:
@@ -159,7 +178,7 @@ class ContactWriter:
             outcome = Outcome.CHANGED
         invalid = [key for index, key in self._typed.items() if originals[index] and not normalized[index]]
         addresses = [address for index in self._emails if (address := normalized[index])]
-        row = {
+        row: _ContactRow = {
             "id": stored.number,
             "external_id": change.external_id,
             "id_hash": _bytea(id_hash),
@@ -168,7 +187,7 @@ class ContactWriter:
             "has_invalid": bool(invalid),
             "email_hashes": [_bytea(self._hasher.hash_email(address)) for address in addresses],
             "search_terms": split_terms(" ".join([normalized[index] or "" for index in self._searchable])),
-            "row_hash": change.row_hash and _bytea(change.row_hash),
+            "row_hash": _bytea(change.row_hash) if change.row_hash else None,
             "is_changed": outcome is not Outcome.UNCHANGED,
         }
         return Saved(outcome, stored.number, invalid), row
@@ -177,16 +196,17 @@ class ContactWriter:
         """Return a contact's original and normalized values after a change."""
         if unknown := values.keys() - self._fields.keys():
             raise ContactDataError(f"Unknown fields: {', '.join(sorted(unknown))}.")
-        originals, normalized = self._pad(stored.originals), self._pad(stored.normalized)
+        originals = self._pad(stored.originals)
+        normalized = self._pad(stored.normalized)
         old_country = self._get_phone_country(originals, normalized)
         for key, text in values.items():
-            index, field_type = self._fields[key]
+            index, parse = self._fields[key]
             if not text or text.isspace():
                 originals[index] = normalized[index] = None
                 continue
             originals[index] = text
             if index not in self._phones:
-                normalized[index] = normalize(field_type, text, self._options)
+                normalized[index] = parse(text)
         country = self._get_phone_country(originals, normalized)
         for index, key in self._phones.items():
             if (phone := originals[index]) and (key in values or country != old_country):
@@ -204,6 +224,12 @@ class ContactWriter:
 
     def _execute(self, statement: str, **parameters: object) -> list[Row]:
         return execute(statement, {"tenant_id": self._tenant_id, **parameters}, prepare=False)
+
+
+def _make_parser(field_type: str, options: ParseOptions) -> Parser:
+    """Return the parser of a field type, with a cache if values of that type often repeat."""
+    parser = get_parser(field_type, options)
+    return lru_cache(MAX_CACHED_VALUES)(parser) if field_type in _REPETITIVE_TYPES else parser
 
 
 def is_valid_id(text: str) -> bool:

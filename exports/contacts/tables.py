@@ -12,6 +12,7 @@ from exports.contacts import readers
 from exports.contacts.aliases import KNOWN_HEADERS, simplify
 from exports.contacts.fields import ContactDataError
 from exports.contacts.import_settings import ImportSettings
+from exports.contacts.normalization import normalize_email
 from exports.contacts.readers import Row
 from exports.contacts.uploads import MAX_FILE_BYTES, TOO_LARGE
 
@@ -26,6 +27,7 @@ _FOOTER_START: Final = re.compile(
     r"|summe|gesamt|anzahl|erstellt)([ :)]|$)",
     re.IGNORECASE,
 )
+_DIGITS: Final = re.compile(r"\d+")
 _SENTENCE: Final = re.compile(r": |\S \S+ \S|©")
 
 
@@ -94,12 +96,19 @@ def open_table(file: IO[bytes], settings: ImportSettings) -> Table:
     header = _name_columns(first_rows[header_index][1])
     body = first_rows[header_index + 1 :]
     if signature == _XLSX_SIGNATURE:
-        body, rows = list(_pad(body, len(header))), _pad(rows, len(header))
+        body = list(_pad(body, len(header)))
+        rows = _pad(rows, len(header))
+    sample = [[_make_printable(cell) for cell in cells] for _, cells in body if len(cells) == len(header)]
+    if not settings.is_json_lines and _is_contact(header, sample, settings):
+        raise ContactDataError(
+            f"Line {first_rows[header_index][0]} looks like a contact, not a header. "
+            "Add a first row with the column names, or specify the line of the header."
+        )
     return Table(
         header=header,
         rows=chain(body, rows),
         get_percent=lambda: 100 * file.tell() // size,
-        sample=[[_make_printable(cell) for cell in cells] for _, cells in body if len(cells) == len(header)],
+        sample=sample,
         lines_above=[line for line, _ in first_rows[:header_index]],
         may_have_footer=not settings.is_json_lines,
     )
@@ -122,6 +131,22 @@ def _find_header(rows: Sequence[Row], settings: ImportSettings) -> int:
     recognized = (index for index, count in enumerate(matches) if count > 1)
     wide = (index for index, cells in enumerate(filled) if len(cells) >= usual_width)
     return next(chain(recognized, wide))
+
+
+def _is_contact(header: Sequence[str], sample: Sequence[list[str]], settings: ImportSettings) -> bool:
+    """Detect a missing header. Column names stay in the import history, so they must not be personal data."""
+    known_count = len(KNOWN_HEADERS.intersection(map(simplify, header)))
+    if known_count > 1:
+        return False
+    if any(map(normalize_email, header)):
+        return True
+    if known_count or settings.header_line is not None:
+        return False
+    # An ID, date or phone number differs from some value below it only in its digits.
+    return any(
+        _DIGITS.search(name) and any(_DIGITS.split(row[index]) == _DIGITS.split(name) for row in sample)
+        for index, name in enumerate(header)
+    )
 
 
 def _name_columns(cells: Sequence[str]) -> list[str]:

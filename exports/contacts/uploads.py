@@ -58,7 +58,8 @@ class _ChunkReader(io.RawIOBase):
             chunk = self._chunks.filter(index=index).first()
             if chunk is None:  # not the end of the file: a full import would delete the remaining contacts
                 raise ContactDataError("The uploaded file no longer exists.")
-            self._index, self._chunk = index, bytes(chunk)
+            self._index = index
+            self._chunk = bytes(chunk)
         data = self._chunk[start : start + len(buffer)]
         buffer[: len(data)] = data
         self._position += len(data)

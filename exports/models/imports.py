@@ -26,7 +26,7 @@ class ImportSource(models.TextChoices):
     API = "api", _("REST API")
     COMMAND = "command", _("Command line")
     SYNC = "sync", _("Database sync")
-    FIELD = "field", _("Field type change")
+    FIELD = "field", _("Field change")
 
 
 class ImportStatus(models.TextChoices):

@@ -1,7 +1,11 @@
 """Erasure deletes a person's values at once, and each identifier when no notice or removal row needs it any more."""
 
+from typing import Final
+from uuid import UUID
+
 from exports.contacts.lifecycle import cancel_open_imports
-from exports.contacts.store import delete_contacts, lock_store
+from exports.contacts.locks import lock_store, wait_for_lock
+from exports.contacts.store import delete_contacts
 from exports.models import Destination, PrivacyRequest, RequestKind
 from exports.privacy.selections import (
     PersonalValues,
@@ -12,10 +16,18 @@ from exports.privacy.selections import (
 from exports.privacy.suppressions import find_named_contacts
 from exports.sql import execute
 
+MAX_LOCK_WAIT_SECONDS: Final = 20
+"""A stopped import releases the store's lock after its current batch, normally within two seconds."""
+
+
+def stop_imports(tenant_id: UUID) -> None:
+    """End a tenant's unfinished imports and delete their files, which may contain the person to erase."""
+    cancel_open_imports(tenant_id, "A person who may be in this file was erased. Import the file again.")
+
 
 def start_erasure(request: PrivacyRequest) -> None:
     """Delete the request's contacts and the tenant's uploaded files, in the transaction that saves the request."""
-    lock_store(request.tenant_id)
+    wait_for_lock(lock_store, request.tenant_id, MAX_LOCK_WAIT_SECONDS)
     # An import that held the lock may have created the contact with the subject's ID.
     request.contact_ids = [each.id for each in find_named_contacts(request)]
     hashes = [bytes(each.hash) for each in request.suppressions.all()]
@@ -25,7 +37,7 @@ def start_erasure(request: PrivacyRequest) -> None:
     erase_from_selections(person)
     erase_from_drafts(person)
     delete_contacts(request.tenant_id, request.contact_ids)
-    cancel_open_imports(request.tenant_id, "A person who may be in this file was erased. Import the file again.")
+    stop_imports(request.tenant_id)
 
 
 def continue_erasure(request: PrivacyRequest) -> bool:

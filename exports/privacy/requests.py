@@ -10,7 +10,7 @@ from exports.errors import ExportError
 from exports.ids import derive_id
 from exports.models import AuditEntry, Contact, Destination, PrivacyRequest, RequestKind, Suppression
 from exports.models.base import ClockTimestamp
-from exports.privacy.erasure import start_erasure
+from exports.privacy.erasure import start_erasure, stop_imports
 from exports.privacy.suppressions import (
     Subject,
     SubjectError,
@@ -38,7 +38,7 @@ def record_request(request: PrivacyRequest, subject: Subject, confirmed: Collect
     Raises:
         SubjectError: The subject is invalid, or a confirmed contact does not match it.
         RequestIdReusedError: The ID belongs to a request with other content.
-        OperationalError: An erasure timed out waiting for an import. Nothing was changed.
+        OperationalError: An erasure timed out waiting for the store's lock. The request was not recorded.
     """
     hashes = subject.hash(request.tenant_id)
     request.subject_hash, request.contact_ids = b"".join(hashes), sorted(confirmed)
@@ -84,6 +84,9 @@ def _is_replay(request: PrivacyRequest) -> bool:
 
 
 def _save(request: PrivacyRequest, subject_hashes: list[bytes]) -> bool:
+    if request.kind == RequestKind.ERASURE:
+        # Committed on its own, so that a running import sees it and releases the lock that the erasure needs.
+        stop_imports(request.tenant_id)
     hashes = set(subject_hashes)
     for contact in Contact.all_objects.filter(id__in=request.contact_ids):
         hashes |= {bytes(contact.id_hash), *get_personal_addresses(contact)}

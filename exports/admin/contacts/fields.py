@@ -1,4 +1,4 @@
-"""The pages that list, add and change a tenant's fields."""
+"""The pages that list, add, change and delete a tenant's fields."""
 
 from functools import cached_property
 from typing import Any
@@ -10,15 +10,15 @@ from django.shortcuts import get_object_or_404, redirect
 from django.urls import reverse
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
-from psycopg.errors import LockNotAvailable
 
 from exports.access import actor_name
 from exports.admin.access import audit, tenant_scope
 from exports.admin.contacts.forms import ParseForm
 from exports.admin.views import Breadcrumbs, ConsoleFormView, ConsoleView
-from exports.contacts.field_changes import find_partners_using, rename_field, request_conversion
+from exports.contacts.field_changes import find_partners_using, rename_field, request_conversion, request_deletion
 from exports.contacts.fields import ContactDataError, add_field
 from exports.contacts.import_settings import ImportSettings
+from exports.contacts.locks import is_lock_timeout
 from exports.models import ContactField
 from exports.states import FieldType
 
@@ -94,7 +94,7 @@ class FieldFormView(ConsoleFormView):
         except ContactDataError as error:
             form.add_error("key", str(error))
         except OperationalError as error:
-            if not isinstance(error.__cause__, LockNotAvailable):
+            if not is_lock_timeout(error):
                 raise
             form.add_error(None, _("An import is running. Try again when it has finished."))
         return self.form_invalid(form)
@@ -123,3 +123,33 @@ class FieldFormView(ConsoleFormView):
             record = request_conversion(field, data["type"], settings, actor_name(self.request.user))
             return redirect("admin:import", record.id)
         return redirect("admin:fields")
+
+
+class DeleteFieldView(ConsoleFormView):
+    """Starts the deletion of an unused field. The user confirms it on the page of its preview."""
+
+    permission_required = "exports.change_contactfield"
+    form_class = forms.Form
+    submit_label = gettext_lazy("Preview the deletion")
+
+    @cached_property
+    def field(self) -> ContactField:
+        """The field that the URL names."""
+        return get_object_or_404(tenant_scope(self.request).narrow(ContactField.objects.all()), id=self.kwargs["pk"])
+
+    def get_title(self) -> str:
+        """Return a title with the field's label."""
+        return _("Delete the field {} and its values?").format(self.field.label)
+
+    def get_breadcrumbs(self) -> Breadcrumbs:
+        """Link to the list."""
+        return [(_("Fields"), reverse("admin:fields"))]
+
+    def form_valid(self, form: forms.Form) -> HttpResponse:
+        """Queue the preview, unless the field is in use."""
+        try:
+            record = request_deletion(self.field, actor_name(self.request.user))
+        except ContactDataError as error:
+            form.add_error(None, str(error))
+            return self.form_invalid(form)
+        return redirect("admin:import", record.id)

@@ -18,6 +18,7 @@ def contact_urls(admin_view: Callable[[Any], Any]) -> list[URLPattern]:
         ("fields/", fields.FieldListView.as_view(), "fields"),
         ("fields/new/", fields.FieldFormView.as_view(), "field_new"),
         ("fields/<int:pk>/", fields.FieldFormView.as_view(), "field_edit"),
+        ("fields/<int:pk>/delete/", fields.DeleteFieldView.as_view(), "field_delete"),
         ("imports/", imports.ImportListView.as_view(), "imports"),
         ("imports/new/", imports.UploadView.as_view(), "import_new"),
         ("imports/<uuid:pk>/", imports.ImportView.as_view(), "import"),

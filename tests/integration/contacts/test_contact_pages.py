@@ -112,7 +112,48 @@ def test_field_can_be_renamed_and_converted_until_a_contract_uses_it(manager: Ro
     fill(manager, url, key="other", type="text", label="Member since")
     field = get_fields(tenant.id)["since"]
     assert (field.type, field.label) == ("date", "Member since")
-    assert "are fixed by contracts" in ContactImport.objects.latest("created_at").detail
+    assert "is used by contracts" in ContactImport.objects.latest("created_at").detail
+
+
+def test_deleting_a_field_removes_its_values_and_ignores_its_column(manager: RoleClient, tenant: Tenant) -> None:
+    content = "id,city,nickname\n1,Bonn,bunny\n2,Ulm,\n"
+    import_text(tenant, content, "--full", "--add-fields")
+
+    preview = fill(manager, f"/admin/fields/{get_fields(tenant.id)['nickname'].id}/delete/").url
+    run_imports()
+    assert read_values(tenant, "nickname") == {"1": "bunny", "2": None}
+    fill(manager, preview, action="confirm")
+    run_imports()
+
+    assert "nickname" not in get_fields(tenant.id)
+    assert "bunny" not in str([*Contact.all_objects.values(), *ContactImport.objects.values()])
+    assert read_values(tenant, "city") == {"1": "Bonn", "2": "Ulm"}
+    assert "Ignored columns: nickname" in import_text(tenant, content, "--full", "--add-fields")
+
+
+def test_field_in_use_cannot_be_deleted(manager: RoleClient, tenant: Tenant) -> None:
+    import_text(tenant, "id,city\n1,Bonn\n")
+    url = f"/admin/fields/{get_fields(tenant.id)['city'].id}/delete/"
+    preview = fill(manager, url).url
+    run_imports()
+
+    use_in_contract(tenant, "city")
+    fill(manager, preview, action="confirm")
+    run_imports()
+
+    assert "is used by contracts" in text_of(manager.get(preview))
+    assert "is used by contracts" in text_of(fill(manager, url))
+    assert read_values(tenant, "city") == {"1": "Bonn"}
+
+
+def test_upload_without_a_header_is_rejected_and_not_stored(manager: RoleClient) -> None:
+    for content in (b"a,zoe@example.org\nb,ann@example.org\n", b"C-9,Zoe,Tann\nC-10,Ann,Lee\n"):
+        response = manager.post(
+            "/admin/imports/new/", {"file": SimpleUploadedFile("crm.csv", content), "mode": "merge"}
+        )
+        assert "Line 1 looks like a contact" in text_of(response)
+
+    assert not ContactImport.objects.exists()
 
 
 def test_search_finds_only_the_tenants_matching_contacts(manager: RoleClient, tenant: Tenant) -> None:
@@ -163,7 +204,7 @@ def test_pages_check_permission_and_tenant(manager: RoleClient) -> None:
     record, sync = ImportFactory.create(tenant=other, name="theirs"), SyncFactory.create(tenant=other, name="theirs")
     contact_url = f"/admin/contacts/{ContactFactory.create(tenant=other).id}/"
     forms = [
-        f"/admin/fields/{get_fields(other.id)['city'].id}/",
+        *(f"/admin/fields/{get_fields(other.id)['city'].id}/{page}" for page in ("", "delete/")),
         *(f"/admin/imports/{record.id}/{page}" for page in ("", "mapping/")),
         *(f"/admin/imports/syncs/{sync.id}/{page}" for page in ("", "run/", "delete/")),
     ]

@@ -11,8 +11,13 @@ from typing import Any
 import pytest
 
 from config.dev.processes import PROJECT
+from exports.contacts.imports import import_file
 from exports.contacts.store import changing_contacts
-from exports.models import ClientScope, Contact, ContactImport, Tenant
+from exports.models import ClientScope
+from exports.models import Contact
+from exports.models import ContactImport
+from exports.models import ImportMode
+from exports.models import Tenant
 from tests.support.browser.live_server import address
 from tests.support.contacts import read_values, run_imports
 from tests.support.docs.pages import blocks
@@ -122,7 +127,24 @@ def test_contact_is_put_read_replaced_and_deleted(caller: Caller) -> None:
     assert [call(caller, f"{method} contacts/a/1/").status_code for method in ("DELETE", "GET")] == [204, 404]
 
 
-def test_write_is_busy_during_an_import(caller: Caller, tenant: Tenant) -> None:
+def test_writes_succeed_while_an_import_scans_its_file(caller: Caller, tenant: Tenant) -> None:
+    import_body(caller, "id,city\n1,Bonn\n2,Bonn\n3,Bonn\n")
+    statuses: list[int] = []
+
+    def write_once(_rows: int, _percent: int) -> None:
+        if not statuses:
+            for request in ("PUT contacts/1/", "PUT contacts/4/"):
+                statuses.append(call(caller, request, {"values": {"city": "Ulm"}}).status_code)
+            statuses.append(call(caller, "DELETE contacts/2/").status_code)
+
+    file = io.BytesIO(b"id,city\n1,Bonn\n2,Bonn\n3,Kiel\n")
+    import_file(tenant.id, file, created_by="user:ann", mode=ImportMode.FULL, on_progress=write_once)
+
+    assert statuses == [200, 201, 204]
+    assert read_values(tenant, "city") == {"1": "Ulm", "3": "Kiel", "4": "Ulm"}
+
+
+def test_write_returns_503_while_the_store_is_locked(caller: Caller, tenant: Tenant) -> None:
     with changing_contacts(tenant.id):
         response = call(caller, "PUT contacts/1/", {"values": {}})
 

@@ -173,7 +173,8 @@ def test_unreadable_row_is_reported_by_line_without_its_values(tenant: Tenant, r
 
 REJECTED: dict[str, str | bytes] = {
     "The file is empty": "\n",
-    "No ID column": f"{PRIVATE},Ann\n",
+    "No ID column": f"email\n{PRIVATE}\n",
+    "Line 1 looks like a contact": f"{PRIVATE},Ann\n",
     "line 4 has unbalanced quotation marks": f'{PLAIN}3,"{PRIVATE}\n4,x\n',
     "Line 4 repeats the ID": f"{PLAIN}1,{PRIVATE}\n",
     "Line 2102 repeats the ID": "id,email\n" + "".join(f"{number},\n" for number in range(2_100)) + f"7,{PRIVATE}\n",

@@ -4,6 +4,7 @@ import io
 import signal
 import subprocess
 import sys
+import threading
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from datetime import timedelta
@@ -21,12 +22,14 @@ from exports.contacts.hashing import get_hasher
 from exports.contacts.imports import import_file
 from exports.contacts.lease import Progress
 from exports.contacts.lifecycle import cancel_import, confirm_import, submit_import
+from exports.contacts.pipeline import Pipeline
 from exports.credentials import new_key
 from exports.models import Contact, ContactImport, ContactImportChunk, ContactStore, FeedEvent, Tenant
 from exports.notifications.messages import summarize_events
 from tests.support.builds import until
 from tests.support.contacts import delete, import_text, read_values, run_imports
 from tests.support.factories import ContactFactory
+from tests.support.privacy import erase
 from tests.support.routing import role
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
@@ -84,7 +87,7 @@ def test_only_changed_rows_are_parsed(tenant: Tenant) -> None:
     import_text(tenant, make_csv("123"))
     ContactFactory.create(tenant=tenant, external_id="2", email="edited@example.org")
 
-    with patch("exports.contacts.store.normalize", return_value="parsed") as normalize:
+    with patch("exports.contacts.normalization.normalize_email", return_value="parsed") as normalize:
         assert "0 added, 1 changed, 2 unchanged" in import_text(tenant, make_csv("123"))
         assert normalize.call_count == 1
         with patch("exports.contacts.pipeline.PARSER_VERSION", "next"):
@@ -216,8 +219,8 @@ def test_check_changes_nothing(tenant: Tenant) -> None:
 def test_running_import_shows_progress_but_no_rows_and_can_be_canceled(tenant: Tenant) -> None:
     visible = []
 
-    def cancel(rows: int, _percent: int) -> None:
-        if rows <= store.BATCH_SIZE:  # no row is written yet
+    def cancel(rows: int, percent: int) -> None:
+        if percent < 100:  # not all rows are written yet
             return
         until(lambda: get_latest().rows_read == rows)
         visible.append(get_ids(tenant))
@@ -244,9 +247,38 @@ def test_import_waits_for_another_writer_beyond_the_lock_timeout(tenant: Tenant)
         ContactFactory.create(tenant=tenant, external_id="1", email="first@example.org")
         second = pool.submit(import_observed, tenant, make_csv("1"), lambda rows, _: checkpoints.append(rows))
         pool.submit(connections.close_all)
-        assert until(lambda: checkpoints) == [0]
+        until(lambda: len(checkpoints) > 1)  # one for the scan, one after a lock timeout
 
     assert (second.result().added, second.result().changed) == (0, 1)
+
+
+def test_erasure_stops_an_import_that_holds_the_lock(tenant: Tenant) -> None:
+    import_text(tenant, make_csv("12"))
+    is_saving = threading.Event()
+
+    def save_until_stopped(pipeline: Pipeline) -> None:
+        is_saving.set()
+        until(pipeline.report_progress)
+
+    with ThreadPoolExecutor(1) as pool, patch.object(Pipeline, "_delete_missing", save_until_stopped):
+        running = pool.submit(import_observed, tenant, make_csv("123"), lambda *_: None)
+        pool.submit(connections.close_all)
+        assert is_saving.wait(30)
+        erase(tenant, external_id="1")
+
+    assert running.result().status == "Failed"
+    assert "was erased" in running.result().detail
+    assert get_ids(tenant) == "2"
+
+
+@pytest.mark.parametrize("rows", [("old", "new"), ("new", "old")])
+def test_conflicting_duplicate_of_an_unchanged_row_fails_the_import(tenant: Tenant, rows: tuple[str, str]) -> None:
+    import_text(tenant, "id,notes\n1,old\n")
+
+    with patch("exports.contacts.pipeline.BATCH_SIZE", 1), pytest.raises(CommandError, match="Line 3 repeats the ID"):
+        import_text(tenant, "id,notes\n1,{}\n1,{}\n".format(*rows))
+
+    assert read_values(tenant, "notes") == {"1": "old"}
 
 
 KILLED_WORKER = """

@@ -199,7 +199,7 @@ def _contacts(tenant: Tenant) -> Iterator[tuple[str, str]]:
         yield name, reverse(f"admin:{name}")
     pages: dict[Any, tuple[str, ...]] = {
         Contact: ("exports_contact_change",),
-        ContactField: ("field_edit",),
+        ContactField: ("field_edit", "field_delete"),
         ContactImport: ("import", "import_mapping"),
         DatabaseSync: ("sync_edit", "sync_run", "sync_delete"),
     }

@@ -1,0 +1,58 @@
+"""The two advisory locks of a tenant's contact store. Each lasts until the transaction ends, and blocks no reader.
+
+A transaction that needs both takes the field lock first. Waiting for either raises OperationalError after the database
+role's lock timeout.
+"""
+
+import time
+from collections.abc import Callable
+from uuid import UUID
+
+from django.db import OperationalError, connection, transaction
+from psycopg.errors import LockNotAvailable
+
+
+def lock_fields(tenant_id: UUID) -> None:
+    """Lock a tenant's field definitions. An import holds this lock for its whole run, which also serializes imports."""
+    _lock(f"exports.fields:{tenant_id}")
+
+
+def lock_store(tenant_id: UUID) -> None:
+    """Lock a tenant's contacts. An import holds this lock only while it writes the changed rows."""
+    _lock(f"exports.contacts:{tenant_id}")
+
+
+def wait_for_lock(
+    lock: Callable[[UUID], None], tenant_id: UUID, seconds: float, on_retry: Callable[[], None] = lambda: None
+) -> None:
+    """Take a lock, waiting for longer than the database role's lock timeout allows.
+
+    Args:
+        lock: `lock_fields` or `lock_store`.
+        tenant_id: The tenant to lock.
+        seconds: How long to keep retrying.
+        on_retry: Called after each lock timeout. It can raise to stop waiting.
+
+    Raises:
+        OperationalError: The lock was still held after `seconds`.
+    """
+    deadline = time.monotonic() + seconds
+    while True:
+        try:
+            with transaction.atomic():
+                lock(tenant_id)
+                return
+        except OperationalError as error:
+            if not is_lock_timeout(error) or time.monotonic() > deadline:
+                raise
+        on_retry()
+
+
+def is_lock_timeout(error: Exception) -> bool:
+    """Return whether an exception reports that PostgreSQL's `lock_timeout` expired."""
+    return isinstance(error, OperationalError) and isinstance(error.__cause__, LockNotAvailable)
+
+
+def _lock(name: str) -> None:
+    with connection.cursor() as cursor:
+        cursor.execute("SELECT pg_advisory_xact_lock(hashtextextended(%s, 0))", [name])
