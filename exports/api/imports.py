@@ -83,10 +83,22 @@ class ImportSerializer(serializers.ModelSerializer[ContactImport]):
     class Meta:
         model = ContactImport
         fields = (
-            *("id", "tenant", "source", "mode", "status", "detail", "rows_read", "percent"),
+            "id",
+            "tenant",
+            "source",
+            "mode",
+            "status",
+            "detail",
+            "rows_read",
+            "percent",
             *COUNTS,
-            *("problems", "ignored_columns", "preview_digest"),
-            *("created_by", "created_at", "confirmed_by", "finished_at"),
+            "problems",
+            "ignored_columns",
+            "preview_digest",
+            "created_by",
+            "created_at",
+            "confirmed_by",
+            "finished_at",
         )
 
 

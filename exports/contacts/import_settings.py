@@ -14,7 +14,7 @@ PARSE_SETTINGS: Final = ("date_order", "default_country", "decimal_separator")
 
 
 class UnknownColumns(StrEnum):
-    """What happens to a column that matches no field."""
+    """The policy for columns that match no field."""
 
     IGNORE = "ignore"
     ADD = "add"

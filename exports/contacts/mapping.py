@@ -1,4 +1,4 @@
-"""Maps a table's columns to fields: as the user specified, else as in earlier imports, else by their headers."""
+"""Maps a table's columns to fields. Explicit settings take precedence over earlier imports, then over header names."""
 
 import re
 from collections import Counter
@@ -106,7 +106,9 @@ def with_new_fields(settings: ImportSettings, types: Mapping[str, FieldType], ta
 
 def suggest_types(header: Sequence[str], sample: Sequence[Sequence[str]]) -> dict[str, FieldType]:
     """Return the most likely field type of each column, by header."""
-    return {name: _suggest_type(name, [row[at] for row in sample if row[at]]) for at, name in enumerate(header)}
+    return {
+        name: _suggest_type(name, [row[index] for row in sample if row[index]]) for index, name in enumerate(header)
+    }
 
 
 def _suggest_type(name: str, values: Sequence[str]) -> FieldType:

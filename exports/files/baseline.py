@@ -13,7 +13,7 @@ from exports.states import BaselineChoice
 
 
 def list_choices(old: Contract | None, new: Contract) -> tuple[BaselineChoice, ...]:
-    """Return the choices of which the approver must confirm one; empty if the change raises no question."""
+    """Return the baseline options that the approver of a contract change must choose from, if any."""
     if old is None or not new.only_changes:
         return ()
     if not _has_same_key(old, new):
@@ -53,5 +53,6 @@ def _flag_files(destination_id: UUID, **flags: bool) -> None:
 def _has_same_key(old: Contract, new: Contract) -> bool:
     if not (old.only_changes and new.only_changes):
         return False
-    before, after = old.columns[old.key_index], new.columns[new.key_index]
+    before = old.columns[old.key_index]
+    after = new.columns[new.key_index]
     return (before.field, before.format, before.value) == (after.field, after.format, after.value)

@@ -1,12 +1,13 @@
-"""Build one attempt's file: stream a COPY to a private local file and hash it on the way.
+"""Builds an attempt's file by streaming a COPY to a private local file, hashing it as it is written.
 
-Nothing leaves the process here, and a build that ends early leaves no file.
+A build sends nothing to the partner, and leaves no file behind if it fails.
 """
 
 import errno
 import hashlib
 import json
 import re
+import select
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from datetime import date, datetime
@@ -15,13 +16,12 @@ from typing import IO, Any, BinaryIO, Final, cast
 from uuid import UUID
 from zoneinfo import ZoneInfo
 
+import django.db
 import psycopg
 from django import db
 from psycopg import sql
-from psycopg.abc import PQGen
-from psycopg.pq import ExecStatus
-from psycopg.pq.abc import PGconn
-from psycopg.waiting import Wait
+from psycopg.pq import DiagnosticField, ExecStatus
+from psycopg.pq.abc import PGconn, PGresult
 
 from exports.conf import get_settings
 from exports.contacts.fields import get_fields
@@ -42,7 +42,7 @@ from exports.stop_signal import StopSignal
 
 BLOCK_BYTES: Final = 32 * 1024
 """Small enough to stay in the processor's cache while it is hashed and written; larger is slower."""
-STOP_SECONDS: Final = 0.05
+STOP_POLL_MS: Final = 50
 """How often a build that is waiting for the server checks its stop signal."""
 CANCEL_SECONDS: Final = 1.0
 """Timeout of a cancel request. A server on the same network responds within milliseconds."""
@@ -61,22 +61,23 @@ SETTINGS: Final = {
 }
 """PostgreSQL settings for the build's transaction."""
 
-_NO_SUCH_CHARACTER: Final = "22P05"
+_NON_BLOCKING: Final = 1
+_UNTRANSLATABLE_CHARACTER: Final = "22P05"
 _FAILURES: Final = {
     "57014": "The database cancelled the build: it took too long, or an administrator ended it.",
     "42501": "The worker's database role may not read the contacts. Run provision_roles.",
     "53100": "The disk of the database is full.",
 }
-"""SQLSTATE to what an operator can do about it."""
+"""Messages for permanent failures, by SQLSTATE."""
 _INTERRUPTIONS: Final = {
     "": "The database could not be reached, or the connection was lost.",
     "08": "The connection to the database was lost.",
     "40": "The build conflicted with a concurrent change.",
-    "53": "The database has no room for the build: connections, memory or disk.",
-    "55": "The contacts stayed locked by somebody else for too long.",
+    "53": "The database ran out of connections, memory or disk space.",
+    "55": "The contacts stayed locked by another session for too long.",
     "57": "The database was shut down, or ended the build's session.",
 }
-"""Classes of SQLSTATE that say nothing about the export: the next attempt may succeed."""
+"""Messages for transient failures, by SQLSTATE class. The next attempt may succeed."""
 _DISK_FAILURES: Final = {
     errno.ENOSPC: "The disk of the spool directory is full.",
     errno.EDQUOT: "The disk quota of the spool directory is used up.",
@@ -95,7 +96,7 @@ def build(
     day: date | None = None,
     conditions: Sequence[Condition] = (),
     numbers: Sequence[int] | None = None,
-    progress: Callable[[int, int], None] = lambda rows, size: None,  # noqa: ARG005 - reports to nobody
+    progress: Callable[[int, int], None] = lambda _rows, _size: None,
 ) -> ExportFile:
     """Build the file of an attempt from one snapshot of the contacts. The caller must delete the file.
 
@@ -117,15 +118,15 @@ def build(
         ExportBuildException: The build cannot succeed until something is changed.
 
     """
-    copy = _Copy(contract, name, day or datetime.now(ZoneInfo(contract.time_zone)).date(), stop)
+    copy = _CopyReader(contract, name, day or datetime.now(ZoneInfo(contract.time_zone)).date(), stop)
     try:
         fields = get_fields(tenant_id) if conditions else _get_contract_fields(tenant_id, contract)
         statements = _compose_build(ContactQuery(tenant_id, contract, fields, conditions, numbers), job_id, attempt_id)
         copy.check_stop()
-        with create_file(job_id, attempt_id) as stream, _lend_session() as connection:
+        with create_file(job_id, attempt_id) as stream, _borrow_connection() as connection:
             written = _HashedFile(stream)
             with pack(cast("IO[bytes]", written), contract, name) as packed:
-                for block in copy.read(connection, statements):
+                for block in copy.read(connection.pgconn, statements):
                     packed.write(block)
                     progress(copy.rows, written.size)
                     copy.check_stop()
@@ -135,16 +136,17 @@ def build(
         return ExportFile(path, copy.rows, written.size, written.digest.digest(), copy.contacts, counts, revision)
     except ExportError:
         raise
-    except Exception as error:  # noqa: BLE001 - whatever it is, nothing was sent
-        failure = _describe(error, contract, copy.rows + 1)
+    except Exception as error:  # noqa: BLE001 - any message may quote a contact
+        failure = _translate_error(error, contract, copy.rows + 1)
     raise failure  # outside the handler, so that it does not chain a database error that quotes a contact
 
 
 class _HashedFile:
-    """Writes the file that the partner gets; `digest` and `size` are of all that was written."""
+    """A writable stream that tracks the SHA-256 digest and size of its content."""
 
     def __init__(self, stream: BinaryIO) -> None:
-        self.digest, self.size = hashlib.sha256(), 0
+        self.digest = hashlib.sha256()
+        self.size = 0
         self._stream = stream
 
     def write(self, block: bytes) -> int:
@@ -154,7 +156,7 @@ class _HashedFile:
         return self._stream.write(block)
 
     def flush(self) -> None:
-        """Do nothing: archives ask for it, and the file is flushed when it is closed."""
+        """Do nothing. `zipfile` requires this method, and the file is flushed when it is closed."""
 
 
 @lru_cache(maxsize=1_024)
@@ -202,8 +204,8 @@ def _compose_settings(settings: dict[str, str]) -> sql.Composed:
 
 
 @contextmanager
-def _lend_session() -> Iterator[psycopg.Connection[Any]]:
-    """Lend this thread's connection, which is closed if the block fails."""
+def _borrow_connection() -> Iterator[psycopg.Connection[Any]]:
+    """Yield this thread's psycopg connection. If the block raises, cancel the query and close the connection."""
     db.connection.ensure_connection()
     connection = db.connection.connection
     try:
@@ -211,15 +213,15 @@ def _lend_session() -> Iterator[psycopg.Connection[Any]]:
     except BaseException:
         with suppress(psycopg.Error):
             connection.cancel_safe(timeout=CANCEL_SECONDS)
-        db.connection.close()  # the request may still be on its way, and would end the next statement
+        db.connection.close()  # a late cancel request would abort the next statement
         raise
 
 
-class _Copy:
+class _CopyReader:
     """Streams the content of a file in blocks.
 
-    PostgreSQL sends each row as a message. They are fetched from libpq directly, because psycopg's own loop over a COPY
-    takes nearly twice as long.
+    This uses `psycopg.pq`, psycopg's documented wrapper of libpq. `Cursor.copy()` can neither poll a stop signal while
+    it waits nor send the surrounding statements in the same round trip.
 
     Attributes:
         rows: The number of rows received so far.
@@ -235,7 +237,7 @@ class _Copy:
         self._contract = contract
         self._name = name
         self._day = day
-        self._replaces_line_end = contract.line_end is LineEnd.CRLF
+        self._line_end = b"\r\n" if contract.line_end is LineEnd.CRLF else b"\n"
         self._stop = stop
 
     def check_stop(self) -> None:
@@ -243,110 +245,103 @@ class _Copy:
         if self._stop.is_set:
             raise BuildStopped
 
-    def read(self, connection: psycopg.Connection[Any], statements: str) -> Iterator[bytes | bytearray]:
-        """Yield the file's content; psycopg errors pass through."""
-        server = connection.pgconn
-
-        def wait(steps: PQGen[Any]) -> Any:
-            # Not the connection's own wait: that ends after the time of a single write.
-            return psycopg.Connection.wait(connection, steps, STOP_SECONDS)
-
-        wait(self._begin(server, statements))
-        expected_rows = self.statistics.pop("rows", self.statistics.get("selected", 0))
-        yield begin_file(self._contract, self._name, self._day, expected_rows)
-        is_over = False
-        while not is_over:
-            lines, is_over = wait(self._fetch_lines(server))
-            yield self._finish_lines(lines)
-        wait(self._finish(server))
-        yield end_file(self._contract, self._name, self._day, self.rows)
-
-    def _begin(self, server: PGconn, statements: str) -> PQGen[None]:
-        """Send the statements and wait until the rows come."""
+    def read(self, server: PGconn, statements: str) -> Iterator[bytes]:
+        """Run the statements and yield the file's content. Raise _QueryError or psycopg.Error if they fail."""
         server.send_query(statements.encode())
         while server.flush():
-            yield Wait.W
-        while (yield from self._receive(server)) is not ExecStatus.COPY_OUT:
+            self._wait(server, select.POLLIN | select.POLLOUT)
+        while self._read_result(server) is not ExecStatus.COPY_OUT:
             pass
-
-    def _finish(self, server: PGconn) -> PQGen[None]:
-        """Consume the remaining results."""
-        while (yield from self._receive(server)) is not None:
-            pass
-
-    def _receive(self, server: PGconn) -> PQGen[ExecStatus | None]:
-        """Wait for the next result and return its status, or None after the last. Raise the server's error."""
-        while server.is_busy():
-            yield from self._wait_for_data(server)
-        result = server.get_result()
-        if result is not None and result.status == ExecStatus.FATAL_ERROR:
-            raise psycopg.errors.error_from_result(result)
-        if result is not None and result.ntuples and result.fname(0) == b"statistics":
-            self.statistics |= json.loads(result.get_value(0, 0) or b"{}")
-        return None if result is None else ExecStatus(result.status)
-
-    def _fetch_lines(self, server: PGconn) -> PQGen[tuple[list[memoryview | bytes], bool]]:
-        """Fetch lines until a block is full; return them, and whether they are the last."""
-        lines: list[memoryview | bytes] = []
-        size, fetch, keep = 0, server.get_copy_data, lines.append
-        try:
-            while size < BLOCK_BYTES:
-                length, line = fetch(1)  # 1: do not wait inside
-                if length > 0:
-                    keep(line)
-                    size += length
-                elif length < 0:
-                    return lines, True
-                else:
-                    yield from self._wait_for_data(server)
-        finally:
+        expected_rows = self.statistics.pop("rows", self.statistics.get("selected", 0))
+        yield begin_file(self._contract, self._name, self._day, expected_rows)
+        is_last = False
+        while not is_last:
+            lines, is_last = self._fetch_lines(server)
             self.rows += len(lines)
+            yield self._finish_lines(lines)
+        while self._read_result(server) is not None:
+            pass
+        yield end_file(self._contract, self._name, self._day, self.rows)
+
+    def _read_result(self, server: PGconn) -> ExecStatus | None:
+        """Wait for the next statement's result and return its status, or None after the last statement."""
+        while server.is_busy():
+            self._wait(server)
+        result = server.get_result()
+        if result is None:
+            return None
+        if result.status == ExecStatus.FATAL_ERROR:
+            raise _QueryError(result)
+        if result.ntuples and result.fname(0) == b"statistics":
+            self.statistics |= json.loads(result.get_value(0, 0) or b"{}")
+        return ExecStatus(result.status)
+
+    def _fetch_lines(self, server: PGconn) -> tuple[list[memoryview], bool]:
+        """Return the next block of lines, and whether the COPY has ended."""
+        lines: list[memoryview] = []
+        size = 0
+        while size < BLOCK_BYTES:
+            length, line = server.get_copy_data(_NON_BLOCKING)
+            if length > 0:
+                lines.append(line)
+                size += length
+            elif length < 0:
+                return lines, True
+            else:
+                self._wait(server)
         return lines, False
 
-    def _finish_lines(self, lines: list[memoryview | bytes]) -> bytes:
+    def _finish_lines(self, lines: list[memoryview]) -> bytes:
         r"""Record and remove each line's contact number, and apply the contract's line ending.
 
-        Each begins with the contact's number: \x, 16 digits and a delimiter, in quotes where all cells are.
+        The number is the first cell: \x and 16 hexadecimal digits, in quotes if the contract quotes all cells.
         """
-        quote = int(self._contract.quotes_all)
-        digits, rest = slice(2 + quote, 18 + quote), slice(19 + 2 * quote, None)
+        quote_length = int(self._contract.quotes_all)
+        digits = slice(2 + quote_length, 18 + quote_length)
         numbers = [line[digits] for line in lines]
         if self._contract.only_changes:
             numbers = [number for number in numbers if number != deltas.REMOVAL_NUMBER]
         self.contacts.add(b"".join(numbers))
-        cells = [line[rest] for line in lines]
-        if self._replaces_line_end:
-            cells = [bytes(line[:-1]) + b"\r\n" for line in cells]
-        return b"".join(cells)
+        cells = slice(19 + 2 * quote_length, -1)
+        return self._line_end.join([*[line[cells] for line in lines], b""])
 
-    def _wait_for_data(self, server: PGconn) -> PQGen[None]:
-        """Wait for the server, or for STOP_SECONDS: the driver goes on either way."""
-        yield Wait.R
+    def _wait(self, server: PGconn, events: int = select.POLLIN) -> None:
+        """Wait briefly for the server's socket, then check the stop signal and receive any data."""
+        poller = select.poll()
+        poller.register(server.socket, events)
+        poller.poll(STOP_POLL_MS)
         self.check_stop()
         server.consume_input()
 
 
-def _describe(error: Exception, contract: Contract, row: int) -> ExportError:
-    """Translate an error that occurred at this row. Its message is dropped, because it may quote a contact."""
-    cause = error if isinstance(error, psycopg.Error) else error.__cause__
-    if isinstance(cause, psycopg.Error):
+class _QueryError(Exception):
+    """PostgreSQL rejected a statement of the build. `message` may quote a contact, so it must not be logged."""
+
+    def __init__(self, result: PGresult) -> None:
+        self.sqlstate = (result.error_field(DiagnosticField.SQLSTATE) or b"").decode()
+        self.message = result.error_field(DiagnosticField.MESSAGE_PRIMARY) or b""
+        super().__init__(self.sqlstate)
+
+
+def _translate_error(error: Exception, contract: Contract, row: int) -> ExportError:
+    """Return the build error for an exception, without its original message, which may quote a contact."""
+    if isinstance(error, _QueryError) and error.sqlstate == _UNTRANSLATABLE_CHARACTER:
+        character = _find_character(error.message)
+        return ExportBuildException(f"Row {row} contains {character}, which {contract.encoding} cannot represent.")
+    cause = error.__cause__ if isinstance(error, django.db.Error) else error
+    if isinstance(cause, psycopg.Error | _QueryError):
         state = cause.sqlstate or ""
-        if state == _NO_SUCH_CHARACTER:
-            return ExportBuildException(
-                f"Row {row} holds {_find_character(cause)}, which {contract.encoding} cannot represent."
-            )
         if state not in _FAILURES and state[:2] in _INTERRUPTIONS:
             return BuildInterrupted(_INTERRUPTIONS[state[:2]])
-        refused = f"The database refused the build's query (SQLSTATE {state})."
-        return ExportBuildException(_FAILURES.get(state, refused))
+        return ExportBuildException(_FAILURES.get(state, f"The database refused the build's query (SQLSTATE {state})."))
     if isinstance(error, OSError):
         name = errno.errorcode.get(error.errno or 0, type(error).__name__)
-        words = f"The file could not be written to the spool directory: {name}."
-        return ExportBuildException(_DISK_FAILURES.get(error.errno or 0, words))
+        message = f"The file could not be written to the spool directory: {name}."
+        return ExportBuildException(_DISK_FAILURES.get(error.errno or 0, message))
     return ExportBuildException(f"The file could not be built: {type(error).__name__}.")
 
 
-def _find_character(error: psycopg.Error) -> str:
-    """Return the character that the database could not write, whose bytes it names in every language."""
-    found = bytes(int(byte, 16) for byte in re.findall(r"0x([0-9a-f]{2})\b", error.diag.message_primary or ""))
+def _find_character(message: bytes) -> str:
+    """Name the character in an encoding error. PostgreSQL lists its bytes in every translation of the message."""
+    found = bytes(int(byte, 16) for byte in re.findall(rb"0x([0-9a-f]{2})\b", message))
     return describe_character(found.decode()[0]) if found else "a character"

@@ -1,4 +1,4 @@
-"""What a build selected, left out and blanked (I13). The counts are stored with each authorized file."""
+"""Counts of the rows and values that a build selected, left out and blanked (I13)."""
 
 from datetime import datetime
 

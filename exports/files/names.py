@@ -73,7 +73,8 @@ def reserve_name(job: ExportJob, attempt_id: UUID, contract: Contract, file_time
     while owned.exists():
         _find_abandoned(job, contract).filter(Exists(owned)).delete()
         following = next_sequence_number(job.destination_id, contract, file_time.date())
-        number, kept_number = kept_number or max(following, number + 1), None
+        number = kept_number or max(following, number + 1)
+        kept_number = None
         name = contract.final_name(job.delivery_key, file_time, number)
         reservation = {
             "job_id": job.id,
@@ -105,7 +106,8 @@ def next_sequence_number(destination_id: UUID, contract: Contract, day: date) ->
 
 def advance_sequence(destination_id: UUID, contract: Contract, day: date, next_number: int) -> None:
     """Ensure that no file gets a number below `next_number`, such as after a database restore. Never moves back."""
-    names, period = FileName.objects.filter(destination_id=destination_id), _get_period(contract, day)
+    names = FileName.objects.filter(destination_id=destination_id)
+    period = _get_period(contract, day)
     names.filter(is_consumed=False).delete()
     if next_number > next_sequence_number(destination_id, contract, day):
         file_time = datetime.combine(day, time.min, ZoneInfo(contract.time_zone))

@@ -13,14 +13,17 @@ from exports.files.encryption import encrypt
 
 COMPRESSION_LEVEL: Final = 4
 """Nearly twice as fast as the usual 6, for files a tenth larger."""
-_WRAPPINGS: Final = (".pgp", ".gpg", ".asc", ".zip")
+_PACKAGING_SUFFIXES: Final = (".pgp", ".gpg", ".asc", ".zip")
 
 
 @contextmanager
 def pack(target: IO[bytes], contract: Contract, name: str) -> Iterator[IO[bytes]]:
-    """Yield a stream that takes the CSV; `target` gets the file as the partner wants it, which `name` is called.
+    """Yield a stream whose content is compressed and encrypted as the contract specifies.
 
-    BuildInterrupted or ExportBuildException when it could not be encrypted.
+    Args:
+        target: Receives the resulting bytes.
+        contract: Defines the compression and the PGP keys.
+        name: The file's name at the partner, from which the name of a zip entry is derived.
     """
     with ExitStack() as layers:
         stream = target
@@ -29,18 +32,18 @@ def pack(target: IO[bytes], contract: Contract, name: str) -> Iterator[IO[bytes]
         match contract.compression:
             case Compression.GZIP:
                 stream = layers.enter_context(
-                    gzip.GzipFile("", "wb", COMPRESSION_LEVEL, stream, mtime=0)  # type: ignore[arg-type] # it writes
+                    gzip.GzipFile("", "wb", COMPRESSION_LEVEL, stream, mtime=0)  # type: ignore[arg-type] # writable
                 )
             case Compression.ZIP:
-                stream = layers.enter_context(_zip(stream, _name_inside(name)))
+                stream = layers.enter_context(_zip(stream, _get_entry_name(name)))
             case Compression.NONE:
                 pass
         yield stream
 
 
-def _name_inside(name: str) -> str:
-    """Return what a file is called inside its archive."""
-    while name.endswith(_WRAPPINGS):
+def _get_entry_name(name: str) -> str:
+    """Return the name of the CSV entry in a zip archive."""
+    while name.endswith(_PACKAGING_SUFFIXES):
         name = name.rpartition(".")[0]
     return name if "." in name else f"{name}.csv"
 

@@ -1,7 +1,7 @@
-"""The spool: private local files where contact data waits for its upload, and nowhere else.
+"""The spool: a private local directory that holds built files until they are uploaded.
 
-The directory is opened without following a link, judged by its descriptor, and every file is made and
-removed relative to that descriptor, so that nothing can be swapped between check and use.
+The directory is opened without following symlinks and validated through its descriptor. Files are created and removed
+relative to that descriptor, which prevents a swap between the check and the use.
 """
 
 import errno
@@ -24,22 +24,25 @@ from exports.files.counts import BuildCounts
 logger = logging.getLogger(__name__)
 
 Digest = bytes
-"""32 bytes of SHA-256. Its own name, because a file's field `bytes` hides the type's."""
+"""A SHA-256 digest. The alias is needed because the field `ExportFile.bytes` shadows the built-in type."""
 
 _UUID: Final = r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}"
 _NAME: Final = re.compile(rf"({_UUID})\.({_UUID})\.part")
 
 
-class SpoolRefused(ExportError):  # noqa: N818 - a refusal, like the other members of the family
-    """The spool directory is not one that contact data may be written to."""
+class SpoolError(ExportError):
+    """The spool directory is unusable, insecure or too full."""
 
 
 @dataclass(frozen=True, slots=True)
 class ExportFile:
-    """A finished file: what cutoff 2 records as expected, and what is uploaded.
+    """A built file that is ready for delivery authorization and upload.
 
-    `rows` counts contacts without the header, `contacts` are their numbers; `sha256` is the digest of exactly the
-    `bytes` on disk.
+    Attributes:
+        rows: The number of data rows, without header and trailer.
+        bytes: The size on disk.
+        sha256: The digest of the content on disk.
+        contacts: The numbers of the contacts in the file.
     """
 
     path: Path
@@ -52,11 +55,11 @@ class ExportFile:
     """The revision of the contact store in the build's snapshot."""
 
     def open(self) -> BinaryIO:
-        """Open it for reading, refusing a link under its name; OSError when it is gone."""
+        """Open the file for reading. Raise OSError if it is missing or a symlink."""
         return os.fdopen(os.open(self.path, os.O_RDONLY | os.O_NOFOLLOW | os.O_CLOEXEC), "rb")
 
     def delete(self) -> None:
-        """Remove it: idempotent, never raises; a failure is logged and left to the clean-up."""
+        """Delete the file if it exists. A failure is logged, and the periodic cleanup retries."""
         try:
             self.path.unlink(missing_ok=True)
         except OSError as error:
@@ -65,58 +68,54 @@ class ExportFile:
 
 @contextmanager
 def open_spool() -> Iterator[int]:
-    """Hold a descriptor of the spool directory, made when missing; SpoolRefused says what is wrong with it."""
+    """Yield a descriptor of the spool directory, creating it if necessary. Raise SpoolError if it is unusable."""
     directory = get_settings().spool_dir
     if not directory.is_absolute():
-        raise SpoolRefused("EXPORT_SPOOL_DIR must be an absolute path.")
+        raise SpoolError("EXPORT_SPOOL_DIR must be an absolute path.")
     try:
         with suppress(FileExistsError):
             directory.mkdir(0o700)
         descriptor = os.open(directory, os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW | os.O_CLOEXEC)
     except OSError as error:
-        is_other = error.errno in (errno.ELOOP, errno.ENOTDIR)
-        words = "it is a link or a file" if is_other else os.strerror(error.errno or 0)
-        raise SpoolRefused(f"{directory} cannot be the spool directory: {words}.") from error
+        is_not_directory = error.errno in (errno.ELOOP, errno.ENOTDIR)
+        reason = "it is a link or a file" if is_not_directory else os.strerror(error.errno or 0)
+        raise SpoolError(f"{directory} cannot be the spool directory: {reason}.") from error
     try:
-        _refuse_if_shared(os.fstat(descriptor), directory)
+        _require_private(os.fstat(descriptor), directory)
         yield descriptor
     finally:
         os.close(descriptor)
 
 
-def _refuse_if_shared(found: os.stat_result, directory: Path) -> None:
-    """Contact data is for the account that runs the worker and for nobody else."""
-    if found.st_uid != os.geteuid():
-        raise SpoolRefused(f"{directory} must belong to the account that runs this process.")
-    # The set-group-id bit that some parents pass on changes nothing: the group has no rights to anything here.
-    if stat.S_IMODE(found.st_mode) & 0o777 != 0o700:  # noqa: PLR2004 - a mode is read in octal
-        raise SpoolRefused(f"{directory} must have mode 0700: chmod 700 it.")
+def _require_private(status: os.stat_result, directory: Path) -> None:
+    """Raise SpoolError unless only this process's account can access the directory."""
+    if status.st_uid != os.geteuid():
+        raise SpoolError(f"{directory} must belong to the account that runs this process.")
+    # An inherited setgid bit is harmless, because the group has no permissions.
+    if stat.S_IMODE(status.st_mode) & 0o777 != 0o700:  # noqa: PLR2004 - a file mode
+        raise SpoolError(f"{directory} must have mode 0700: chmod 700 it.")
 
 
 def require_space() -> None:
-    """Refuse to begin when the disk has less free space than EXPORT_SPOOL_MIN_FREE_BYTES.
-
-    Its default is what other processes on the disk (logs, the database of a small installation) need to go on,
-    and about the size of an export of two million contacts.
-    """
+    """Raise SpoolError if the spool's disk has less free space than EXPORT_SPOOL_FLOOR_BYTES."""
     floor = get_settings().spool_min_free_bytes
     with open_spool() as directory:
-        found = os.fstatvfs(directory)
-    if found.f_bavail * found.f_frsize < floor:
-        raise SpoolRefused(f"The disk of the spool directory has less than {floor} bytes free.")
+        status = os.fstatvfs(directory)
+    if status.f_bavail * status.f_frsize < floor:
+        raise SpoolError(f"The disk of the spool directory has less than {floor} bytes free.")
 
 
 @contextmanager
 def create_file(job_id: UUID, attempt_id: UUID) -> Iterator[BinaryIO]:
-    """Create the attempt's file for writing; whatever ends the block early also removes the file."""
+    """Create an attempt's file and yield it for writing. Remove the file if the block raises."""
     name = file_name(job_id, attempt_id)
     with open_spool() as directory:
 
         def open_private(path: str, flags: int) -> int:
             return os.open(path, flags | os.O_NOFOLLOW, 0o600, dir_fd=directory)
 
-        # "x": whatever already stands under this name, a link included, is not ours to write to.
-        stream = open(name, "xb", opener=open_private)  # noqa: SIM115 - only open() takes an opener
+        # Exclusive creation never writes to an existing file or through a symlink.
+        stream = open(name, "xb", opener=open_private)  # noqa: SIM115 - closed below
         try:
             with stream:
                 yield stream
@@ -126,7 +125,7 @@ def create_file(job_id: UUID, attempt_id: UUID) -> Iterator[BinaryIO]:
 
 
 def remove_file(name: str, directory: int) -> bool:
-    """Remove a file of the open spool and return whether it is gone; a failure is logged and tried again later."""
+    """Remove a file relative to the descriptor `directory`. Log a failure and return False."""
     try:
         os.unlink(name, dir_fd=directory)
     except FileNotFoundError:
@@ -138,18 +137,18 @@ def remove_file(name: str, directory: int) -> bool:
 
 
 def file_name(job_id: UUID, attempt_id: UUID) -> str:
-    """Return the name of an attempt's file; it holds ids and nothing a person wrote."""
+    """Return the name of an attempt's spool file, which contains only IDs."""
     return f"{job_id}.{attempt_id}.part"
 
 
 def parse_file_name(name: str) -> tuple[UUID, UUID] | None:
-    """Return job and attempt of a file's name, or None when the name is not one of ours."""
+    """Return the export ID and attempt ID in a spool file's name, or None for any other name."""
     match = _NAME.fullmatch(name)
     return None if match is None else (UUID(match[1]), UUID(match[2]))
 
 
 def log_not_removed(name: str, error: OSError) -> None:
-    """Log which attempt's contact data is still on this disk, and why."""
+    """Log that a spool file could not be removed, with its attempt and the error code."""
     job_id, attempt_id = parse_file_name(name) or (None, None)
-    facts = {"job_id": str(job_id), "attempt_id": str(attempt_id), "file": name}
-    logger.error("spool_file_not_removed", extra=facts | {"error": errno.errorcode.get(error.errno or 0, "")})
+    context = {"job_id": str(job_id), "attempt_id": str(attempt_id), "file": name}
+    logger.error("spool_file_not_removed", extra=context | {"error": errno.errorcode.get(error.errno or 0, "")})

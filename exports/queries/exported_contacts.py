@@ -4,7 +4,7 @@ from itertools import islice
 
 from django.db.models import Max
 
-from exports.files.contact_set import PART
+from exports.files.contact_set import PART_SIZE
 from exports.models import ExportedContacts, ExportJob
 
 
@@ -14,9 +14,11 @@ def list_contact_numbers(job: ExportJob, *, start: int, limit: int) -> list[int]
         return []
     # The primary key starts with the part, so the index is only usable if the parts are listed.
     last_part = ExportedContacts.objects.aggregate(last=Max("part", default=0))["last"]
-    bitmaps = ExportedContacts.objects.filter(attempt_id=job.attempt_id, part__in=range(start // PART, last_part + 1))
+    bitmaps = ExportedContacts.objects.filter(
+        attempt_id=job.attempt_id, part__in=range(start // PART_SIZE, last_part + 1)
+    )
     numbers = (
-        bitmap.part * PART + offset * 8 + bit
+        bitmap.part * PART_SIZE + offset * 8 + bit
         for bitmap in bitmaps.order_by("part")[: limit + 1]
         for offset, byte in enumerate(bytes(bitmap.members))
         if byte

@@ -14,7 +14,7 @@ from structlog.contextvars import bound_contextvars
 from exports import metrics
 from exports.database.lost_response import retry_read
 from exports.failpoints import failpoint
-from exports.files.spool import SpoolRefused, require_space
+from exports.files.spool import SpoolError, require_space
 from exports.models import ExportJob, Selection
 from exports.queue.holds import hold_full
 from exports.queue.policy import REJECTION_LABELS, Allow, PolicyHold, Reject, decide
@@ -99,7 +99,7 @@ def _has_spool_space() -> bool:
     """Whether this worker can keep a file: one that cannot would claim and fail export after export."""
     try:
         require_space()
-    except SpoolRefused as error:
+    except SpoolError as error:
         metrics.spool_unavailable.inc()
         logger.warning("spool_unavailable", extra={"why": str(error)})
         return False

@@ -65,7 +65,7 @@ def run_here() -> CleanUp:
 def run_once(limit: int) -> CleanUp:
     """Remove up to `limit` files of attempts that are over.
 
-    SpoolRefused when the directory is not one a worker would write to; database errors pass through.
+    SpoolError when the directory is not one a worker would write to; database errors pass through.
     """
     removed = failed = kept = 0
     with open_spool() as directory:

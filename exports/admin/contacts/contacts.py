@@ -39,9 +39,10 @@ class ContactListView(ConsoleView):
         return self.get(request)
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the contacts with the values of the listed fields."""
+        """Add the contacts with the values of the listed fields to the context."""
         if search := self.request.POST.get("q", "").strip():
-            page, contacts = None, search_contacts(self.tenant.id, search, PAGE_SIZE + 1)
+            page = None
+            contacts = search_contacts(self.tenant.id, search, PAGE_SIZE + 1)
         else:
             order = Keyset(("external_id",), descending=False)
             page = paginate(self.request, Contact.objects.filter(tenant=self.tenant), order)
@@ -63,7 +64,7 @@ class ContactView(ConsoleView):
 
     @cached_property
     def contact(self) -> Contact:
-        """The contact that the URL names."""
+        """The contact identified by the URL."""
         return get_object_or_404(tenant_scope(self.request).narrow(Contact.all_objects.all()), id=self.kwargs["pk"])
 
     def get_title(self) -> str:
@@ -71,11 +72,11 @@ class ContactView(ConsoleView):
         return str(self.contact)
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Link to the list."""
+        """Return the breadcrumb of the contact list."""
         return [(_("Contacts"), reverse("admin:exports_contact_changelist"))]
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the contact's values, the requests that suppress it, and its disclosure records."""
+        """Add the contact's values, the requests that suppress it, and its disclosure records to the context."""
         contact = self.contact
         fields = get_fields(contact.tenant_id).values()
         values = [(field, contact.get_original(field), contact.get_normalized(field)) for field in fields]

@@ -45,12 +45,12 @@ class FieldListView(ConsoleView):
     title = gettext_lazy("Fields")
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the fields."""
+        """Add the fields to the context."""
         return super().get_context_data(contact_fields=ContactField.objects.filter(tenant=self.tenant), **kwargs)
 
 
 class FieldFormView(ConsoleFormView):
-    """Adds a field, or changes the field that the URL names."""
+    """Adds a field, or changes the field identified by the URL."""
 
     permission_required = "exports.change_contactfield"
 
@@ -61,11 +61,11 @@ class FieldFormView(ConsoleFormView):
         return get_object_or_404(fields, id=self.kwargs["pk"]) if self.kwargs else None
 
     def get_title(self) -> str:
-        """Name the field, or the tenant of a new field."""
+        """Return a title that names the field, or the tenant of a new field."""
         return self.field.label if self.field else _("Add a field to {}").format(self.tenant)
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Link to the list."""
+        """Return the breadcrumb of the field list."""
         return [(_("Fields"), reverse("admin:fields"))]
 
     def get_initial(self) -> dict[str, Any]:
@@ -134,7 +134,7 @@ class DeleteFieldView(ConsoleFormView):
 
     @cached_property
     def field(self) -> ContactField:
-        """The field that the URL names."""
+        """The field identified by the URL."""
         return get_object_or_404(tenant_scope(self.request).narrow(ContactField.objects.all()), id=self.kwargs["pk"])
 
     def get_title(self) -> str:
@@ -142,7 +142,7 @@ class DeleteFieldView(ConsoleFormView):
         return _("Delete the field {} and its values?").format(self.field.label)
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Link to the list."""
+        """Return the breadcrumb of the field list."""
         return [(_("Fields"), reverse("admin:fields"))]
 
     def form_valid(self, form: forms.Form) -> HttpResponse:

@@ -56,7 +56,7 @@ class UploadForm(forms.Form):
 
 
 class ParseForm(forms.Form):
-    """The conventions that values cannot be parsed without."""
+    """The date format, number format and default country for parsing values."""
 
     date_order = forms.ChoiceField(
         label=_("Date format"),

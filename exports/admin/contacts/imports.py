@@ -72,17 +72,17 @@ def list_import_problems(request: HttpRequest, scope: TenantScope) -> Iterator[A
 
 
 class ImportsMixin(ConsoleMixin):
-    """A page below the list of imports."""
+    """Provides the breadcrumbs and the requested import for pages in the Imports section."""
 
     kwargs: dict[str, Any]
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Link to the list."""
+        """Return the breadcrumb of the import list."""
         return [(_("Imports"), reverse("admin:imports"))]
 
     @cached_property
     def record(self) -> ContactImport:
-        """The import that the URL names."""
+        """The import identified by the URL."""
         return get_object_or_404(tenant_scope(self.request).narrow(ContactImport.objects.all()), id=self.kwargs["pk"])
 
 
@@ -94,7 +94,7 @@ class ImportListView(ConsoleView):
     title = gettext_lazy("Imports")
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add a page of imports, and the syncs."""
+        """Add a page of imports, and the syncs to the context."""
         scope = selected_scope(self.request)
         records = scope.narrow(ContactImport.objects.select_related("tenant").defer("sample", "problems", "settings"))
         page = paginate(self.request, records, Keyset(("created_at", "id")))
@@ -115,7 +115,7 @@ class UploadView(ImportsMixin, ConsoleFormView):
     form_class = UploadForm
 
     def get_title(self) -> str:
-        """Name the tenant, which must be chosen before the upload."""
+        """Return a title that names the tenant, which must be chosen before the upload."""
         return _("Import contacts into {}").format(self.tenant)
 
     def form_valid(self, form: UploadForm) -> HttpResponse:
@@ -151,11 +151,11 @@ class MappingView(ImportsMixin, ConsoleFormView):
         return super().dispatch(request, *args, **kwargs)
 
     def get_title(self) -> str:
-        """Name the file or sync."""
+        """Return a title that names the file or sync."""
         return _("Map the columns of {}").format(ImportSummary(self.record).name)
 
     def get_cancel_url(self) -> str:
-        """Return the import's page."""
+        """Return the URL of the import's page."""
         return ImportSummary(self.record).url
 
     def get_form_kwargs(self) -> dict[str, Any]:
@@ -176,11 +176,11 @@ class ImportView(ImportsMixin, ConsoleView):
     template_name = "admin/exports/contacts/import.html"
 
     def get_title(self) -> str:
-        """Name the file or sync."""
+        """Return a title that names the file or sync."""
         return ImportSummary(self.record).name
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the import and its mapping."""
+        """Add the import and its mapping to the context."""
         settings = ImportSettings.model_validate(self.record.settings)
         mapped = [(name, key, settings.field_types.get(key)) for name, key in sorted(settings.columns.items()) if key]
         return super().get_context_data(item=ImportSummary(self.record), record=self.record, mapped=mapped, **kwargs)
@@ -189,7 +189,8 @@ class ImportView(ImportsMixin, ConsoleView):
         """Confirm, cancel or dismiss the import."""
         require_permission(request, "exports.add_contactimport")
         reject_null_characters(request.POST)
-        record, actor = self.record, actor_name(request.user)
+        record = self.record
+        actor = actor_name(request.user)
         match request.POST.get("action"):
             case "confirm":
                 is_done = confirm_import(record, request.POST.get("preview_digest", ""), actor)

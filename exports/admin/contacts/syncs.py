@@ -94,7 +94,8 @@ class SyncForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the type
         """Check the password and the schedule, and set `changed` to the names of the changed settings."""
         if self.errors:
             return
-        data, sync = self.cleaned_data, self.instance
+        data = self.cleaned_data
+        sync = self.instance
         data["port"] = data["port"] or DEFAULT_PORTS[data["engine"]]
         self.changed = [name for name in self.Meta.fields if data[name] != getattr(sync, name)]
         if data["password"]:
@@ -110,13 +111,13 @@ class SyncForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the type
 
 
 class SyncMixin(ImportsMixin):
-    """A page about one sync."""
+    """Provides the permission and the requested sync for the database sync pages."""
 
     permission_required = "exports.change_databasesync"
 
     @cached_property
     def sync(self) -> DatabaseSync:
-        """The sync that the URL names."""
+        """The sync identified by the URL."""
         return get_object_or_404(tenant_scope(self.request).narrow(DatabaseSync.objects.all()), id=self.kwargs["pk"])
 
 
@@ -127,7 +128,7 @@ class SyncFormView(SyncMixin, ConsoleFormView):
     form_class = SyncForm
 
     def get_title(self) -> str:
-        """Name the sync, or the tenant of a new sync."""
+        """Return a title that names the sync, or the tenant of a new sync."""
         return self.sync.name if self.kwargs else _("Connect a database to {}").format(self.tenant)
 
     def get_form_kwargs(self) -> dict[str, Any]:
@@ -163,7 +164,7 @@ class DeleteSyncView(SyncMixin, ConsoleFormView):
     is_dangerous = True
 
     def get_title(self) -> str:
-        """Name the sync."""
+        """Return a title that names the sync."""
         return _("Delete {}?").format(self.sync)
 
     def form_valid(self, _form: forms.Form) -> HttpResponse:

@@ -13,11 +13,7 @@ import pytest
 from config.dev.processes import PROJECT
 from exports.contacts.imports import import_file
 from exports.contacts.store import changing_contacts
-from exports.models import ClientScope
-from exports.models import Contact
-from exports.models import ContactImport
-from exports.models import ImportMode
-from exports.models import Tenant
+from exports.models import ClientScope, Contact, ContactImport, ImportMode, Tenant
 from tests.support.browser.live_server import address
 from tests.support.contacts import read_values, run_imports
 from tests.support.docs.pages import blocks
@@ -133,8 +129,8 @@ def test_writes_succeed_while_an_import_scans_its_file(caller: Caller, tenant: T
 
     def write_once(_rows: int, _percent: int) -> None:
         if not statuses:
-            for request in ("PUT contacts/1/", "PUT contacts/4/"):
-                statuses.append(call(caller, request, {"values": {"city": "Ulm"}}).status_code)
+            statuses.append(call(caller, "PUT contacts/1/", {"values": {"city": "Ulm"}}).status_code)
+            statuses.append(call(caller, "PUT contacts/4/", {"values": {"city": "Ulm"}}).status_code)
             statuses.append(call(caller, "DELETE contacts/2/").status_code)
 
     file = io.BytesIO(b"id,city\n1,Bonn\n2,Bonn\n3,Kiel\n")

@@ -22,7 +22,7 @@ from django.db import connections
 from exports.conf import get_settings
 from exports.files.spool import (
     ExportFile,
-    SpoolRefused,
+    SpoolError,
     create_file,
     file_name,
     open_spool,
@@ -68,7 +68,7 @@ def test_a_directory_with_another_mode_is_refused(spool: Path, shared: int) -> N
     spool.mkdir()
     spool.chmod(shared)
 
-    with pytest.raises(SpoolRefused, match="must have mode 0700"):
+    with pytest.raises(SpoolError, match="must have mode 0700"):
         write(spool)
 
     assert list(spool.iterdir()) == []
@@ -85,14 +85,14 @@ def test_somebody_else_s_directory_is_refused(spool: Path) -> None:
     spool.mkdir(mode=0o700)
     os.chown(spool, 65534, 65534)
 
-    with pytest.raises(SpoolRefused, match="must belong to the account"):
+    with pytest.raises(SpoolError, match="must belong to the account"):
         write(spool)
 
 
 def test_directories_that_cannot_be_used_are_refused_in_words(spool: Path, settings: Any) -> None:
     for directory, words in ((Path("spool"), "absolute path"), (spool / "missing" / "spool", "No such file")):
         settings.EXPORTS = replace(get_settings(), spool_dir=directory)
-        with pytest.raises(SpoolRefused, match=words), open_spool():
+        with pytest.raises(SpoolError, match=words), open_spool():
             pass
 
 
@@ -106,7 +106,7 @@ def test_a_link_or_a_file_in_the_directory_s_place_is_refused(spool: Path, tmp_p
     else:
         spool.symlink_to(elsewhere)
 
-    with pytest.raises(SpoolRefused, match="it is a link or a file"):
+    with pytest.raises(SpoolError, match="it is a link or a file"):
         write(spool)
 
     assert not elsewhere.exists() or list(elsewhere.iterdir()) == []
@@ -165,7 +165,7 @@ def test_too_little_free_space_is_refused_before_anything_is_written(settings: A
     require_space()
 
     settings.EXPORTS = replace(get_settings(), spool_min_free_bytes=2**62)
-    with pytest.raises(SpoolRefused, match="bytes free"):
+    with pytest.raises(SpoolError, match="bytes free"):
         require_space()
 
 

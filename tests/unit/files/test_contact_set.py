@@ -3,11 +3,11 @@
 from hypothesis import example, given
 from hypothesis import strategies as st
 
-from exports.files.contact_set import PART, ContactSet
+from exports.files.contact_set import PART_SIZE, ContactSet
 
-SCATTERED = st.lists(st.integers(0, 2**47 - 1) | st.integers(PART - 20, PART + 20), max_size=50).map(sorted)
+SCATTERED = st.lists(st.integers(0, 2**47 - 1) | st.integers(PART_SIZE - 20, PART_SIZE + 20), max_size=50).map(sorted)
 IN_A_ROW = st.builds(
-    lambda first, count: list(range(first, first + count)), st.integers(0, 2 * PART), st.integers(1, 400)
+    lambda first, count: list(range(first, first + count)), st.integers(0, 2 * PART_SIZE), st.integers(1, 400)
 )
 
 
@@ -19,7 +19,7 @@ def test_it_holds_what_was_added(blocks: list[list[int]]) -> None:
         held.add(b"".join(b"%016x" % number for number in reversed(block)))
 
     found = {
-        part * PART + at * 8 + bit
+        part * PART_SIZE + at * 8 + bit
         for part, members in held
         for at, byte in enumerate(members)
         if byte
