@@ -8,18 +8,23 @@ from contextlib import closing
 from datetime import timedelta
 from uuid import UUID
 
-from django.db.models import Q, QuerySet
+from django.db.models import F, Q, QuerySet
 
 from exports.contracts.contract import Contract
 from exports.contracts.delivery import ExistenceCheck
-from exports.contracts.name_patterns import is_unique, list_parts, parse_name
-from exports.contracts.versions import find_contract
+from exports.contracts.name_patterns import convert_name, is_unique, list_parts, parse_name
+from exports.contracts.versions import find_contract, load_versions
 from exports.delivery.connections import open_session
 from exports.delivery.verdicts.evidence import Found
 from exports.leases import claim_next
 from exports.models import ExportJob, RewindScan
 from exports.models.base import ClockTimestamp
-from exports.queries.rewind_review import UNFINISHED, find_scanned_destinations, list_missed_runs
+from exports.queries.rewind_review import (
+    UNFINISHED,
+    find_scanned_destinations,
+    list_missed_runs,
+    list_possible_versions,
+)
 from exports.queries.rewinds import find_open_rewind
 from exports.sftp.connection import ConnectError
 from exports.states import Status, derive_delivery_key
@@ -30,11 +35,13 @@ LEASE = timedelta(minutes=3)
 
 
 def create_scans() -> None:
-    """Request a search of every server that has no scan yet for the open rewind."""
+    """Request a search of every server that has not been searched under its active contract since the rewind."""
     if rewind := find_open_rewind():
         missing = find_scanned_destinations().exclude(id__in=rewind.scans.values("destination_id"))
         scans = [RewindScan(rewind=rewind, destination=destination) for destination in missing]
         RewindScan.objects.bulk_create(scans, ignore_conflicts=True)
+        outdated = rewind.scans.filter(started_at__lt=F("destination__active_contract__decision__decided_at"))
+        outdated.exclude(finished_at=None).update(started_at=None, finished_at=None)
 
 
 def find_due_scans() -> QuerySet[RewindScan]:
@@ -53,8 +60,23 @@ def run_scans(destination_id: UUID) -> None:
 
 
 def _search(scan: RewindScan) -> tuple[set[str], str]:
-    """Return the names found, and why the search is incomplete (empty if it is complete)."""
-    contract = find_contract(scan.destination.active_contract_id)
+    """Return the names of the unrecorded files, and why the search is incomplete (empty if it is complete)."""
+    versions = load_versions(scan.destination)
+    names: set[str] = set()
+    errors = []
+    for version in list_possible_versions(scan.destination, scan.rewind):
+        if version == versions.proposed and not versions.may_test(version):
+            error = "Its server is searched only after approval."
+        else:
+            found, error = _search_under(find_contract(version.id), scan)
+            names |= found
+        if error:
+            errors.append(error if version == versions.active else f"Contract version {version.version}: {error}")
+    return names, " ".join(errors)
+
+
+def _search_under(contract: Contract | None, scan: RewindScan) -> tuple[set[str], str]:
+    """Search the folders of one contract version. The result has the same form as that of `_search`."""
     if contract is None:
         return set(), "The contract is no longer valid."
     if contract.existence_check is ExistenceCheck.NOT_ALLOWED:
@@ -63,13 +85,30 @@ def _search(scan: RewindScan) -> tuple[set[str], str]:
         session = open_session(contract)
     except ConnectError as error:
         return set(), str(error)
+    predicted = _predict_names(scan, contract)
+    locations = _list_locations(contract)
+    names: set[str] = set()
     with closing(session):
         session.set_deadline(SCAN_SECONDS)
-        listing = session.list_names()
-        # Some servers hide their folder's content, but still respond to a stat of a known name.
-        results = session.stat_many(_predict_names(scan, contract)) | (listing or {})
-    present = [name for name, result in results.items() if result.found is Found.PRESENT and result.is_file]
-    return _filter_unrecorded(present, scan, contract), "The folder could not be listed." if listing is None else ""
+        listings = {folder: session.list_names(folder) for folder in dict(locations)}
+        for folder, pattern in locations:
+            # Some servers hide a folder's content, but still respond to a stat of a known name.
+            known = list(filter(None, (convert_name(name, contract.file_name, pattern) for name in predicted)))
+            results = session.stat_many(known, folder) | (listings[folder] or {})
+            present = [name for name, result in results.items() if result.found is Found.PRESENT and result.is_file]
+            names.update(filter(None, (convert_name(name, pattern, contract.file_name) for name in present)))
+    errors = [f"The folder {folder} could not be listed." for folder, listing in listings.items() if listing is None]
+    return _filter_unrecorded(names, scan, contract), " ".join(errors)
+
+
+def _list_locations(contract: Contract) -> list[tuple[str, str]]:
+    """Return the folder and name pattern of data files, and of the files that may remain after their collection."""
+    pattern = contract.file_name
+    return [
+        (contract.folder, pattern),
+        *((contract.folder, control.get_name(pattern)) for control in contract.control_files),
+        *((response.folder, response.name) for response in contract.list_responses(pattern)),
+    ]
 
 
 def _predict_names(scan: RewindScan, contract: Contract) -> list[str]:

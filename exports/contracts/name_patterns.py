@@ -62,10 +62,7 @@ def format_name(pattern: str, key: str, local_time: datetime, number: int) -> st
 
 def parse_name(pattern: str, name: str) -> ParsedName | None:
     """Return the values in a file name, or None if the pattern cannot produce that name."""
-    # Splitting on a group alternates between literal text and placeholders.
-    pieces = PLACEHOLDER.split(pattern)
-    expression = "".join(_make_group(piece) if index % 2 else re.escape(piece) for index, piece in enumerate(pieces))
-    match = re.fullmatch(expression, name, re.ASCII)
+    match = _match(pattern, name)
     if match is None:
         return None
     values, day = match.groupdict(), None
@@ -76,6 +73,24 @@ def parse_name(pattern: str, name: str) -> ParsedName | None:
         except ValueError:
             return None
     return ParsedName(values.get("key"), day, int(values["number"]) if "number" in values else None)
+
+
+def convert_name(name: str, source_pattern: str, target_pattern: str) -> str | None:
+    """Return the name that `target_pattern` gives for the values in `name`, or None if `source_pattern` does not match.
+
+    Both patterns must have the same placeholders.
+    """
+    match = _match(source_pattern, name)
+    if match is None:
+        return None
+    return PLACEHOLDER.sub(lambda placeholder: match[_get_part(placeholder[1])], target_pattern)
+
+
+def _match(pattern: str, name: str) -> re.Match[str] | None:
+    # Splitting on a group alternates between literal text and placeholders.
+    pieces = PLACEHOLDER.split(pattern)
+    expression = "".join(_make_group(piece) if index % 2 else re.escape(piece) for index, piece in enumerate(pieces))
+    return re.fullmatch(expression, name, re.ASCII)
 
 
 def _get_part(placeholder: str) -> str:

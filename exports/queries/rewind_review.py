@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 from dataclasses import dataclass
-from datetime import date, datetime
+from datetime import date, datetime, timedelta
 from functools import cached_property
 from itertools import takewhile
 from uuid import UUID
@@ -13,17 +13,47 @@ from django.utils import timezone
 
 from exports.contracts.contract import Contract
 from exports.contracts.name_patterns import ParsedName, has_full_date, is_numbered, parse_name
-from exports.contracts.versions import find_contract
+from exports.contracts.versions import find_contract, get_decision, load_versions
 from exports.files.names import find_file_time, next_sequence_number
-from exports.models import DatabaseRewind, Destination, ExportJob, RewindScan, Schedule
-from exports.states import Status, derive_delivery_key
+from exports.models import (
+    DatabaseRewind,
+    Destination,
+    DestinationContract,
+    ExportAttemptEvent,
+    ExportJob,
+    RewindScan,
+    Schedule,
+)
+from exports.states import EventKind, Status, derive_delivery_key
 
 UNFINISHED = (Status.QUEUED, Status.RUNNING, Status.DELIVERING)
+MAX_LOST_DAYS = 14
+"""The most recent lost days whose daily sequences are confirmed. Each day adds a form field for each partner."""
 
 
 def find_scanned_destinations() -> QuerySet[Destination]:
     """Return the destinations whose servers are searched after a rewind. Disabled partners are never contacted."""
     return Destination.objects.filter(is_enabled=True, tenant__is_active=True, active_contract__isnull=False)
+
+
+def list_possible_versions(destination: Destination, rewind: DatabaseRewind) -> list[DestinationContract]:
+    """Return the contract versions under which files may have been sent in the lost period, newest first.
+
+    These are the proposed version, whose approval may have been lost, every version that has been active since the
+    period began, and the versions under which unfinished exports were claimed.
+    """
+    versions = load_versions(destination)
+    possible = {versions.proposed}
+    for version in versions.approved:
+        possible.add(version)
+        decision = get_decision(version)
+        if decision is not None and decision.decided_at <= rewind.lost_from:
+            break
+    claims = ExportAttemptEvent.objects.filter(
+        job__destination=destination, job__status__in=UNFINISHED, kind=EventKind.CLAIMED
+    )
+    claimed_ids = set(claims.values_list("detail", flat=True))
+    return [version for version in versions.all if version in possible or str(version.id) in claimed_ids]
 
 
 def list_missed_runs(schedule: Schedule, rewind: DatabaseRewind) -> list[datetime]:
@@ -52,10 +82,14 @@ class PartnerState:
 
     @cached_property
     def files(self) -> dict[str, ParsedName]:
-        """The files found on the server that match the current name pattern."""
-        if self.scan is None or self.contract is None:
+        """The values in the name of each file found, according to the newest name pattern that matches."""
+        if self.scan is None or not self.scan.files:
             return {}
-        return {name: parsed for name in self.scan.files if (parsed := parse_name(self.contract.file_name, name))}
+        files = dict.fromkeys(self.scan.files, ParsedName(key=None, day=None, number=None))
+        for version in reversed(list_possible_versions(self.destination, self.scan.rewind)):
+            if contract := find_contract(version.id):
+                files |= {name: parsed for name in files if (parsed := parse_name(contract.file_name, name))}
+        return files
 
     @property
     def has_unattributed_files(self) -> bool:
@@ -168,15 +202,21 @@ class Review:
         contract = partner.contract
         if contract is None or not is_numbered(contract.file_name):
             return
-        zone = ZoneInfo(contract.time_zone)
         is_daily = has_full_date(contract.file_name)
-        days = {timezone.localdate(timezone=zone)}
-        if is_daily:  # A waiting export keeps the date on which it was due.
-            jobs = [item.job for item in self.unfinished if item.job and item.partner is partner]
-            days |= {find_file_time(job, contract).date() for job in jobs}
-            first_lost_day = timezone.localdate(self.rewind.lost_from, zone)
-            days |= {each.day for each in partner.files.values() if each.day and each.day >= first_lost_day}
+        days = {timezone.localdate(timezone=ZoneInfo(contract.time_zone))}
+        if is_daily:
+            days |= self._find_past_days(partner, contract)
         for day in sorted(days):
             recorded = next_sequence_number(partner.destination.id, contract, day) - 1
-            found = max((each.number or 0 for each in partner.files.values() if each.day in (day, None)), default=0)
-            yield NumberSequence(partner.destination, contract, day, is_daily, recorded, found)
+            found = [each.number or 0 for each in partner.files.values() if not is_daily or each.day in (day, None)]
+            yield NumberSequence(partner.destination, contract, day, is_daily, recorded, max(found, default=0))
+
+    def _find_past_days(self, partner: PartnerState, contract: Contract) -> set[date]:
+        """Return the dates that a lost file and a future file may share. A late export keeps its original date."""
+        zone = ZoneInfo(contract.time_zone)
+        first = timezone.localdate(self.rewind.lost_from, zone)
+        last = timezone.localdate(self.rewind.detected_at, zone)
+        days = {first, *(last - timedelta(days=age) for age in range(MAX_LOST_DAYS))}
+        days |= {each.day for each in partner.files.values() if each.day}
+        waiting = [item.job for item in self.unfinished if item.job and item.partner is partner]
+        return {day for day in days if day >= first} | {find_file_time(job, contract).date() for job in waiting}

@@ -1,19 +1,24 @@
 """The review page after a database rewind, evaluated by what the partner receives afterwards."""
 
+from datetime import timedelta
 from uuid import uuid4
 
 import pytest
+from django.db.models import F
+from django.utils import timezone
 
 from config.dev.partner import PartnerAccount
 from exports.actions import run_schedules
-from exports.models import CancellationRequest, ExportJob, RewindScan, RunOutcome
+from exports.models import CancellationRequest, DatabaseRewind, ExportJob, RewindScan, RunOutcome
 from exports.queries.rewinds import find_open_rewind
 from exports.states import FailureReason, Status, derive_delivery_key
 from reconciliation.polling import poll_due_destinations
+from tests.support import contracts
 from tests.support.console.pages import fields_of, one_of, signed_in, text_of
 from tests.support.constants import ALIASES, CONTACT_COUNT
 from tests.support.factories import (
     CallerFactory,
+    ContractFactory,
     ExportFactory,
     Recipient,
     RecipientFactory,
@@ -22,7 +27,7 @@ from tests.support.factories import (
     UserFactory,
 )
 from tests.support.privacy import process_requests, suppress
-from tests.support.queries import reload
+from tests.support.queries import get_terms, reload
 from tests.support.rewinds import REVIEW_URL, decide, finish, rewind_database
 from tests.support.routing import RoleClient, run_as
 from tests.support.worker import LocalWorker
@@ -180,6 +185,68 @@ def test_sequence_continues_and_delta_baseline_starts_empty(
     assert (recipient.inbox / "delta-005.csv").read_text().count("@example.org") == CONTACT_COUNT
 
 
+def test_daily_sequence_is_confirmed_for_lost_days_without_files(
+    partner: PartnerAccount, local_worker: LocalWorker, administrator: RoleClient
+) -> None:
+    recipient = RecipientFactory.create(account=partner, terms={"file_name": "{yyyy}-{mm}-{dd}_{nnn}.csv"})
+    rewind_and_scan()
+    DatabaseRewind.objects.update(lost_from=F("lost_from") - timedelta(days=3))
+    lost_time = timezone.now() - timedelta(days=2)
+    assert finish(administrator, **{f"next-{recipient.destination.id}-{lost_time.date()}": "8"}).status_code == 302
+    late = ExportFactory.create(destination=recipient.destination)
+    ExportJob.objects.update(created_at=lost_time)
+
+    local_worker.run(late)
+
+    assert recipient.list_files() == [f"{lost_time.date()}_008.csv"]
+
+
+def test_scan_finds_collected_files_by_their_responses_and_control_files(partner: PartnerAccount) -> None:
+    terms = {
+        "file_name": "people-{nnn}.csv",
+        "acknowledgment_name": "done/{stem}.ok",
+        "rejection_name": "{name}.nak",
+        "control_files": [{"suffix": ".fin"}],
+    }
+    inbox = RecipientFactory.create(account=partner, terms=terms).inbox
+    (inbox / "done").mkdir()
+    for path in ("done/people-001.ok", "people-002.csv.nak", "people-003.csv.fin", "people-004.ok"):
+        (inbox / path).touch()
+
+    rewind_and_scan()
+
+    scan = RewindScan.objects.get()
+    assert scan.files == ["people-001.csv", "people-002.csv", "people-003.csv"]
+    assert scan.error == ""
+
+
+def test_scan_covers_claimed_and_proposed_contract_versions(recipient: Recipient, partner: PartnerAccount) -> None:
+    running = ExportFactory.create(destination=recipient.destination, running=True)
+    for name, is_active in (("unused", True), ("active", True), ("proposed", False)):
+        terms = {"file_name": f"{name}-{{n}}.csv"}
+        ContractFactory.create(destination=recipient.destination, account=partner, active=is_active, terms=terms)
+        (recipient.inbox / f"{name}-1.csv").touch()
+    recipient.file_path(running).touch()
+
+    rewind_and_scan()
+
+    assert RewindScan.objects.get().files == ["active-1.csv", recipient.file_path(running).name, "proposed-1.csv"]
+
+
+def test_new_server_is_scanned_only_after_approval(recipient: Recipient) -> None:
+    moved = get_terms(recipient.destination).model_copy(update={"host": "localhost", "file_name": "moved-{n}.csv"})
+    version = contracts.propose(recipient.destination, contract=moved, is_tested=False)
+    (recipient.inbox / "moved-1.csv").touch()
+    rewind_and_scan()
+    assert RewindScan.objects.get().files == []
+    assert "only after approval" in RewindScan.objects.get().error
+
+    contracts.confirm(version)
+    run_as("acknowledger", poll_due_destinations)
+
+    assert RewindScan.objects.get().files == ["moved-1.csv"]
+
+
 def test_found_file_counts_as_possibly_disclosed(recipient: Recipient, administrator: RoleClient) -> None:
     name = f"contacts-{uuid4()}.csv"
     (recipient.inbox / name).touch()
@@ -225,8 +292,8 @@ def test_review_waits_for_scans_but_not_for_an_unreachable_partner(
 
 
 def test_review_waits_for_running_attempts(administrator: RoleClient) -> None:
-    job = ExportFactory.create(status=Status.RUNNING)
-    ExportFactory.create(status=Status.DELIVERING)
+    job = ExportFactory.create(running=True)
+    ExportFactory.create(delivering=True)
     rewind_database()
     decide(administrator, {job.id: "send"})
 
