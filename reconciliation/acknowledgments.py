@@ -7,13 +7,14 @@ import re
 from collections import defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass
-from datetime import timedelta
-from typing import Any, Final
+from datetime import datetime, timedelta
+from typing import Final
 from uuid import UUID
 
-from django.db.models import BooleanField, Exists, ExpressionWrapper, OuterRef, Q, QuerySet
+from django.db.models import Exists, OuterRef, Q, QuerySet
 
-from exports.contracts.contract import Contract, ResponseFile
+from exports.contracts.contract import Account, ResponseFile
+from exports.contracts.versions import find_contract
 from exports.delivery.session import SftpSession
 from exports.delivery.verdicts.evidence import (
     AboutToPublish,
@@ -28,18 +29,18 @@ from exports.delivery.verdicts.evidence import (
 from exports.delivery.verdicts.facts import Case
 from exports.delivery.verdicts.proof_rules import Conclusion, Evaluator, evaluate
 from exports.failpoints import failpoint
-from exports.models import ExportAttemptEvent, ExportJob
+from exports.models import DestinationContract, ExportAttemptEvent, ExportJob
 from exports.models.base import ClockTimestamp
-from exports.queries.delivery_case import find_namesakes, load_case, read_expected_file
-from exports.states import Status
+from exports.queries.delivery_case import find_namesakes, load_case, load_cases, read_expected_file
+from exports.states import EventKind, Status
 from reconciliation.managers import Acknowledgments
 
-MOST_AT_ONCE: Final = 500
-"""Deliveries looked for in one visit, chosen at random, so that none is left out for long."""
-MOST_BYTES: Final = 16_384
-"""Of an acknowledgment's content; most have a line or two."""
+MAX_EXPORTS_PER_POLL: Final = 500
+"""The exports are sampled at random, so that none is starved."""
+MAX_RESPONSE_BYTES: Final = 16_384
+"""Larger response files are not searched for hashes."""
 COLLECTOR: Final = "rule:acknowledgment"
-"""Who observed the acknowledgment and completed the export, in their events."""
+"""The actor recorded in the events that this module writes."""
 
 _HASH: Final = re.compile(rb"(?<![0-9A-Za-z])[0-9A-Fa-f]{64}(?![0-9A-Za-z])")
 
@@ -48,45 +49,57 @@ _HASH: Final = re.compile(rb"(?<![0-9A-Za-z])[0-9A-Fa-f]{64}(?![0-9A-Za-z])")
 class AwaitedResponse:
     """A response file to poll for, and the delivery that it would concern."""
 
-    job: Any
+    job: ExportJob
     case: Case
     file: ResponseFile
 
 
-def collect_acknowledgments(session: SftpSession, contract: Contract, jobs: list[Any]) -> None:
-    """Poll for responses to the exports from `find_unacknowledged`, and append each as evidence once.
+def find_unacknowledged(destination_id: UUID) -> list[ExportJob]:
+    """Return all unknown outcomes, and the completed exports whose own contract version still allows a response."""
+    version_ids: dict[tuple[int, bool], list[str]] = defaultdict(list)
+    for version_id in DestinationContract.objects.filter(destination_id=destination_id).values_list("id", flat=True):
+        contract = find_contract(version_id)
+        if contract is not None and (contract.acknowledgment_name or contract.rejection_name):
+            version_ids[contract.acknowledgment_hours, bool(contract.rejection_name)].append(str(version_id))
+    claims = ExportAttemptEvent.objects.filter(
+        job_id=OuterRef("id"), attempt_id=OuterRef("attempt_id"), kind=EventKind.CLAIMED
+    )
+    awaited = Q(status=Status.OUTCOME_UNKNOWN)
+    for (hours, may_reject), ids in version_ids.items():
+        # A partner can acknowledge receipt and reject the content later.
+        has_final_response = _has_response('"accepted":false' if may_reject else "")
+        is_recent = Q(status=Status.COMPLETED, delivery_authorized_at__gt=ClockTimestamp() - timedelta(hours=hours))
+        awaited |= is_recent & Exists(claims.filter(detail__in=ids)) & ~has_final_response
+    return list(ExportJob.objects.filter(awaited, destination_id=destination_id).order_by("?")[:MAX_EXPORTS_PER_POLL])
 
-    `contract` is the session's. Deliveries to another account are skipped, because its paths are other folders.
+
+def list_awaited_responses(jobs: list[ExportJob], now: datetime) -> dict[Account, list[AwaitedResponse]]:
+    """Return the unrecorded responses to these exports, by the account that each export was delivered to.
+
+    Args:
+        jobs: The result of `find_unacknowledged`.
+        now: The current time on the database clock.
     """
-    by_folder: dict[str, list[AwaitedResponse]] = defaultdict(list)
+    by_account: dict[Account, list[AwaitedResponse]] = defaultdict(list)
+    cases = load_cases(jobs)
     for job in jobs:
-        case = load_case(job)
-        if case is not None and case.contract.account == contract.account:
-            for file in _list_awaited(job, case):
-                by_folder[file.folder].append(AwaitedResponse(job, case, file))
+        if case := cases[job.id]:
+            for file in _list_awaited(job, case, now):
+                by_account[case.contract.account].append(AwaitedResponse(job, case, file))
+    return by_account
+
+
+def collect_responses(session: SftpSession, responses: list[AwaitedResponse]) -> None:
+    """Stat the response files that are awaited in the session's account, and record those found as evidence."""
+    by_folder: dict[str, list[AwaitedResponse]] = defaultdict(list)
+    for response in responses:
+        by_folder[response.file.folder].append(response)
     for folder, awaited in by_folder.items():
-        seen = session.stat_many([each.file.name for each in awaited], folder)
+        results = session.stat_many([each.file.name for each in awaited], folder)
         for each in awaited:
-            result = seen[each.file.name]
+            result = results[each.file.name]
             if result.is_file and result.found is (Found.ABSENT if each.file.disappears else Found.PRESENT):
                 _append(session, each, result)
-    for job in jobs:
-        if job.status == Status.OUTCOME_UNKNOWN:
-            _complete(job)
-
-
-def find_unacknowledged(destination_id: UUID, contract: Contract) -> list[Any]:
-    """Return all unknown outcomes, and the deliveries to which the partner can still respond.
-
-    Each export has the attribute `in_time`: whether its acknowledgment deadline is still ahead.
-    """
-    in_time = Q(delivery_authorized_at__gt=ClockTimestamp() - timedelta(hours=contract.acknowledgment_hours))
-    jobs = ExportJob.objects.filter(destination_id=destination_id)
-    # A partner can acknowledge receipt and reject the content later.
-    is_answered = _has_response('"accepted":false' if contract.rejection_name else "")
-    awaited = (Q(status=Status.COMPLETED) & in_time & ~is_answered) | Q(status=Status.OUTCOME_UNKNOWN)
-    found = jobs.filter(awaited).annotate(in_time=ExpressionWrapper(in_time, output_field=BooleanField()))
-    return list(found.order_by("?")[:MOST_AT_ONCE])
 
 
 def _has_response(containing: str) -> Exists:
@@ -95,14 +108,16 @@ def _has_response(containing: str) -> Exists:
     return Exists(events.filter(detail__startswith='{"kind":"acknowledged"', detail__contains=containing))
 
 
-def _list_awaited(job: Any, case: Case) -> Iterator[ResponseFile]:
+def _list_awaited(job: ExportJob, case: Case, now: datetime) -> Iterator[ResponseFile]:
     """Yield the responses that are not recorded yet.
 
     A disappearance counts only for a file that was published, and only until the deadline: later it may be a cleanup.
     """
+    cutoff = now - timedelta(hours=case.contract.acknowledgment_hours)
+    is_in_time = job.delivery_authorized_at is not None and job.delivery_authorized_at > cutoff
     recorded = {each.accepted for each in case.evidence if isinstance(each, Acknowledged)}
     for file in case.contract.list_responses(case.files[0].name):
-        if file.accepted not in recorded and (not file.disappears or (job.in_time and _was_published(case, file.name))):
+        if file.accepted not in recorded and (not file.disappears or (is_in_time and _was_published(case, file.name))):
             yield file
 
 
@@ -111,10 +126,10 @@ def _was_published(case: Case, name: str) -> bool:
     return any(file.response.reply is Reply.ACCEPTED or file.after.found is Found.PRESENT for file in files)
 
 
-def _append(session: SftpSession, awaited: AwaitedResponse, seen: StatResult) -> None:
+def _append(session: SftpSession, awaited: AwaitedResponse, stat: StatResult) -> None:
     """Append a response to the delivery's evidence, unless it concerns an earlier or later file."""
     job, case, file = awaited.job, awaited.case, awaited.file
-    hashes = set() if file.disappears else _read_hashes(session, awaited, seen)
+    hashes = set() if file.disappears else _read_hashes(session, awaited, stat)
     is_stale = _is_stale(session, awaited, hashes)
     if session.is_broken:
         return
@@ -126,19 +141,19 @@ def _append(session: SftpSession, awaited: AwaitedResponse, seen: StatResult) ->
     failpoint("acknowledgment.append.before")
     ExportAttemptEvent.objects.append_evidence(
         job_id=job.id,
-        attempt_id=job.attempt_id,
+        attempt_id=job.get_attempt_id(),
         observed_by=COLLECTOR,
         detail=encode(Acknowledged(binding=binding, accepted=file.accepted, name=file.name)),
     )
     failpoint("acknowledgment.append.after")
 
 
-def _read_hashes(session: SftpSession, awaited: AwaitedResponse, seen: StatResult) -> set[str]:
+def _read_hashes(session: SftpSession, awaited: AwaitedResponse, stat: StatResult) -> set[str]:
     """Return the SHA-256 hashes in a response. Its content is never stored, because it may be our own file, moved."""
     data, file = awaited.case.files[0], awaited.file
-    if seen.size == data.size and session.inspect(file.name, file.folder).sha256 == data.sha256:
+    if stat.size == data.size and session.inspect(file.name, file.folder).sha256 == data.sha256:
         return {data.sha256}
-    content = session.read(file.name, file.folder, MOST_BYTES) or b""
+    content = session.read(file.name, file.folder, MAX_RESPONSE_BYTES) or b""
     return {found.decode().lower() for found in _HASH.findall(content)}
 
 
@@ -166,10 +181,10 @@ def _find_binding(awaited: AwaitedResponse, hashes: set[str]) -> Binding:
     """Return which upload a response concerns: the only candidate, or the only one with the hash it contains (I8)."""
     case = awaited.case
     others = {file.sha256 for other in _find_other_candidates(awaited) if (file := read_expected_file(other))}
-    mine = case.files[0].sha256
-    if (hashes == {mine} and mine not in others) or not (hashes or others):
+    own_hash = case.files[0].sha256
+    if (hashes == {own_hash} and own_hash not in others) or not (hashes or others):
         return Binding.ATTEMPT
-    if case.original and hashes == {case.original.sha256} and case.original.sha256 != mine:
+    if case.original and hashes == {case.original.sha256} and case.original.sha256 != own_hash:
         return Binding.ORIGINAL
     return Binding.KEY
 
@@ -188,8 +203,8 @@ def _find_other_candidates(awaited: AwaitedResponse) -> QuerySet[ExportJob]:
     return find_namesakes(job, contract).exclude(status=Status.FAILED).filter(candidates)
 
 
-def _complete(job: Any) -> None:
-    """Complete an unknown outcome whose evidence proves the delivery, where the contract lets this rule do so."""
+def complete_if_proved(job: ExportJob) -> None:
+    """Complete an unknown outcome whose evidence proves the delivery, if its contract allows that."""
     case = load_case(job)
     if case is None:
         return
@@ -201,7 +216,7 @@ def _complete(job: Any) -> None:
     Acknowledgments().complete_acknowledged(
         tenant_id=job.tenant_id,
         job_id=job.id,
-        attempt_id=job.attempt_id,
+        attempt_id=job.get_attempt_id(),
         judged_evidence=len(case.evidence),
         reconciled_by=COLLECTOR,
         evidence_ref=f"acknowledgment {names[0]}" if names else "the content of the delivered file",

@@ -18,6 +18,9 @@ from exports.contracts.delivery import AcknowledgedBy, DeliveryTerms, ExistenceC
 from exports.contracts.file_format import FileTerms
 from exports.contracts.selection import SelectionTerms
 
+Account = tuple[str, int, str]
+"""The host, port and user of an SFTP account."""
+
 
 @dataclass(frozen=True, slots=True)
 class ResponseFile:
@@ -99,7 +102,7 @@ class Contract(DeliveryTerms, FileTerms, SelectionTerms, ConnectionTerms):
         return 1 if self.is_sequential else self.max_running
 
     @property
-    def account(self) -> tuple[str, int, str]:
+    def account(self) -> Account:
         """The host, port and user. A path means the same file only within one account."""
         return self.host.lower(), self.port, self.user
 

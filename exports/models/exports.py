@@ -4,6 +4,7 @@ All of them are written by the statements of exports/sql and reconciliation/sql 
 """
 
 import uuid
+from uuid import UUID
 
 from django.db import models
 
@@ -63,6 +64,12 @@ class ExportJob(StatementOwned):
 
     def __str__(self) -> str:
         return str(self.id)
+
+    def get_attempt_id(self) -> UUID:
+        """Return the ID of the current attempt. Raise ValueError if the export is not claimed."""
+        if self.attempt_id is None:
+            raise ValueError(f"Export {self.id} has no current attempt.")
+        return self.attempt_id
 
 
 class Delivery(StatementOwned):

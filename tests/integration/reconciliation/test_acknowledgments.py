@@ -7,16 +7,17 @@ import pytest
 from django.db import connections
 
 from config.dev.partner import PartnerAccount
+from config.dev.stack import Stack
 from exports import failpoints
 from exports.contracts.delivery import AcknowledgedBy, ControlFile, ExistenceCheck
 from exports.delivery.verdicts.evidence import Acknowledged, Binding, Found, Reply, StatResult
-from exports.models import Destination, ExportAttemptEvent, ExportJob
+from exports.models import Destination, ExportAttemptEvent, ExportJob, Hold
 from exports.queries.delivery_case import load_evidence
 from exports.states import Authorization, EventKind, Status
 from reconciliation.polling import poll_destination
 from tests.integration.reconciliation.conftest import MakePlace
 from tests.support.constants import ALIASES, CONTENT
-from tests.support.factories import ExportFactory
+from tests.support.factories import ContractFactory, ExportFactory
 from tests.support.queries import get_file_hash, reload
 from tests.support.routing import run_as
 from tests.support.transitions import (
@@ -255,3 +256,34 @@ def test_evidence_that_comes_while_it_decides_leaves_the_decision_to_the_next_vi
 
     assert visit(job) == [Status.COMPLETED]
     assert len(acknowledgments_of(job)) == 1
+
+
+# Contract changes
+
+
+def test_responses_are_collected_from_the_former_account(there: Partner, stack: Stack, partner: PartnerAccount) -> None:
+    destination = there.place(acknowledgment_hours=48)
+    acknowledged = unknown(destination)
+    unacknowledged = unknown(destination)
+    rejected = completed(destination)
+    authorize_earlier(rejected, hours=30)
+    new_account = stack.partner.add_account(f"{partner.username}-new")
+    ContractFactory.create(destination=destination, account=new_account, active=True)
+    there.write(f"{acknowledged.expected_file_name}.ack")
+    there.write(f"{rejected.expected_file_name}.nak")
+    (new_account.directory / f"{unacknowledged.expected_file_name}.ack").touch()
+
+    assert visit(acknowledged, unacknowledged) == [Status.COMPLETED, Status.OUTCOME_UNKNOWN]
+    assert acknowledgments_of(rejected) == [(Binding.ATTEMPT, False)]
+
+
+def test_closed_former_account_does_not_affect_the_active_account(there: Partner, partner: PartnerAccount) -> None:
+    destination = there.place(user="closed")
+    former = unknown(destination)
+    terms = {"acknowledgment_name": "{name}.ack", "acknowledgment_completes": True}
+    ContractFactory.create(destination=destination, account=partner, active=True, terms=terms)
+    current = unknown(destination)
+    there.write(f"{current.expected_file_name}.ack")
+
+    assert visit(former, current) == [Status.OUTCOME_UNKNOWN, Status.COMPLETED]
+    assert not Hold.objects.exists()

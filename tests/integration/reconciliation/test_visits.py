@@ -16,7 +16,8 @@ from exports.models import ConnectionTest, ContractDecision, Destination, Destin
 from exports.models.base import ClockTimestamp
 from exports.queue.holds import hold_destination
 from exports.states import Approval, HoldCause, Status
-from reconciliation.polling import end_interrupted_tests, find_due_destinations, poll_destination
+from reconciliation.connection_tests import end_interrupted_tests
+from reconciliation.polling import find_due_destinations, poll_destination
 from tests.integration.reconciliation.conftest import MakePlace
 from tests.support.constants import ALIASES
 from tests.support.contracts import confirm, propose

@@ -1,0 +1,50 @@
+"""Runs the connection tests that users request. The console cannot run them, because it cannot decrypt credentials."""
+
+import logging
+from datetime import timedelta
+from functools import partial
+from uuid import UUID
+
+from exports.contracts.connection_report import ConnectionReport
+from exports.contracts.versions import find_contract, load_versions
+from exports.delivery.connection_test import MAX_TEST_SECONDS, run_connection_test
+from exports.delivery.connections import open_session
+from exports.leases import claim_next
+from exports.models import ConnectionTest
+from exports.models.base import ClockTimestamp
+
+logger = logging.getLogger(__name__)
+
+
+def run_connection_tests(destination_id: UUID) -> None:
+    """Run each of a destination's pending connection tests once."""
+    pending = ConnectionTest.objects.filter(contract__destination_id=destination_id, started_at=None)
+    while test := claim_next(pending.select_related("contract"), started_at=ClockTimestamp()):
+        _save_report(test, _test_connection(test))
+        ConnectionTest.objects.filter(id=test.id).update(finished_at=ClockTimestamp())
+
+
+def _test_connection(test: ConnectionTest) -> ConnectionReport:
+    contract = find_contract(test.contract_id)
+    if contract is None:
+        return ConnectionReport(problem="This version of the contract cannot be read. Save it again.")
+    if load_versions(test.contract.destination).redirects_credential(test.contract.terms):
+        return ConnectionReport(problem="The stored credential belongs to another server. Enter it again.")
+    try:
+        return run_connection_test(contract, open_session, partial(_save_report, test))
+    except Exception:
+        logger.exception("connection_test_failed", extra={"connection_test_id": str(test.id)})
+        return ConnectionReport(problem="The test failed with an internal error. See the worker's log.")
+
+
+def _save_report(test: ConnectionTest, report: ConnectionReport) -> None:
+    test.report = report.model_dump(mode="json")
+    test.save(update_fields=["report"])
+
+
+def end_interrupted_tests() -> None:
+    """Mark the connection tests of crashed workers as failed, so that users can start them again."""
+    cutoff = ClockTimestamp() - timedelta(seconds=2 * MAX_TEST_SECONDS)
+    report = ConnectionReport(problem="The test was interrupted. Start it again.").model_dump(mode="json")
+    interrupted = ConnectionTest.objects.filter(finished_at=None, started_at__lt=cutoff)
+    interrupted.update(report=report, finished_at=ClockTimestamp())

@@ -1,0 +1,51 @@
+"""Removes the temporary files that killed workers and broken connections leave on a partner's server."""
+
+import logging
+from datetime import timedelta
+from typing import Final
+from uuid import UUID
+
+from django.db.models import Max, Q
+
+from exports import metrics
+from exports.contracts.contract import Contract
+from exports.delivery.session import SftpSession
+from exports.delivery.temporary_files import parse_temporary_name
+from exports.delivery.verdicts.evidence import Reply
+from exports.models import Destination, ExportAttemptEvent
+from exports.models.base import ClockTimestamp
+from exports.states import EventKind, Status
+
+logger = logging.getLogger(__name__)
+
+MAX_REMOVALS_PER_POLL: Final = 200
+"""Limits the load on the partner's server."""
+
+
+def remove_orphaned_files(session: SftpSession, contract: Contract, destination: Destination) -> None:
+    """Remove the temporary files of the tenant's ended attempts from the contract's temporary folder."""
+    removed = 0
+    for name in session.list_names(contract.temporary_folder) or {}:
+        attempt_id = parse_temporary_name(contract, name)
+        if attempt_id is None or not _has_ended(attempt_id, contract, destination):
+            continue
+        response = session.remove(name, contract.temporary_folder)
+        context = {"destination_id": str(destination.id), "attempt_id": str(attempt_id), "result": response.reply}
+        logger.warning("orphaned_file_found", extra=context)
+        metrics.removed_partner_files.inc(response.reply is Reply.ACCEPTED)
+        removed += 1
+        if removed == MAX_REMOVALS_PER_POLL:
+            return
+
+
+def _has_ended(attempt_id: UUID, contract: Contract, destination: Destination) -> bool:
+    """Return whether an attempt belongs to the destination's tenant, has ended, and is past its delivery deadline.
+
+    An attempt with an unknown outcome does not count as ended, because its temporary file is evidence.
+    """
+    attempt_events = ExportAttemptEvent.objects.filter(attempt_id=attempt_id)
+    jobs = attempt_events.filter(kind=EventKind.CLAIMED, job__tenant_id=destination.tenant_id).values("job_id")
+    events = attempt_events.filter(job_id__in=jobs)
+    needed = Q(job__attempt_id=attempt_id, job__status__in=(Status.RUNNING, Status.DELIVERING, Status.OUTCOME_UNKNOWN))
+    last = events.exclude(needed).aggregate(at=Max("recorded_at"), now=Max(ClockTimestamp()))
+    return last["at"] is not None and last["now"] - last["at"] > timedelta(seconds=contract.deadline_seconds + 60)
