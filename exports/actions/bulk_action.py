@@ -1,8 +1,7 @@
-"""Act on many exports at once, one after the other, whoever closes their browser (I9).
+"""Bulk actions, which run in the background under the console's database role (I9).
 
-A worker with the console's login does it. Every export is decided by itself, in a transaction of its own, and keeps
-its answer. A verb may be carried out twice for one export, when a worker is lost in between; each of them has the same
-effect as once.
+Each export is processed in its own transaction and has its own outcome. An item runs again if a worker dies before
+saving its outcome, so every handler is idempotent.
 """
 
 import logging
@@ -28,94 +27,105 @@ from exports.models.base import ClockTimestamp
 
 logger = logging.getLogger(__name__)
 
-MOST_EXPORTS = 5_000
-"""Exports of one bulk action; a longer list is another decision."""
+MAX_EXPORTS = 5_000
+"""The maximum number of exports in one bulk action."""
 BUSY = "Busy"
-"""The outcome of an export whose row was held for too long; it can be tried again."""
+"""The outcome of an item whose export was locked for too long. The item can be retried."""
 ERROR = "Error"
 """The outcome of an item that raised an exception; it can be tried again."""
-SET_ASIDE, NOTHING_TO_DO = "Dismissal", "NothingToDo"
-SENT_AGAIN, SENT_BEFORE, NOT_REPLACEABLE = "SentAgain", "SentAgainBefore", "NotReplaceable"
+DISMISSED = "Dismissed"
+NOTHING_TO_DO = "NothingToDo"
+REPLACED = "Replaced"
+ALREADY_REPLACED = "AlreadyReplaced"
+NOT_REPLACEABLE = "NotReplaceable"
 _ANSWERS: TypeAdapter[Answers | None] = TypeAdapter(Answers | None)
-BATCH = 200
-"""Exports read at once."""
-BATCH_SECONDS = 5.0
-"""After so long a worker looks which action waits longest."""
+BATCH_SIZE = 200
+MAX_BATCH_SECONDS = 5.0
+"""The time after which a batch ends and releases its lease."""
 LEASE = timedelta(seconds=30)
-"""Longer than a batch and the longest wait for a row; a worker that is lost keeps the others away for so long."""
-RUN_SECONDS = 20.0
-"""How long one task goes on; the next one follows within a second."""
+"""Must exceed MAX_BATCH_SECONDS plus the lock timeout."""
+MAX_RUN_SECONDS = 20.0
+"""The time limit of one task. The next task starts within a second."""
 
 
 def _cancel(item: BulkActionItem) -> str:
-    action, job = item.action, item.job
-    click = CancellationInput(
+    action = item.action
+    job = item.job
+    request = CancellationInput(
         tenant_id=job.tenant_id,
         job_id=job.id,
-        request_id=request_id_of(action, job.id),
+        request_id=_derive_request_id(action, job.id),
         requested_by=action.requested_by,
         reason=action.reason or None,
     )
-    answer = request_cancellation(click)
-    return answer.request.outcome if isinstance(answer, Recorded) else BUSY
+    result = request_cancellation(request)
+    return result.request.outcome if isinstance(result, Recorded) else BUSY
 
 
-def _set_aside(item: BulkActionItem) -> str:
+def _dismiss(item: BulkActionItem) -> str:
     action = item.action
     done = dismiss_export(item.job_id, recorded_by=action.requested_by, reason=action.reason)
-    return SET_ASIDE if done else NOTHING_TO_DO
+    return DISMISSED if done else NOTHING_TO_DO
 
 
 def _replace(item: BulkActionItem) -> str:
-    wish = ReplacementRequest(
+    request = ReplacementRequest(
         tenant_id=item.job.tenant_id,
         replaced_job_id=item.job_id,
         decided_by=item.action.requested_by,
         reason=item.action.reason,
         answers=_ANSWERS.validate_python(item.proposal["answers"]),
         overwrite_agreement_ref=item.proposal["agreement"],
-        job_id=request_id_of(item.action, item.job_id),
+        job_id=_derive_request_id(item.action, item.job_id),
         from_console=True,
     )
-    match create_replacement(wish):
+    match create_replacement(request):
         case Created() | Repeated():
-            return SENT_AGAIN
+            return REPLACED
         case ReplacementExists():
-            return SENT_BEFORE
+            return ALREADY_REPLACED
         case ResultUnknown():
             return BUSY
         case _:
             return NOT_REPLACEABLE
 
 
-VERBS: dict[str, Callable[[BulkActionItem], str]] = {
+HANDLERS: dict[str, Callable[[BulkActionItem], str]] = {
     "cancel": _cancel,
-    "dismiss": _set_aside,
+    "dismiss": _dismiss,
     "replace": _replace,
 }
-"""What can be done to many exports: each takes one of them and returns its outcome. Reconciliation adds its own."""
+"""The function that processes one item, for each kind of bulk action. The reconciliation app registers its own."""
 
 
-def request_id_of(action: BulkAction, job_id: UUID) -> UUID:
-    """Return the id of the request about one export: the same however often it is sent."""
+def _derive_request_id(action: BulkAction, job_id: UUID) -> UUID:
+    """Return an item's idempotency key, which is the same on every retry."""
     return derive_id(action.id, str(job_id))
 
 
 def plan(
-    verb: str, user: User, job_ids: Sequence[UUID], *, requested_by: str, chosen_by: list[list[str]] | None
+    kind: str, user: User, job_ids: Sequence[UUID], *, requested_by: str, chosen_by: list[list[str]] | None
 ) -> BulkAction:
-    """Keep which exports somebody chose, in the order of their turn; nothing is done before they confirm it."""
+    """Save a bulk action, which does nothing until it is confirmed.
+
+    Args:
+        kind: A key of HANDLERS.
+        user: The user who may confirm the action.
+        job_ids: The exports, in processing order.
+        requested_by: The actor recorded in each export's history.
+        chosen_by: The filters that selected the exports, or None if the user selected them individually.
+    """
     with transaction.atomic():
-        action = BulkAction.objects.create(verb=verb, user_id=user.pk, requested_by=requested_by, chosen_by=chosen_by)
+        action = BulkAction.objects.create(kind=kind, user_id=user.pk, requested_by=requested_by, chosen_by=chosen_by)
         BulkActionItem.objects.bulk_create(BulkActionItem(action=action, job_id=each) for each in job_ids)
     return action
 
 
 def confirm(action: BulkAction, reason: str, proposal: dict[str, Any] | None = None) -> None:
-    """Let the server begin, with what was decided alike for each export; a second confirmation changes nothing."""
-    waiting = BulkAction.objects.filter(id=action.id, confirmed_at=None)
+    """Queue a planned action. `proposal` holds handler input that applies to every item. Idempotent."""
+    unconfirmed = BulkAction.objects.filter(id=action.id, confirmed_at=None)
     with transaction.atomic():
-        if waiting.update(confirmed_at=ClockTimestamp(), reason=reason) and proposal:
+        if unconfirmed.update(confirmed_at=ClockTimestamp(), reason=reason) and proposal:
             action.items.update(proposal=proposal)
 
 
@@ -126,25 +136,25 @@ def retry_busy(action: BulkAction) -> None:
 
 
 def run() -> None:
-    """Go on with what is left to do, for a while; under another login than the console's the database refuses."""
-    run_until_idle(run_batch, RUN_SECONDS)
+    """Process confirmed bulk actions until none remain or the time limit passes. Requires the `api` role."""
+    run_until_idle(run_batch, MAX_RUN_SECONDS)
 
 
 def run_batch() -> bool:
-    """Take the next exports of the action that waits longest; False when no action waits for a worker."""
+    """Process one batch of the oldest confirmed action. Return False if no action is available."""
     pending = BulkAction.objects.filter(confirmed_at__isnull=False, finished_at=None)
     action = lease_next(pending.order_by("confirmed_at"), LEASE)
     if action is None:
         return False
-    left = action.items.select_related("action", "job").filter(outcome=None)
-    give_up_at = time.monotonic() + BATCH_SECONDS
-    for item in left.order_by("id")[:BATCH]:
+    remaining = action.items.select_related("action", "job").filter(outcome=None)
+    deadline = time.monotonic() + MAX_BATCH_SECONDS
+    for item in remaining.order_by("id")[:BATCH_SIZE]:
         outcome = _run_item(item)
         failpoint("bulk.item.after")
         BulkActionItem.objects.filter(id=item.id).update(outcome=outcome)
-        if time.monotonic() > give_up_at:
+        if time.monotonic() > deadline:
             break
-    ended = {} if left.exists() else {"finished_at": ClockTimestamp()}
+    ended = {} if remaining.exists() else {"finished_at": ClockTimestamp()}
     BulkAction.objects.filter(id=action.id).update(lease_expires_at=None, **ended)
     return True
 
@@ -152,7 +162,7 @@ def run_batch() -> bool:
 def _run_item(item: BulkActionItem) -> str:
     """Return the item's outcome. An exception fails only this item, so that it cannot block later items or actions."""
     try:
-        return VERBS[item.action.verb](item)
+        return HANDLERS[item.action.kind](item)
     except Exception:
         logger.exception("bulk_item_failed", extra={"action_id": str(item.action_id), "job_id": str(item.job_id)})
         return ERROR

@@ -106,7 +106,7 @@ def request_cancellation(request: CancellationInput) -> CancellationResult:
 
 
 def _get_result_code(result: CancellationResult) -> str:
-    """Return the label for logs and metrics. A replay is labelled separately, so that each outcome is counted once."""
+    """Return the outcome to log. A replay is labelled separately, so that each outcome is counted once."""
     if isinstance(result, Recorded) and not result.repeated:
         return result.request.outcome
     return type(result).__name__ if not isinstance(result, Recorded) else "Repeated"

@@ -138,7 +138,7 @@ GRANTS: dict[Role, dict[str, Verbs]] = {
         "dismissals": insert("job_id is_undone reason recorded_by recorded_at"),
         # Planned in the console, and carried out by a worker with the same login.
         "bulk_actions": insert(
-            "id verb user_id requested_by chosen_by reason created_at confirmed_at finished_at lease_expires_at"
+            "id kind user_id requested_by chosen_by reason created_at confirmed_at finished_at lease_expires_at"
         )
         | update("reason confirmed_at finished_at lease_expires_at"),
         "bulk_action_items": insert("action_id job_id proposal outcome") | update("proposal outcome"),

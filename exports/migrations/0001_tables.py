@@ -1303,7 +1303,7 @@ class Migration(migrations.Migration):
             name="BulkAction",
             fields=[
                 ("id", models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False, serialize=False)),
-                ("verb", models.TextField()),
+                ("kind", models.TextField()),
                 ("user", models.ForeignKey(settings.AUTH_USER_MODEL, models.PROTECT, related_name="+")),
                 ("requested_by", models.TextField()),
                 ("chosen_by", models.JSONField(null=True)),

@@ -38,7 +38,7 @@ class BulkAction(models.Model):
     """
 
     id = models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False)
-    verb = models.TextField()
+    kind = models.TextField()
     user = models.ForeignKey(settings.AUTH_USER_MODEL, on_delete=models.PROTECT, related_name="+")
     requested_by = models.TextField()
     chosen_by = models.JSONField(null=True)
@@ -60,7 +60,7 @@ class BulkAction(models.Model):
         )
 
     def __str__(self) -> str:
-        return f"{self.verb} {self.id}"
+        return f"{self.kind} {self.id}"
 
 
 class BulkActionItem(models.Model):

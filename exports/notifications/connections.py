@@ -18,7 +18,7 @@ from exports.conf import get_settings
 from exports.errors import ExportError
 from exports.network import AddressError, OutboundConnection, is_listed, resolve, shut_down
 
-SECONDS: Final = 15.0
+TIMEOUT_SECONDS: Final = 15.0
 """The total timeout of one webhook or email. Standard Webhooks recommends at least 15 seconds."""
 DEFAULT_PORTS: Final = {"http": 80, "https": 443}
 
@@ -33,7 +33,7 @@ class _TimeoutMixin:
     sock: socket.socket | None = None
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        self._timer = threading.Timer(SECONDS, lambda: shut_down(self.sock))
+        self._timer = threading.Timer(TIMEOUT_SECONDS, lambda: shut_down(self.sock))
         self._timer.daemon = True
         self._timer.start()
         super().__init__(*args, **kwargs)
@@ -80,7 +80,7 @@ def find_addresses(url: str) -> list[str]:
     parts, host, port = _parse_url(url)
     networks = get_settings().allowed_networks
     try:
-        addresses = resolve(host, port, networks, SECONDS / 3)
+        addresses = resolve(host, port, networks, TIMEOUT_SECONDS / 3)
     except AddressError as error:
         raise NotificationError(str(error)) from error
     if parts.scheme == "http" and not all(is_listed(address, networks) for address in addresses):
@@ -121,7 +121,7 @@ def _send_request(url: str, body: bytes, headers: dict[str, str]) -> tuple[int, 
         headers |= make_headers(basic_auth=unquote(f"{username}:{password}", encoding="latin-1"))
     protocol = h11.Connection(h11.CLIENT)
     request = h11.Request(method="POST", target=parts.request_uri, headers=list(headers.items()))
-    with OutboundConnection(SECONDS, get_settings().outbound_proxy) as connection, closing(connection):
+    with OutboundConnection(TIMEOUT_SECONDS, get_settings().outbound_proxy) as connection, closing(connection):
         stream = connection.connect(find_addresses(url), port, tls_hostname=host if parts.scheme == "https" else "")
         stream.sendall(protocol.send(request) + protocol.send(h11.Data(body)) + protocol.send(h11.EndOfMessage()))
         # Stop after the headers: the response body is not needed, and could be endless.

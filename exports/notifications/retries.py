@@ -1,82 +1,84 @@
-"""Decides when a subscription sends next. After a failure it tries again for two days, with pauses that double.
+"""Schedules a subscription's next message, with exponential backoff after failures.
 
-A message to people sums up all that waits: after a failure the next one has it. A webhook carries one event; one that
-is refused is kept apart and tried again by itself, so that later ones need not wait for it.
+Email and chat messages summarize the whole backlog, so a retry includes the failed events. A webhook carries one
+event. A refused webhook event is retried separately, so that it does not block later events.
 """
 
 from collections.abc import Sequence
-from datetime import timedelta
-from typing import Any, Final
+from datetime import datetime, timedelta
+from typing import Final
 
 from django.db.models.functions import Greatest
 
 from exports.leases import get_retry_delay
-from exports.models import Channel, FeedEvent, RefusedEvent
+from exports.models import Channel, FeedEvent, RefusedEvent, Subscription
 from exports.models.base import ClockTimestamp
 from exports.states import FeedKind
 
-SHORTEST_PAUSE, LONGEST_PAUSE = timedelta(seconds=1), timedelta(hours=6)
-"""After a failure. Each pause is as long as it has failed already, so that the gaps double."""
-GIVE_UP_AFTER: Final = timedelta(days=2)
-"""A webhook or an event that failed for so long is given up. Mail is tried for ever: its server is ours."""
-MOST_REFUSED: Final = 100
-"""Events kept apart. Whoever refuses more gets no later ones either, until a person has looked."""
-SLOW: Final = timedelta(seconds=1)
-"""A receiver that takes longer rests for as long, so that it has half of a sender's time at most."""
+MIN_RETRY_DELAY = timedelta(seconds=1)
+MAX_RETRY_DELAY = timedelta(hours=6)
+MAX_RETRY_PERIOD: Final = timedelta(days=2)
+"""How long webhooks and their events are retried. Email is retried indefinitely."""
+MAX_REFUSED_EVENTS: Final = 100
+"""The maximum number of events that are retried separately. Beyond this, a refused event blocks later events."""
+SLOW_RESPONSE: Final = timedelta(seconds=1)
+"""A slower response is followed by an equal delay, so that one receiver uses at most half of a worker's time."""
 
 
-def find_refused(subscription: Any) -> RefusedEvent | None:
-    """Return the refused event that is due first, if one is."""
-    due = subscription.refused.filter(due_at__lte=subscription.now).select_related("event")
-    found: RefusedEvent | None = due.order_by("due_at").first()
-    return found
+def find_refused(subscription: Subscription) -> RefusedEvent | None:
+    """Return the subscription's next refused event that is due for a retry, or None."""
+    due = subscription.refused.filter(due_at__lte=ClockTimestamp()).select_related("event")
+    return due.order_by("due_at").first()
 
 
-def go_on(subscription: Any, events: Sequence[FeedEvent], took: timedelta) -> dict[str, Any]:
-    """Return the columns to change after a message that was accepted."""
-    pause = timedelta(seconds=subscription.interval_seconds)
+def handle_success(subscription: Subscription, events: Sequence[FeedEvent], duration: timedelta) -> dict[str, object]:
+    """Update the retry queue after a delivered message, and return the subscription's new field values."""
+    delay = timedelta(seconds=subscription.interval_seconds)
     if subscription.channel == Channel.WEBHOOK:
-        pause = took if took > SLOW else timedelta(0)
+        delay = duration if duration > SLOW_RESPONSE else timedelta(0)
         subscription.refused.filter(event__in=events).delete()
-    if subscription.failing_since is not None:  # the others that failed since then: perhaps by no fault of their own
+    if subscription.failing_since is not None:  # the receiver has recovered, so retry the outage's events now
         subscription.refused.filter(since__gte=subscription.failing_since).update(due_at=ClockTimestamp())
     last = events[-1].number if events else subscription.newest
-    return {"cursor": Greatest("cursor", last), "failing_since": None, "due_at": ClockTimestamp() + pause}
+    return {"cursor": Greatest("cursor", last), "failing_since": None, "due_at": ClockTimestamp() + delay}
 
 
-def try_later(subscription: Any, events: Sequence[FeedEvent], problem: str) -> dict[str, Any]:
-    """Return the columns to change after a message that was not accepted."""
-    since = subscription.failing_since or subscription.now
-    failed_for = subscription.now - since
-    changes = {
+def handle_failure(
+    subscription: Subscription, events: Sequence[FeedEvent], problem: str, now: datetime
+) -> dict[str, object]:
+    """Schedule a retry or disable the subscription, and return its new field values. `now` is the database's time."""
+    since = subscription.failing_since or now
+    failed_for = now - since
+    changes: dict[str, object] = {
         "failing_since": since,
-        "due_at": ClockTimestamp() + get_retry_delay(failed_for, SHORTEST_PAUSE, LONGEST_PAUSE),
+        "due_at": ClockTimestamp() + get_retry_delay(failed_for, MIN_RETRY_DELAY, MAX_RETRY_DELAY),
     }
-    if subscription.channel != Channel.MAIL and failed_for >= GIVE_UP_AFTER:
-        _tell(subscription, FeedKind.SWITCHED_OFF, problem)
+    if subscription.channel != Channel.MAIL and failed_for >= MAX_RETRY_PERIOD:
+        _report(subscription, FeedKind.SWITCHED_OFF, problem)
         return changes | {"is_active": False}
-    if subscription.channel == Channel.WEBHOOK and _keep_apart(subscription, events[0], problem):
+    if subscription.channel == Channel.WEBHOOK and _defer_event(subscription, events[0], problem, now):
         changes["cursor"] = Greatest("cursor", events[0].number)
     return changes
 
 
-def _keep_apart(subscription: Any, event: FeedEvent, problem: str) -> bool:
-    """Plan when an event is tried again by itself; False when too many wait for that already."""
+def _defer_event(subscription: Subscription, event: FeedEvent, problem: str, now: datetime) -> bool:
+    """Schedule a separate retry of an event. Return False if the retry queue is full."""
     refused = subscription.refused.filter(event=event).first()
     if refused is None:
-        if subscription.refused.exclude(due_at=None).count() >= MOST_REFUSED:
+        if subscription.refused.exclude(due_at=None).count() >= MAX_REFUSED_EVENTS:
             return False
-        refused = RefusedEvent(subscription=subscription, event=event, since=subscription.now)
-    failed_for = subscription.now - refused.since
-    # Later than the receiver's own next turn, which another event then has.
-    refused.problem, refused.due_at = problem, subscription.now + min(5 * failed_for, LONGEST_PAUSE)
-    if failed_for >= GIVE_UP_AFTER:
+        refused = RefusedEvent(subscription=subscription, event=event, since=now)
+    failed_for = now - refused.since
+    # Back off faster than the subscription does, so that other events are tried in between.
+    refused.problem = problem
+    refused.due_at = now + min(5 * failed_for, MAX_RETRY_DELAY)
+    if failed_for >= MAX_RETRY_PERIOD:
         refused.due_at = None
-        _tell(subscription, FeedKind.GIVEN_UP, problem)
+        _report(subscription, FeedKind.GIVEN_UP, problem)
     refused.save()
     return True
 
 
-def _tell(subscription: Any, kind: FeedKind, problem: str) -> None:
+def _report(subscription: Subscription, kind: FeedKind, problem: str) -> None:
     detail = f"{subscription.host}: {problem}"
     FeedEvent.objects.create(tenant_id=subscription.tenant_id, kind=kind, detail=detail)

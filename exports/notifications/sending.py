@@ -1,15 +1,15 @@
-"""Sends what waits for each subscription, in the feed's order, at least once.
+"""Delivers each subscription's pending events in feed order, at least once.
 
-A sender takes one subscription at a time, under a lease. It records what it sent after the receiver has accepted it:
-one that dies in between leaves it to be sent again, under the same id.
+A worker leases one subscription at a time, and records a message only after the receiver has accepted it. If the
+worker dies in between, the message is sent again with the same ID.
 """
 
 import json
 import logging
 import time
 from collections.abc import Sequence
-from datetime import timedelta
-from typing import Any
+from datetime import datetime, timedelta
+from typing import cast
 
 from django.contrib.auth.models import User
 from django.core.mail import EmailMessage
@@ -27,61 +27,61 @@ from exports.models.base import ClockTimestamp
 from exports.notifications.connections import NotificationError, post
 from exports.notifications.feed import number_events
 from exports.notifications.messages import as_chat, as_json, as_text, get_subject, summarize_events
-from exports.notifications.retries import find_refused, go_on, try_later
+from exports.notifications.retries import find_refused, handle_failure, handle_success
 from exports.printable import make_printable
 from exports.sql import execute
 
 logger = logging.getLogger(__name__)
 
-RUN_SECONDS = 20.0
-"""How long one run goes on, before new events are numbered."""
+MAX_RUN_SECONDS = 20.0
+"""The time limit of one run. New events are numbered between runs."""
 LEASE = timedelta(minutes=2)
-"""Several times longer than one message may take."""
-MOST_EVENTS = 10_000
-"""Events that one message to people sums up; the next message has the rest."""
-KEPT_TRIES = 20
-BACKEND = "django.contrib.auth.backends.ModelBackend"
-"""Whose groups say who may see exports."""
+"""Several times the timeout of one message."""
+MAX_EVENTS_PER_MESSAGE = 10_000
+"""The limit for email and chat summaries. Further events go into the next message."""
+MAX_LOGGED_ATTEMPTS = 20
+AUTH_BACKEND = "django.contrib.auth.backends.ModelBackend"
 _MAY_BE_DUE = """
     SELECT EXISTS (
         SELECT FROM subscriptions s WHERE s.is_active AND s.due_at <= clock_timestamp()
         AND (s.newest > s.cursor OR EXISTS (
             SELECT FROM refused_events r WHERE r.subscription_id = s.id AND r.due_at <= clock_timestamp())))"""
-"""Asked each second by every worker, because `_take` is slow to find nothing. What that would find, this lets pass."""
+"""A cheap check that every worker runs each second. It matches a superset of `_lease_subscription()`."""
 
 
 def run() -> None:
-    """Send what is due, for a while; new events get their place in the feed first."""
+    """Assign numbers to new events, then send due messages until none remain or the time limit passes."""
     number_events()
     if not execute(_MAY_BE_DUE, {})[0][0]:
         return
-    run_until_idle(send_next, RUN_SECONDS)
+    run_until_idle(send_next, MAX_RUN_SECONDS)
 
 
 def send_next() -> bool:
-    """Send one message of the subscription that has waited longest; False when none is due."""
-    subscription = _take()
+    """Send one message for the most overdue subscription. Return False if no subscription is due."""
+    subscription = _lease_subscription()
     if subscription is None:
         return False
     refused = find_refused(subscription)
     events = [refused.event] if refused else _find_events(subscription)
-    problem, began = None, time.monotonic()
+    problem = None
+    started_at = time.monotonic()
     try:
         if events:
             _send(subscription, events)
             failpoint("notification.before")
     except (NotificationError, SecretError, OSError) as error:  # smtplib's errors are OSErrors
         problem = make_printable(str(error))
-        logger.info("notification_not_accepted", extra={"subscription_id": subscription.id, "words": problem})
-    _record(subscription, events, problem, timedelta(seconds=time.monotonic() - began))
+        logger.info("notification_failed", extra={"subscription_id": subscription.id, "detail": problem})
+    _record(subscription, events, problem, timedelta(seconds=time.monotonic() - started_at))
     failpoint("notification.after")
     return True
 
 
-def _take() -> Any:
-    """Lease the subscription that is due longest, unless its person may no longer see what it tells of."""
-    may_see = User.objects.with_perm("exports.view_exportjob", backend=BACKEND)
-    members = may_see.filter(Q(is_superuser=True) | Q(memberships__tenant=OuterRef("tenant")), id=OuterRef("user"))
+def _lease_subscription() -> Subscription | None:
+    """Lease the most overdue subscription, skipping those whose user has lost access to the tenant's exports."""
+    viewers = User.objects.with_perm("exports.view_exportjob", backend=AUTH_BACKEND)
+    members = viewers.filter(Q(is_superuser=True) | Q(memberships__tenant=OuterRef("tenant")), id=OuterRef("user"))
     refused = RefusedEvent.objects.filter(subscription=OuterRef("id"), due_at__lte=ClockTimestamp())
     due = Subscription.objects.filter(
         Q(user=None) | Exists(members),
@@ -90,11 +90,11 @@ def _take() -> Any:
         is_active=True,
         tenant__is_active=True,
     )
-    return lease_next(due.annotate(now=ClockTimestamp()).order_by("due_at"), LEASE)
+    return lease_next(due.order_by("due_at"), LEASE)
 
 
 def _find_events(subscription: Subscription) -> list[FeedEvent]:
-    """Return what the next message tells of: one event to a program, all that wait to people."""
+    """Return the events of the next message: one for a webhook, or the backlog for email and chat."""
     events = FeedEvent.objects.filter(
         tenant_id=subscription.tenant_id,
         number__gt=subscription.cursor,
@@ -103,50 +103,57 @@ def _find_events(subscription: Subscription) -> list[FeedEvent]:
     )
     if subscription.destination_id is not None:
         events = events.filter(destination_id=subscription.destination_id)
-    most = 1 if subscription.channel == Channel.WEBHOOK else MOST_EVENTS
-    return list(events.order_by("number")[:most])
+    limit = 1 if subscription.channel == Channel.WEBHOOK else MAX_EVENTS_PER_MESSAGE
+    return list(events.order_by("number")[:limit])
 
 
-def _send(subscription: Any, events: Sequence[FeedEvent]) -> None:
-    """Send one message; raise what says why it was not accepted."""
+def _send(subscription: Subscription, events: Sequence[FeedEvent]) -> None:
+    """Send one message. Raise NotificationError, SecretError or OSError on failure."""
     channel = Channel(subscription.channel)
     if channel is Channel.WEBHOOK:
         body = json.dumps(as_json(events[0]), default=str).encode()
         post(subscription.url, body, sign(subscription, str(events[0].number), body))
         return
-    places = Destination.objects.filter(id__in={event.destination_id for event in events})
-    summaries = summarize_events(events, dict(places.values_list("id", "name")))
+    destinations = Destination.objects.filter(id__in={event.destination_id for event in events})
+    summaries = summarize_events(events, dict(destinations.values_list("id", "name")))
     if channel is not Channel.MAIL:
         post(subscription.url, json.dumps(as_chat(channel, summaries)).encode(), {})
         return
-    leave = f"{get_settings().public_url}/unsubscribe/{subscription.unsubscribe_key}/"
+    unsubscribe_url = f"{get_settings().public_url}/unsubscribe/{subscription.unsubscribe_key}/"
     EmailMessage(
         subject=make_printable(get_subject(summaries)),
-        body=f"{as_text(summaries)}\n\n-- \nNo more of these mails: {leave}\n",
-        to=[User.objects.values_list("email", flat=True).get(id=subscription.user_id)],
-        # The button of mail programs, as RFC 8058 says.
-        headers={"List-Unsubscribe": f"<{leave}>", "List-Unsubscribe-Post": "List-Unsubscribe=One-Click"},
+        body=f"{as_text(summaries)}\n\n-- \nUnsubscribe: {unsubscribe_url}\n",
+        to=list(User.objects.filter(id__in=[subscription.user_id]).values_list("email", flat=True)),
+        # One-click unsubscribe (RFC 8058).
+        headers={"List-Unsubscribe": f"<{unsubscribe_url}>", "List-Unsubscribe-Post": "List-Unsubscribe=One-Click"},
     ).send()
 
 
-def sign(subscription: Any, event_id: str, body: bytes) -> dict[str, str]:
-    """Return the headers of Standard Webhooks, with a signature for each secret that is still good."""
+def sign(subscription: Subscription, event_id: str, body: bytes) -> dict[str, str]:
+    """Return the Standard Webhooks headers, with one signature for each unexpired secret."""
     now = timezone.now()
     secrets = subscription.secrets.filter(Q(ends_at=None) | Q(ends_at__gt=ClockTimestamp())).order_by("-id")
     keys = [decrypt(bytes(each.ciphertext), get_settings().credential_keys).password for each in secrets]
     if not keys:
-        raise NotificationError("It has no secret yet. Issue one.")
+        raise NotificationError("The webhook has no signing secret. Issue one in the console.")
     signatures = " ".join(Webhook(key).sign(event_id, now, body) for key in keys)
     return {"webhook-id": event_id, "webhook-timestamp": str(int(now.timestamp())), "webhook-signature": signatures}
 
 
-def _record(subscription: Any, events: Sequence[FeedEvent], problem: str | None, took: timedelta) -> None:
-    """Record what became of a message and end the lease; nothing if the lease was taken away meanwhile."""
-    about = {"at": subscription.now.isoformat(), "count": len(events), "problem": problem}
-    tries = [about | {"number": event.number, "kind": event.kind} for event in events[:1]]
-    mine = Subscription.objects.filter(id=subscription.id, lease_expires_at=subscription.lease_expires_at)
+def _record(subscription: Subscription, events: Sequence[FeedEvent], problem: str | None, duration: timedelta) -> None:
+    """Record the result of a message and release the lease. Do nothing if the lease was lost."""
+    now = cast("datetime", subscription.lease_expires_at) - LEASE  # the database's time when sending began
+    attempt = {"at": now.isoformat(), "count": len(events), "problem": problem}
+    tries = [attempt | {"number": event.number, "kind": event.kind} for event in events[:1]]
+    leased = Subscription.objects.filter(id=subscription.id, lease_expires_at=subscription.lease_expires_at)
     with transaction.atomic():
-        if not mine.select_for_update().exists():
+        if not leased.select_for_update().exists():
             return
-        changes = go_on(subscription, events, took) if problem is None else try_later(subscription, events, problem)
-        mine.update(lease_expires_at=None, last_tries=[*tries, *subscription.last_tries][:KEPT_TRIES], **changes)
+        changes = (
+            handle_success(subscription, events, duration)
+            if problem is None
+            else handle_failure(subscription, events, problem, now)
+        )
+        leased.update(
+            lease_expires_at=None, last_tries=[*tries, *subscription.last_tries][:MAX_LOGGED_ATTEMPTS], **changes
+        )

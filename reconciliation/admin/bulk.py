@@ -173,7 +173,7 @@ def _take_decision(request: HttpRequest, action: BulkAction) -> HttpResponseBase
 
 def register_bulk_action() -> None:
     """Offer it on the list of exports, and let the server carry it out."""
-    bulk_action.VERBS["reconcile"] = settle
+    bulk_action.HANDLERS["reconcile"] = settle
     BULK_ACTION_TYPES["reconcile"] = BulkActionType(
         gettext_lazy("Reconcile"),
         "reconcile_exportjob",

@@ -1,4 +1,4 @@
-"""Clicks on cancel, as the web process makes them."""
+"""Build and submit cancellation requests under the web process's database role."""
 
 from __future__ import annotations
 
@@ -14,35 +14,38 @@ if TYPE_CHECKING:
     from exports.states import CancellationOutcome
 
 
-def a_click(job: ExportJob, **values: Any) -> CancellationInput:
-    click = CancellationInput(
+def build_cancellation(job: ExportJob, **values: Any) -> CancellationInput:
+    """Build a cancellation request for an export, with a new request ID."""
+    cancellation = CancellationInput(
         tenant_id=job.tenant_id,
         job_id=job.id,
         request_id=uuid.uuid4(),
         requested_by="user:ann",
         reason="wrong list",
     )
-    return replace(click, **values)
+    return replace(cancellation, **values)
 
 
-def submit(click: CancellationInput) -> CancellationResult:
-    return run_as("api", request_cancellation, click)
+def submit(cancellation: CancellationInput) -> CancellationResult:
+    return run_as("api", request_cancellation, cancellation)
 
 
-def recorded(answer: CancellationResult) -> CancellationRequest:
-    """Return the record of an answer that must have one."""
-    assert isinstance(answer, Recorded), answer
-    return answer.request
+def recorded(result: CancellationResult) -> CancellationRequest:
+    """Assert that a cancellation request was recorded, and return the record."""
+    assert isinstance(result, Recorded), result
+    return result.request
 
 
-def record_of(click: CancellationInput, outcome: CancellationOutcome, found: ExportJob) -> dict[str, Any]:
-    """Return the parameters with which a session of one's own records a click."""
+def get_record_parameters(
+    cancellation: CancellationInput, outcome: CancellationOutcome, found: ExportJob
+) -> dict[str, Any]:
+    """Return the parameters of the `record_cancellation` statement."""
     return {
-        "tenant_id": click.tenant_id,
-        "request_id": click.request_id,
-        "job_id": click.job_id,
-        "requested_by": click.requested_by,
-        "reason": click.reason,
+        "tenant_id": cancellation.tenant_id,
+        "request_id": cancellation.request_id,
+        "job_id": cancellation.job_id,
+        "requested_by": cancellation.requested_by,
+        "reason": cancellation.reason,
         "outcome": outcome.value,
         "found_status": found.status,
         "found_attempt_id": found.attempt_id,

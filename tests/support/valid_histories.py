@@ -6,7 +6,7 @@ from exports.models import Destination, ExportJob
 from exports.states import Authorization, FailureReason, Status, Written
 from reconciliation.actions import count_evidence
 from reconciliation.managers import Settlements
-from tests.support.cancellation import a_click, submit
+from tests.support.cancellation import build_cancellation, submit
 from tests.support.factories import ExportFactory
 from tests.support.queries import get_attempt_id, reload
 from tests.support.recovery import recover
@@ -31,8 +31,8 @@ def delivering(destination: Destination) -> ExportJob:
 def cancelled(destination: Destination) -> ExportJob:
     """Cancel while queued, and click on once more."""
     job = ExportFactory.create(destination=destination)
-    submit(a_click(job))
-    submit(a_click(job))
+    submit(build_cancellation(job))
+    submit(build_cancellation(job))
     return reload(job)
 
 
@@ -46,8 +46,8 @@ def rejected(destination: Destination) -> ExportJob:
 def stop_requested(destination: Destination) -> ExportJob:
     """Ask a running export to stop, twice."""
     job = ExportFactory.create(destination=destination, running=True)
-    submit(a_click(job))
-    submit(a_click(job))
+    submit(build_cancellation(job))
+    submit(build_cancellation(job))
     return reload(job)
 
 
@@ -57,7 +57,7 @@ def stopped(destination: Destination) -> ExportJob:
     ExportJob.objects.db_manager("worker").finish_stopped(
         job_id=job.id, attempt_id=get_attempt_id(job), worker_id="worker:test", stop_point="while building"
     )
-    submit(a_click(job))
+    submit(build_cancellation(job))
     return reload(job)
 
 
@@ -105,7 +105,7 @@ def exhausted(destination: Destination) -> ExportJob:
 def completed(destination: Destination) -> ExportJob:
     """Deliver, and click too late."""
     job = finish(ExportFactory.create(destination=destination, delivering=True))
-    submit(a_click(job))
+    submit(build_cancellation(job))
     return reload(job)
 
 

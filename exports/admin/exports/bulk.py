@@ -22,14 +22,14 @@ from django.views.decorators.http import require_http_methods, require_POST, req
 
 from exports.access import actor_name
 from exports.actions.bulk_action import (
+    ALREADY_REPLACED,
     BUSY,
+    DISMISSED,
     ERROR,
-    MOST_EXPORTS,
+    MAX_EXPORTS,
     NOT_REPLACEABLE,
     NOTHING_TO_DO,
-    SENT_AGAIN,
-    SENT_BEFORE,
-    SET_ASIDE,
+    REPLACED,
     confirm,
     plan,
     retry_busy,
@@ -100,21 +100,21 @@ RESULTS: dict[str, Promise] = {
     **OUTCOMES,
     BUSY: gettext_lazy("Busy; nothing was changed. It can be tried again"),
     ERROR: gettext_lazy("Failed with an internal error; see the worker's log. It can be tried again"),
-    SET_ASIDE: gettext_lazy("Dismissed"),
+    DISMISSED: gettext_lazy("Dismissed"),
     NOTHING_TO_DO: gettext_lazy("Nothing to dismiss"),
-    SENT_AGAIN: gettext_lazy("Replacement created"),
-    SENT_BEFORE: gettext_lazy("Already replaced; nothing was changed"),
+    REPLACED: gettext_lazy("Replacement created"),
+    ALREADY_REPLACED: gettext_lazy("Already replaced; nothing was changed"),
     NOT_REPLACEABLE: gettext_lazy("Cannot be replaced; nothing was changed"),
 }
-DONE = (CancellationOutcome.CANCELED_WHILE_QUEUED, SET_ASIDE, SENT_AGAIN)
+DONE = (CancellationOutcome.CANCELED_WHILE_QUEUED, DISMISSED, REPLACED)
 """Successful outcomes, which are listed last."""
 
 
 @require_POST
 def plan_view(request: HttpRequest) -> HttpResponseBase:
     """Store the selected exports, or all that match the posted filter, as an unconfirmed bulk action."""
-    verb = request.GET.get("verb", "")
-    _check_permission(request, verb)
+    kind = request.GET.get("kind", "")
+    _check_permission(request, kind)
     chosen_by = None
     if "matching" in request.GET:
         reject_null_characters(request.POST)
@@ -124,21 +124,21 @@ def plan_view(request: HttpRequest) -> HttpResponseBase:
     else:
         ids = [each for each in map(as_uuid, request.POST.getlist("job")) if each is not None]
         rows = visible_exports(tenant_scope(request)).filter(any_of("id", ids))
-    job_ids = [job_id for job_id, _tenant_id in sort_by_urgency(rows, MOST_EXPORTS)]
+    job_ids = [job_id for job_id, _tenant_id in sort_by_urgency(rows, MAX_EXPORTS)]
     if not job_ids:
         messages.warning(request, _("No exports were selected."))
         return HttpResponseRedirect(reverse("admin:exports_exportjob_changelist"))
     user = current_user(request)
-    action = plan(verb, user, job_ids, requested_by=actor_name(user), chosen_by=chosen_by)
+    action = plan(kind, user, job_ids, requested_by=actor_name(user), chosen_by=chosen_by)
     return HttpResponseRedirect(bulk_url(action.id))
 
 
-def _check_permission(request: HttpRequest, verb: str) -> None:
+def _check_permission(request: HttpRequest, kind: str) -> None:
     """Raise Http404 for an unknown action, and PermissionDenied if the user lacks its permission."""
-    if verb not in BULK_ACTION_TYPES:
+    if kind not in BULK_ACTION_TYPES:
         raise Http404
     require_permission(request, "exports.view_exportjob")
-    require_permission(request, f"exports.{BULK_ACTION_TYPES[verb].permission}")
+    require_permission(request, f"exports.{BULK_ACTION_TYPES[kind].permission}")
 
 
 def bulk_url(action_id: UUID, page: str = "bulk") -> str:
@@ -152,11 +152,11 @@ def bulk_view(request: HttpRequest, action_id: UUID) -> HttpResponseBase:
     action = _get_action_or_404(request, action_id)
     if request.method == "POST" or action.confirmed_at is None:
         _require_all_tenants(request, action)
-    plan_page = BULK_ACTION_TYPES[action.verb].plan_page
+    plan_page = BULK_ACTION_TYPES[action.kind].plan_page
     if action.confirmed_at is None and plan_page is not None:
         return plan_page(request, action)
     form = (
-        BULK_ACTION_TYPES[action.verb].make_form(posted_data(request), action) if action.confirmed_at is None else None
+        BULK_ACTION_TYPES[action.kind].make_form(posted_data(request), action) if action.confirmed_at is None else None
     )
     if request.method == "POST" and (form is None or form.is_valid()):
         if form is None:
@@ -178,19 +178,19 @@ def _get_action_or_404(request: HttpRequest, action_id: UUID) -> BulkAction:
     user = current_user(request)
     action = BulkAction.objects.filter(id=action_id, user=user).first()
     if action is None:
-        if any(request.user.has_perm(f"exports.{verb.permission}") for verb in BULK_ACTION_TYPES.values()):
+        if any(request.user.has_perm(f"exports.{kind.permission}") for kind in BULK_ACTION_TYPES.values()):
             raise Http404
         raise PermissionDenied
-    _check_permission(request, action.verb)
+    _check_permission(request, action.kind)
     return action
 
 
 def render_bulk(request: HttpRequest, action: BulkAction, template: str, **context: Any) -> TemplateResponse:
     """Render a bulk action's page with its title and breadcrumbs."""
-    verb = BULK_ACTION_TYPES[action.verb]
+    kind = BULK_ACTION_TYPES[action.kind]
     breadcrumbs = [(_("Exports"), reverse("admin:exports_exportjob_changelist"))]
     return render_page(
-        request, template, str(verb.title), breadcrumbs, action=action, is_dangerous=verb.is_dangerous, **context
+        request, template, str(kind.title), breadcrumbs, action=action, is_dangerous=kind.is_dangerous, **context
     )
 
 
@@ -204,7 +204,7 @@ def _render_plan(request: HttpRequest, action: BulkAction, form: ActionForm) -> 
     expected: Counter[str] = Counter()
     for status, reason, stop_requested, count in by_status.annotate(count=Count("id")):
         job = ExportJob(status=status, failure_reason=reason)
-        expected[_predict_outcome(action.verb, job, stop_requested=stop_requested)] += count
+        expected[_predict_outcome(action.kind, job, stop_requested=stop_requested)] += count
     total = action.items.count()
     return render_bulk(
         request,
@@ -213,19 +213,19 @@ def _render_plan(request: HttpRequest, action: BulkAction, form: ActionForm) -> 
         status=400 if form.errors else 200,
         form=form,
         total=total,
-        is_truncated=total == MOST_EXPORTS,
+        is_truncated=total == MAX_EXPORTS,
         partners=list(by_partner[:MAX_SHOWN]),
         expected=[(count, RESULTS[outcome]) for outcome, count in expected.most_common()],
-        button=_("{} {} exports").format(str(BULK_ACTION_TYPES[action.verb].label), total),
+        button=_("{} {} exports").format(str(BULK_ACTION_TYPES[action.kind].label), total),
         back=reverse("admin:exports_exportjob_changelist"),
     )
 
 
-def _predict_outcome(verb: str, job: ExportJob, *, stop_requested: bool) -> str:
-    if verb == "dismiss":
-        return SET_ASIDE if job.status in DISMISSIBLE_STATUSES else NOTHING_TO_DO
-    if verb == "replace":
-        return SENT_AGAIN if may_be_replaced(job) else NOT_REPLACEABLE
+def _predict_outcome(kind: str, job: ExportJob, *, stop_requested: bool) -> str:
+    if kind == "dismiss":
+        return DISMISSED if job.status in DISMISSIBLE_STATUSES else NOTHING_TO_DO
+    if kind == "replace":
+        return REPLACED if may_be_replaced(job) else NOT_REPLACEABLE
     return decide(Status(job.status), stop_requested=stop_requested)
 
 
@@ -295,7 +295,7 @@ def describe_unfinished(request: HttpRequest) -> list[Notice]:
     return [
         Notice(
             "blue",
-            _("{}: in progress.").format(BULK_ACTION_TYPES[each.verb].title),
+            _("{}: in progress.").format(BULK_ACTION_TYPES[each.kind].title),
             (),
             ((_("Show progress"), bulk_url(each.id)),),
         )

@@ -27,7 +27,7 @@ from exports.admin.notifications.forms import MANAGE_WEBHOOKS, SubscriptionForm
 from exports.admin.views import Breadcrumbs, ConsoleFormView, render_page
 from exports.models import AuditEntry, Channel, FeedEvent, Subscription
 from exports.notifications.messages import TEXTS
-from exports.notifications.retries import MOST_REFUSED
+from exports.notifications.retries import MAX_REFUSED_EVENTS
 from exports.notifications.subscribe import SECRET_OVERLAP, change_subscription, issue_secret, redeliver, subscribe
 from exports.queries.keyset import Keyset
 from exports.states import FeedKind
@@ -89,7 +89,7 @@ class SubscriptionView(AddSubscriptionView):
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         """Add recent messages, undelivered events and recent changes."""
         subscription = self.subscription
-        refused = subscription.refused.select_related("event").order_by("-since")[:MOST_REFUSED]
+        refused = subscription.refused.select_related("event").order_by("-since")[:MAX_REFUSED_EVENTS]
         return super().get_context_data(
             subscription=subscription,
             is_webhook=subscription.channel == Channel.WEBHOOK,

@@ -36,7 +36,10 @@ def follow_scenarios(page: Page, demo: Demo) -> None:
     submit(page, "Too late to stop")
 
     start(page, demo, "Replace a failure", "Replace")
-    submit(page, "Delivered.", reason="The contract is fixed.")
+    page.get_by_label("Reason").fill("The contract is fixed.")
+    page.locator("#action-form button[type=submit]").click()
+    page.get_by_role("button", name="Send now").click()
+    page.locator(".notice", has_text="Delivered.").first.wait_for(timeout=60_000)
     assert len(list(demo.directory.glob("partner/treuhaus/*.csv"))) == 1
 
     start(page, demo, "Reconcile an outcome", "Reconcile")

@@ -27,7 +27,7 @@ from exports.models import Destination, ExportJob, OutboxMessage, TermsChange
 from exports.sql import STATEMENTS
 from exports.states import Claim, Status
 from tests.support import valid_histories
-from tests.support.cancellation import a_click, submit
+from tests.support.cancellation import build_cancellation, submit
 from tests.support.constants import ALIASES
 from tests.support.database.sessions import Background, run, session, wait_until_blocked_by
 from tests.support.factories import DestinationFactory, ExportFactory
@@ -125,7 +125,7 @@ def test_who_changed_it_and_why_is_kept_with_both_destinations(
 
 def cancelled(destination: Destination) -> ExportJob:
     job = ExportFactory.create(destination=destination)
-    submit(a_click(job))
+    submit(build_cancellation(job))
     return reload(job)
 
 

@@ -19,7 +19,7 @@ from exports.actions.request_cancellation import Busy, BusyCause, ChangedUnderLo
 from exports.models import CancellationRequest, Destination, ExportJob
 from exports.sql import STATEMENTS
 from exports.states import CancellationOutcome, Claim, Status, Written
-from tests.support.cancellation import a_click, record_of, recorded, submit
+from tests.support.cancellation import build_cancellation, get_record_parameters, recorded, submit
 from tests.support.constants import ALIASES
 from tests.support.database.sessions import Background, run, session, wait_until_blocked_by
 from tests.support.factories import DestinationFactory, ExportFactory
@@ -58,7 +58,7 @@ def test_two_simultaneous_submissions_of_one_click_make_one_record_and_get_the_s
 ) -> None:
     """Two submissions of one request id at the same time: one record, one answer."""
     job = ExportFactory.create(destination=destination)
-    click = a_click(job)
+    click = build_cancellation(job)
     hold(holder, job)
 
     submissions = [Background(lambda: submit(click)) for _ in range(2)]
@@ -77,12 +77,12 @@ def test_an_id_committed_under_another_jobs_lock_meanwhile_is_reused_not_an_erro
 ) -> None:
     """A request id used for another job is refused as reused, also when two locks let both get as far as the insert."""
     job, other = ExportFactory.create(destination=destination), ExportFactory.create(destination=destination)
-    click = a_click(job)
+    click = build_cancellation(job)
     hold(holder, other)
     theirs = replace(click, job_id=other.id)
     found = CancellationOutcome.CANCELED_WHILE_QUEUED
     run(holder, "cancel_queued", tenant_id=other.tenant_id, job_id=other.id, request_id=click.request_id)
-    run(holder, "record_cancellation", **record_of(theirs, found, other))
+    run(holder, "record_cancellation", **get_record_parameters(theirs, found, other))
 
     second = Background(lambda: submit(click))
     wait_until_blocked_by(holder)
@@ -97,7 +97,7 @@ def test_the_same_click_committed_elsewhere_meanwhile_is_answered_from_its_recor
 ) -> None:
     """A unique violation by the same click: the recorded outcome is read on a fresh connection."""
     job = ExportFactory.create(destination=destination)
-    click = a_click(job)
+    click = build_cancellation(job)
     first = submit(click)
     lookups = iter([None])  # the lookup under the lock comes too early to see the record
     find = action._find
@@ -117,7 +117,7 @@ def test_a_click_that_waits_longer_than_the_lock_timeout_is_busy_and_succeeds_wi
     """Waiting beyond lock_timeout: Busy, nothing recorded, and the retry with the same id succeeds."""
     settings.EXPORTS = replace(settings.EXPORTS, cancel_lock_timeout_ms=100)
     job = ExportFactory.create(destination=destination)
-    click = a_click(job)
+    click = build_cancellation(job)
     hold(holder, job)
 
     busy = submit(click)
@@ -148,7 +148,7 @@ def test_the_lock_timeout_is_the_setting_s_within_the_transaction_and_the_role_s
     failpoints.arm("cancel.commit.before", lambda: within.append(lock_timeout()))
 
     try:
-        submit(a_click(ExportFactory.create(destination=destination)))
+        submit(build_cancellation(ExportFactory.create(destination=destination)))
     finally:
         failpoints.disarm()
 
@@ -163,7 +163,7 @@ def test_a_click_inside_somebody_elses_transaction_is_refused_before_it_locks_an
     job = ExportFactory.create(destination=destination)
 
     with transaction.atomic(using="api"), pytest.raises(RuntimeError, match="durable"):
-        submit(a_click(job))
+        submit(build_cancellation(job))
 
     assert (CancellationRequest.objects.count(), reload(job).status) == (0, Status.QUEUED)
 
@@ -256,7 +256,7 @@ def test_a_row_that_changed_under_its_lock_is_critical_and_nothing_is_recorded(
 
     monkeypatch.setattr(action, "_lock", lock_that_does_not_hold)
     with pytest.raises(ChangedUnderLockError), caplog.at_level(logging.CRITICAL):
-        action.request_cancellation(a_click(job))
+        action.request_cancellation(build_cancellation(job))
 
     assert CancellationRequest.objects.count() == 0
     assert reload(job).status == status
@@ -274,7 +274,7 @@ def test_every_definite_refusal_is_busy_with_nothing_recorded(
     limit = 2_000 if refusal == "lock timeout" else 60_000
     settings.EXPORTS = replace(settings.EXPORTS, cancel_lock_timeout_ms=limit)
     job = ExportFactory.create()
-    click = a_click(job)
+    click = build_cancellation(job)
     hold(holder, job)
 
     submission = Background(lambda: submit(click))

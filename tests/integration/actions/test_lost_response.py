@@ -13,7 +13,7 @@ from exports.actions.request_cancellation import Busy, BusyCause, Recorded
 from exports.database import lost_response
 from exports.models import CancellationRequest
 from exports.states import CancellationOutcome, Status
-from tests.support.cancellation import a_click, recorded, submit
+from tests.support.cancellation import build_cancellation, recorded, submit
 from tests.support.constants import ALIASES
 from tests.support.database.sessions import Background, run, session, wait_until_blocked_by
 from tests.support.factories import ExportFactory
@@ -41,7 +41,7 @@ def end_session_of(alias: str, admin_url: str) -> None:
 
 def test_a_session_lost_before_the_commit_records_nothing_and_claims_nothing(admin_url: str) -> None:
     job = ExportFactory.create()
-    click = a_click(job)
+    click = build_cancellation(job)
     failpoints.arm("cancel.commit.before", lambda: end_session_of("api", admin_url))
 
     answer = submit(click)
@@ -56,7 +56,7 @@ def test_a_session_lost_after_the_commit_gets_the_recorded_outcome(
     admin_url: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     job = ExportFactory.create()
-    click = a_click(job)
+    click = build_cancellation(job)
     commit = connections["api"].commit
 
     def commit_and_lose_the_answer() -> None:
@@ -78,7 +78,7 @@ def test_a_session_lost_while_it_waits_for_the_row_is_not_known_and_leaves_nothi
     admin_url: str,
 ) -> None:
     job = ExportFactory.create()
-    click = a_click(job)
+    click = build_cancellation(job)
     with session("api") as holder, holder.transaction():
         run(holder, "lock_for_cancellation", tenant_id=job.tenant_id, job_id=job.id)
         submission = Background(lambda: submit(click))
@@ -93,7 +93,7 @@ def test_a_session_lost_while_it_waits_for_the_row_is_not_known_and_leaves_nothi
 
 def test_a_database_that_is_away_is_busy_not_an_error(monkeypatch: pytest.MonkeyPatch) -> None:
     job = ExportFactory.create()
-    click = a_click(job)
+    click = build_cancellation(job)
     connections["api"].close()
     monkeypatch.setitem(connections["api"].settings_dict, "PORT", "9")
     monkeypatch.setattr(lost_response, "REREAD_SECONDS", 0.3)

@@ -11,7 +11,7 @@ import pytest
 from exports.actions.request_cancellation import NotFound, Recorded, RequestIdReused
 from exports.models import CancellationRequest
 from exports.states import CancellationOutcome, Status
-from tests.support.cancellation import a_click, recorded, submit
+from tests.support.cancellation import build_cancellation, recorded, submit
 from tests.support.constants import ALIASES
 from tests.support.factories import DestinationFactory, ExportFactory
 from tests.support.queries import get_event_kinds, reload
@@ -29,7 +29,7 @@ def columns_of(job: ExportJob) -> dict[str, object]:
 
 def test_a_queued_export_is_cancelled_in_the_name_of_the_click() -> None:
     job = ExportFactory.create()
-    click = a_click(job)
+    click = build_cancellation(job)
 
     request = recorded(submit(click))
 
@@ -40,7 +40,7 @@ def test_a_queued_export_is_cancelled_in_the_name_of_the_click() -> None:
 
 def test_a_running_export_keeps_running_with_the_first_stop_request_recorded() -> None:
     job = ExportFactory.create(running=True)
-    first, second = a_click(job), a_click(job, requested_by="user:bob")
+    first, second = build_cancellation(job), build_cancellation(job, requested_by="user:bob")
 
     assert recorded(submit(first)).outcome == CancellationOutcome.STOP_REQUESTED
     assert recorded(submit(second)).outcome == CancellationOutcome.STOP_ALREADY_REQUESTED
@@ -53,7 +53,7 @@ def test_after_cutoff_2_a_click_is_too_late_and_changes_nothing(outcome: Status 
     job = finish(job, outcome) if outcome else job
     before = columns_of(job)
 
-    request = recorded(submit(a_click(job)))
+    request = recorded(submit(build_cancellation(job)))
 
     assert request.outcome == CancellationOutcome.TOO_LATE
     assert request.found_delivery_authorized_at == job.delivery_authorized_at
@@ -62,10 +62,10 @@ def test_after_cutoff_2_a_click_is_too_late_and_changes_nothing(outcome: Status 
 
 def test_a_second_click_on_a_cancelled_export_is_told_so_and_recorded_beside_the_first() -> None:
     job = ExportFactory.create()
-    first = a_click(job)
+    first = build_cancellation(job)
     submit(first)
 
-    request = recorded(submit(a_click(job)))
+    request = recorded(submit(build_cancellation(job)))
 
     assert request.outcome == CancellationOutcome.ALREADY_CANCELED
     assert reload(job).cancellation_request_id == first.request_id
@@ -75,7 +75,7 @@ def test_a_second_click_on_a_cancelled_export_is_told_so_and_recorded_beside_the
 def test_a_click_records_which_attempt_it_found() -> None:
     job = ExportFactory.create(running=True)
 
-    request = recorded(submit(a_click(job)))
+    request = recorded(submit(build_cancellation(job)))
 
     assert (request.found_attempt_id, request.found_attempt_count) == (job.attempt_id, 1)
     assert request.found_delivery_authorized_at is None
@@ -84,7 +84,7 @@ def test_a_click_records_which_attempt_it_found() -> None:
 def test_the_same_click_again_gets_the_recorded_answer_whatever_happened_since() -> None:
     destination = DestinationFactory.create(approved=True)
     job = ExportFactory.create(destination=destination, running=True)
-    click = a_click(job)
+    click = build_cancellation(job)
     first = submit(click)
 
     again = submit(click)
@@ -97,10 +97,10 @@ def test_the_same_click_again_gets_the_recorded_answer_whatever_happened_since()
 
 def test_a_retry_with_another_reason_is_the_same_click_and_the_first_reason_stands() -> None:
     job = ExportFactory.create()
-    click = a_click(job, reason="first")
+    click = build_cancellation(job, reason="first")
     submit(click)
 
-    again = recorded(submit(a_click(job, request_id=click.request_id, reason="second")))
+    again = recorded(submit(build_cancellation(job, request_id=click.request_id, reason="second")))
 
     assert again.reason == "first"
     assert CancellationRequest.objects.get().reason == "first"
@@ -109,10 +109,10 @@ def test_a_retry_with_another_reason_is_the_same_click_and_the_first_reason_stan
 def test_a_request_id_used_for_another_job_is_refused_and_does_nothing() -> None:
     destination = DestinationFactory.create(approved=True)
     job, other = ExportFactory.create(destination=destination), ExportFactory.create(destination=destination)
-    click = a_click(job)
+    click = build_cancellation(job)
     submit(click)
 
-    answer = submit(a_click(other, request_id=click.request_id))
+    answer = submit(build_cancellation(other, request_id=click.request_id))
 
     assert answer == RequestIdReused(click.request_id)
     assert reload(other).status == Status.QUEUED
@@ -121,20 +121,20 @@ def test_a_request_id_used_for_another_job_is_refused_and_does_nothing() -> None
 
 def test_a_request_id_used_by_another_person_is_refused() -> None:
     job = ExportFactory.create()
-    click = a_click(job)
+    click = build_cancellation(job)
     submit(click)
 
-    answer = submit(a_click(job, request_id=click.request_id, requested_by="user:bob"))
+    answer = submit(build_cancellation(job, request_id=click.request_id, requested_by="user:bob"))
 
     assert answer == RequestIdReused(click.request_id)
 
 
 def test_the_same_id_in_another_tenant_is_simply_a_different_request() -> None:
     job, elsewhere = ExportFactory.create(), ExportFactory.create()
-    click = a_click(job)
+    click = build_cancellation(job)
     submit(click)
 
-    request = recorded(submit(a_click(elsewhere, request_id=click.request_id)))
+    request = recorded(submit(build_cancellation(elsewhere, request_id=click.request_id)))
 
     assert request.outcome == CancellationOutcome.CANCELED_WHILE_QUEUED
     assert reload(elsewhere).status == Status.CANCELED
@@ -146,7 +146,7 @@ def test_an_export_outside_the_tenant_is_not_found_logged_and_not_recorded(
 ) -> None:
     job, foreign = ExportFactory.create(), ExportFactory.create()
     asked_for = uuid.uuid4() if whose == "nobody's" else foreign.id
-    click = a_click(job, job_id=asked_for)
+    click = build_cancellation(job, job_id=asked_for)
 
     with caplog.at_level(logging.INFO, "exports.access"):
         answer = submit(click)
@@ -163,4 +163,4 @@ def test_a_job_that_was_requeued_is_cancelled_with_the_attempts_it_had() -> None
     job = ExportFactory.create(destination=destination)
     claim(job, destination)
 
-    assert recorded(submit(a_click(job))).found_attempt_count == 1
+    assert recorded(submit(build_cancellation(job))).found_attempt_count == 1

@@ -11,7 +11,7 @@ import pytest
 
 from exports.models import Destination, ExportJob
 from exports.states import Authorization, CancellationOutcome, Claim, Status
-from tests.support.cancellation import a_click, record_of, recorded, submit
+from tests.support.cancellation import build_cancellation, get_record_parameters, recorded, submit
 from tests.support.constants import ALIASES
 from tests.support.database.sessions import Background, run, session, wait_until_blocked_by
 from tests.support.factories import DestinationFactory, ExportFactory
@@ -63,7 +63,7 @@ def test_a_cancel_between_a_workers_read_and_its_claim_wins_and_the_claim_builds
     job = ExportFactory.create(destination=destination)
     read = ExportJob.objects.using("worker").get(id=job.id)
 
-    request = recorded(submit(a_click(job)))
+    request = recorded(submit(build_cancellation(job)))
     claimed = ExportJob.objects.db_manager("worker").claim(**claim_arguments(read, destination))
 
     assert read.status == Status.QUEUED
@@ -75,7 +75,7 @@ def test_a_cancel_between_a_workers_read_and_its_claim_wins_and_the_claim_builds
 def test_a_claim_that_trusts_its_earlier_read_would_run_a_cancelled_export(destination: Destination) -> None:
     """Negative control: the claim without its condition on the status."""
     job = ExportFactory.create(destination=destination)
-    submit(a_click(job))
+    submit(build_cancellation(job))
 
     with session("default") as owner:
         ran = owner.execute("UPDATE export_jobs SET status = 'Running' WHERE id = %s RETURNING id", [job.id]).fetchall()
@@ -89,7 +89,7 @@ def test_of_a_claim_and_a_cancel_at_once_the_claim_that_commits_first_leaves_a_s
     job = ExportFactory.create(destination=destination)
     run(worker, "claim", **claim_arguments(job, destination))
 
-    clicking = Background(lambda: submit(a_click(job)))
+    clicking = Background(lambda: submit(build_cancellation(job)))
     wait_until_blocked_by(worker)
     worker.commit()
     request = recorded(clicking.result())
@@ -104,7 +104,7 @@ def test_of_a_claim_and_a_cancel_at_once_a_claim_that_rolls_back_leaves_a_cancel
     job = ExportFactory.create(destination=destination)
     run(worker, "claim", **claim_arguments(job, destination))
 
-    clicking = Background(lambda: submit(a_click(job)))
+    clicking = Background(lambda: submit(build_cancellation(job)))
     wait_until_blocked_by(worker)
     worker.rollback()
 
@@ -116,12 +116,16 @@ def test_of_a_cancel_and_a_claim_at_once_the_cancel_that_commits_first_leaves_no
     destination: Destination,
 ) -> None:
     job = ExportFactory.create(destination=destination)
-    click = a_click(job)
+    click = build_cancellation(job)
     with session("api") as api:
         with api.transaction():
             run(api, "lock_for_cancellation", tenant_id=job.tenant_id, job_id=job.id)
             run(api, "cancel_queued", tenant_id=job.tenant_id, job_id=job.id, request_id=click.request_id)
-            run(api, "record_cancellation", **record_of(click, CancellationOutcome.CANCELED_WHILE_QUEUED, job))
+            run(
+                api,
+                "record_cancellation",
+                **get_record_parameters(click, CancellationOutcome.CANCELED_WHILE_QUEUED, job),
+            )
             claiming = Background(lambda: _claimed(job, destination))
             wait_until_blocked_by(api)
         claimed = claiming.result()
@@ -138,7 +142,7 @@ def _claimed(job: ExportJob, destination: Destination) -> list[tuple[Any, ...]]:
 def test_a_stop_request_before_cutoff_2_keeps_the_export_from_being_delivered(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination, running=True)
 
-    request = recorded(submit(a_click(job)))
+    request = recorded(submit(build_cancellation(job)))
     word = authorize(job, destination)
 
     assert request.outcome == CancellationOutcome.STOP_REQUESTED
@@ -150,12 +154,12 @@ def test_a_stop_request_that_commits_while_cutoff_2_waits_for_the_row_still_refu
     destination: Destination,
 ) -> None:
     job = ExportFactory.create(destination=destination, running=True)
-    click = a_click(job)
+    click = build_cancellation(job)
     with session("api") as api:
         with api.transaction():
             run(api, "lock_for_cancellation", tenant_id=job.tenant_id, job_id=job.id)
             run(api, "request_stop", tenant_id=job.tenant_id, job_id=job.id, request_id=click.request_id)
-            run(api, "record_cancellation", **record_of(click, CancellationOutcome.STOP_REQUESTED, job))
+            run(api, "record_cancellation", **get_record_parameters(click, CancellationOutcome.STOP_REQUESTED, job))
             authorizing = Background(lambda: authorize(job, destination))
             wait_until_blocked_by(api)
         word = authorizing.result()
@@ -171,7 +175,7 @@ def test_a_cancellation_after_cutoff_2_is_told_that_it_is_too_late(
     attempt_id = claim(job, destination)
     assert run(worker, "authorize_delivery", **authorize_params(job, attempt_id, destination)) == [("Authorized",)]
 
-    clicking = Background(lambda: submit(a_click(job)))
+    clicking = Background(lambda: submit(build_cancellation(job)))
     wait_until_blocked_by(worker)
     worker.commit()
     request = recorded(clicking.result())

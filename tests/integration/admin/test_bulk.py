@@ -27,11 +27,11 @@ REASON = {"reason": "the wrong list"}
 def plan(browser: RoleClient, verb: str, *jobs: ExportJob, **chosen: str) -> str:
     """Tick exports, or take all that match the filter with these fields chosen; return the address of the plan."""
     if jobs:
-        answer = browser.post(f"{LIST}many/?verb={verb}", {"job": [str(job.id) for job in jobs]})
+        answer = browser.post(f"{LIST}many/?kind={verb}", {"job": [str(job.id) for job in jobs]})
     else:
         fields = fields_of(browser.get(LIST), "filters")
         assert chosen.keys() <= fields.keys()
-        answer = browser.post(f"{LIST}many/?verb={verb}&matching=yes", fields | chosen)
+        answer = browser.post(f"{LIST}many/?kind={verb}&matching=yes", fields | chosen)
     assert answer.status_code == 302
     return str(answer["Location"])
 
@@ -93,7 +93,7 @@ def test_all_that_match_are_cancelled_by_the_server_and_each_keeps_its_answer(
 def test_those_nearest_to_leaving_come_first_and_no_more_than_the_most(
     operator: RoleClient, destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("exports.admin.exports.bulk.MOST_EXPORTS", 3)
+    monkeypatch.setattr("exports.admin.exports.bulk.MAX_EXPORTS", 3)
     old, new = ExportFactory.create(destination=destination), ExportFactory.create(destination=destination)
     started, ended = (
         ExportFactory.create(destination=destination, running=True),
@@ -211,7 +211,7 @@ def test_what_is_chosen_but_not_within_reach_is_left_alone(operator: RoleClient,
 
     assert list(BulkActionItem.objects.values_list("job_id", flat=True)) == [mine.id]
     assert str(foreign.id) not in operator.get(path).content.decode()
-    nothing = operator.post(f"{LIST}many/?verb=cancel", {"job": [str(foreign.id), "x"]}, follow=True)
+    nothing = operator.post(f"{LIST}many/?kind=cancel", {"job": [str(foreign.id), "x"]}, follow=True)
     assert "No exports were selected." in text_of(nothing)
 
 
@@ -227,7 +227,7 @@ def test_item_that_raises_fails_alone_and_can_be_retried(
     operator: RoleClient, destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     jobs = [ExportFactory.create(destination=destination) for _ in range(3)]
-    cancel_item = bulk_action.VERBS["cancel"]
+    cancel_item = bulk_action.HANDLERS["cancel"]
 
     def fail_second(item: BulkActionItem) -> str:
         if item.job_id == jobs[1].id:
@@ -237,7 +237,7 @@ def test_item_that_raises_fails_alone_and_can_be_retried(
     path = plan(operator, "cancel", *jobs)
     operator.post(path, fields_of(operator.get(path)) | REASON)
     with monkeypatch.context() as patch:
-        patch.setitem(bulk_action.VERBS, "cancel", fail_second)
+        patch.setitem(bulk_action.HANDLERS, "cancel", fail_second)
         work()
 
     assert ExportJob.objects.exclude(status=Status.CANCELED).get() == jobs[1]

@@ -178,7 +178,7 @@ def test_each_verb_opens_to_its_group_for_its_own_tenant_alone(group: str) -> No
 def test_acting_on_many_is_for_who_may_act_on_one_and_each_action_its_makers(group: str) -> None:
     own, acts = a_world(), group in BULK_ACTION_TYPES.values()
     maker, browser = one_of(OPERATORS, own.tenant), one_of(group, own.tenant)
-    many = f"{reverse('admin:exports_exportjob_many')}?matching=yes&verb="
+    many = f"{reverse('admin:exports_exportjob_many')}?matching=yes&kind="
     plan, before = str(maker.post(f"{many}cancel")["Location"]), written()
 
     assert browser.get(f"{many}cancel").status_code == 405
@@ -276,7 +276,7 @@ def test_no_form_is_taken_from_another_site() -> None:
     browser.handler.enforce_csrf_checks = True
     addresses = [world.verb(name) for name in OF_AN_EXPORT.keys() - {"cancel_outcome"}]
 
-    for address in (*addresses, f"{reverse('admin:exports_exportjob_many')}?verb=cancel&matching=yes"):
+    for address in (*addresses, f"{reverse('admin:exports_exportjob_many')}?kind=cancel&matching=yes"):
         assert browser.post(address, WRONG).status_code == 403, address
     assert written() == before
 

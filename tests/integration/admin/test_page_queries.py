@@ -30,6 +30,7 @@ from tests.support.factories import (
     ExportFactory,
     ImportFactory,
     ScheduleFactory,
+    SubscriptionFactory,
     SyncFactory,
     TenantFactory,
     UserFactory,
@@ -37,7 +38,6 @@ from tests.support.factories import (
 )
 from tests.support.privacy import suppress
 from tests.support.routing import RoleClient, run_as
-from tests.support.subscriptions import a_subscription
 from tests.support.transitions import cancel
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -88,7 +88,7 @@ class PageData:
         ContactFactory.create(tenant=self.tenant, external_id=uuid.uuid4().hex)
         suppress(self.tenant, external_id=uuid.uuid4().hex)
         ImportFactory.create(tenant=self.tenant, sync=SyncFactory.create(tenant=self.tenant))
-        a_subscription(self.tenant, url="https://127.0.0.1/")
+        SubscriptionFactory.create(tenant=self.tenant, url="https://127.0.0.1/")
 
     def _add_exports(self, number: int) -> None:
         there = self.destination

@@ -70,7 +70,7 @@ def test_list_value_that_cannot_be_compared_is_an_error(content: bytes, message:
 
 
 def plan(browser: RoleClient, *jobs: ExportJob) -> str:
-    return str(browser.post(f"{LIST}many/?verb=reconcile", {"job": [str(job.id) for job in jobs]})["Location"])
+    return str(browser.post(f"{LIST}many/?kind=reconcile", {"job": [str(job.id) for job in jobs]})["Location"])
 
 
 def answer(browser: RoleClient, path: str, lines: str) -> str:
@@ -231,7 +231,7 @@ def test_five_thousand_are_settled_within_a_minute_by_a_list_of_a_hundred_thousa
         )
     ]
     ExportJob.objects.update(status=Status.OUTCOME_UNKNOWN, lease_expires_at=None)
-    path = str(staff.post(f"{LIST}many/?verb=reconcile&matching=yes", {"status": "OutcomeUnknown"})["Location"])
+    path = str(staff.post(f"{LIST}many/?kind=reconcile&matching=yes", {"status": "OutcomeUnknown"})["Location"])
     size, sha256 = len(CONTENT), SHA256.hex()
     others = [f"Müller-{number}.csv;1;" for number in range(99_999 - count)]
     lines = ["Name;Größe;SHA256", *others, *(f"{name};{size};{sha256}" for name in names)]
@@ -269,7 +269,7 @@ def test_settling_many_is_for_reconciliation_staff_alone(
     operator: RoleClient, approved_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, unknown=True)
-    sent = operator.post(f"{LIST}many/?verb=reconcile", {"job": [str(job.id)]})
+    sent = operator.post(f"{LIST}many/?kind=reconcile", {"job": [str(job.id)]})
     assert (sent.status_code, BulkAction.objects.count()) == (403, 0)
 
 

@@ -18,7 +18,7 @@ from exports.proxy import parse_proxy
 from exports.sftp.connection import ConnectError
 from tests.support.sftp.partner import Export, TestPartner
 from tests.support.sftp.servers import free_port, require_program, run_openssh
-from tests.support.subscriptions import secure
+from tests.support.subscriptions import enable_tls
 
 PROXY_ADDRESS = "127.0.0.9"
 """The source address of the proxies' outgoing connections."""
@@ -68,7 +68,7 @@ def test_partner_that_allows_only_the_proxy_receives_the_file(tmp_path: Path) ->
 @pytest.mark.usefixtures("proxy_url")
 def test_webhook_is_sent_through_the_proxy(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     with WebhookReceiver(RecordingHandler) as receiver:
-        monkeypatch.setenv("SSL_CERT_FILE", secure(receiver, tmp_path))
+        monkeypatch.setenv("SSL_CERT_FILE", enable_tls(receiver, tmp_path))
         post(receiver.url, b"{}", {})
     assert [request["peer"] for request in receiver.events] == [PROXY_ADDRESS]
 

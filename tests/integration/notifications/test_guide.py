@@ -16,9 +16,9 @@ from exports.notifications.feed import number_events
 from exports.notifications.subscribe import issue_secret
 from tests.support.browser.live_server import address
 from tests.support.docs.pages import block_with, blocks
-from tests.support.factories import CallerFactory, ExportFactory
+from tests.support.factories import CallerFactory, ExportFactory, SubscriptionFactory
 from tests.support.routing import run_as
-from tests.support.subscriptions import a_subscription, send_all
+from tests.support.subscriptions import send_all
 from tests.support.transitions import cancel
 
 __all__ = ["address"]
@@ -41,7 +41,7 @@ def test_the_python_of_the_guide_accepts_our_webhooks_and_no_others(
     exec(block_with("integrating.md", "def read_webhook"), guide)  # noqa: S102 - the guide's own example
     sent: list[Any] = []
     monkeypatch.setattr(sending, "post", lambda _url, body, headers: sent.append((headers, body)))
-    secret = run_as("api", issue_secret, a_subscription(tenant, url="https://crm.example.org/"))
+    secret = run_as("api", issue_secret, SubscriptionFactory.create(tenant=tenant, url="https://crm.example.org/"))
     job = cancel(ExportFactory.create(destination=destination)).job_id
     send_all()
 

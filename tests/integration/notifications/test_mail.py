@@ -15,14 +15,14 @@ from django.utils import timezone
 
 from config.dev.demo.receivers import MailServer
 from config.service_urls import mail_options
-from exports.models import Channel, FeedEvent, Membership, Subscription
+from exports.models import FeedEvent, Membership, Subscription
 from exports.notifications import connections as receivers
 from exports.notifications.subscribe import change_subscription
 from exports.queue.holds import hold_destination
 from exports.states import FeedKind, HoldCause
-from tests.support.factories import ExportFactory, UserFactory
+from tests.support.factories import ExportFactory, SubscriptionFactory, UserFactory
 from tests.support.routing import role, run_as
-from tests.support.subscriptions import a_subscription, make_due, send_all
+from tests.support.subscriptions import make_due, send_all
 from tests.support.transitions import cancel
 
 if TYPE_CHECKING:
@@ -62,7 +62,7 @@ def now(subscription: Subscription) -> Subscription:
 def test_a_mail_says_what_happened_what_it_means_and_where_one_acts(
     server: MailServer, tenant: Tenant, destination: Destination
 ) -> None:
-    a_subscription(tenant, Channel.MAIL)
+    SubscriptionFactory.create(tenant=tenant, by_email=True)
     job = ExportFactory.create(destination=destination, failed=True)
     FeedEvent.objects.filter(kind=FeedKind.PROPOSED).delete()
 
@@ -78,7 +78,7 @@ def test_a_mail_says_what_happened_what_it_means_and_where_one_acts(
 def test_an_outage_is_one_mail_an_hour_and_not_two_hundred(
     server: MailServer, tenant: Tenant, destination: Destination
 ) -> None:
-    made = a_subscription(tenant, Channel.MAIL)
+    made = SubscriptionFactory.create(tenant=tenant, by_email=True)
     run_as("worker", hold_destination, destination.id, HoldCause.UNREACHABLE, "no route to host\x1b[2J", "worker:1")
     send_all()
     events = [FeedEvent(tenant=tenant, destination=destination, kind=FeedKind.CANCELED) for _ in range(200)]
@@ -118,8 +118,8 @@ class Refuses(socketserver.StreamRequestHandler):
 def test_a_mail_server_that_does_not_work_loses_nothing_and_holds_nobody_up(
     handler: Any, use_server: Callable[[str], None], tenant: Tenant, destination: Destination, monkeypatch: Any
 ) -> None:
-    monkeypatch.setattr(receivers, "SECONDS", 0.6)
-    made = a_subscription(tenant, Channel.MAIL)
+    monkeypatch.setattr(receivers, "TIMEOUT_SECONDS", 0.6)
+    made = SubscriptionFactory.create(tenant=tenant, by_email=True)
     cancel(ExportFactory.create(destination=destination))
     with MailServer(handler) as bad:
         use_server(bad.url if handler else "smtp://127.0.0.1:9")
@@ -143,7 +143,7 @@ def test_whoever_may_no_longer_see_exports_is_told_nothing(
         for name in ("left", "moved", "gone", "stays")
     )
     for person in (left, moved, gone, stays):
-        a_subscription(tenant, Channel.MAIL, user=person)
+        SubscriptionFactory.create(tenant=tenant, by_email=True, user=person)
     left.is_active = False
     left.save()
     Membership.objects.filter(user=moved).delete()
@@ -158,7 +158,7 @@ def test_whoever_may_no_longer_see_exports_is_told_nothing(
 def test_one_click_ends_the_mails_and_a_mere_look_does_not(
     server: MailServer, tenant: Tenant, destination: Destination, browser: RoleClient
 ) -> None:
-    made = a_subscription(tenant, Channel.MAIL)
+    made = SubscriptionFactory.create(tenant=tenant, by_email=True)
     cancel(ExportFactory.create(destination=destination))
     send_all()
     (mail,) = server.mails
@@ -178,7 +178,7 @@ def test_one_click_ends_the_mails_and_a_mere_look_does_not(
 def test_whoever_wants_mails_again_is_not_told_of_the_time_without(
     server: MailServer, tenant: Tenant, destination: Destination
 ) -> None:
-    made = a_subscription(tenant, Channel.MAIL, is_active=False)
+    made = SubscriptionFactory.create(tenant=tenant, by_email=True, is_active=False)
     for is_active in (False, True):
         cancel(ExportFactory.create(destination=destination))
         assert send_all() == is_active

@@ -18,17 +18,23 @@ from django.db.models import F, Q
 
 from config.dev.demo.receivers import MailServer, WebhookReceiver, _WebhookHandler
 from config.service_urls import mail_options
-from exports.models import Channel, ExportJob, FeedEvent, RefusedEvent, Subscription
+from exports.models import ExportJob, FeedEvent, RefusedEvent, Subscription
 from exports.notifications.messages import TEXTS
 from exports.notifications.subscribe import issue_secret
 from exports.states import TERMINAL, FeedKind
 from tests.support.audit import run_audit
 from tests.support.constants import ALIASES
-from tests.support.factories import Caller, CallerFactory, ContractFactory, DestinationFactory, RecipientFactory
+from tests.support.factories import (
+    Caller,
+    CallerFactory,
+    ContractFactory,
+    DestinationFactory,
+    RecipientFactory,
+    SubscriptionFactory,
+)
 from tests.support.faults.steps import start
 from tests.support.lifecycles import begin, points_of, tell, work
 from tests.support.routing import RoleClient, run_as
-from tests.support.subscriptions import a_subscription
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -121,8 +127,10 @@ def test_each_subscriber_hears_of_every_end_and_of_none_that_was_not(count: int,
     places = [place.id for place in (recipient.destination, closed, broken, closed)]
     caller, seen = CallerFactory.create(tenants=[recipient.tenant]), []  # type: ignore[var-annotated]
     with MailServer() as mails, WebhookReceiver(Moody) as receiver:
-        receiver.secret = run_as("api", issue_secret, a_subscription(recipient.tenant, url=receiver.url, kinds=ENDS))
-        a_subscription(recipient.tenant, Channel.MAIL, kinds=ENDS, interval_seconds=0)
+        receiver.secret = run_as(
+            "api", issue_secret, SubscriptionFactory.create(tenant=recipient.tenant, url=receiver.url, kinds=ENDS)
+        )
+        SubscriptionFactory.create(tenant=recipient.tenant, by_email=True, kinds=ENDS, interval_seconds=0)
         ids = [uuid.uuid4() for _ in range(count)]
         deployment = Deployment({begin: (ids, places), work: (), tell: (mail_options(mails.url),)}, 3 + count // 50)
         give_up_at = time.monotonic() + 60 + count / 2

@@ -8,11 +8,11 @@ import pytest
 from standardwebhooks import Webhook
 
 from config.dev.demo.receivers import WebhookReceiver
-from exports.models import Channel, FeedEvent, Interval, Subscription
+from exports.models import FeedEvent, Interval, Subscription
 from exports.states import FeedKind
 from tests.support.console.pages import fields_of, offered, one_of, text_of
-from tests.support.factories import DestinationFactory, ExportFactory, TenantFactory, UserFactory
-from tests.support.subscriptions import a_subscription, send_all
+from tests.support.factories import DestinationFactory, ExportFactory, SubscriptionFactory, TenantFactory, UserFactory
+from tests.support.subscriptions import send_all
 from tests.support.transitions import cancel
 
 if TYPE_CHECKING:
@@ -105,9 +105,11 @@ def test_without_an_address_on_record_nobody_can_be_mailed(tenant: Tenant) -> No
 def test_other_peoples_mails_other_tenants_and_webhooks_without_the_right_look_missing(
     vera: RoleClient, ada: RoleClient, tenant: Tenant
 ) -> None:
-    mails = a_subscription(tenant, Channel.MAIL, user=UserFactory.create(tenants=[tenant], email="bob@example.org"))
-    webhook = a_subscription(tenant, url="https://example.org/")
-    foreign = a_subscription(TenantFactory.create(), url="https://example.org/")
+    mails = SubscriptionFactory.create(
+        tenant=tenant, by_email=True, user=UserFactory.create(tenants=[tenant], email="bob@example.org")
+    )
+    webhook = SubscriptionFactory.create(tenant=tenant, url="https://example.org/")
+    foreign = SubscriptionFactory.create(tenant=TenantFactory.create(), url="https://example.org/")
 
     FeedEvent.objects.create(tenant=tenant, kind=FeedKind.FAILED, number=1)
     FeedEvent.objects.create(tenant=foreign.tenant, kind=FeedKind.FAILED, number=2)

@@ -20,14 +20,14 @@ from config.dev.demo.receivers import WebhookReceiver
 from config.dev.processes import PROJECT
 from exports.models import Channel, FeedEvent, Subscription, SubscriptionSecret
 from exports.notifications import connections as receivers
-from exports.notifications.retries import GIVE_UP_AFTER
+from exports.notifications.retries import MAX_RETRY_PERIOD
 from exports.notifications.sending import send_next
 from exports.notifications.subscribe import issue_secret, redeliver
 from exports.states import FeedKind
-from tests.support.factories import DestinationFactory, ExportFactory
+from tests.support.factories import DestinationFactory, ExportFactory, SubscriptionFactory
 from tests.support.processes import worker_environment
 from tests.support.routing import run_as
-from tests.support.subscriptions import USING, a_subscription, make_due, secure, send_all
+from tests.support.subscriptions import enable_tls, make_due, send_all
 from tests.support.transitions import cancel
 
 if TYPE_CHECKING:
@@ -49,7 +49,7 @@ def receiver() -> Iterator[WebhookReceiver]:
 
 @pytest.fixture
 def webhook(receiver: WebhookReceiver, tenant: Tenant) -> Subscription:
-    made = a_subscription(tenant, url=receiver.url)
+    made = SubscriptionFactory.create(tenant=tenant, url=receiver.url)
     receiver.secret = run_as("api", issue_secret, made)
     return made
 
@@ -80,7 +80,9 @@ def test_each_event_comes_once_in_order_with_a_signature_that_the_library_verifi
 def test_only_the_kinds_and_the_destination_that_were_chosen_are_sent(
     receiver: WebhookReceiver, tenant: Tenant, destination: Destination
 ) -> None:
-    made = a_subscription(tenant, url=receiver.url, destination=destination, kinds=[FeedKind.CANCELED, FeedKind.FAILED])
+    made = SubscriptionFactory.create(
+        tenant=tenant, url=receiver.url, destination=destination, kinds=[FeedKind.CANCELED, FeedKind.FAILED]
+    )
     receiver.secret = run_as("api", issue_secret, made)
     wanted = ExportFactory.create(destination=destination)
     cancel(ExportFactory.create(destination=DestinationFactory.create(tenant=tenant)))
@@ -160,11 +162,11 @@ def test_a_receiver_that_does_not_accept_is_tried_again_later_and_never_followed
     *,
     is_secure: bool,
 ) -> None:
-    monkeypatch.setattr(receivers, "SECONDS", 0.6)
+    monkeypatch.setattr(receivers, "TIMEOUT_SECONDS", 0.6)
     with WebhookReceiver(handler) as bad:
         if is_secure:
-            monkeypatch.setenv("SSL_CERT_FILE", secure(bad, tmp_path))
-        made = a_subscription(tenant, Channel.SLACK, url=bad.url)
+            monkeypatch.setenv("SSL_CERT_FILE", enable_tls(bad, tmp_path))
+        made = SubscriptionFactory.create(tenant=tenant, channel=Channel.SLACK, url=bad.url)
         cancel(ExportFactory.create(destination=destination))
         began = time.monotonic()
         assert send_all() == 1
@@ -181,8 +183,8 @@ def test_a_receiver_that_does_not_accept_is_tried_again_later_and_never_followed
 def test_over_tls_only_a_receiver_with_a_trusted_certificate_gets_anything(
     receiver: WebhookReceiver, tenant: Tenant, destination: Destination, monkeypatch: Any, tmp_path: Path
 ) -> None:
-    certificate = secure(receiver, tmp_path)
-    made = a_subscription(tenant, url=receiver.url)
+    certificate = enable_tls(receiver, tmp_path)
+    made = SubscriptionFactory.create(tenant=tenant, url=receiver.url)
     receiver.secret = run_as("api", issue_secret, made)
     job = cancel(ExportFactory.create(destination=destination)).job_id
     send_all()
@@ -198,9 +200,11 @@ def test_over_tls_only_a_receiver_with_a_trusted_certificate_gets_anything(
 def test_a_receiver_that_never_begins_tls_is_not_waited_for(
     tenant: Tenant, destination: Destination, monkeypatch: Any
 ) -> None:
-    monkeypatch.setattr(receivers, "SECONDS", 0.6)
+    monkeypatch.setattr(receivers, "TIMEOUT_SECONDS", 0.6)
     with socket.create_server(("127.0.0.1", 0)) as silent:
-        made = a_subscription(tenant, Channel.SLACK, url=f"https://127.0.0.1:{silent.getsockname()[1]}/")
+        made = SubscriptionFactory.create(
+            tenant=tenant, channel=Channel.SLACK, url=f"https://127.0.0.1:{silent.getsockname()[1]}/"
+        )
         cancel(ExportFactory.create(destination=destination))
         began = time.monotonic()
         assert send_all() == 1
@@ -227,7 +231,7 @@ def test_an_event_that_is_refused_for_two_days_holds_no_other_up_and_is_given_up
     first, poison, last = (ExportFactory.create(destination=destination) for _ in range(3))
     RefusesSome.refused = {str(poison.id)}
     with WebhookReceiver(RefusesSome) as receiver:
-        made = a_subscription(tenant, url=receiver.url, kinds=[FeedKind.CANCELED])
+        made = SubscriptionFactory.create(tenant=tenant, url=receiver.url, kinds=[FeedKind.CANCELED])
         run_as("api", issue_secret, made)
         for job in (first, poison, last):
             cancel(job)
@@ -246,7 +250,7 @@ def test_an_event_that_is_refused_for_two_days_holds_no_other_up_and_is_given_up
         assert refused.due_at is not None
         assert refused.due_at > timezone.now()
 
-        now(made).refused.update(since=timezone.now() - GIVE_UP_AFTER, due_at=timezone.now())
+        now(made).refused.update(since=timezone.now() - MAX_RETRY_PERIOD, due_at=timezone.now())
         make_due(made)
         send_all()
         assert now(made).is_active
@@ -263,7 +267,7 @@ def test_an_event_that_is_refused_for_two_days_holds_no_other_up_and_is_given_up
 def test_a_receiver_that_refuses_too_much_gets_no_later_events_but_loses_none(
     webhook: Subscription, receiver: WebhookReceiver, destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("exports.notifications.retries.MOST_REFUSED", 2)
+    monkeypatch.setattr("exports.notifications.retries.MAX_REFUSED_EVENTS", 2)
     secret, receiver.secret = receiver.secret, SECRET
     jobs = [cancel(ExportFactory.create(destination=destination)).job_id for _ in range(5)]
     for _ in range(6):
@@ -283,7 +287,9 @@ def test_a_receiver_that_refuses_too_much_gets_no_later_events_but_loses_none(
 def test_a_slow_receiver_rests_while_others_are_served(
     tenant: Tenant, destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    slow, quick = (a_subscription(tenant, url=f"https://{name}.example.org/") for name in ("slow", "quick"))
+    slow, quick = (
+        SubscriptionFactory.create(tenant=tenant, url=f"https://{name}.example.org/") for name in ("slow", "quick")
+    )
     for each in (slow, quick):
         run_as("api", issue_secret, each)
     clock, sent = [0.0], []
@@ -322,10 +328,10 @@ def test_a_receiver_that_was_down_gets_everything_in_order_once_it_is_back(
 def test_gaps_grow_over_two_days_and_then_the_webhook_is_switched_off_with_a_notice(
     tenant: Tenant, destination: Destination
 ) -> None:
-    made = a_subscription(tenant, Channel.SLACK, url="http://127.0.0.1:9/")
+    made = SubscriptionFactory.create(tenant=tenant, channel=Channel.SLACK, url="http://127.0.0.1:9/")
     cancel(ExportFactory.create(destination=destination))
     gaps = []
-    for failing in (timedelta(0), timedelta(minutes=1), timedelta(hours=30), GIVE_UP_AFTER):
+    for failing in (timedelta(0), timedelta(minutes=1), timedelta(hours=30), MAX_RETRY_PERIOD):
         make_due(made, failing_since=timezone.now() - failing if failing else None)
         assert now(made).is_active
         send_all()
@@ -403,9 +409,9 @@ def test_two_senders_never_work_for_one_subscription_and_a_late_one_records_noth
     def send_meanwhile(*_: Any) -> None:
         if answered:
             return
-        answered.append(run_as(USING, send_next))
+        answered.append(run_as("worker", send_next))
         make_due(webhook, lease_expires_at=webhook.due_at)  # so slow that its lease is over
-        answered.append(run_as(USING, send_next))
+        answered.append(run_as("worker", send_next))
 
     monkeypatch.setattr("exports.notifications.sending.post", send_meanwhile)
     assert send_all() == 1

@@ -18,7 +18,7 @@ from exports.models.base import ClockTimestamp
 from exports.notifications.subscribe import issue_secret
 from exports.states import Status
 from tests.support import decisions
-from tests.support.factories import ContractFactory, ExportFactory, RecipientFactory
+from tests.support.factories import ContractFactory, ExportFactory, RecipientFactory, SubscriptionFactory
 from tests.support.privacy import (
     ALIASES,
     collect_notices,
@@ -30,7 +30,6 @@ from tests.support.privacy import (
 )
 from tests.support.queries import reload
 from tests.support.routing import run_as
-from tests.support.subscriptions import a_subscription
 from tests.support.worker import LocalWorker, paused_at
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -125,7 +124,9 @@ def test_webhook_notice_is_signed_and_encrypted(partner: PartnerAccount, local_w
         recipient = RecipientFactory.create(
             account=partner, terms={"columns": ["email"], "notices_to": receiver.url, "pgp_keys": PUBLIC_KEY}
         )
-        receiver.secret = run_as("api", issue_secret, a_subscription(recipient.tenant, url=receiver.url))
+        receiver.secret = run_as(
+            "api", issue_secret, SubscriptionFactory.create(tenant=recipient.tenant, url=receiver.url)
+        )
         deliver(recipient, local_worker)
         erase(recipient.tenant, external_id=ID)
         process_requests()

@@ -16,7 +16,7 @@ from exports.models import Destination, ExportAttemptEvent, ExportJob
 from exports.states import Authorization, CancellationOutcome, EventKind, FailureReason, Status, Written
 from reconciliation import recovery
 from tests.support import valid_histories
-from tests.support.cancellation import a_click, recorded, submit
+from tests.support.cancellation import build_cancellation, recorded, submit
 from tests.support.constants import ALIASES, CONTENT, LEASE_SECONDS, SHA256
 from tests.support.database.sessions import Background, run, session, wait_until_blocked_by
 from tests.support.factories import ExportFactory
@@ -65,7 +65,7 @@ def test_a_cancellation_after_recovery_returned_the_job_finds_it_queued_with_its
     expire_lease(job)
     recover()
 
-    request = recorded(submit(a_click(job)))
+    request = recorded(submit(build_cancellation(job)))
 
     assert (request.outcome, request.found_status) == (CancellationOutcome.CANCELED_WHILE_QUEUED, Status.QUEUED)
     assert (request.found_attempt_count, request.found_attempt_id) == (1, None)
@@ -269,7 +269,7 @@ def test_a_worker_with_an_expired_lease_is_refused_at_cutoff_2_until_it_renews(d
 def test_an_expired_attempt_with_a_stop_request_ends_stopped_with_its_event(destination: Destination) -> None:
     """Expired with a recorded stop request: Stopped, with its event."""
     job = ExportFactory.create(destination=destination, running=True)
-    submit(a_click(job))
+    submit(build_cancellation(job))
     expire_lease(job)
 
     assert recover().stopped == 1

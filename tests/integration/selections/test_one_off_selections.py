@@ -6,6 +6,7 @@ from datetime import timedelta
 from typing import Any
 
 import pytest
+from django.contrib.auth.models import Group, User
 from django.utils import timezone
 
 from config.dev.processes import PROJECT
@@ -110,6 +111,7 @@ def test_sequential_partner_rejects_selections(german: GermanList, operator: Rol
 
 def test_console_reviews_and_sends_a_selection(german: GermanList, operator: RoleClient) -> None:
     german.change_contract(console_cancellation_seconds=0)
+    User.objects.get(username="olga").groups.add(Group.objects.get(name="Contact managers"))  # may see the count
     with_row = fill(operator, START, edit="filters-add", external_ids="ann\r\nbob\r\n\r\ntypo")
 
     review = operator.post(START, fields_of(with_row) | BERLIN_ROW)

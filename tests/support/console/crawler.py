@@ -96,7 +96,7 @@ class Page:
 
 def pages_of(tenant: Tenant) -> list[Page]:
     """Return the pages, about this tenant's newest things where they are about some."""
-    many = f"{LIST}many/?verb=cancel&matching=yes"
+    many = f"{LIST}many/?kind=cancel&matching=yes"
     return [
         *(Page(f"list {query}", f"{LIST}?{query}") for query in _queries(tenant)),
         *(

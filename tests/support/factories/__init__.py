@@ -18,6 +18,7 @@ from tests.support.factories.destinations import (
     ScheduleFactory,
 )
 from tests.support.factories.exports import ExportFactory
+from tests.support.factories.subscriptions import SubscriptionFactory
 
 __all__ = [
     "BatchState",
@@ -34,6 +35,7 @@ __all__ = [
     "Recipient",
     "RecipientFactory",
     "ScheduleFactory",
+    "SubscriptionFactory",
     "SyncFactory",
     "TenantFactory",
     "UserFactory",
