@@ -20,7 +20,7 @@ from config.env import URL_VARIABLE
 from config.processes import EXIT_MISCONFIGURED
 from config.service_urls import LOOPBACK_HOSTS
 from exports.conf import get_settings
-from exports.database.sessions import POOLER_LENDS_SESSIONS, is_session_lent
+from exports.database.sessions import UNSUPPORTED_POOLER, is_transaction_pooler
 
 logger = logging.getLogger(__name__)
 
@@ -106,8 +106,8 @@ def _check_connection(process: str, alias: str, role: str) -> list[str]:
 
 def _find_database_problems(connection: BaseDatabaseWrapper) -> list[str]:
     parameters = connection.get_connection_params()
-    if is_session_lent(**parameters):
-        return [POOLER_LENDS_SESSIONS]
+    if is_transaction_pooler(**parameters):
+        return [UNSUPPORTED_POOLER]
     with psycopg.connect(**parameters, autocommit=True) as session:
         if session.execute(IS_PRIVILEGED).fetchone():
             return [f"{parameters['user']} is a superuser or a member of exports_owner. Run `manage.py setup`."]

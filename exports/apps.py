@@ -13,10 +13,10 @@ from exports.conf import get_settings
 from exports.database import grant_check, rewinds, sessions
 
 
-def refuse_lent_sessions(*, using: str, **_: Any) -> None:
+def reject_transaction_pooler(*, using: str, **_: Any) -> None:
     """Migrate through no pooler that lends sessions: the owner's bounds and locks would be left to the next client."""
-    if sessions.is_session_lent(**connections[using].get_connection_params()):
-        raise CommandError(sessions.POOLER_LENDS_SESSIONS)
+    if sessions.is_transaction_pooler(**connections[using].get_connection_params()):
+        raise CommandError(sessions.UNSUPPORTED_POOLER)
 
 
 def apply_grants(*, using: str, **_: Any) -> None:
@@ -35,5 +35,5 @@ class ExportsConfig(AppConfig):
         connection_created.connect(sessions.prepare_session, dispatch_uid="exports.database.sessions")
         connection_created.connect(rewinds.check_on_connect, dispatch_uid="exports.database.rewinds")
         failpoints.arm_from(get_settings().failpoints)
-        pre_migrate.connect(refuse_lent_sessions, sender=self, dispatch_uid="exports.refuse_lent_sessions")
+        pre_migrate.connect(reject_transaction_pooler, sender=self, dispatch_uid="exports.reject_transaction_pooler")
         post_migrate.connect(apply_grants, sender=self, dispatch_uid="exports.apply_grants")

@@ -10,21 +10,21 @@ class ExportError(Exception):
         super().__init__(message or (type(self).__doc__ or "").strip())
 
 
-class ExportBuildException(ExportError):  # noqa: N818 - the reference's name
+class ExportBuildError(ExportError):
     """The file could not be built; nothing has left the process."""
 
 
-class SelectionError(ExportBuildException):
+class SelectionError(ExportBuildError):
     """A column or condition does not fit the tenant's contact fields."""
 
 
-class BuildInterrupted(ExportError):  # noqa: N818 - nothing is wrong with the export
+class BuildInterruptedError(ExportError):
     """The database ended the build; the next attempt may succeed."""
 
 
-class BuildStopped(ExportError):  # noqa: N818 - an ordinary end, not a fault
+class BuildStoppedError(ExportError):
     """The build was stopped on request; its partial file is removed."""
 
 
-class AppendOnly(ExportError):  # noqa: N818 - a rule, stated as one
+class DirectWriteError(ExportError):
     """Rows of this table are written by statements of exports/sql only, and never changed."""

@@ -1,50 +1,45 @@
-"""One method a statement: what may be written, with names and types; reads are ordinary QuerySets.
+"""Model managers with one method for each protocol statement in exports/sql.
 
-A method that returns Written says whether its conditional write applied. Database errors pass through.
+The header of each .sql file documents the statement's guard and locks. A method that returns `WriteResult` reports
+whether the guard held. Database errors propagate. The managers are generic so that they need not import the models.
 """
 
 import json
 from collections.abc import Sequence
 from datetime import datetime
-from typing import TYPE_CHECKING, Any, NamedTuple, TypeVar
+from typing import NamedTuple, TypeVar
 from uuid import UUID
 
 from django.db import models
 
-from exports.sql import STATEMENTS, Row, execute, read_instances, run
-from exports.states import Authorization, Claim, FailureReason, PublishingRecord, Status, Written
-
-if TYPE_CHECKING:
-    from exports.models import Destination  # noqa: F401 - named in a string
+from exports.sql import STATEMENTS, Row, execute
+from exports.states import (
+    Authorization,
+    Claim,
+    FailureReason,
+    HoldCause,
+    PublishingRecord,
+    Status,
+    WriteResult,
+)
 
 Model = TypeVar("Model", bound=models.Model)
 
 
 class StatementManager(models.Manager[Model]):
-    """A manager that writes by registered statements, each about one row."""
+    """Base class for managers that run registered statements."""
 
-    statements = STATEMENTS
+    def _execute(self, name: str, /, *, prepare: bool = True, **params: object) -> list[Row]:
+        return execute(STATEMENTS[name].text, params, prepare=prepare, using=self.db)
 
-    def run_one(self, name: str, /, **params: Any) -> Row | None:
-        """Run a statement; None means that it changed nothing."""
-        rows = execute(self.statements[name].text, params, using=self.db)
-        assert len(rows) <= 1, f"{name} touched {len(rows)} rows; it is keyed by one"  # noqa: S101 - a bug, not the world
-        return rows[0] if rows else None
-
-    def answer(self, name: str, /, **params: Any) -> Row:
-        """Run a statement that always returns one row, or raises."""
-        row = self.run_one(name, **params)
-        assert row is not None, f"{name} always returns a row"  # noqa: S101 - only a bug
-        return row
-
-    def write(self, name: str, /, **params: Any) -> Written:
-        """Run a conditional write and say whether it applied."""
-        return Written.REFUSED if self.run_one(name, **params) is None else Written.APPLIED
+    def _write(self, name: str, /, **params: object) -> WriteResult:
+        """Run a conditional write, which returns a row only if it was applied."""
+        return WriteResult.APPLIED if self._execute(name, prepare=True, **params) else WriteResult.REFUSED
 
 
 _DESTINATION = "FROM destinations d WHERE d.id = destination_id AND d.tenant_id = export_jobs.tenant_id"
 _DELAY = "FROM holds h WHERE h.job_id = export_jobs.id AND h.cause = 'Delayed'"
-_READ_WHEN_WOKEN = {
+_POLICY_ANNOTATIONS = {
     "web_request_id": "(SELECT c.web_request_id FROM creation_requests c WHERE c.job_id = export_jobs.id)",
     "selection_id": "(SELECT c.selection_id FROM creation_requests c WHERE c.job_id = export_jobs.id)",
     "is_delayed": f"EXISTS (SELECT {_DELAY} AND h.ended_at IS NULL AND h.until > clock_timestamp())",
@@ -52,15 +47,15 @@ _READ_WHEN_WOKEN = {
     "tenant_is_active": "(SELECT t.is_active FROM tenants t WHERE t.id = tenant_id)",
     "destination_is_enabled": f"(SELECT d.is_enabled {_DESTINATION})",
     "contract_id": f"(SELECT d.active_contract_id {_DESTINATION})",
-    # Whether the destination has room is for the claim to say.
-    "held_because": """(SELECT h.reason FROM exports_holds_on(id, version, destination_id, tenant_id) h
+    # The claim itself checks the concurrency limit.
+    "hold_reason": """(SELECT h.reason FROM exports_holds_on(id, version, destination_id, tenant_id) h
                         WHERE h.cause <> 'Full' LIMIT 1)""",
 }
-"""What is read with each export that a worker is woken for: policy judges by it. Null is what does not exist."""
+"""The SQL expression of each policy annotation that `ExportJob` declares."""
 
 
-class ExportJobManager(StatementManager[Any]):
-    """Every statement of the exports app that writes to the job row."""
+class ExportJobManager(StatementManager[Model]):
+    """Creates exports and performs their state transitions."""
 
     def create_export(
         self,
@@ -74,13 +69,15 @@ class ExportJobManager(StatementManager[Any]):
         not_before: datetime | None = None,
         window_seconds: int = 0,
         web_request_id: str | None = None,
-    ) -> Written:
-        """Write the job, its delivery key, its creation request and its first wake-up.
+    ) -> WriteResult:
+        """Create an export with its delivery key, creation request and first wake-up.
 
         The export is held until `not_before`, and for at least `window_seconds`.
-        A taken id or key is an IntegrityError: nothing was written.
+
+        Raises:
+            IntegrityError: The ID or the delivery key is already in use.
         """
-        return self.write(
+        return self._write(
             "create_export",
             job_id=job_id,
             tenant_id=tenant_id,
@@ -104,12 +101,13 @@ class ExportJobManager(StatementManager[Any]):
         overwrite_agreement_ref: str | None,
         window_seconds: int = 0,
         web_request_id: str | None = None,
-    ) -> Written:
-        """Write a replacement of an original that may be replaced.
+    ) -> WriteResult:
+        """Create a replacement, held for `window_seconds`. Return REFUSED if the original cannot be replaced.
 
-        An IntegrityError on uq_export_jobs_one_replacement: there is another replacement.
+        Raises:
+            IntegrityError: The ID is in use, or another replacement exists (uq_export_jobs_one_replacement).
         """
-        return self.write(
+        return self._write(
             "create_replacement",
             job_id=job_id,
             tenant_id=tenant_id,
@@ -131,8 +129,8 @@ class ExportJobManager(StatementManager[Any]):
         changed_by: str,
         reason: str | None,
     ) -> int | None:
-        """Move a queued original to another destination; return the new version, or None: nothing changed."""
-        row = self.run_one(
+        """Move a queued export to another destination. Return its new version, or None if nothing changed."""
+        rows = self._execute(
             "change_terms",
             tenant_id=tenant_id,
             job_id=job_id,
@@ -141,35 +139,44 @@ class ExportJobManager(StatementManager[Any]):
             changed_by=changed_by,
             reason=reason,
         )
-        return None if row is None else int(row[0])
+        return int(rows[0][0]) if rows else None
 
-    def lock_for_cancellation(self, *, tenant_id: UUID, job_id: UUID) -> Any | None:
-        """Lock this tenant's job row until the transaction ends and return it; None looks like a missing one."""
-        row = self.run_one("lock_for_cancellation", tenant_id=tenant_id, job_id=job_id)
-        return None if row is None else self.model(*row)
+    def lock_for_cancellation(self, *, tenant_id: UUID, job_id: UUID) -> Model | None:
+        """Lock and return an export, or return None if the tenant has no such export. Requires a transaction."""
+        rows = self._execute("lock_for_cancellation", tenant_id=tenant_id, job_id=job_id)
+        return self.model(*rows[0]) if rows else None
 
-    def cancel_queued(self, *, tenant_id: UUID, job_id: UUID, request_id: UUID) -> Written:
-        """Move the locked, queued job to Canceled in the name of this request."""
-        return self.write("cancel_queued", tenant_id=tenant_id, job_id=job_id, request_id=request_id)
+    def cancel_queued(self, *, tenant_id: UUID, job_id: UUID, request_id: UUID) -> WriteResult:
+        """Cancel a queued export. The caller must hold its row lock and record the request before committing."""
+        return self._write("cancel_queued", tenant_id=tenant_id, job_id=job_id, request_id=request_id)
 
-    def request_stop(self, *, tenant_id: UUID, job_id: UUID, request_id: UUID) -> Written:
-        """Record the first stop request on the locked, running job."""
-        return self.write("request_stop", tenant_id=tenant_id, job_id=job_id, request_id=request_id)
+    def request_stop(self, *, tenant_id: UUID, job_id: UUID, request_id: UUID) -> WriteResult:
+        """Record the first stop request for a running export. The caller must hold its row lock."""
+        return self._write("request_stop", tenant_id=tenant_id, job_id=job_id, request_id=request_id)
 
-    def woken(self, job_id: UUID) -> Any:
-        """Return the export with what policy judges it by, and the id of the web request that created it, or None."""
-        found = read_instances(self.model, "id = %(job_id)s", {"job_id": job_id}, using=self.db, **_READ_WHEN_WOKEN)
-        return found[0] if found else None
+    def find_for_policy(self, job_id: UUID) -> Model | None:
+        """Return the export with its policy annotations, or None if it does not exist.
 
-    def authorized_for_key(self, job: Any) -> models.QuerySet[Any]:
-        """Return the exports with the job's delivery key, the job included, whose delivery was authorized."""
-        original_id = job.replaces_job_id or job.id
+        This query runs for every export. It is prepared SQL because an equivalent QuerySet takes ten times as long.
+        """
+        columns = [field.attname for field in self.model._meta.fields]  # noqa: SLF001 - documented by Django
+        expressions = ", ".join([*columns, *_POLICY_ANNOTATIONS.values()])
+        rows = execute(f"SELECT {expressions} FROM export_jobs WHERE id = %(id)s", {"id": job_id}, using=self.db)
+        if not rows:
+            return None
+        job = self.model.from_db(self.db, columns, rows[0][: len(columns)])
+        for name, value in zip(_POLICY_ANNOTATIONS, rows[0][len(columns) :], strict=True):
+            setattr(job, name, value)
+        return job
+
+    def authorized_for_key(self, original_id: UUID) -> models.QuerySet[Model]:
+        """Return the exports that share an original's delivery key and were authorized for delivery."""
         same_key = models.Q(id=original_id) | models.Q(replaces_job_id=original_id)
         return self.filter(same_key, delivery_authorized_at__isnull=False)
 
-    def reject(self, *, job_id: UUID, checked_version: int, reasons: Sequence[str]) -> Written:
-        """Record policy's refusal and its reasons, for the version evaluated."""
-        return self.write("reject", job_id=job_id, checked_version=checked_version, reasons=json.dumps(list(reasons)))
+    def reject(self, *, job_id: UUID, checked_version: int, reasons: Sequence[str]) -> WriteResult:
+        """Reject a queued export and record the reasons, unless its version is no longer `checked_version`."""
+        return self._write("reject", job_id=job_id, checked_version=checked_version, reasons=json.dumps(list(reasons)))
 
     def claim(
         self,
@@ -183,11 +190,19 @@ class ExportJobManager(StatementManager[Any]):
         destination_id: UUID,
         max_running: int,
     ) -> Claim:
-        """Cutoff 1: take a queued export for this attempt, or say in one word why not.
+        """Start a new attempt on a queued export.
 
-        `checked_version` is what policy evaluated, `max_running` how many exports its contract lets run at once.
+        Args:
+            job_id: The export to claim.
+            checked_version: The export version that the policy evaluated.
+            attempt_id: The new attempt's ID, which is the fencing token for its later writes.
+            worker_id: The claiming process.
+            contract_id: The contract version that applies to the whole attempt.
+            lease_seconds: The duration of the initial lease.
+            destination_id: The export's destination.
+            max_running: The destination's concurrency limit.
         """
-        (word,) = self.answer(
+        [(result,)] = self._execute(
             "claim",
             job_id=job_id,
             checked_version=checked_version,
@@ -198,15 +213,15 @@ class ExportJobManager(StatementManager[Any]):
             destination_id=destination_id,
             max_running=max_running,
         )
-        return Claim(word)
+        return Claim(result)
 
-    def renew_lease(self, *, job_id: UUID, attempt_id: UUID, lease_seconds: float) -> Written:
-        """Extend the lease; REFUSED means a takeover has ended this attempt's ownership (I3)."""
-        return self.write("renew_lease", job_id=job_id, attempt_id=attempt_id, lease_seconds=lease_seconds)
+    def renew_lease(self, *, job_id: UUID, attempt_id: UUID, lease_seconds: float) -> WriteResult:
+        """Extend an attempt's lease. Return REFUSED if the attempt no longer owns the export (I3)."""
+        return self._write("renew_lease", job_id=job_id, attempt_id=attempt_id, lease_seconds=lease_seconds)
 
-    def return_lease(self, *, job_id: UUID, attempt_id: UUID) -> Written:
-        """Give a Running attempt back, so that recovery requeues it and it does not count as an attempt."""
-        return self.write("return_lease", job_id=job_id, attempt_id=attempt_id)
+    def return_lease(self, *, job_id: UUID, attempt_id: UUID) -> WriteResult:
+        """Release a running attempt's lease, so that recovery requeues the export without counting the attempt."""
+        return self._write("return_lease", job_id=job_id, attempt_id=attempt_id)
 
     def authorize_delivery(
         self,
@@ -222,12 +237,24 @@ class ExportJobManager(StatementManager[Any]):
         counts: str = "{}",
         revision: int = 0,
     ) -> Authorization:
-        """Cutoff 2: the last moment at which the export can be stopped; returns in one word why not.
+        """Authorize an attempt to upload its file. After this, the export can no longer be stopped (I4).
 
-        `parts` and `members` say whom the file holds, as exported_contacts does. `counts` is BuildCounts as JSON.
-        `revision` is the contact store's revision in the build's snapshot.
+        Args:
+            job_id: The export.
+            attempt_id: The attempt that built the file.
+            final_name: The file's name on the partner's server.
+            file_rows: The number of data rows.
+            file_bytes: The file's size.
+            file_sha256: The file's digest.
+            parts: The `ExportedContacts.part` of each bitmap in `members`.
+            members: The concatenated bitmaps of the contacts in the file.
+            counts: The build's `BuildCounts` as JSON.
+            revision: The contact store's revision in the build's snapshot.
+
+        Returns:
+            AUTHORIZED, or the reason for the refusal.
         """
-        (word,) = self.answer(
+        [(result,)] = self._execute(
             "authorize_delivery",
             job_id=job_id,
             attempt_id=attempt_id,
@@ -240,19 +267,19 @@ class ExportJobManager(StatementManager[Any]):
             counts=counts,
             revision=revision,
         )
-        return Authorization(word)
+        return Authorization(result)
 
-    def finish_stopped(self, *, job_id: UUID, attempt_id: UUID, worker_id: str, stop_point: str) -> Written:
-        """End a Running attempt whose stop was requested."""
-        return self.write(
+    def finish_stopped(self, *, job_id: UUID, attempt_id: UUID, worker_id: str, stop_point: str) -> WriteResult:
+        """Mark a running export as Stopped. Requires a recorded stop request."""
+        return self._write(
             "finish_stopped", job_id=job_id, attempt_id=attempt_id, worker_id=worker_id, stop_point=stop_point
         )
 
     def finish_failed(
         self, *, job_id: UUID, attempt_id: UUID, worker_id: str, reason: FailureReason, detail: str | None
-    ) -> Written:
-        """End a Running attempt that failed before anything left the process."""
-        return self.write(
+    ) -> WriteResult:
+        """Mark a running export as Failed, before its delivery was authorized."""
+        return self._write(
             "finish_failed",
             job_id=job_id,
             attempt_id=attempt_id,
@@ -271,12 +298,12 @@ class ExportJobManager(StatementManager[Any]):
         reason: FailureReason | None,
         detail: str,
         evidence: str | None = None,
-    ) -> Written:
-        """End a Delivering attempt with what is known: Completed, Failed with a code, or OutcomeUnknown.
+    ) -> WriteResult:
+        """Record the outcome of a delivery: Completed, OutcomeUnknown, or Failed with a `reason`.
 
-        `evidence` is appended in the same statement, or not at all.
+        If `evidence` is given, it is appended atomically with the outcome.
         """
-        return self.write(
+        return self._write(
             "finish_delivery",
             job_id=job_id,
             attempt_id=attempt_id,
@@ -288,28 +315,49 @@ class ExportJobManager(StatementManager[Any]):
         )
 
     def sweep(self, *, sweep_after_seconds: float, batch: int) -> list[UUID]:
-        """Wake up to `batch` queued exports whose last wake-up is older than the bound; return their ids."""
-        params = {"sweep_after_seconds": sweep_after_seconds, "batch": batch}
-        return [job_id for (job_id,) in run("sweep", params, using=self.db, prepare=False)]
+        """Wake up to `batch` queued exports that have had no wake-up for `sweep_after_seconds`. Return their IDs."""
+        rows = self._execute("sweep", prepare=False, sweep_after_seconds=sweep_after_seconds, batch=batch)
+        return [job_id for (job_id,) in rows]
+
+    def wake_waiting(
+        self, *, destination_id: UUID, batch: int, woken_before: datetime | str, job_id: UUID | None
+    ) -> list[UUID]:
+        """Write wake-ups for a destination's queued exports, longest wait first, and return their IDs.
+
+        Args:
+            destination_id: The destination whose hold ended or that has a free slot.
+            batch: The maximum number of exports to wake.
+            woken_before: Skip exports that were woken at or after this time. "infinity" skips none.
+            job_id: If given, wake only this export.
+        """
+        rows = self._execute(
+            "wake_waiting",
+            prepare=False,
+            destination_id=destination_id,
+            batch=batch,
+            woken_before=woken_before,
+            job_id=job_id,
+        )
+        return [woken_id for (woken_id,) in rows]
 
 
-class AttemptEventManager(StatementManager[Any]):
-    """Appending evidence never touches a job's status."""
+class AttemptEventManager(StatementManager[Model]):
+    """Appends delivery evidence, which never changes an export's status."""
 
-    def append_evidence(self, *, job_id: UUID, attempt_id: UUID, observed_by: str, detail: str) -> Written:
-        """Append what was observed of an attempt's delivery; REFUSED when the job never had that attempt (I6)."""
-        return self.write(
+    def append_evidence(self, *, job_id: UUID, attempt_id: UUID, observed_by: str, detail: str) -> WriteResult:
+        """Append delivery evidence to an attempt. Return REFUSED if the export never had that attempt (I6)."""
+        return self._write(
             "append_evidence", job_id=job_id, attempt_id=attempt_id, observed_by=observed_by, detail=detail
         )
 
     def record_publishing(
         self, *, job_id: UUID, attempt_id: UUID, observed_by: str, detail: str, deadline_seconds: float
     ) -> PublishingRecord:
-        """Record that the attempt is about to publish, within so many seconds of its authorization.
+        """Record that an attempt is about to publish, unless `deadline_seconds` have passed since its authorization.
 
-        `detail` is JSON with `"kind":"about_to_publish"`: by it recovery knows that something may have been published.
+        `detail` is an encoded `AboutToPublish` record. Without this record, recovery concludes that nothing arrived.
         """
-        (word,) = self.answer(
+        [(result,)] = self._execute(
             "record_publishing",
             job_id=job_id,
             attempt_id=attempt_id,
@@ -317,41 +365,92 @@ class AttemptEventManager(StatementManager[Any]):
             detail=detail,
             deadline_seconds=deadline_seconds,
         )
-        return PublishingRecord(word)
+        return PublishingRecord(result)
 
 
-class CancellationRequestManager(StatementManager[Any]):
-    """The record of every click."""
+class CancellationRequestManager(StatementManager[Model]):
+    """Records cancellation requests."""
 
-    def record(self, **values: Any) -> Any:
-        """Write the click, what it found and its outcome; IntegrityError when the id is taken in the tenant."""
-        return self.model(*self.answer("record_cancellation", **values))
+    def record(
+        self,
+        *,
+        tenant_id: UUID,
+        request_id: UUID,
+        job_id: UUID,
+        requested_by: str,
+        reason: str | None,
+        outcome: str,
+        found_status: str,
+        found_attempt_id: UUID | None,
+        found_attempt_count: int,
+        found_delivery_authorized_at: datetime | None,
+    ) -> Model:
+        """Record a cancellation request, its outcome, and the state in which it found the export.
+
+        Raises:
+            IntegrityError: The tenant already has a request with this ID.
+        """
+        [row] = self._execute(
+            "record_cancellation",
+            tenant_id=tenant_id,
+            request_id=request_id,
+            job_id=job_id,
+            requested_by=requested_by,
+            reason=reason,
+            outcome=outcome,
+            found_status=found_status,
+            found_attempt_id=found_attempt_id,
+            found_attempt_count=found_attempt_count,
+            found_delivery_authorized_at=found_delivery_authorized_at,
+        )
+        return self.model(*row)
+
+
+class HoldManager(StatementManager[Model]):
+    """Opens automatic holds."""
+
+    def open_hold(
+        self, *, destination_id: UUID, cause: HoldCause, reason: str, created_by: str, for_seconds: float | None
+    ) -> WriteResult:
+        """Hold a destination's exports, or extend its open hold with the same cause.
+
+        A new hold expires after `for_seconds`, or never if that is None.
+        """
+        return self._write(
+            "open_hold",
+            destination_id=destination_id,
+            cause=cause.value,
+            reason=reason,
+            created_by=created_by,
+            for_seconds=for_seconds,
+        )
 
 
 class WakeUp(NamedTuple):
-    """One unpublished wake-up; its message's id in the broker is its own."""
+    """An unpublished outbox message. `message_id` is also its ID in the broker."""
 
     message_id: UUID
     job_id: UUID
     tenant_id: UUID
 
 
-class OutboxManager(StatementManager[Any]):
-    """The dispatcher's statements."""
+class OutboxManager(StatementManager[Model]):
+    """Locks and marks outbox messages for the dispatcher."""
 
     def take(self, *, batch: int, after_tenant: UUID) -> list[WakeUp]:
-        """Lock up to `batch` unpublished wake-ups until the transaction ends, in rounds over tenants.
+        """Lock up to `batch` unpublished wake-ups until the transaction ends.
 
-        The first round begins with the tenant after `after_tenant`, in the order of their ids.
+        Tenants are served round-robin in ID order, starting after `after_tenant`.
         """
-        params = {"batch": batch, "after_tenant": after_tenant}
-        return [WakeUp(*row) for row in run("take_outbox", params, using=self.db, prepare=False)]
+        rows = self._execute("take_outbox", prepare=False, batch=batch, after_tenant=after_tenant)
+        return [WakeUp(*row) for row in rows]
 
-    def waits(self) -> bool:
-        """Whether any wake-up is unpublished."""
-        ((found,),) = execute("SELECT EXISTS (SELECT FROM outbox WHERE published_at IS NULL)", {}, using=self.db)
-        return bool(found)
+    def has_unpublished(self) -> bool:
+        """Return whether any wake-up is unpublished."""
+        [(exists,)] = execute("SELECT EXISTS (SELECT FROM outbox WHERE published_at IS NULL)", using=self.db)
+        return bool(exists)
 
     def mark_published(self, *, message_ids: list[UUID]) -> list[UUID]:
-        """Mark wake-ups the broker has accepted; return those that were not marked before."""
-        return [row[0] for row in run("mark_published", {"message_ids": message_ids}, using=self.db, prepare=False)]
+        """Mark wake-ups as accepted by the broker, and return the IDs of those that were not already marked."""
+        rows = self._execute("mark_published", prepare=False, message_ids=message_ids)
+        return [message_id for (message_id,) in rows]

@@ -143,7 +143,7 @@ EVENT_WRITERS: dict[EventKind, frozenset[Role]] = {
 """Who may write which kind of event."""
 
 
-class Written(StrEnum):
+class WriteResult(StrEnum):
     """What a conditional write did: all of it, or nothing at all (I1, I2)."""
 
     APPLIED = "Applied"

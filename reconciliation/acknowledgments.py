@@ -30,10 +30,10 @@ from exports.delivery.verdicts.facts import Case
 from exports.delivery.verdicts.proof_rules import Conclusion, Evaluator, evaluate
 from exports.failpoints import failpoint
 from exports.models import DestinationContract, ExportAttemptEvent, ExportJob
-from exports.models.base import ClockTimestamp
+from exports.models.base import ClockTimestamp, EvidenceJSON
 from exports.queries.delivery_case import find_namesakes, load_case, load_cases, read_expected_file
 from exports.states import EventKind, Status
-from reconciliation.managers import Acknowledgments
+from reconciliation.managers import outcomes
 
 MAX_EXPORTS_PER_POLL: Final = 500
 """The exports are sampled at random, so that none is starved."""
@@ -102,10 +102,11 @@ def collect_responses(session: SftpSession, responses: list[AwaitedResponse]) ->
                 _append(session, each, result)
 
 
-def _has_response(containing: str) -> Exists:
-    """Return the condition that an export has an `Acknowledged` record whose JSON contains this text."""
+def _has_response(**fields: object) -> Exists:
+    """Return the condition that an export has an `Acknowledged` record with these field values."""
     events = ExportAttemptEvent.objects.filter(job_id=OuterRef("id"), attempt_id=OuterRef("attempt_id"))
-    return Exists(events.filter(detail__startswith='{"kind":"acknowledged"', detail__contains=containing))
+    evidence = events.filter(kind=EventKind.DELIVERY_EVIDENCE).alias(record=EvidenceJSON("detail"))
+    return Exists(evidence.filter(record__contains={"kind": "acknowledged", **fields}))
 
 
 def _list_awaited(job: ExportJob, case: Case, now: datetime) -> Iterator[ResponseFile]:
@@ -196,10 +197,10 @@ def _find_other_candidates(awaited: AwaitedResponse) -> QuerySet[ExportJob]:
     """
     job, contract = awaited.job, awaited.case.contract
     if not contract.has_reusable_name:
-        return ExportJob.objects.authorized_for_key(job).exclude(id=job.id)
+        return ExportJob.objects.authorized_for_key(job.original_id).exclude(id=job.id)
     candidates = Q(delivery_authorized_at__gt=job.delivery_authorized_at)
     if not awaited.file.disappears:
-        candidates |= ~Q(_has_response(f'"binding":"{Binding.ATTEMPT}"'))
+        candidates |= ~Q(_has_response(binding=Binding.ATTEMPT))
     return find_namesakes(job, contract).exclude(status=Status.FAILED).filter(candidates)
 
 
@@ -213,11 +214,11 @@ def complete_if_proved(job: ExportJob) -> None:
         return
     names = [each.name for each in case.evidence if isinstance(each, Acknowledged) and each.accepted]
     failpoint("acknowledgment.complete.before")
-    Acknowledgments().complete_acknowledged(
+    outcomes.complete_acknowledged(
         tenant_id=job.tenant_id,
         job_id=job.id,
         attempt_id=job.get_attempt_id(),
-        judged_evidence=len(case.evidence),
+        evidence_count=len(case.evidence),
         reconciled_by=COLLECTOR,
         evidence_ref=f"acknowledgment {names[0]}" if names else "the content of the delivered file",
         reason=verdict.reason,

@@ -19,8 +19,9 @@ from exports.delivery.verdicts.proof_rules import Conclusion, Evaluator, Verdict
 from exports.failpoints import failpoint
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.queries.delivery_case import load_case
-from exports.states import EventKind, FailureReason, Status, Written
-from reconciliation.managers import ALIAS, Settlements
+from exports.states import EventKind, FailureReason, Status, WriteResult
+from reconciliation.apps import ALIAS
+from reconciliation.managers import outcomes
 
 logger = logging.getLogger(__name__)
 
@@ -60,7 +61,7 @@ class DecisionResult(Enum):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Decision:
-    """What a person wants the record of an attempt to say; they were shown `judged_evidence` records of evidence."""
+    """What a person wants the record of an attempt to say; they were shown `evidence_count` records of evidence."""
 
     tenant_id: UUID
     job_id: UUID
@@ -68,7 +69,7 @@ class Decision:
     found_status: Status
     status: Status
     failure_reason: FailureReason | None
-    judged_evidence: int
+    evidence_count: int
     decided_by: str
     evidence_ref: str
     reason: str
@@ -134,7 +135,7 @@ def append_record(job_id: UUID, attempt_id: UUID, record: UserEvidence) -> bool:
         job_id=job_id, attempt_id=attempt_id, observed_by=record.observed_by, detail=encode(record)
     )
     failpoint("user_evidence.after")
-    return written is Written.APPLIED
+    return written is WriteResult.APPLIED
 
 
 def find_other_replacement(job: ExportJob) -> ExportJob | None:
@@ -189,35 +190,35 @@ def _write(decision: Decision, kind: EventKind) -> DecisionResult:
     failpoint("decision.before")
     written = _reconcile(decision) if kind is EventKind.RECONCILED else _correct(decision)
     failpoint("decision.after")
-    if written is not Written.APPLIED:
+    if written is not WriteResult.APPLIED:
         return _read_answer(decision, kind)
     ids = {name: str(getattr(decision, name)) for name in ("tenant_id", "job_id", "attempt_id")}
     logger.info("outcome_decided", extra=ids | {"actor": decision.decided_by, "kind": kind, "to": decision.status})
     return DecisionResult.RECORDED
 
 
-def _reconcile(decision: Decision) -> Written:
-    return Settlements(ALIAS).reconcile(
+def _reconcile(decision: Decision) -> WriteResult:
+    return outcomes.db_manager(ALIAS).reconcile(
         tenant_id=decision.tenant_id,
         job_id=decision.job_id,
         attempt_id=decision.attempt_id,
         resolution=decision.status,
-        judged_evidence=decision.judged_evidence,
+        evidence_count=decision.evidence_count,
         reconciled_by=decision.decided_by,
         evidence_ref=decision.evidence_ref,
         reason=decision.reason,
     )
 
 
-def _correct(decision: Decision) -> Written:
-    return Settlements(ALIAS).correct(
+def _correct(decision: Decision) -> WriteResult:
+    return outcomes.db_manager(ALIAS).correct(
         tenant_id=decision.tenant_id,
         job_id=decision.job_id,
         attempt_id=decision.attempt_id,
         recorded_status=decision.found_status,
         corrected_status=decision.status,
         failure_reason=decision.failure_reason,
-        judged_evidence=decision.judged_evidence,
+        evidence_count=decision.evidence_count,
         corrected_by=decision.decided_by,
         evidence_ref=decision.evidence_ref,
         reason=decision.reason,
@@ -237,5 +238,5 @@ def _read_answer(decision: Decision, kind: EventKind) -> DecisionResult:
         return DecisionResult.RECORDED
     if event is not None or job.status != decision.found_status:
         return DecisionResult.ALREADY_DECIDED
-    was_shown = count_evidence(decision.job_id, decision.attempt_id) == decision.judged_evidence
+    was_shown = count_evidence(decision.job_id, decision.attempt_id) == decision.evidence_count
     return DecisionResult.NO_RESPONSE if was_shown else DecisionResult.NEW_EVIDENCE

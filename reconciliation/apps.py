@@ -6,7 +6,9 @@ from django.apps import AppConfig
 from django.conf import settings
 
 from reconciliation import admin
-from reconciliation.managers import ALIAS
+
+ALIAS = "reconciliation"
+"""The web process's second connection. Only its role, exports_reconciler, may reconcile or correct an outcome."""
 
 
 class ReconciliationConfig(AppConfig):

@@ -80,7 +80,7 @@ def _propose(
         "reason": reason,
         "reference": reference,
         "attempt_id": str(job.attempt_id),
-        "judged_evidence": len(case.evidence) if case else 0,
+        "evidence_count": len(case.evidence) if case else 0,
         "size": file.size if file else None,
         "sha256": file.sha256 if file else None,
     }
@@ -147,7 +147,7 @@ def settle(item: BulkActionItem) -> str:
     if job.status != Status.OUTCOME_UNKNOWN and is_recorded:  # the worker was lost before it could say so
         event = find_event(job, EventKind.RECONCILED)
         return str(job.status) if event and event.observed_by == action.requested_by else CHANGED
-    if job.attempt_id != attempt_id or len(evidence) != proposal["judged_evidence"] + is_recorded:
+    if job.attempt_id != attempt_id or len(evidence) != proposal["evidence_count"] + is_recorded:
         return CHANGED
     if not is_recorded and not append_record(job.id, attempt_id, record):
         return CHANGED
@@ -159,7 +159,7 @@ def settle(item: BulkActionItem) -> str:
         found_status=Status.OUTCOME_UNKNOWN,
         status=status,
         failure_reason=FailureReason.NOT_DELIVERED if status is Status.FAILED else None,
-        judged_evidence=proposal["judged_evidence"] + 1,
+        evidence_count=proposal["evidence_count"] + 1,
         decided_by=action.requested_by,
         evidence_ref=proposal["reference"],
         reason=action.reason,

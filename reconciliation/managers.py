@@ -1,34 +1,27 @@
-"""The statements of this app on one database alias: takeovers, settling and correcting, acknowledgments."""
+"""The manager for the statements in reconciliation/sql."""
 
-from __future__ import annotations
+from uuid import UUID
 
-from typing import TYPE_CHECKING, Any
-
-from exports import sql
-from exports.states import FailureReason, Status, Written
-
-if TYPE_CHECKING:
-    from uuid import UUID
-
-ALIAS = "reconciliation"
-"""The web process's second connection. Only its role, exports_reconciler, may reconcile or correct an outcome."""
+from exports.managers import StatementManager
+from exports.models import ExportJob
+from exports.states import FailureReason, Status, WriteResult
 
 
-class Statements:
-    """Runs registered statements on one alias; the row they return means that they applied."""
+class OutcomeManager(StatementManager[ExportJob]):
+    """Takes over expired attempts (I3), and reconciles or corrects their outcomes.
 
-    def __init__(self, using: str = "default") -> None:
-        self.using = using
+    Methods that take `evidence_count` return REFUSED unless the attempt has exactly that many evidence records, so a
+    decision never overlooks evidence that arrived after it was evaluated.
+    """
 
-    def _write(self, name: str, /, **params: Any) -> Written:
-        return Written.APPLIED if sql.run(name, params, using=self.using) else Written.REFUSED
+    def __init__(self) -> None:
+        super().__init__()
+        self.model = ExportJob  # not declared on the model, because `exports` must not import this app
 
-
-class Takeovers(Statements):
-    """Statements of exports_worker on attempts whose lease has expired (I3); each repeats every condition."""
-
-    def requeue(self, *, job_id: UUID, expired_attempt_id: UUID, max_attempts: int, recovery_run_id: str) -> Written:
-        """Return a Running attempt's job to the queue, with a wake-up."""
+    def requeue(
+        self, *, job_id: UUID, expired_attempt_id: UUID, max_attempts: int, recovery_run_id: str
+    ) -> WriteResult:
+        """Requeue a running export whose lease has expired, and write its wake-up."""
         return self._write(
             "requeue",
             job_id=job_id,
@@ -37,8 +30,10 @@ class Takeovers(Statements):
             recovery_run_id=recovery_run_id,
         )
 
-    def exhaust(self, *, job_id: UUID, expired_attempt_id: UUID, max_attempts: int, recovery_run_id: str) -> Written:
-        """Fail a Running attempt's job that has no attempts left."""
+    def exhaust(
+        self, *, job_id: UUID, expired_attempt_id: UUID, max_attempts: int, recovery_run_id: str
+    ) -> WriteResult:
+        """Fail a running export whose lease has expired and that has no attempts left."""
         return self._write(
             "exhaust",
             job_id=job_id,
@@ -47,8 +42,8 @@ class Takeovers(Statements):
             recovery_run_id=recovery_run_id,
         )
 
-    def stop_expired(self, *, job_id: UUID, expired_attempt_id: UUID, recovery_run_id: str) -> Written:
-        """Stop a Running attempt's job that was asked to stop."""
+    def stop_expired(self, *, job_id: UUID, expired_attempt_id: UUID, recovery_run_id: str) -> WriteResult:
+        """Stop a running export whose lease has expired and that has a stop request."""
         return self._write(
             "stop_expired",
             job_id=job_id,
@@ -64,8 +59,8 @@ class Takeovers(Statements):
         resolution: Status,
         evidence_summary: str,
         recovery_run_id: str,
-    ) -> Written:
-        """End a Delivering attempt as Completed or OutcomeUnknown, with what that rests on in words."""
+    ) -> WriteResult:
+        """Record the outcome of a delivery whose lease has expired, with a summary of the evidence."""
         return self._write(
             "resolve",
             job_id=job_id,
@@ -75,10 +70,6 @@ class Takeovers(Statements):
             recovery_run_id=recovery_run_id,
         )
 
-
-class Settlements(Statements):
-    """Statements of exports_reconciler, each at most once per attempt (reference: Recovery, reconciliation)."""
-
     def reconcile(
         self,
         *,
@@ -86,19 +77,19 @@ class Settlements(Statements):
         job_id: UUID,
         attempt_id: UUID,
         resolution: Status,
-        judged_evidence: int,
+        evidence_count: int,
         reconciled_by: str,
         evidence_ref: str,
         reason: str,
-    ) -> Written:
-        """Settle an unknown outcome as Completed, or as Failed (NotDelivered)."""
+    ) -> WriteResult:
+        """Reconcile an unknown outcome as Completed or as Failed (NotDelivered). Requires the reconciler role."""
         return self._write(
             "reconcile",
             tenant_id=tenant_id,
             job_id=job_id,
             attempt_id=attempt_id,
             resolution=resolution.value,
-            judged_evidence=judged_evidence,
+            evidence_count=evidence_count,
             reconciled_by=reconciled_by,
             evidence_ref=evidence_ref,
             reason=reason,
@@ -113,13 +104,17 @@ class Settlements(Statements):
         recorded_status: Status,
         corrected_status: Status,
         failure_reason: FailureReason | None,
-        judged_evidence: int,
+        evidence_count: int,
         corrected_by: str,
         evidence_ref: str,
         reason: str,
         allow_same_person: bool,
-    ) -> Written:
-        """Correct a recorded Completed or Failed; IntegrityError when another replacement holds the slot."""
+    ) -> WriteResult:
+        """Correct Completed to Failed, or Failed to Completed. Requires the reconciler role.
+
+        Raises:
+            IntegrityError: The export is a replacement, and another replacement is active or has been delivered.
+        """
         return self._write(
             "correct",
             tenant_id=tenant_id,
@@ -128,16 +123,12 @@ class Settlements(Statements):
             recorded_status=recorded_status.value,
             corrected_status=corrected_status.value,
             failure_reason=failure_reason.value if failure_reason else None,
-            judged_evidence=judged_evidence,
+            evidence_count=evidence_count,
             corrected_by=corrected_by,
             evidence_ref=evidence_ref,
             reason=reason,
             allow_same_person=allow_same_person,
         )
-
-
-class Acknowledgments(Statements):
-    """The statement of exports_acknowledger: the one change of status it may make."""
 
     def complete_acknowledged(
         self,
@@ -145,19 +136,22 @@ class Acknowledgments(Statements):
         tenant_id: UUID,
         job_id: UUID,
         attempt_id: UUID,
-        judged_evidence: int,
+        evidence_count: int,
         reconciled_by: str,
         evidence_ref: str,
         reason: str,
-    ) -> Written:
-        """Settle an unknown outcome as Completed, on exactly so many records of evidence."""
+    ) -> WriteResult:
+        """Reconcile an unknown outcome as Completed after an acknowledgment. Requires the acknowledger role."""
         return self._write(
             "complete_acknowledged",
             tenant_id=tenant_id,
             job_id=job_id,
             attempt_id=attempt_id,
-            judged_evidence=judged_evidence,
+            evidence_count=evidence_count,
             reconciled_by=reconciled_by,
             evidence_ref=evidence_ref,
             reason=reason,
         )
+
+
+outcomes = OutcomeManager()

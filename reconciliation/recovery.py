@@ -30,8 +30,8 @@ from exports.failpoints import failpoint
 from exports.models import DatabaseRewind, ExportAttemptEvent, ExportJob
 from exports.models.base import ClockTimestamp
 from exports.queries.delivery_case import load_case
-from exports.states import Status, Written
-from reconciliation.managers import Takeovers
+from exports.states import Status, WriteResult
+from reconciliation.managers import outcomes
 from reconciliation.remote_file_checks import can_check_files, check_remote_files
 
 logger = logging.getLogger(__name__)
@@ -105,7 +105,6 @@ class _Run:
         self.results: Counter[Result] = Counter()
         self._were_asked = False
         self._name = f"recovery:{socket.gethostname()}:{os.getpid()}:{secrets.token_hex(4)}"
-        self._takeovers = Takeovers()
         self._stop_at = time.monotonic() + RUN_SECONDS
 
     def visit_all(self) -> bool:
@@ -158,13 +157,13 @@ class _Run:
         """Stop, requeue or exhaust a Running attempt: nothing has left the process."""
         attempt = {"job_id": job.id, "expired_attempt_id": job.attempt_id, "recovery_run_id": self._name}
         if job.stop_request_id is not None:
-            return self._write("recover.stopped", Result.STOPPED, lambda: self._takeovers.stop_expired(**attempt))
+            return self._write("recover.stopped", Result.STOPPED, lambda: outcomes.stop_expired(**attempt))
         attempt["max_attempts"] = get_settings().max_attempts
         requeued = Result.RETURNED if job.lease_expires_at == RETURNED_LEASE else Result.REQUEUED
-        result = self._write("recover.requeued", requeued, lambda: self._takeovers.requeue(**attempt))
+        result = self._write("recover.requeued", requeued, lambda: outcomes.requeue(**attempt))
         if result is requeued:
             return result
-        return self._write("recover.exhausted", Result.EXHAUSTED, lambda: self._takeovers.exhaust(**attempt))
+        return self._write("recover.exhausted", Result.EXHAUSTED, lambda: outcomes.exhaust(**attempt))
 
     def _resolve(self, job: Any) -> Result:
         """End a Delivering attempt from its evidence: delivered, never published, or unknown (I6)."""
@@ -198,7 +197,7 @@ class _Run:
         return self._write(
             "recover.resolved",
             result,
-            lambda: self._takeovers.resolve(
+            lambda: outcomes.resolve(
                 job_id=job.id,
                 expired_attempt_id=job.attempt_id,
                 resolution=_STATUS_OF[result],
@@ -207,11 +206,11 @@ class _Run:
             ),
         )
 
-    def _write(self, point: str, result: Result, statement: Callable[[], Written]) -> Result:
+    def _write(self, point: str, result: Result, statement: Callable[[], WriteResult]) -> Result:
         failpoint(f"{point}.before")
         written = statement()
         failpoint(f"{point}.after")
-        return result if written is Written.APPLIED else Result.MOVED_ON
+        return result if written is WriteResult.APPLIED else Result.MOVED_ON
 
 
 _STATUS_OF = {

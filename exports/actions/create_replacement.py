@@ -23,7 +23,7 @@ from exports.failpoints import failpoint
 from exports.models import CreationRequest, ExportJob, OverwriteAgreement
 from exports.queries.replacements import is_proven_unsent
 from exports.queue.replacements import find_replacement_conflict
-from exports.states import FailureReason, Status, Written
+from exports.states import FailureReason, Status, WriteResult
 
 if TYPE_CHECKING:
     from uuid import UUID
@@ -222,7 +222,7 @@ class _PlannedReplacement:
             failpoint("replace.after")
         except IntegrityError as error:
             return self._handle_conflict(error)
-        if written is not Written.APPLIED:
+        if written is not WriteResult.APPLIED:
             return self._not_replaceable()
         ids = {"job_id": str(self.job_id), "tenant_id": str(self.original.tenant_id)}
         logger.info("replacement_created", extra=ids | {"replaces": str(self.original.id)})

@@ -18,8 +18,7 @@ from exports.database.lost_response import Failure, classify_failure, reread_aft
 from exports.errors import ExportError
 from exports.failpoints import failpoint
 from exports.models import CancellationRequest, ExportJob
-from exports.sql import read_instances
-from exports.states import CancellationOutcome, Status, Written
+from exports.states import CancellationOutcome, Status, WriteResult
 
 if TYPE_CHECKING:
     from uuid import UUID
@@ -151,7 +150,7 @@ def _decide_and_record(request: CancellationInput) -> CancellationResult:
         if earlier is not None:
             return _check_replay(request, earlier)
         outcome = decide(Status(found.status), stop_requested=found.stop_request_id is not None)
-        if _apply(request, outcome) is Written.REFUSED:
+        if _apply(request, outcome) is WriteResult.REFUSED:
             _raise_changed_under_lock(request, outcome)
         recorded = _record(request, found, outcome)
         failpoint("cancel.commit.before")
@@ -171,9 +170,7 @@ def _lock(request: CancellationInput) -> ExportJob | None:
 
 
 def _find(request: CancellationInput) -> CancellationRequest | None:
-    key = {"tenant_id": request.tenant_id, "request_id": request.request_id}
-    found = read_instances(CancellationRequest, "tenant_id = %(tenant_id)s AND id = %(request_id)s", key)
-    return found[0] if found else None
+    return CancellationRequest.objects.filter(tenant_id=request.tenant_id, id=request.request_id).first()
 
 
 def _check_replay(request: CancellationInput, earlier: CancellationRequest) -> CancellationResult:
@@ -183,7 +180,7 @@ def _check_replay(request: CancellationInput, earlier: CancellationRequest) -> C
     return RequestIdReused(request.request_id)
 
 
-def _apply(request: CancellationInput, outcome: CancellationOutcome) -> Written:
+def _apply(request: CancellationInput, outcome: CancellationOutcome) -> WriteResult:
     jobs = ExportJob.objects
     ids = {"tenant_id": request.tenant_id, "job_id": request.job_id, "request_id": request.request_id}
     match outcome:
@@ -197,7 +194,7 @@ def _apply(request: CancellationInput, outcome: CancellationOutcome) -> Written:
             | CancellationOutcome.ALREADY_ENDED
             | CancellationOutcome.TOO_LATE
         ):
-            return Written.APPLIED  # these outcomes change nothing on the job
+            return WriteResult.APPLIED  # these outcomes change nothing on the job
         case _:
             assert_never(outcome)
 

@@ -16,7 +16,7 @@ from psycopg.conninfo import conninfo_to_dict
 from psycopg.errors import InsufficientPrivilege, InvalidGrantOperation
 
 from exports.database import grant_check, roles
-from exports.database.sessions import POOLER_LENDS_SESSIONS, is_session_lent
+from exports.database.sessions import UNSUPPORTED_POOLER, is_transaction_pooler
 from exports.errors import ExportError
 from exports.states import Role
 
@@ -113,8 +113,8 @@ def _connect(url: str, **overrides: Any) -> Connection[Any]:
         "client_encoding": "utf8",  # A SQL_ASCII database would return text as bytes.
         **overrides,
     }
-    if is_session_lent(**parameters):  # A transaction pooler would pass the advisory lock on to other clients.
-        raise ProvisioningError(POOLER_LENDS_SESSIONS)
+    if is_transaction_pooler(**parameters):  # A transaction pooler would pass the advisory lock on to other clients.
+        raise ProvisioningError(UNSUPPORTED_POOLER)
     return psycopg.connect(**parameters, autocommit=True)
 
 

@@ -1,32 +1,34 @@
-"""Sessions on the server: every wait for one is bounded, and one whose answer was lost can be ended for certain.
+"""Track, time out and terminate PostgreSQL sessions.
 
-A connection may be lost while its write waits for a lock; a re-read then says "not applied", and later the write gets
-its lock and commits. So the old session is ended before a re-read is believed (I6).
+A connection can be lost while its write waits for a lock. A re-read would find the write missing, although it can
+still commit later. The old session must therefore be terminated before a re-read is trusted (I6).
 """
 
 from contextlib import closing
 from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
-from weakref import WeakKeyDictionary, ref
+from weakref import WeakKeyDictionary
 
 import psycopg
 from django.db import connections
-from psycopg.abc import PQGen
-from psycopg.pq import TransactionStatus
+from django.db.backends.base.base import BaseDatabaseWrapper
 
-ANSWER_SECONDS = 5.0
-"""What the way there and back may add to a statement's own time before its answer counts as lost."""
-FIRST_ANSWER_SECONDS = 5.0
-"""For the first question of a session, which asks how long its statements may take."""
-END_WAIT_MS = 2_000
-"""Long enough for a session to notice that it is ended on a loaded server, short against a lease."""
-LOOKS = 5
-"""A pooler may by chance have given each of two clients the same session twice in a row."""
+from exports.compat.psycopg_timeout import set_response_timeout
+from exports.sql import execute
 
-POOLER_LENDS_SESSIONS = (
-    "The database is reached through a pooler that lends its sessions (PgBouncer: pool_mode=transaction or statement);"
-    " connect directly, or through one in session mode."
+RESPONSE_MARGIN_SECONDS = 5.0
+"""How long after `statement_timeout` a missing response counts as lost."""
+FIRST_QUERY_SECONDS = 5.0
+"""The time allowed for a session's first query, which reads `statement_timeout`."""
+TERMINATE_TIMEOUT_MS = 2_000
+"""How long to wait for a terminated session to exit. This is much shorter than a lease."""
+POOLER_PROBES = 5
+"""The number of probes for a pooler. In a single probe, each client may keep its session by chance."""
+
+UNSUPPORTED_POOLER = (
+    "The database is behind a pooler that shares sessions (PgBouncer: pool_mode=transaction or statement)."
+    " Connect directly, or use session mode."
 )
 
 _IDENTITY = """
@@ -34,7 +36,7 @@ SELECT host(inet_server_addr()), inet_server_port(), pg_postmaster_start_time(),
        extract(epoch FROM current_setting('statement_timeout')::interval)::float8
 FROM pg_stat_activity WHERE pid = pg_backend_pid()
 """
-_END = """
+_TERMINATE = """
 SELECT pg_terminate_backend(pid, %(wait_ms)s) FROM pg_stat_activity
 WHERE pid = %(pid)s AND backend_start = %(backend_start)s
 """
@@ -42,7 +44,7 @@ WHERE pid = %(pid)s AND backend_start = %(backend_start)s
 
 @dataclass(frozen=True, slots=True)
 class DatabaseSession:
-    """One session of one server, since that server's last start."""
+    """Identifies a PostgreSQL backend, even across server restarts and PID reuse."""
 
     address: str | None
     port: int | None
@@ -51,18 +53,18 @@ class DatabaseSession:
     backend_start: datetime
 
 
-_sessions: WeakKeyDictionary[Any, DatabaseSession] = WeakKeyDictionary()
+_sessions: WeakKeyDictionary[BaseDatabaseWrapper, DatabaseSession] = WeakKeyDictionary()
 
 
-def prepare_session(sender: object, connection: Any, **_: object) -> None:  # noqa: ARG001 - a signal receiver's signature
-    """Remember the session of a connection that was just made, and bound its waits (receiver of connection_created).
+def prepare_session(connection: BaseDatabaseWrapper, **_: object) -> None:
+    """Record a new connection's session and set its response timeout (receiver of `connection_created`).
 
-    A connection whose session is not known is closed before anything is sent on it: it could not be ended later.
+    On failure the connection is closed, because an unidentified session could not be terminated later.
     """
     raw = connection.connection
     try:
-        limit_waits(raw, FIRST_ANSWER_SECONDS)
-        with connection.cursor() as cursor:
+        limit_waits(raw, FIRST_QUERY_SECONDS)
+        with connection.cursor() as cursor:  # not execute(): Django also opens connections that have no alias
             cursor.execute(_IDENTITY)
             *identity, statement_seconds = cursor.fetchone()
         limit_waits(raw, statement_seconds)
@@ -72,38 +74,22 @@ def prepare_session(sender: object, connection: Any, **_: object) -> None:  # no
         raise
 
 
-def limit_waits(raw: psycopg.Connection[Any], statement_seconds: float) -> None:
-    """Let each wait of this connection end `ANSWER_SECONDS` after the server's own bound; 0: it has none.
-
-    The server ends its own statements, and keepalives find a peer that is gone; neither helps when something in
-    between keeps the connection and drops the answer. Then the wait ends, and the connection with it.
-    """
-    seconds = statement_seconds + ANSWER_SECONDS if statement_seconds else None
-    own = ref(raw)  # a method kept on the connection itself must not keep it alive
-
-    def wait(gen: PQGen[Any], interval: float = 0.1, timeout: float | None = None) -> Any:
-        connection = own()
-        assert connection is not None, "somebody waits on it"  # noqa: S101 - only a bug
-        try:
-            return type(connection).wait(connection, gen, interval, seconds if timeout is None else timeout)
-        except psycopg.OperationalError:
-            if connection.pgconn.transaction_status == TransactionStatus.ACTIVE:
-                connection.close()  # the statement still runs: nothing else may be asked on this line
-            raise
-
-    raw.wait = wait  # type: ignore[method-assign] # the driver has no setting for it
+def limit_waits(connection: psycopg.Connection[Any], statement_seconds: float) -> None:
+    """Set a response timeout slightly above the server's statement timeout. Zero means no timeout."""
+    set_response_timeout(connection, statement_seconds + RESPONSE_MARGIN_SECONDS if statement_seconds else None)
 
 
 def get_session(using: str) -> DatabaseSession | None:
-    """Return the session this thread's connection has or had last; None when it never connected."""
+    """Return the current or most recent session of this thread's connection, or None if it never connected."""
     return _sessions.get(connections[using])
 
 
 def end_session(old: DatabaseSession | None, using: str) -> bool:
-    """Make sure that an old session can commit nothing any more; False when that cannot be known.
+    """Terminate a previous session from this thread's new connection.
 
-    Runs on a new connection of this thread. A server restarted since has ended all its sessions; another
-    server (failover, a pooler in between) says nothing about the old one.
+    Returns:
+        True if the old session can no longer commit. False if that is uncertain, because the session did not exit in
+        time or the new connection reached a different server.
     """
     if old is None:
         return True
@@ -114,30 +100,27 @@ def end_session(old: DatabaseSession | None, using: str) -> bool:
         return False
     if new.server_started != old.server_started:
         return True
-    with connection.cursor() as cursor:
-        cursor.execute(_END, {"pid": old.pid, "backend_start": old.backend_start, "wait_ms": END_WAIT_MS})
-        row = cursor.fetchone()
-    return row is None or bool(row[0])
+    params = {"pid": old.pid, "backend_start": old.backend_start, "wait_ms": TERMINATE_TIMEOUT_MS}
+    return all(has_exited for (has_exited,) in execute(_TERMINATE, params, prepare=False, using=using))
 
 
-def is_session_lent(**parameters: Any) -> bool:
-    """Whether a pooler gives the sessions it holds to one client after the other; database errors pass through.
+def is_transaction_pooler(**parameters: Any) -> bool:
+    """Return whether the libpq parameters lead to a pooler in transaction or statement mode.
 
-    None of the above holds there, nor does a session's setting or lock: the next statement may run in another session,
-    or somebody else's statement in ours. While the first connection is idle, the second begins a transaction: where
-    sessions are lent, it gets the first one's, or the first one's next statement finds its own taken.
+    Such poolers break session settings, session locks and `end_session`. To detect one, a second connection opens a
+    transaction while the first is idle, and the backend PIDs are compared.
     """
     with (
-        closing(psycopg.connect(**parameters, autocommit=True)) as one,
-        closing(psycopg.connect(**parameters, autocommit=True)) as other,
+        closing(psycopg.connect(**parameters, autocommit=True)) as first,
+        closing(psycopg.connect(**parameters, autocommit=True)) as second,
     ):
         try:
-            for _ in range(LOOKS):
-                own = _get_pid(one)
-                with other.transaction():
-                    if _get_pid(other) == own or _get_pid(one) != own:
+            for _ in range(POOLER_PROBES):
+                first_pid = _get_pid(first)
+                with second.transaction():
+                    if _get_pid(second) == first_pid or _get_pid(first) != first_pid:
                         return True
-        except psycopg.errors.ProtocolViolation:  # not even a transaction is let through
+        except psycopg.errors.ProtocolViolation:  # statement pooling rejects transactions
             return True
     return False
 

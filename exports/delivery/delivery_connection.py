@@ -10,7 +10,7 @@ from exports.contracts.contract import Contract
 from exports.delivery.connections import Partner
 from exports.delivery.session import SftpSession
 from exports.delivery.verdicts.evidence import AboutToPublish, Evidence, Interrupted, NotPublishedReason
-from exports.errors import BuildStopped
+from exports.errors import BuildStoppedError
 from exports.failpoints import failpoint
 from exports.sftp.connection import ConnectError
 from exports.states import HoldCause
@@ -91,13 +91,13 @@ class DeliveryConnection:
         return self._session
 
     def open(self, stop: StopSignal) -> SftpSession:
-        """Open a session before authorization. Raises ConnectError, or BuildStopped if `stop` is set."""
+        """Open a session before authorization. Raises ConnectError, or BuildStoppedError if `stop` is set."""
         failpoint("connect.before")
         try:
             self._session = self._partner.open(stop)
         except ConnectError:
             if stop.is_set:
-                raise BuildStopped from None
+                raise BuildStoppedError from None
             raise
         failpoint("connect.after")
         return self._session

@@ -11,7 +11,7 @@ from exports.delivery.verdicts.evidence import (
     Reply,
     StatResult,
 )
-from exports.errors import BuildStopped, ExportError
+from exports.errors import BuildStoppedError, ExportError
 from exports.stop_signal import StopSignal
 
 
@@ -43,13 +43,13 @@ def remove_earlier_files(
     """Fence earlier attempts by removing their temporary files, or else wait out their deadlines (I8, I12).
 
     Raises:
-        BuildStopped: `stop` was set during a wait.
+        BuildStoppedError: `stop` was set during a wait.
     """
     for file in files:
         if contract.may_remove and (file.remove(session) or session.is_broken):
             continue
         if stop.wait(max(0.0, file.harmless_at - time.monotonic())):
-            raise BuildStopped
+            raise BuildStoppedError
 
 
 def require_visibility(contract: Contract, results: Collection[StatResult]) -> None:

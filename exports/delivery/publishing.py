@@ -55,7 +55,7 @@ from exports.delivery.verdicts.proof_rules import (
     find_obstacle,
     is_unpublished,
 )
-from exports.errors import BuildStopped
+from exports.errors import BuildStoppedError
 from exports.failpoints import failpoint
 from exports.sftp.connection import ConnectError, ConnectFailure
 from exports.sftp.packets import UNSUPPORTED
@@ -105,11 +105,11 @@ class PartnerDelivery:
         Raises:
             ConnectError: There is no stable connection.
             PartnerRefusedError: The folder cannot be written to or checked.
-            BuildStopped: `stop` was set.
+            BuildStoppedError: `stop` was set.
         """
         for pause in BACKOFF_SECONDS[:MAX_PREPARE_TRIES]:
             if stop.wait(pause):
-                raise BuildStopped
+                raise BuildStoppedError
             session = self._connection.open(stop)
             unregister = stop.on_set(partial(session.set_deadline, SHUTDOWN_SECONDS))
             try:
@@ -118,7 +118,7 @@ class PartnerDelivery:
             finally:
                 unregister()
             if stop.is_set:
-                raise BuildStopped
+                raise BuildStoppedError
             if not session.is_broken:
                 return verdict
             session.close()

@@ -29,7 +29,7 @@ from exports.contracts.checks import describe_character
 from exports.contracts.contract import Contract
 from exports.contracts.file_format import LineEnd
 from exports.contracts.selection import Condition
-from exports.errors import BuildInterrupted, BuildStopped, ExportBuildException, ExportError
+from exports.errors import BuildInterruptedError, BuildStoppedError, ExportBuildError, ExportError
 from exports.files import deltas
 from exports.files.conditions import Fields, get_field
 from exports.files.contact_set import ContactSet
@@ -113,9 +113,9 @@ def build(
         progress: Called with the rows and bytes written so far, after each block.
 
     Raises:
-        BuildStopped: `stop` was set.
-        BuildInterrupted: The database ended the build; the next attempt may succeed.
-        ExportBuildException: The build cannot succeed until something is changed.
+        BuildStoppedError: `stop` was set.
+        BuildInterruptedError: The database ended the build; the next attempt may succeed.
+        ExportBuildError: The build cannot succeed until something is changed.
 
     """
     copy = _CopyReader(contract, name, day or datetime.now(ZoneInfo(contract.time_zone)).date(), stop)
@@ -241,9 +241,9 @@ class _CopyReader:
         self._stop = stop
 
     def check_stop(self) -> None:
-        """Raise BuildStopped when the attempt has to stop."""
+        """Raise BuildStoppedError when the attempt has to stop."""
         if self._stop.is_set:
-            raise BuildStopped
+            raise BuildStoppedError
 
     def read(self, server: PGconn, statements: str) -> Iterator[bytes]:
         """Run the statements and yield the file's content. Raise _QueryError or psycopg.Error if they fail."""
@@ -327,18 +327,18 @@ def _translate_error(error: Exception, contract: Contract, row: int) -> ExportEr
     """Return the build error for an exception, without its original message, which may quote a contact."""
     if isinstance(error, _QueryError) and error.sqlstate == _UNTRANSLATABLE_CHARACTER:
         character = _find_character(error.message)
-        return ExportBuildException(f"Row {row} contains {character}, which {contract.encoding} cannot represent.")
+        return ExportBuildError(f"Row {row} contains {character}, which {contract.encoding} cannot represent.")
     cause = error.__cause__ if isinstance(error, django.db.Error) else error
     if isinstance(cause, psycopg.Error | _QueryError):
         state = cause.sqlstate or ""
         if state not in _FAILURES and state[:2] in _INTERRUPTIONS:
-            return BuildInterrupted(_INTERRUPTIONS[state[:2]])
-        return ExportBuildException(_FAILURES.get(state, f"The database refused the build's query (SQLSTATE {state})."))
+            return BuildInterruptedError(_INTERRUPTIONS[state[:2]])
+        return ExportBuildError(_FAILURES.get(state, f"The database refused the build's query (SQLSTATE {state})."))
     if isinstance(error, OSError):
         name = errno.errorcode.get(error.errno or 0, type(error).__name__)
         message = f"The file could not be written to the spool directory: {name}."
-        return ExportBuildException(_DISK_FAILURES.get(error.errno or 0, message))
-    return ExportBuildException(f"The file could not be built: {type(error).__name__}.")
+        return ExportBuildError(_DISK_FAILURES.get(error.errno or 0, message))
+    return ExportBuildError(f"The file could not be built: {type(error).__name__}.")
 
 
 def _find_character(message: bytes) -> str:

@@ -17,7 +17,7 @@ from typing import IO, Final, cast
 from exports.conf import get_settings
 from exports.contracts.contract import Contract
 from exports.contracts.pgp import RecipientKey, find_usable_keys
-from exports.errors import BuildInterrupted, ExportBuildException
+from exports.errors import BuildInterruptedError, ExportBuildError
 
 GNUPG_SETUP_SECONDS: Final = 30
 _SEQUOIA_PROGRAM: Final = """
@@ -35,13 +35,13 @@ def encrypt(target: IO[bytes], contract: Contract) -> Iterator[IO[bytes]]:
     """Yield a stream whose content is written to `target`, encrypted to each of the contract's unexpired keys.
 
     Raises:
-        ExportBuildException: The keys cannot be used.
-        BuildInterrupted: The encryption process was killed.
+        ExportBuildError: The keys cannot be used.
+        BuildInterruptedError: The encryption process was killed.
 
     """
     keys = find_usable_keys(contract.pgp_keys)
     if not keys:
-        raise ExportBuildException("The partner's PGP key has expired. Enter a new one in the contract.")
+        raise ExportBuildError("The partner's PGP key has expired. Enter a new one in the contract.")
     signing_key = get_settings().signing_key if contract.signed else ""
     if any(key.is_legacy for key in keys):
         with _prepare_gnupg(keys, signing_key) as command, _pipe_through(command, {}, target) as stream:
@@ -58,7 +58,7 @@ def _prepare_gnupg(keys: Sequence[RecipientKey], signing_key: str) -> Iterator[l
     """Yield a gpg command that uses a temporary keyring. The agent exits when that keyring is deleted."""
     program = shutil.which("gpg")
     if program is None:
-        raise ExportBuildException("The partner's PGP key is a legacy key. Install GnuPG (gpg) on the workers.")
+        raise ExportBuildError("The partner's PGP key is a legacy key. Install GnuPG (gpg) on the workers.")
     with tempfile.TemporaryDirectory(prefix="gpg") as home:
         gpg = [program, "--homedir", home, "--no-options", "--batch", "--quiet", "--disable-dirmngr"]
         if not signing_key:
@@ -79,7 +79,7 @@ def _run_gnupg(command: list[str], stdin: str) -> None:
     )
     if result.returncode:
         reason = " ".join(result.stderr.decode(errors="replace").split())
-        raise ExportBuildException(f"GnuPG cannot use the PGP key ({reason}).")
+        raise ExportBuildError(f"GnuPG cannot use the PGP key ({reason}).")
 
 
 @contextmanager
@@ -105,7 +105,7 @@ def _pipe_through(command: list[str], environment: dict[str, str], target: IO[by
         copying.result()
         if code := process.wait():
             message = "The encryption process ended unexpectedly."
-            raise BuildInterrupted(message) if code < 0 else ExportBuildException(message)
+            raise BuildInterruptedError(message) if code < 0 else ExportBuildError(message)
 
 
 def _copy_output(process: Popen[bytes], target: IO[bytes]) -> None:

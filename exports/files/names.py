@@ -13,7 +13,7 @@ from django.db.models import Exists, Max, OuterRef, Q, QuerySet
 
 from exports.contracts import name_patterns
 from exports.contracts.contract import Contract
-from exports.errors import BuildStopped
+from exports.errors import BuildStoppedError
 from exports.models import ExportJob, FileName, ScheduleRun
 from exports.models.base import ClockTimestamp
 from exports.sql import execute
@@ -39,7 +39,7 @@ def find_file_time(job: ExportJob, contract: Contract) -> datetime:
     original: Any = job
     # A worker's export already carries its start time, which saves a query for each attempt.
     if job.replaces_job_id or not hasattr(job, "delayed_until"):
-        original = ExportJob.objects.woken(job.replaces_job_id or job.id)
+        original = ExportJob.objects.find_for_policy(job.replaces_job_id or job.id)
     file_time: datetime = original.delayed_until or original.created_at
     creator, _, creator_id = original.created_by.partition(":")
     if creator == "schedule":
@@ -56,10 +56,10 @@ def reserve_name(job: ExportJob, attempt_id: UUID, contract: Contract, file_time
     """Return the final name for a Running attempt, reserving it if necessary. Safe to repeat.
 
     Raises:
-        BuildStopped: The attempt no longer owns the export.
+        BuildStoppedError: The attempt no longer owns the export.
     """
     jobs = ExportJob.objects
-    if job.replaces_job_id and (earlier := jobs.authorized_for_key(job).first()):
+    if job.replaces_job_id and (earlier := jobs.authorized_for_key(job.original_id).first()):
         return str(earlier.expected_file_name)
     if set(name_patterns.list_parts(contract.file_name)) <= {"key"}:
         return contract.final_name(job.delivery_key)
@@ -88,7 +88,7 @@ def reserve_name(job: ExportJob, attempt_id: UUID, contract: Contract, file_time
         }
         if execute(_RESERVE, reservation):
             return name
-    raise BuildStopped
+    raise BuildStoppedError
 
 
 def next_sequence_number(destination_id: UUID, contract: Contract, day: date) -> int:

@@ -8,7 +8,7 @@ from typing import IO, Final
 
 from exports.contracts.contract import Contract
 from exports.contracts.file_format import Compression
-from exports.errors import ExportBuildException
+from exports.errors import ExportBuildError
 from exports.files.encryption import encrypt
 
 COMPRESSION_LEVEL: Final = 4
@@ -60,6 +60,6 @@ def _zip(target: IO[bytes], name: str) -> Iterator[IO[bytes]]:
             try:
                 entry.close()
             except RuntimeError:
-                raise ExportBuildException(
+                raise ExportBuildError(
                     "The file exceeds the 2 GiB limit of a zip archive. Choose gzip compression in the contract."
                 ) from None

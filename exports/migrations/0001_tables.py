@@ -14,7 +14,7 @@ from django.contrib.postgres.indexes import GinIndex
 from django.contrib.postgres.search import SearchVectorField
 from django.db import migrations, models
 
-from exports.models.base import ClockTimestamp, bare_reference
+from exports.models.base import ClockTimestamp, unconstrained_foreign_key
 from exports.states import Approval, EventKind, FieldType, HoldCause, Status
 
 NOW = ClockTimestamp()
@@ -110,6 +110,15 @@ CREATE STATISTICS st_x_export_jobs_failures (mcv) ON status, failure_reason FROM
 """
 
 ATTEMPT_EVENTS = r"""
+-- Parses the detail of an evidence event. Invalid JSON becomes an empty object, so that it cannot break a query.
+-- jsonb cannot store NUL characters.
+CREATE FUNCTION exports_evidence(detail text) RETURNS jsonb LANGUAGE plpgsql IMMUTABLE STRICT AS $evidence$
+BEGIN
+    RETURN replace(detail, '\u0000', '\u0020')::jsonb;
+EXCEPTION WHEN data_exception OR program_limit_exceeded THEN
+    RETURN '{}';
+END $evidence$;
+
 CREATE TABLE export_attempt_events (
     id           bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
     job_id       uuid NOT NULL REFERENCES export_jobs (id),
@@ -140,16 +149,11 @@ CREATE INDEX ix_x_attempt_events_time ON export_attempt_events USING brin (recor
 
 -- Whether evidence is part of an ordinary delivery: a step of the attempt, or a positive acknowledgment.
 CREATE FUNCTION exports_is_routine_evidence(detail text) RETURNS boolean LANGUAGE plpgsql IMMUTABLE COST 1000 AS $routine$
-DECLARE
-    evidence jsonb;
 BEGIN
-    evidence := detail::jsonb;
-    RETURN evidence ->> 'kind' IN ('about_to_publish', 'published', 'not_published', 'interrupted')
-        OR evidence @> '{"kind": "acknowledged", "accepted": true}';
-EXCEPTION WHEN data_exception OR program_limit_exceeded THEN
-    RETURN false;  -- Unreadable evidence must still be recorded.
-END
-$routine$;
+    RETURN public.exports_evidence(detail) @> ANY (ARRAY[
+        '{"kind": "about_to_publish"}', '{"kind": "published"}', '{"kind": "not_published"}', '{"kind": "interrupted"}',
+        '{"kind": "acknowledged", "accepted": true}']::jsonb[]);
+END $routine$;
 
 -- The remaining evidence, which the console checks for contradictions.
 CREATE INDEX ix_x_attempt_events_late ON export_attempt_events (id)
@@ -749,9 +753,9 @@ class Migration(migrations.Migration):
             name="FormerIdentifiers",
             fields=[
                 ("pk", models.CompositePrimaryKey("contact_id", "last_revision", serialize=False)),
-                ("contact", bare_reference("exports.contact")),
+                ("contact", unconstrained_foreign_key("exports.contact")),
                 ("last_revision", models.BigIntegerField()),
-                ("tenant", bare_reference("exports.tenant")),
+                ("tenant", unconstrained_foreign_key("exports.tenant")),
                 ("external_id", models.TextField(null=True)),
                 ("originals", ArrayField(models.TextField(null=True))),
                 ("normalized", ArrayField(models.TextField(null=True))),
@@ -772,13 +776,13 @@ class Migration(migrations.Migration):
                     name="ExportJob",
                     fields=[
                         ("id", models.UUIDField(primary_key=True, serialize=False)),
-                        ("tenant", bare_reference("exports.tenant")),
+                        ("tenant", unconstrained_foreign_key("exports.tenant")),
                         (
                             "status",
                             models.TextField(choices=choices_of(Status)),
                         ),
                         ("version", models.IntegerField()),
-                        ("destination", bare_reference("exports.destination")),
+                        ("destination", unconstrained_foreign_key("exports.destination")),
                         ("attempt_id", models.UUIDField(null=True)),
                         ("attempt_count", models.IntegerField(db_default=0)),
                         ("claimed_by", models.TextField(null=True)),
@@ -827,9 +831,9 @@ class Migration(migrations.Migration):
                                 serialize=False,
                             ),
                         ),
-                        ("tenant", bare_reference("exports.tenant")),
+                        ("tenant", unconstrained_foreign_key("exports.tenant")),
                         ("delivery_key", models.TextField()),
-                        ("original_job", bare_reference("exports.exportjob")),
+                        ("original_job", unconstrained_foreign_key("exports.exportjob")),
                     ],
                     options={
                         "verbose_name_plural": "deliveries",
@@ -845,7 +849,7 @@ class Migration(migrations.Migration):
                     name="ExportAttemptEvent",
                     fields=[
                         ("id", models.BigAutoField(primary_key=True, serialize=False)),
-                        ("job", bare_reference("exports.exportjob")),
+                        ("job", unconstrained_foreign_key("exports.exportjob")),
                         ("attempt_id", models.UUIDField()),
                         (
                             "kind",
@@ -876,9 +880,9 @@ class Migration(migrations.Migration):
                                 "tenant_id", "id", primary_key=True, blank=True, editable=False, serialize=False
                             ),
                         ),
-                        ("tenant", bare_reference("exports.tenant")),
+                        ("tenant", unconstrained_foreign_key("exports.tenant")),
                         ("id", models.UUIDField()),
-                        ("job", bare_reference("exports.exportjob")),
+                        ("job", unconstrained_foreign_key("exports.exportjob")),
                         ("requested_by", models.TextField()),
                         ("reason", models.TextField(null=True)),
                         ("outcome", models.TextField()),
@@ -932,11 +936,11 @@ class Migration(migrations.Migration):
             name="CreationRequest",
             fields=[
                 ("job_id", models.UUIDField(primary_key=True, serialize=False)),
-                ("tenant", bare_reference("exports.tenant")),
+                ("tenant", unconstrained_foreign_key("exports.tenant")),
                 ("requested_by", models.TextField()),
-                ("destination", bare_reference("exports.destination")),
+                ("destination", unconstrained_foreign_key("exports.destination")),
                 ("replaces_job_id", models.UUIDField(null=True)),
-                ("selection", bare_reference("exports.selection", null=True)),
+                ("selection", unconstrained_foreign_key("exports.selection", null=True)),
                 ("not_before", models.DateTimeField(null=True)),
                 ("web_request_id", models.TextField(null=True)),
                 ("recorded_at", models.DateTimeField(db_default=NOW)),
@@ -950,10 +954,10 @@ class Migration(migrations.Migration):
             name="TermsChange",
             fields=[
                 ("id", models.BigAutoField(primary_key=True, serialize=False)),
-                ("job", bare_reference("exports.exportjob")),
+                ("job", unconstrained_foreign_key("exports.exportjob")),
                 ("version", models.IntegerField()),
-                ("from_destination", bare_reference("exports.destination")),
-                ("to_destination", bare_reference("exports.destination")),
+                ("from_destination", unconstrained_foreign_key("exports.destination")),
+                ("to_destination", unconstrained_foreign_key("exports.destination")),
                 ("changed_by", models.TextField()),
                 ("reason", models.TextField(null=True)),
                 ("recorded_at", models.DateTimeField(db_default=NOW)),
@@ -969,7 +973,7 @@ class Migration(migrations.Migration):
             name="ExportRejection",
             fields=[
                 ("id", models.BigAutoField(primary_key=True, serialize=False)),
-                ("job", bare_reference("exports.exportjob")),
+                ("job", unconstrained_foreign_key("exports.exportjob")),
                 ("version", models.IntegerField()),
                 ("reasons", models.JSONField()),
                 ("recorded_at", models.DateTimeField(db_default=NOW)),
@@ -1021,7 +1025,7 @@ class Migration(migrations.Migration):
             name="AuthorizedFile",
             fields=[
                 ("attempt_id", models.UUIDField(primary_key=True, serialize=False)),
-                ("job", bare_reference("exports.exportjob")),
+                ("job", unconstrained_foreign_key("exports.exportjob")),
                 ("rows", models.BigIntegerField()),
                 ("revision", models.BigIntegerField(db_default=0)),
                 ("counts", models.JSONField(db_default={})),
@@ -1147,7 +1151,7 @@ class Migration(migrations.Migration):
             name="AttemptProgress",
             fields=[
                 ("attempt_id", models.UUIDField(primary_key=True, serialize=False)),
-                ("job", bare_reference("exports.exportjob")),
+                ("job", unconstrained_foreign_key("exports.exportjob")),
                 ("phase", models.TextField()),
                 ("rows_done", models.BigIntegerField(null=True)),
                 ("bytes_done", models.BigIntegerField(null=True)),
@@ -1265,7 +1269,7 @@ class Migration(migrations.Migration):
             name="Dismissal",
             fields=[
                 ("id", models.BigAutoField(primary_key=True, serialize=False)),
-                ("job", bare_reference("exports.exportjob")),
+                ("job", unconstrained_foreign_key("exports.exportjob")),
                 ("is_undone", models.BooleanField(default=False)),
                 ("reason", models.TextField()),
                 ("recorded_by", models.TextField()),
@@ -1281,7 +1285,7 @@ class Migration(migrations.Migration):
             name="AuditEntry",
             fields=[
                 ("id", models.BigAutoField(auto_created=True, primary_key=True, serialize=False, verbose_name="ID")),
-                ("tenant", bare_reference("exports.tenant", null=True)),
+                ("tenant", unconstrained_foreign_key("exports.tenant", null=True)),
                 ("actor", models.TextField()),
                 ("action", models.TextField()),
                 ("target_key", models.TextField()),
@@ -1330,7 +1334,7 @@ class Migration(migrations.Migration):
             fields=[
                 ("id", models.BigAutoField(primary_key=True, serialize=False)),
                 ("action", models.ForeignKey("exports.bulkaction", models.CASCADE, related_name="items")),
-                ("job", bare_reference("exports.exportjob")),
+                ("job", unconstrained_foreign_key("exports.exportjob")),
                 ("proposal", models.JSONField(default=dict)),
                 ("outcome", models.TextField(null=True)),
             ],
@@ -1346,7 +1350,7 @@ class Migration(migrations.Migration):
             fields=[
                 ("id", models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False, serialize=False)),
                 ("destination", models.ForeignKey("exports.destination", models.PROTECT, related_name="schedules")),
-                ("selection", bare_reference("exports.selection", null=True)),
+                ("selection", unconstrained_foreign_key("exports.selection", null=True)),
                 ("cron_line", models.TextField()),
                 ("time_zone", models.TextField()),
                 ("window_hours", models.PositiveIntegerField(default=12)),
@@ -1367,7 +1371,7 @@ class Migration(migrations.Migration):
                 ),
                 ("due_at", models.DateTimeField()),
                 ("outcome", models.TextField()),
-                ("job", bare_reference("exports.exportjob", null=True)),
+                ("job", unconstrained_foreign_key("exports.exportjob", null=True)),
                 ("recorded_at", models.DateTimeField(db_default=NOW)),
             ],
             options={
@@ -1381,8 +1385,8 @@ class Migration(migrations.Migration):
             name="FeedEvent",
             fields=[
                 ("id", models.BigAutoField(primary_key=True, serialize=False)),
-                ("tenant", bare_reference("exports.tenant")),
-                ("destination", bare_reference("exports.destination", null=True)),
+                ("tenant", unconstrained_foreign_key("exports.tenant")),
+                ("destination", unconstrained_foreign_key("exports.destination", null=True)),
                 ("job_id", models.UUIDField(null=True)),
                 ("kind", models.TextField()),
                 ("detail", models.TextField(null=True)),

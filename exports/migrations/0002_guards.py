@@ -392,11 +392,10 @@ BEGIN
     RETURN QUERY SELECT * FROM public.export_attempt_events e WHERE e.job_id = job AND e.attempt_id = attempt;
 END $history$;
 
--- Evidence is JSON; a text that only looks like this record errs on the safe side.
 CREATE FUNCTION exports_about_to_publish(job uuid, attempt uuid) RETURNS boolean LANGUAGE plpgsql VOLATILE AS $publish$
 BEGIN
     RETURN EXISTS (SELECT FROM public.exports_history(job, attempt)
-                   WHERE kind = 'DeliveryEvidence' AND detail ~ '"kind": ?"about_to_publish"');
+                   WHERE kind = 'DeliveryEvidence' AND public.exports_evidence(detail) ->> 'kind' = 'about_to_publish');
 END $publish$;
 """
 
@@ -529,7 +528,7 @@ CREATE FUNCTION exports_may_be_rejected(delta_file bigint) RETURNS boolean LANGU
     SELECT c.terms ->> 'rejection_name' <> ''
            AND j.delivery_authorized_at > now() - make_interval(hours => (c.terms ->> 'acknowledgment_hours')::int)
            AND NOT EXISTS (SELECT FROM public.exports_history(j.id, j.attempt_id)
-                           WHERE starts_with(detail, '{"kind":"acknowledged"'))
+                           WHERE kind = 'DeliveryEvidence' AND public.exports_evidence(detail) ->> 'kind' = 'acknowledged')
     FROM public.delta_files f JOIN public.export_jobs j ON j.id = f.job_id,
          public.exports_claimed_contract(j.id, j.attempt_id) c
     WHERE f.id = delta_file
@@ -976,7 +975,7 @@ END $erase$;
 # Each event keeps its time and author; evidence loses its text.
 RETENTION = """
 CREATE FUNCTION exports_is_rejection(evidence text) RETURNS boolean LANGUAGE sql IMMUTABLE AS $rejection$
-    SELECT evidence LIKE '{"kind":"acknowledged",%"accepted":false%'
+    SELECT public.exports_evidence(evidence) @> '{"kind": "acknowledged", "accepted": false}'
 $rejection$;
 
 CREATE FUNCTION exports_remove_expired() RETURNS TABLE (lists bigint, evidence bigint)
@@ -994,7 +993,8 @@ BEGIN
                f.attempt_id IS NOT NULL AND j.status = 'Completed' AND j.replaces_job_id IS NULL
                AND c.terms -> 'only_changes' = 'false' AND f.counts ->> 'before_narrowing' IS NULL
                AND NOT EXISTS (SELECT FROM public.export_attempt_events r
-                               WHERE r.job_id = e.job_id AND public.exports_is_rejection(r.detail)) AS replaces_list
+                               WHERE r.job_id = e.job_id AND r.kind = 'DeliveryEvidence'
+                                 AND public.exports_is_rejection(r.detail)) AS replaces_list
         FROM public.export_attempt_events e
         JOIN public.destination_contracts c ON c.id::text = e.detail
         JOIN public.export_jobs j ON j.id = e.job_id

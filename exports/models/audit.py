@@ -4,7 +4,7 @@ from uuid import UUID
 
 from django.db import models
 
-from exports.models.base import ClockTimestamp, bare_reference
+from exports.models.base import ClockTimestamp, unconstrained_foreign_key
 from exports.models.tenants import Tenant
 
 
@@ -47,7 +47,7 @@ def _get_key(target: models.Model) -> str:
 class AuditEntry(models.Model):
     """Who did what to which object. Append-only: no database role may update or delete a row."""
 
-    tenant = bare_reference("exports.Tenant", null=True)
+    tenant = unconstrained_foreign_key("exports.Tenant", null=True)
     actor = models.TextField()
     action = models.TextField()
     target_key = models.TextField()

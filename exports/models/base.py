@@ -5,7 +5,7 @@ from typing import Any, NoReturn
 from django.db import models
 from django.db.models import Func
 
-from exports.errors import AppendOnly
+from exports.errors import DirectWriteError
 
 
 class ClockTimestamp(Func):
@@ -14,6 +14,14 @@ class ClockTimestamp(Func):
     function = "clock_timestamp"
     arity = 0
     output_field = models.DateTimeField()
+
+
+class EvidenceJSON(Func):
+    """Parses the `detail` of an evidence event for JSON lookups. Invalid JSON becomes an empty object."""
+
+    function = "exports_evidence"
+    arity = 1
+    output_field = models.JSONField()
 
 
 class StatementOwned(models.Model):
@@ -26,15 +34,15 @@ class StatementOwned(models.Model):
         abstract = True
 
     def save(self, *_: Any, **__: Any) -> NoReturn:
-        """Refuse: raise AppendOnly."""
-        raise AppendOnly
+        """Refuse: raise DirectWriteError."""
+        raise DirectWriteError
 
     def delete(self, *_: Any, **__: Any) -> NoReturn:
-        """Refuse: raise AppendOnly."""
-        raise AppendOnly
+        """Refuse: raise DirectWriteError."""
+        raise DirectWriteError
 
 
-def bare_reference(to: str, **options: Any) -> Any:
+def unconstrained_foreign_key(to: str, **options: Any) -> Any:
     """Return a foreign key for the ORM's joins only: constraint and index are the SQL's own business."""
     return models.ForeignKey(
         to, on_delete=models.DO_NOTHING, db_constraint=False, db_index=False, related_name="+", **options

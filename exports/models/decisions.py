@@ -5,7 +5,7 @@ import uuid
 from django.conf import settings
 from django.db import models
 
-from exports.models.base import ClockTimestamp, bare_reference
+from exports.models.base import ClockTimestamp, unconstrained_foreign_key
 
 
 class Dismissal(models.Model):
@@ -15,7 +15,7 @@ class Dismissal(models.Model):
     """
 
     id = models.BigAutoField(primary_key=True)
-    job = bare_reference("exports.ExportJob")
+    job = unconstrained_foreign_key("exports.ExportJob")
     is_undone = models.BooleanField(default=False)
     reason = models.TextField()
     recorded_by = models.TextField()
@@ -71,7 +71,7 @@ class BulkActionItem(models.Model):
 
     id = models.BigAutoField(primary_key=True)
     action = models.ForeignKey(BulkAction, on_delete=models.CASCADE, related_name="items")
-    job = bare_reference("exports.ExportJob")
+    job = unconstrained_foreign_key("exports.ExportJob")
     proposal = models.JSONField(default=dict)
     outcome = models.TextField(null=True)
 

@@ -3,13 +3,14 @@
 All of them are written by the statements of exports/sql and reconciliation/sql alone.
 """
 
-import uuid
+from datetime import datetime
+from typing import ClassVar
 from uuid import UUID
 
 from django.db import models
 
 from exports.managers import AttemptEventManager, CancellationRequestManager, ExportJobManager, OutboxManager
-from exports.models.base import ClockTimestamp, StatementOwned, bare_reference
+from exports.models.base import ClockTimestamp, StatementOwned, unconstrained_foreign_key
 from exports.states import EventKind, Status
 
 
@@ -22,10 +23,10 @@ class ExportJob(StatementOwned):
     """
 
     id = models.UUIDField(primary_key=True)
-    tenant = bare_reference("exports.Tenant")
+    tenant = unconstrained_foreign_key("exports.Tenant")
     status = models.TextField(choices=[(s.value, s.value) for s in Status])
     version = models.IntegerField()
-    destination = bare_reference("exports.Destination")
+    destination = unconstrained_foreign_key("exports.Destination")
     attempt_id = models.UUIDField(null=True)
     attempt_count = models.IntegerField(db_default=0)
     claimed_by = models.TextField(null=True)
@@ -46,7 +47,17 @@ class ExportJob(StatementOwned):
     sweep_count = models.IntegerField(db_default=0)
     created_at = models.DateTimeField(db_default=ClockTimestamp())
 
-    objects = ExportJobManager()
+    # Policy annotations. Only `objects.find_for_policy()` sets them. None means that the related row does not exist.
+    web_request_id: str | None
+    selection_id: UUID | None
+    is_delayed: bool
+    delayed_until: datetime | None
+    tenant_is_active: bool | None
+    destination_is_enabled: bool | None
+    contract_id: UUID | None
+    hold_reason: str | None
+
+    objects: ClassVar[ExportJobManager["ExportJob"]] = ExportJobManager()
 
     class Meta:
         db_table = "export_jobs"
@@ -71,14 +82,19 @@ class ExportJob(StatementOwned):
             raise ValueError(f"Export {self.id} has no current attempt.")
         return self.attempt_id
 
+    @property
+    def original_id(self) -> UUID:
+        """The ID of the export that this export replaces, or its own ID if it is not a replacement."""
+        return self.replaces_job_id or self.id
+
 
 class Delivery(StatementOwned):
     """A delivery key and the original export that minted it; written once with that export, never changed."""
 
     pk = models.CompositePrimaryKey("tenant_id", "delivery_key")
-    tenant = bare_reference("exports.Tenant")
+    tenant = unconstrained_foreign_key("exports.Tenant")
     delivery_key = models.TextField()
-    original_job = bare_reference("exports.ExportJob")
+    original_job = unconstrained_foreign_key("exports.ExportJob")
 
     class Meta:
         db_table = "deliveries"
@@ -92,7 +108,7 @@ class ExportAttemptEvent(StatementOwned):
     """One fact about one attempt: a transition (once per attempt and kind) or a piece of delivery evidence."""
 
     id = models.BigAutoField(primary_key=True)
-    job = bare_reference("exports.ExportJob")
+    job = unconstrained_foreign_key("exports.ExportJob")
     attempt_id = models.UUIDField()
     kind = models.TextField(choices=[(k.value, k.value) for k in EventKind])
     version = models.IntegerField(null=True)
@@ -101,7 +117,7 @@ class ExportAttemptEvent(StatementOwned):
     detail = models.TextField(null=True)
     recorded_at = models.DateTimeField()
 
-    objects = AttemptEventManager()
+    objects: ClassVar[AttemptEventManager["ExportAttemptEvent"]] = AttemptEventManager()
 
     class Meta:
         db_table = "export_attempt_events"
@@ -115,9 +131,9 @@ class CancellationRequest(StatementOwned):
     """One click: the client's request id, who, why, what it found and what came of it. Append-only."""
 
     pk = models.CompositePrimaryKey("tenant_id", "id")
-    tenant = bare_reference("exports.Tenant")
+    tenant = unconstrained_foreign_key("exports.Tenant")
     id = models.UUIDField()
-    job = bare_reference("exports.ExportJob")
+    job = unconstrained_foreign_key("exports.ExportJob")
     requested_by = models.TextField()
     reason = models.TextField(null=True)
     outcome = models.TextField()
@@ -127,7 +143,7 @@ class CancellationRequest(StatementOwned):
     found_delivery_authorized_at = models.DateTimeField(null=True)
     recorded_at = models.DateTimeField(db_default=ClockTimestamp())
 
-    objects = CancellationRequestManager()
+    objects: ClassVar[CancellationRequestManager["CancellationRequest"]] = CancellationRequestManager()
 
     class Meta:
         db_table = "cancellation_requests"
@@ -137,7 +153,7 @@ class CancellationRequest(StatementOwned):
         return f"{self.outcome} {self.id}"
 
 
-NO_TENANT = uuid.UUID(int=0)
+NO_TENANT = UUID(int=0)
 """The tenant of wake-ups that name none, as the reference's own statements write them."""
 
 
@@ -154,7 +170,7 @@ class OutboxMessage(StatementOwned):
     created_at = models.DateTimeField()
     published_at = models.DateTimeField(null=True)
 
-    objects = OutboxManager()
+    objects: ClassVar[OutboxManager["OutboxMessage"]] = OutboxManager()
 
     class Meta:
         db_table = "outbox"
@@ -171,11 +187,11 @@ class CreationRequest(StatementOwned):
     """
 
     job_id = models.UUIDField(primary_key=True)
-    tenant = bare_reference("exports.Tenant")
+    tenant = unconstrained_foreign_key("exports.Tenant")
     requested_by = models.TextField()
-    destination = bare_reference("exports.Destination")
+    destination = unconstrained_foreign_key("exports.Destination")
     replaces_job_id = models.UUIDField(null=True)
-    selection = bare_reference("exports.Selection", null=True)
+    selection = unconstrained_foreign_key("exports.Selection", null=True)
     not_before = models.DateTimeField(null=True)
     web_request_id = models.TextField(null=True)
     recorded_at = models.DateTimeField(db_default=ClockTimestamp())
@@ -191,10 +207,10 @@ class TermsChange(StatementOwned):
     """Who moved a queued export to another destination, and why."""
 
     id = models.BigAutoField(primary_key=True)
-    job = bare_reference("exports.ExportJob")
+    job = unconstrained_foreign_key("exports.ExportJob")
     version = models.IntegerField()
-    from_destination = bare_reference("exports.Destination")
-    to_destination = bare_reference("exports.Destination")
+    from_destination = unconstrained_foreign_key("exports.Destination")
+    to_destination = unconstrained_foreign_key("exports.Destination")
     changed_by = models.TextField()
     reason = models.TextField(null=True)
     recorded_at = models.DateTimeField(db_default=ClockTimestamp())
@@ -211,7 +227,7 @@ class ExportRejection(StatementOwned):
     """Why policy refused an export, for the version it evaluated."""
 
     id = models.BigAutoField(primary_key=True)
-    job = bare_reference("exports.ExportJob")
+    job = unconstrained_foreign_key("exports.ExportJob")
     version = models.IntegerField()
     reasons = models.JSONField()
     recorded_at = models.DateTimeField(db_default=ClockTimestamp())
@@ -247,7 +263,7 @@ class AuthorizedFile(StatementOwned):
     """How many contacts the file had that cutoff 2 let an attempt deliver; the export's page tells."""
 
     attempt_id = models.UUIDField(primary_key=True)
-    job = bare_reference("exports.ExportJob")
+    job = unconstrained_foreign_key("exports.ExportJob")
     rows = models.BigIntegerField()
     revision = models.BigIntegerField(db_default=0)
     """The revision of the contact store that the file was built from."""

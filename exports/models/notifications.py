@@ -7,7 +7,7 @@ from django.conf import settings
 from django.db import models
 from django.db.models import Q
 
-from exports.models.base import ClockTimestamp, bare_reference
+from exports.models.base import ClockTimestamp, unconstrained_foreign_key
 from exports.states import FeedKind
 
 
@@ -19,8 +19,8 @@ class FeedEvent(models.Model):
     """
 
     id = models.BigAutoField(primary_key=True)
-    tenant = bare_reference("exports.Tenant")
-    destination = bare_reference("exports.Destination", null=True)
+    tenant = unconstrained_foreign_key("exports.Tenant")
+    destination = unconstrained_foreign_key("exports.Destination", null=True)
     job_id = models.UUIDField(null=True)
     kind = models.TextField()
     detail = models.TextField(null=True)

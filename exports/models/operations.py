@@ -1,10 +1,12 @@
 """Working state that is not history: holds, progress of attempts, and which processes are alive."""
 
 import uuid
+from typing import ClassVar
 
 from django.db import models
 
-from exports.models.base import ClockTimestamp, bare_reference
+from exports.managers import HoldManager
+from exports.models.base import ClockTimestamp, unconstrained_foreign_key
 from exports.states import AUTOMATIC_HOLDS, HoldCause
 
 
@@ -34,6 +36,8 @@ class Hold(models.Model):
     ended_by = models.TextField(null=True, blank=True)
     ended_reason = models.TextField(null=True, blank=True)
     released_at = models.DateTimeField(null=True, blank=True)
+
+    objects: ClassVar[HoldManager["Hold"]] = HoldManager()
 
     class Meta:
         db_table = "holds"
@@ -65,7 +69,7 @@ class AttemptProgress(models.Model):
     """
 
     attempt_id = models.UUIDField(primary_key=True)
-    job = bare_reference("exports.ExportJob")
+    job = unconstrained_foreign_key("exports.ExportJob")
     phase = models.TextField()
     rows_done = models.BigIntegerField(null=True)
     bytes_done = models.BigIntegerField(null=True)

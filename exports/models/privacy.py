@@ -6,7 +6,7 @@ from django.contrib.postgres.fields import ArrayField
 from django.db import models
 from django.utils.translation import gettext_lazy
 
-from exports.models.base import ClockTimestamp, bare_reference
+from exports.models.base import ClockTimestamp, unconstrained_foreign_key
 
 
 class RequestKind(models.TextChoices):
@@ -127,9 +127,9 @@ class FormerIdentifiers(models.Model):
     """
 
     pk = models.CompositePrimaryKey("contact_id", "last_revision")
-    contact = bare_reference("exports.Contact")
+    contact = unconstrained_foreign_key("exports.Contact")
     last_revision = models.BigIntegerField()
-    tenant = bare_reference("exports.Tenant")
+    tenant = unconstrained_foreign_key("exports.Tenant")
     external_id = models.TextField(null=True)
     originals = ArrayField(models.TextField(null=True))
     normalized = ArrayField(models.TextField(null=True))

@@ -5,7 +5,7 @@ import uuid
 from django.db import models
 from django.utils.translation import gettext_lazy
 
-from exports.models.base import ClockTimestamp, bare_reference
+from exports.models.base import ClockTimestamp, unconstrained_foreign_key
 
 
 class DatabaseIdentity(models.Model):
@@ -90,7 +90,7 @@ class RewindRelease(models.Model):
 
     id = models.BigAutoField(primary_key=True)
     rewind = models.ForeignKey(DatabaseRewind, on_delete=models.PROTECT, related_name="releases", db_index=False)
-    job = bare_reference("exports.ExportJob")
+    job = unconstrained_foreign_key("exports.ExportJob")
     released_by = models.TextField()
     released_at = models.DateTimeField(db_default=ClockTimestamp())
 

@@ -10,7 +10,7 @@ from django.db import models
 from django.utils.translation import gettext_lazy
 
 from exports.ids import derive_id
-from exports.models.base import ClockTimestamp, bare_reference
+from exports.models.base import ClockTimestamp, unconstrained_foreign_key
 from exports.models.destinations import Destination
 
 CRON_FIELDS = 5
@@ -39,7 +39,7 @@ class Schedule(models.Model):
 
     id = models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False)
     destination = models.ForeignKey(Destination, on_delete=models.PROTECT, related_name="schedules")
-    selection = bare_reference("exports.Selection", null=True)
+    selection = unconstrained_foreign_key("exports.Selection", null=True)
     cron_line = models.TextField()
     time_zone = models.TextField()
     window_hours = models.PositiveIntegerField(default=12)
@@ -81,7 +81,7 @@ class ScheduleRun(models.Model):
     schedule = models.ForeignKey(Schedule, on_delete=models.PROTECT, related_name="runs", db_index=False)
     due_at = models.DateTimeField()
     outcome = models.TextField()
-    job = bare_reference("exports.ExportJob", null=True)
+    job = unconstrained_foreign_key("exports.ExportJob", null=True)
     recorded_at = models.DateTimeField(db_default=ClockTimestamp())
 
     class Meta:

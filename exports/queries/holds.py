@@ -130,7 +130,7 @@ def _evaluate_policy(job: ExportJob) -> policy.Decision | None:
     try:
         configured = policy.get_policy()
         if type(configured) is not policy.BuiltInPolicy:
-            return configured.evaluate(ExportJob.objects.woken(job.id))
+            return configured.evaluate(ExportJob.objects.find_for_policy(job.id))
         tenant = job.tenant
         destination = job.destination
         reasons = tuple(policy.find_rejection_reasons(is_active=tenant.is_active, is_enabled=destination.is_enabled))

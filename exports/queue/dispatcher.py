@@ -55,7 +55,7 @@ def run_once(limit: int, after_tenant: UUID = NO_TENANT) -> DispatchResult:
         after_tenant: The `last_tenant` of the previous batch.
     """
     outbox = OutboxMessage.objects
-    if not outbox.waits():
+    if not outbox.has_unpublished():
         return DispatchResult(0, last_tenant=after_tenant)
     with broker.open_producer() as producer:
         depth = get_settings().dispatch_depth

@@ -61,8 +61,13 @@ def is_destination_held(ignore: Iterable[HoldCause]) -> Func:
 
 def hold_destination(destination_id: UUID, cause: HoldCause, reason: str, created_by: str) -> None:
     """Open a hold on a destination, or extend its open hold with the same cause."""
-    hold = {"destination_id": destination_id, "cause": cause.value, "reason": reason, "created_by": created_by}
-    sql.run("open_hold", hold | {"for_seconds": HOLD_SECONDS.get(cause)})
+    Hold.objects.open_hold(
+        destination_id=destination_id,
+        cause=cause,
+        reason=reason,
+        created_by=created_by,
+        for_seconds=HOLD_SECONDS.get(cause),
+    )
 
 
 def record_connection_error(destination_id: UUID, contract: Contract, error: Exception) -> None:
@@ -240,8 +245,11 @@ def _wake(destination_id: UUID, batch: int, woken_before: datetime | str, job_id
     if batch == 0:
         return 0
     failpoint("wake.before")
-    params = {"destination_id": destination_id, "batch": batch, "woken_before": woken_before, "job_id": job_id}
-    woken = len(sql.run("wake_waiting", params, prepare=False))
+    woken = len(
+        ExportJob.objects.wake_waiting(
+            destination_id=destination_id, batch=batch, woken_before=woken_before, job_id=job_id
+        )
+    )
     failpoint("wake.after")
     metrics.woken.inc(woken)
     return woken

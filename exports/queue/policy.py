@@ -7,7 +7,7 @@ EXPORT_POLICY to a class that implements `Policy`.
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Protocol, cast
+from typing import TYPE_CHECKING, Protocol, cast
 
 from django.utils.module_loading import import_string
 
@@ -77,14 +77,14 @@ class Policy(Protocol):
 class BuiltInPolicy:
     """The default policy: requires an active tenant, an enabled destination, an approved contract and no hold."""
 
-    def evaluate(self, job: Any) -> Decision:
+    def evaluate(self, job: ExportJob) -> Decision:
         """Reject the export for a permanent problem, hold it for a temporary problem, and otherwise allow it."""
         if reasons := tuple(
             find_rejection_reasons(is_active=job.tenant_is_active, is_enabled=job.destination_is_enabled)
         ):
             return Reject(reasons)
-        if job.held_because is not None:
-            return PolicyHold(job.held_because)
+        if job.hold_reason is not None:
+            return PolicyHold(job.hold_reason)
         decision = evaluate_contract(job.contract_id)
         # Not part of evaluate_contract(), which the console also calls: only workers have the signing key.
         if isinstance(decision, Allow) and decision.contract.signed and not can_sign(get_settings().signing_key):
@@ -119,7 +119,7 @@ def evaluate_contract(contract_id: UUID | None) -> Allow | PolicyHold:
     return Allow(contract_id, contract)
 
 
-def decide(job: Any, selection: Selection | None) -> Decision:
+def decide(job: ExportJob, selection: Selection | None) -> Decision:
     """Evaluate the configured policy for a woken export, within the rules that no policy can override."""
     if job.is_delayed:
         return PolicyHold("Waiting for its start time.", job.delayed_until)

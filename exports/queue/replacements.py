@@ -22,7 +22,7 @@ def find_replacement_conflict(job: ExportJob, contract: Contract) -> str:
     """
     if contract.is_sequential:
         return SEQUENTIAL
-    authorized = ExportJob.objects.authorized_for_key(job)
+    authorized = ExportJob.objects.authorized_for_key(job.original_id)
     claims = ExportAttemptEvent.objects.filter(
         kind=EventKind.CLAIMED, job_id__in=authorized.values("id"), attempt_id__in=authorized.values("attempt_id")
     )

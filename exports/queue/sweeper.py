@@ -106,7 +106,7 @@ def _find_repeatedly_swept(woken: Sequence[UUID]) -> list[ExportJob]:
 def _is_held(job: ExportJob) -> bool:
     """Return whether policy holds the export. A failing policy counts as no hold, so that the export is reported."""
     try:
-        woken = ExportJob.objects.woken(job.id)
+        woken = ExportJob.objects.find_for_policy(job.id)
         return isinstance(get_policy().evaluate(woken), PolicyHold)
     except (DatabaseError, InterfaceError):
         raise

@@ -1,80 +1,93 @@
-"""Runs SQL. Every write to an export is a file here, one statement each, with its contract in the header (I1).
+"""Raw SQL execution and the registry of protocol statements.
 
-A test PREPAREs each statement, the interleavings are generated from their registry, and another test finds any other
-write. The apps above register their own.
+Every write to an export is one conditional statement in its own .sql file (I1), with a header that documents its
+contract. Application code calls these statements through the managers in `exports.managers`.
 
-Where a row is found by its id, its status is compared as `status || ''`. Otherwise the planner prefers the index of
-exports in that status, whose length it does not know: each claim would read all that wait.
+Planner hints
+-------------
+A session caches the plans of prepared statements and trigger functions. The queue can grow from nothing to thousands
+of rows before ANALYZE runs again, so a plan that was chosen for an empty queue must also suit a full one. More indexes
+cannot ensure that: the right ones exist, but stale statistics make a wrong plan look cheaper. Two hints prevent it:
+
+- Statements that find a row by ID compare `status || ''`, which no index matches. With a plain `status`, the planner
+  prefers a partial index such as that of queued exports, expects it to be empty, and scans the queue for every claim.
+- The worker, acknowledger and dispatcher roles set `enable_seqscan = off`. A sequential scan is the cheapest plan for
+  a small table, and would stay in use as the table grows. Bulk operations on contacts choose their own setting.
+
+tests/integration/budgets/ verifies the plans with and without these hints.
 """
 
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass
-from functools import lru_cache
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any, Self
 
 import psycopg
-from django.db import DEFAULT_DB_ALIAS, connections, models
+from django.db import DEFAULT_DB_ALIAS, connections
+from django.db.backends.base.base import BaseDatabaseWrapper
+from django.db.backends.utils import CursorWrapper
 
-HEADER_FIELDS = ("Moves", "Guard", "Locks", "Role", "Returns")
+HEADER_FIELDS = ("Transition", "Guard", "Locks", "Role", "Returns")
 PARAMETER = re.compile(r"%\((\w+)\)s")
 Row = tuple[Any, ...]
-_encode = lru_cache(maxsize=1_024)(str.encode)  # the driver finds the bytes it has seen before sooner than equal ones
-Model = TypeVar("Model", bound=models.Model)
 
 
-def execute(text: str, params: Mapping[str, Any], *, prepare: bool = True, using: str = DEFAULT_DB_ALIAS) -> list[Row]:
-    """Run a statement and return its rows; database errors pass through as Django's.
+def execute(
+    text: str, params: Mapping[str, Any] | None = None, *, prepare: bool = True, using: str = DEFAULT_DB_ALIAS
+) -> list[Row]:
+    """Run one SQL statement through Django's cursor.
 
-    The server parses and plans it once a session: that halves what a short statement costs. `prepare=False` has it
-    planned anew, for batches, whose best plan depends on their size.
+    Args:
+        text: The statement, with `%(name)s` placeholders.
+        params: The placeholder values. They are bound on the server.
+        prepare: Whether the session caches the statement and its plan. Pass False for generated SQL, and for batches
+            whose best plan depends on their size.
+        using: The database alias.
+
+    Returns:
+        The result rows, or an empty list if the statement has no result set.
     """
-    connection = connections[using]
-    if connection.queries_logged:  # whoever reads the log wants the statement with its values
-        with connection.cursor() as logged:
-            logged.execute(text, params)
-            return list(logged.fetchall())
-    connection.close_if_health_check_failed()
-    connection.ensure_connection()
-    connection.validate_no_broken_transaction()
-    with connection.wrap_database_errors:
-        return _cursor_of(connection.connection).execute(_encode(text), params, prepare=prepare).fetchall()
+    with _open_cursor(connections[using], _PreparedCursor if prepare else _UnpreparedCursor) as cursor:
+        cursor.execute(text, params)
+        return [] if cursor.rownumber is None else cursor.fetchall()
 
 
-def _cursor_of(raw: Any) -> psycopg.Cursor[Row]:
-    """Return the session's one cursor for this. A new one would find out anew how each value is written and read."""
-    if not hasattr(raw, "kept_cursor"):
-        raw.kept_cursor = psycopg.Cursor(raw)
-    cursor: psycopg.Cursor[Row] = raw.kept_cursor
-    return cursor
+class _PreparedCursor(psycopg.Cursor[Row]):
+    """Supplies psycopg's `prepare` argument, which Django's cursor does not forward."""
+
+    prepare = True
+
+    def execute(self, query: Any, params: Any = None, **options: Any) -> Self:
+        return super().execute(query, params, prepare=self.prepare, **options)
 
 
-def read_instances(
-    model: type[Model], condition: str, params: Mapping[str, Any], using: str = DEFAULT_DB_ALIAS, **more: str
-) -> list[Model]:
-    """Return the model's rows that meet a condition, for what is read for every export.
+class _UnpreparedCursor(_PreparedCursor):
+    prepare = False
 
-    A QuerySet, composed and planned each time, takes ten times as long. `more`: further attributes, each by its
-    expression.
+
+def _open_cursor(connection: BaseDatabaseWrapper, cursor_class: type[psycopg.Cursor[Row]]) -> CursorWrapper:
+    """Return a Django cursor that wraps a psycopg cursor of the given class.
+
+    Django's `server_side_binding` option would affect every ORM query, and not all ORM queries can be prepared.
     """
-    names = [field.attname for field in model._meta.concrete_fields]  # noqa: SLF001 - documented by Django
-    text = f"SELECT {', '.join([*names, *more.values()])} FROM {model._meta.db_table} WHERE {condition}"  # noqa: SLF001 - the same
-    found = []
-    for row in execute(text, params, using=using):
-        instance = model.from_db(using, names, row[: len(names)])
-        vars(instance).update(zip(more, row[len(names) :], strict=True))
-        found.append(instance)
-    return found
+    with connection.cursor() as cursor:  # connects, or reconnects after a failed health check
+        driver_connection = cursor.connection
+    default_class = driver_connection.cursor_factory
+    driver_connection.cursor_factory = cursor_class
+    try:
+        return connection.cursor()
+    finally:
+        driver_connection.cursor_factory = default_class
 
 
 @dataclass(frozen=True, slots=True)
 class Statement:
-    """One SQL statement and what its header promises."""
+    """A protocol statement and the fields of its header."""
 
     name: str
     text: str
-    moves: str
+    transition: str
     guard: str
     locks: str
     roles: tuple[str, ...]
@@ -82,42 +95,41 @@ class Statement:
 
     @property
     def parameters(self) -> frozenset[str]:
-        """The names a caller has to bind."""
+        """The names of the statement's placeholders."""
         return frozenset(PARAMETER.findall(self.text))
 
 
 STATEMENTS: dict[str, Statement] = {}
-"""Statements about exports, by name."""
+"""The registered protocol statements, by file name without the extension."""
 
 
-def run(name: str, params: Mapping[str, Any], *, prepare: bool = True, using: str = DEFAULT_DB_ALIAS) -> list[Row]:
-    """Run a statement about exports, as `execute` does."""
-    return execute(STATEMENTS[name].text, params, using=using, prepare=prepare)
-
-
-def register(directory: Path, statements: dict[str, Statement] = STATEMENTS) -> None:
-    """Add every .sql file of a directory to a registry; a name may stand in it only once."""
+def register(directory: Path) -> None:
+    """Add a directory's .sql files to the registry. Raise ValueError if a name is already taken."""
     for path in sorted(directory.glob("*.sql")):
         statement = load(path)
-        if statements.setdefault(statement.name, statement) != statement:
-            raise ValueError(f"two statements are called {statement.name}")
+        if STATEMENTS.setdefault(statement.name, statement) != statement:
+            raise ValueError(f"Two statements are named {statement.name}. Rename one of the files.")
 
 
 def load(path: Path) -> Statement:
-    """Read one statement file; raise ValueError when its header is incomplete."""
-    lines = path.read_text(encoding="utf-8").splitlines()
-    comment = " ".join(line[2:].strip() for line in lines if line.startswith("--"))
+    """Parse a statement file. Raise ValueError if its header is incomplete."""
+    source = path.read_text(encoding="utf-8")
     pattern = r"\s+".join(rf"{field}:\s+(?P<{field.lower()}>.+?)" for field in HEADER_FIELDS)
-    if (header := re.fullmatch(pattern, comment)) is None:
+    if (header := re.fullmatch(pattern, read_header(source))) is None:
         raise ValueError(f"{path.name}: the header must state {', '.join(HEADER_FIELDS)} in this order")
-    found = header.groupdict()
-    text = body_of("\n".join(lines)).strip().rstrip(";")
-    return Statement(path.stem, text, roles=tuple(re.findall(r"exports_\w+", found.pop("role"))), **found)
+    fields = header.groupdict()
+    roles = tuple(re.findall(r"exports_\w+", fields.pop("role")))
+    return Statement(path.stem, strip_header(source).strip().rstrip(";"), roles=roles, **fields)
 
 
-def body_of(text: str) -> str:
-    """Return what the server is sent of a .sql file: everything but the lines of comment."""
-    return "\n".join(line for line in text.splitlines() if not line.startswith("--"))
+def read_header(source: str) -> str:
+    """Return the unindented comment lines of an SQL file, joined into one line."""
+    return " ".join(line.removeprefix("--").strip() for line in source.splitlines() if line.startswith("--"))
+
+
+def strip_header(source: str) -> str:
+    """Return an SQL file's text without its unindented comment lines."""
+    return "\n".join(line for line in source.splitlines() if not line.startswith("--"))
 
 
 register(Path(__file__).parent)

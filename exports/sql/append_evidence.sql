@@ -1,4 +1,4 @@
--- Moves: nothing; adds one piece of delivery evidence, whoever owns the job now (I6).
+-- Transition: nothing; adds one piece of delivery evidence, whoever owns the job now (I6).
 -- Guard: the attempt once claimed this job.
 -- Locks: none beyond the foreign key's, which waits for no click and no takeover.
 -- Role: exports_worker, exports_acknowledger, exports_reconciler

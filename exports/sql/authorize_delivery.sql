@@ -1,4 +1,4 @@
--- Moves: Running → Delivering: cutoff 2, with the expected file, whom it holds, and its DeliveryAuthorized event (I2, I4).
+-- Transition: Running → Delivering: cutoff 2, with the expected file, whom it holds, and its DeliveryAuthorized event (I2, I4).
 -- Guard: this attempt, no stop request, original not Completed, not frozen, none of these contacts suppressed meanwhile,
 -- contract still active (for a replacement or a sequential destination), the name belongs to this delivery key,
 -- lease current by a clock read under every lock.

@@ -1,4 +1,4 @@
--- Moves: Queued → Canceled, naming the request that did it; its cancellation_requests row is in the transaction.
+-- Transition: Queued → Canceled, naming the request that did it; its cancellation_requests row is in the transaction.
 -- Guard: this tenant's job, still Queued (held under the locking read; the condition is defence in depth).
 -- Locks: the job's row, already held.
 -- Role: exports_api

@@ -1,4 +1,4 @@
--- Moves: nothing; a queued export gets another destination, a new version, a record of it and a new wake-up.
+-- Transition: nothing; a queued export gets another destination, a new version, a record of it and a new wake-up.
 -- Guard: this tenant's job, Queued, in the version looked at, no replacement, to an enabled own destination.
 -- Locks: the job's row.
 -- Role: exports_api

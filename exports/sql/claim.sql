@@ -1,4 +1,4 @@
--- Moves: Queued → Running: cutoff 1, with its Claimed event and a lease (I1, I2).
+-- Transition: Queued → Running: cutoff 1, with its Claimed event and a lease (I1, I2).
 -- Guard: still Queued in the version whose terms policy evaluated, with room for one more running at its destination
 -- and no attempt there under a sequential contract.
 -- Locks: the destination's gate, which claims pass one at a time, until the transaction ends; then the job's row.

@@ -1,4 +1,4 @@
--- Moves: (born) → Queued, with its delivery key, its creation request and its first wake-up (I2, I5).
+-- Transition: (born) → Queued, with its delivery key, its creation request and its first wake-up (I2, I5).
 -- A future start time or a cancellation window adds a hold, whose end wakes the export again.
 -- Guard: none to lose a race on; a taken id or key is a unique violation and writes nothing.
 -- Locks: none waited for beyond the unique indexes.

@@ -1,4 +1,4 @@
--- Moves: (born) → Queued as the replacement of an original, carrying its delivery key (I8) and selection (I11).
+-- Transition: (born) → Queued as the replacement of an original, carrying its delivery key (I8) and selection (I11).
 -- A cancellation window adds a hold, whose end wakes the export again.
 -- Guard: the original is an original of this tenant, and OutcomeUnknown or Failed without having finalized.
 -- Locks: the original FOR NO KEY UPDATE: a correction of it commits first or waits, evidence of it never does;

@@ -1,4 +1,4 @@
--- Moves: Delivering → Completed, Failed or OutcomeUnknown, with its Finished event and the evidence seen last, if any.
+-- Transition: Delivering → Completed, Failed or OutcomeUnknown, with its Finished event and the evidence seen last, if any.
 -- Guard: this attempt.
 -- Locks: the job's row.
 -- Role: exports_worker

@@ -1,4 +1,4 @@
--- Moves: Running → Failed with its code, with its Failed event; nothing has left the process.
+-- Transition: Running → Failed with its code, with its Failed event; nothing has left the process.
 -- Guard: this attempt.
 -- Locks: the job's row.
 -- Role: exports_worker

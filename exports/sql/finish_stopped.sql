@@ -1,4 +1,4 @@
--- Moves: Running → Stopped, with its Stopped event.
+-- Transition: Running → Stopped, with its Stopped event.
 -- Guard: this attempt, and a recorded stop request.
 -- Locks: the job's row.
 -- Role: exports_worker

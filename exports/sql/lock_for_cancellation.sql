@@ -1,4 +1,4 @@
--- Moves: nothing; the locking read under which a cancellation is decided.
+-- Transition: nothing; the locking read under which a cancellation is decided.
 -- Guard: this tenant's job.
 -- Locks: the job's row FOR NO KEY UPDATE: blocks every writer of the row, but not the insert of evidence.
 -- Role: exports_api

@@ -1,4 +1,4 @@
--- Moves: nothing; marks wake-ups that the broker accepted.
+-- Transition: nothing; marks wake-ups that the broker accepted.
 -- Guard: not yet published.
 -- Locks: the outbox rows, already held.
 -- Role: exports_dispatcher

@@ -1,4 +1,4 @@
--- Moves: nothing; records why a destination's exports wait, by the system's own judgement (I5).
+-- Transition: nothing; records why a destination's exports wait, by the system's own judgement (I5).
 -- Guard: one open hold of a cause at a destination; another only makes it last longer.
 -- Locks: the open hold's row, where there is one.
 -- Role: exports_worker

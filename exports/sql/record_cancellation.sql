@@ -1,4 +1,4 @@
--- Moves: nothing; records the click, what it found and its outcome (I9).
+-- Transition: nothing; records the click, what it found and its outcome (I9).
 -- Guard: the request id is new in this tenant, else a unique violation and nothing is written.
 -- Locks: the job's row, already held.
 -- Role: exports_api

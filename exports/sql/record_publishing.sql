@@ -1,4 +1,4 @@
--- Moves: nothing; records, before its first rename, that the attempt is about to publish and under which temporary names.
+-- Transition: nothing; records, before its first rename, that the attempt is about to publish and under which temporary names.
 -- Guard: this attempt, Delivering, and its deadline not over by a clock read under the lock.
 -- Locks: the job's row FOR NO KEY UPDATE: a takeover commits first and refuses this record, or waits and finds it.
 -- Role: exports_worker

@@ -1,4 +1,4 @@
--- Moves: Queued → Rejected, with policy's reasons.
+-- Transition: Queued → Rejected, with policy's reasons.
 -- Guard: still Queued, in the version that was evaluated.
 -- Locks: the job's row.
 -- Role: exports_worker

@@ -1,4 +1,4 @@
--- Moves: nothing; extends the lease of a living attempt.
+-- Transition: nothing; extends the lease of a living attempt.
 -- Guard: this attempt, Running or Delivering. Expiry is deliberately not asked: only a takeover ends it (I3).
 -- Locks: the job's row.
 -- Role: exports_worker

@@ -1,4 +1,4 @@
--- Moves: nothing; records the first stop request, which cutoff 2 then refuses to pass.
+-- Transition: nothing; records the first stop request, which cutoff 2 then refuses to pass.
 -- Guard: this tenant's job, Running, no stop request yet (under the locking read; defence in depth).
 -- Locks: the job's row, already held.
 -- Role: exports_api

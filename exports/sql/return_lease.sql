@@ -1,4 +1,4 @@
--- Moves: nothing; gives the lease back, so that recovery requeues the attempt as returned, not as burnt.
+-- Transition: nothing; gives the lease back, so that recovery requeues the attempt as returned, not as burnt.
 -- Guard: this attempt, still Running: nothing has left the process.
 -- Locks: the job's row.
 -- Role: exports_worker

@@ -1,4 +1,4 @@
--- Moves: nothing; a queued export whose last wake-up is old gets a new one (I5).
+-- Transition: nothing; a queued export whose last wake-up is old gets a new one (I5).
 -- Guard: still Queued, last woken longer ago than the bound, and under no open hold: whatever ends one wakes. The
 -- clock is read once for the batch: so the index is read only as far as the bound, and not over all that is queued.
 -- Locks: at most the batch's rows FOR NO KEY UPDATE: evidence neither waits nor keeps a row from being swept;

@@ -1,4 +1,4 @@
--- Moves: nothing; locks unpublished wake-ups for one dispatcher, in rounds over tenants, the oldest of each first.
+-- Transition: nothing; locks unpublished wake-ups for one dispatcher, in rounds over tenants, the oldest of each first.
 -- Guard: not yet published; rows another dispatcher holds are passed over.
 -- Locks: at most the batch's outbox rows.
 -- Role: exports_dispatcher

@@ -1,4 +1,4 @@
--- Moves: nothing; queued exports of one destination get a wake-up because a hold ended or there is room (I5).
+-- Transition: nothing; queued exports of one destination get a wake-up because a hold ended or there is room (I5).
 -- Guard: still Queued, last woken before the moment given, under no open hold of their own or wider than it.
 -- Locks: at most the batch's rows FOR NO KEY UPDATE: evidence neither waits nor keeps a row from being woken;
 -- those held by others are left to the next round.

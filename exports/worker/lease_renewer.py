@@ -20,7 +20,7 @@ from structlog.contextvars import get_contextvars
 from exports import metrics
 from exports.conf import get_settings
 from exports.models import ExportJob
-from exports.states import Written
+from exports.states import WriteResult
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -74,7 +74,7 @@ class HeldLease:
         """Whether the attempt's last write is behind it; a finished lease is never renewed or reported lost."""
         return self._finished
 
-    def renew(self) -> Written | None:
+    def renew(self) -> WriteResult | None:
         """Renew once; None when it is finished. Renewals by timer and on demand take turns here."""
         with self._one_at_a_time:
             if self._finished:
@@ -83,7 +83,7 @@ class HeldLease:
             written = ExportJob.objects.renew_lease(
                 job_id=self.job_id, attempt_id=self.attempt_id, lease_seconds=get_settings().lease_seconds
             )
-            if written is Written.APPLIED:
+            if written is WriteResult.APPLIED:
                 self.current_until = sent_at + get_settings().lease_seconds
                 self.due_at = sent_at + get_settings().renew_seconds
                 return written
@@ -94,7 +94,7 @@ class HeldLease:
         """Renew on demand, trying a few times; False when a takeover has committed or no try got an answer."""
         for turn in range(ON_DEMAND_TRIES):
             try:
-                return self.renew() is Written.APPLIED
+                return self.renew() is WriteResult.APPLIED
             except (DatabaseError, InterfaceError) as error:
                 metrics.renewals_failed.labels(RenewalFailure.ON_DEMAND).inc()
                 logger.warning(
@@ -169,7 +169,7 @@ class LeaseRenewer:
     def _renew(self, lease: HeldLease) -> None:
         try:
             self._open()
-            if lease.renew() is Written.REFUSED:
+            if lease.renew() is WriteResult.REFUSED:
                 lease.finish()
         except Exception as error:  # noqa: BLE001 - the one thread that keeps every lease must outlive anything
             metrics.renewals_failed.labels(RenewalFailure.NO_RESPONSE).inc()

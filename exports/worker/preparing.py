@@ -16,7 +16,7 @@ from exports.delivery.publishing import PartnerDelivery
 from exports.delivery.reused_names import stat_final_names
 from exports.delivery.verdicts.evidence import Found
 from exports.delivery.verdicts.facts import ExpectedFile
-from exports.errors import BuildInterrupted, BuildStopped, ExportBuildException
+from exports.errors import BuildInterruptedError, BuildStoppedError, ExportBuildError
 from exports.failpoints import failpoint
 from exports.files.builder import build
 from exports.files.selections import get_conditions
@@ -57,12 +57,12 @@ def prepare(attempt: Attempt) -> Prepared | None:
         if not _hold_doubtful_file(attempt, file):
             delivery = _plan_delivery(attempt, file)
             is_authorized = _find_name_free(attempt, delivery) and _authorize(attempt, file)
-    except BuildStopped:
+    except BuildStoppedError:
         _end_stopped(attempt)
-    except BuildInterrupted as error:
+    except BuildInterruptedError as error:
         logger.warning("build_interrupted", extra={"words": str(error)})
         _give_back(attempt)
-    except ExportBuildException as error:
+    except ExportBuildError as error:
         attempt.writes.finish_failed(FailureReason.BUILD_FAILED, str(error))
     except (ConnectError, PartnerRefusedError) as error:
         attempt.hold_unreachable(error)
@@ -86,7 +86,7 @@ def _hold_if_name_taken(attempt: Attempt) -> bool:
         session = partner.open(attempt.stop)
     except ConnectError:
         if attempt.stop.is_set:
-            raise BuildStopped from None
+            raise BuildStoppedError from None
         raise
     is_taken = Found.PRESENT in stat_final_names(session, attempt.contract, name)
     partner.keep(session)

@@ -37,7 +37,7 @@ def run_wake_up(job_id: UUID, acknowledge: Callable[[], None], worker: WorkerPro
         return
     # Whether the session still answers shows at this read, which is tried again.
     connection.health_check_done = True  # type: ignore[attr-defined] # the types lack it
-    find = partial(ExportJob.objects.woken, job_id)
+    find = partial(ExportJob.objects.find_for_policy, job_id)
     job = retry_read(find, give_up_at=time.monotonic() + CLAIM_RETRY_SECONDS)
     if job is None or job.status != Status.QUEUED:
         _acknowledge(acknowledge)

@@ -16,7 +16,7 @@ from exports.database.lost_response import write_or_reread
 from exports.failpoints import failpoint
 from exports.files.spool import ExportFile
 from exports.models import ExportAttemptEvent, ExportJob
-from exports.states import Authorization, Claim, EventKind, FailureReason, PublishingRecord, Status, Written
+from exports.states import Authorization, Claim, EventKind, FailureReason, PublishingRecord, Status, WriteResult
 from exports.worker.recipients import Recipients
 
 logger = logging.getLogger(__name__)
@@ -161,9 +161,9 @@ class AttemptWrites:
         self, outcome: Status, reason: FailureReason | None, detail: str, evidence: str | None = None
     ) -> FinalWrite:
         """Move Delivering → Completed, Failed with its code, or OutcomeUnknown; the evidence is recorded either way."""
-        answers: list[Written] = []
+        answers: list[WriteResult] = []
 
-        def finish() -> Written:
+        def finish() -> WriteResult:
             written = self._jobs.finish_delivery(
                 job_id=self.job_id,
                 attempt_id=self.attempt_id,
@@ -179,7 +179,7 @@ class AttemptWrites:
         try:
             return self._terminal("finished", Status.DELIVERING, outcome, finish, reason)
         finally:
-            if evidence is not None and Written.APPLIED not in answers:
+            if evidence is not None and WriteResult.APPLIED not in answers:
                 self.append(evidence, may_be_there=True)
 
     def return_lease(self) -> FinalWrite:
@@ -199,7 +199,7 @@ class AttemptWrites:
                 self._events.append_evidence(
                     job_id=self.job_id, attempt_id=self.attempt_id, observed_by=self.worker_id, detail=detail
                 )
-                is Written.APPLIED
+                is WriteResult.APPLIED
             ),
             may_be_there=may_be_there,
         )
@@ -243,7 +243,7 @@ class AttemptWrites:
         point: str,
         before: Status,
         after: Status,
-        statement: Callable[[], Written],
+        statement: Callable[[], WriteResult],
         reason: FailureReason | None = None,
     ) -> FinalWrite:
         """Write the attempt's last word; while it is certainly not applied and still ours, try again."""
@@ -252,7 +252,7 @@ class AttemptWrites:
             failpoint(f"{point}.before")
             written = statement()
             failpoint(f"{point}.after")
-            return FinalWrite.APPLIED if written is Written.APPLIED else FinalWrite.REFUSED
+            return FinalWrite.APPLIED if written is WriteResult.APPLIED else FinalWrite.REFUSED
 
         def reread() -> FinalWrite:
             if before != after and self._stands(after):

@@ -29,7 +29,7 @@ from exports.models import Destination, ExportAttemptEvent, ExportJob
 from exports.states import EventKind, Status
 from reconciliation.actions import UserEvidence, add_evidence
 from reconciliation.admin.case import AttemptCase, load_case
-from reconciliation.managers import ALIAS
+from reconciliation.apps import ALIAS
 
 LARGEST_FILE_BYTES = 2**63 - 1
 MOST_ATTEMPTS = 100

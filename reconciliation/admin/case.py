@@ -164,7 +164,7 @@ class CaseForm(ActionForm):
     """A decision about an attempt. The evidence count acts as an optimistic lock."""
 
     attempt_id = hidden_uuid()
-    judged_evidence = _Shown(
+    evidence_count = _Shown(
         widget=forms.HiddenInput(),
         min_value=0,
         max_value=HIGHEST,
@@ -172,16 +172,16 @@ class CaseForm(ActionForm):
     )
 
     def __init__(self, *arguments: Any, case: AttemptCase, **named: Any) -> None:
-        looked_at = {"attempt_id": case.job.attempt_id, "judged_evidence": case.evidence_count}
+        looked_at = {"attempt_id": case.job.attempt_id, "evidence_count": case.evidence_count}
         super().__init__(*arguments, initial=looked_at | named.pop("initial", {}), **named)
         self.case = case
 
     def clean(self) -> dict[str, Any]:
         """Reject the decision if evidence was added after the page was rendered."""
-        seen = self.cleaned_data.get("judged_evidence")
+        seen = self.cleaned_data.get("evidence_count")
         if seen is not None and seen != self.case.evidence_count:
             self.add_error(
-                "judged_evidence", _("New evidence has come in. Nothing was recorded. Review it and submit again.")
+                "evidence_count", _("New evidence has come in. Nothing was recorded. Review it and submit again.")
             )
         return self.cleaned_data
 

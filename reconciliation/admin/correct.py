@@ -104,7 +104,7 @@ def _correct(request: HttpRequest, job: ExportJob, form: CorrectForm) -> HttpRes
         status=form.to,
         failure_reason=form.failure,
         decided_by=actor_name(request.user),
-        **{name: form.cleaned_data[name] for name in ("attempt_id", "judged_evidence", "evidence_ref", "reason")},
+        **{name: form.cleaned_data[name] for name in ("attempt_id", "evidence_count", "evidence_ref", "reason")},
     )
     match correct_outcome(decision):
         case DecisionResult.RECORDED:

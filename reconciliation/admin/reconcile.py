@@ -75,7 +75,7 @@ def _reconcile(request: HttpRequest, job: ExportJob, form: ReconcileForm) -> Htt
         failure_reason=FailureReason.NOT_DELIVERED if status is Status.FAILED else None,
         decided_by=actor_name(request.user),
         attempt_id=form.cleaned_data["attempt_id"],
-        judged_evidence=form.cleaned_data["judged_evidence"],
+        evidence_count=form.cleaned_data["evidence_count"],
         evidence_ref=form.cleaned_data["evidence_ref"] or "the recorded evidence",
         reason=form.cleaned_data["reason"] or form.case.conclusion,
     )

@@ -1,4 +1,4 @@
-"""The statements of recovery, reconciliation and correction, in the one registry of exports.sql."""
+"""Registers the statements for recovery, reconciliation and correction."""
 
 from pathlib import Path
 

@@ -1,4 +1,4 @@
--- Moves: OutcomeUnknown → Completed by the acknowledgment rule, with the attempt's one Reconciled event.
+-- Transition: OutcomeUnknown → Completed by the acknowledgment rule, with the attempt's one Reconciled event.
 -- Guard: this tenant's job, this attempt, still OutcomeUnknown, and no evidence beside that which was judged.
 -- Locks: the job's row; what is committed while it is waited for counts.
 -- Role: exports_acknowledger
@@ -12,7 +12,7 @@ judged AS MATERIALIZED (
     SELECT id
     FROM locked
     WHERE status = 'OutcomeUnknown' AND attempt_id = %(attempt_id)s::uuid
-      AND %(judged_evidence)s::int = (
+      AND %(evidence_count)s::int = (
               SELECT count(*) FROM exports_history(id, attempt_id) WHERE kind = 'DeliveryEvidence')),
 completed AS (
     UPDATE export_jobs j

@@ -1,4 +1,4 @@
--- Moves: Completed ↔ Failed, with the attempt's one Corrected event.
+-- Transition: Completed ↔ Failed, with the attempt's one Corrected event.
 -- Guard: this tenant's job, this attempt, the recorded status looked at, not to the same, and no evidence beside
 -- that which was looked at; not by the person who reconciled it unless that is allowed.
 -- Locks: the job's row; what is committed while it is waited for counts.
@@ -16,7 +16,7 @@ judged AS MATERIALIZED (
       AND attempt_id = %(attempt_id)s::uuid AND delivery_authorized_at IS NOT NULL
       AND %(corrected_status)s::text IN ('Completed', 'Failed')
       AND %(corrected_status)s::text <> %(recorded_status)s::text
-      AND %(judged_evidence)s::int = (
+      AND %(evidence_count)s::int = (
               SELECT count(*) FROM exports_history(id, attempt_id) WHERE kind = 'DeliveryEvidence')
       AND (%(allow_same_person)s::boolean OR NOT EXISTS (
               SELECT FROM exports_history(id, attempt_id)

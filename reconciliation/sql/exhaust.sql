@@ -1,4 +1,4 @@
--- Moves: Running → Failed (AttemptsExhausted) by takeover, with its event.
+-- Transition: Running → Failed (AttemptsExhausted) by takeover, with its event.
 -- Guard: this attempt, lease expired, no stop request, no attempts left (those given back do not count, up to
 -- ten times the cap).
 -- Locks: the job's row.

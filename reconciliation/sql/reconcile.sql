@@ -1,4 +1,4 @@
--- Moves: OutcomeUnknown → Completed or Failed (NotDelivered), with the attempt's one Reconciled event.
+-- Transition: OutcomeUnknown → Completed or Failed (NotDelivered), with the attempt's one Reconciled event.
 -- Guard: this tenant's job, this attempt, still OutcomeUnknown, and no evidence beside that which was looked at.
 -- Locks: the job's row; what is committed while it is waited for counts.
 -- Role: exports_reconciler
@@ -13,7 +13,7 @@ judged AS MATERIALIZED (
     FROM locked
     WHERE status = 'OutcomeUnknown' AND attempt_id = %(attempt_id)s::uuid
       AND %(resolution)s::text IN ('Completed', 'Failed')
-      AND %(judged_evidence)s::int = (
+      AND %(evidence_count)s::int = (
               SELECT count(*) FROM exports_history(id, attempt_id) WHERE kind = 'DeliveryEvidence')),
 reconciled AS (
     UPDATE export_jobs j

@@ -1,4 +1,4 @@
--- Moves: Running → Queued by takeover, with its RequeuedByRecovery event and a new wake-up (I2, I3, I5).
+-- Transition: Running → Queued by takeover, with its RequeuedByRecovery event and a new wake-up (I2, I3, I5).
 -- Guard: this attempt, lease expired, no stop request, attempts left. Attempts given back do not count, but
 -- ten times the cap ends any job.
 -- Locks: the job's row.

@@ -1,4 +1,4 @@
--- Moves: Delivering → Completed, OutcomeUnknown or Failed by takeover, from evidence, with its ResolvedByRecovery event.
+-- Transition: Delivering → Completed, OutcomeUnknown or Failed by takeover, from evidence, with its ResolvedByRecovery event.
 -- Guard: this attempt, lease still expired: a renewal during the look at the partner prevents it. Failed (NotDelivered)
 -- only if no record says that the attempt was about to publish.
 -- Locks: the job's row; what is committed while it is waited for counts.

@@ -1,4 +1,4 @@
--- Moves: Running → Stopped by takeover, with its StoppedByRecovery event.
+-- Transition: Running → Stopped by takeover, with its StoppedByRecovery event.
 -- Guard: this attempt, lease expired, a stop request recorded.
 -- Locks: the job's row.
 -- Role: exports_worker

@@ -14,7 +14,7 @@ from exports.contacts.store import save_contacts
 from exports.contracts.contract import Contract
 from exports.credentials import Secret, encrypt
 from exports.models import Destination, DestinationContract, DestinationSecret, ExportJob, Tenant
-from exports.states import Written
+from exports.states import WriteResult
 from tests.support.contracts import make_contract
 from tests.support.sftp.partner import TestPartner
 from tests.support.sftp.servers import run_openssh
@@ -47,7 +47,7 @@ class BenchDestination:
             "delivery_key": job_id.hex,
         }
         jobs = ExportJob.objects.db_manager("api")
-        assert jobs.create_export(job_id=job_id, created_by=BY, **names) is Written.APPLIED
+        assert jobs.create_export(job_id=job_id, created_by=BY, **names) is WriteResult.APPLIED
         return ExportJob(id=job_id, version=1, **names)
 
 

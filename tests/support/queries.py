@@ -78,7 +78,7 @@ def get_terms(destination: Destination) -> Contract:
 
 def evaluate_policy(job: ExportJob) -> Decision:
     """Return the policy decision that a worker would get for the export."""
-    return run_as("worker", get_policy().evaluate, ExportJob.objects.db_manager("worker").woken(job.id))
+    return run_as("worker", get_policy().evaluate, ExportJob.objects.db_manager("worker").find_for_policy(job.id))
 
 
 def find_hold(job: ExportJob) -> str | None:

@@ -4,9 +4,9 @@ from types import SimpleNamespace
 from uuid import UUID
 
 from exports.models import ExportJob
-from exports.states import Written
+from exports.states import WriteResult
 from reconciliation import recovery
-from reconciliation.managers import Takeovers
+from reconciliation.managers import outcomes
 from tests.support.routing import run_as
 
 RUN_ID = "recovery:test"
@@ -18,9 +18,9 @@ def recover() -> SimpleNamespace:
     return SimpleNamespace(**run_as("worker", recovery.recover))
 
 
-def requeue(job: ExportJob, attempt_id: UUID | None = None) -> Written:
+def requeue(job: ExportJob, attempt_id: UUID | None = None) -> WriteResult:
     """Try the requeue alone, as a recovery run would."""
-    return Takeovers("worker").requeue(
+    return outcomes.db_manager("worker").requeue(
         job_id=job.id,
         expired_attempt_id=attempt_id or job.attempt_id,  # type: ignore[arg-type] # None matches nothing, as it should
         max_attempts=CAP,

@@ -7,8 +7,8 @@ from typing import Any
 
 from config.dev.partner import PartnerAccount
 from exports.models import Destination, ExportJob
-from exports.states import BaselineChoice, Status, Written
-from reconciliation.managers import Takeovers
+from exports.states import BaselineChoice, Status, WriteResult
+from reconciliation.managers import outcomes
 from reconciliation.polling import poll_destination
 from tests.support.audit import run_audit
 from tests.support.factories import ContractFactory, ExportFactory, RecipientFactory
@@ -59,14 +59,14 @@ class Series:
             worker = self.local_worker.start(job)
             stand.wait()
             expire_lease(job)
-            written = Takeovers("worker").resolve(
+            written = outcomes.db_manager("worker").resolve(
                 job_id=job.id,
                 expired_attempt_id=get_attempt_id(reload(job)),
                 resolution=Status.OUTCOME_UNKNOWN,
                 evidence_summary="The worker is frozen.",
                 recovery_run_id="recovery:test",
             )
-            assert written is Written.APPLIED
+            assert written is WriteResult.APPLIED
             yield reload(job)
         assert worker.result(WAIT_TIMEOUT_SECONDS)
 

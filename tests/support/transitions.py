@@ -23,7 +23,7 @@ from exports.delivery.verdicts.evidence import (
     encode,
 )
 from exports.models import CancellationRequest, Destination, ExportAttemptEvent, ExportJob
-from exports.states import Authorization, Claim, FailureReason, Status, Written
+from exports.states import Authorization, Claim, FailureReason, Status, WriteResult
 from tests.support.constants import CONTENT, LEASE_SECONDS, SHA256, WORKER_ID
 from tests.support.queries import get_attempt_id, get_contract_version, get_file_hash, get_terms, reload
 from tests.support.routing import run_as
@@ -98,7 +98,7 @@ def finish(
         reason=reason,
         detail=f"{outcome}: {summary}",
     )
-    assert written is Written.APPLIED
+    assert written is WriteResult.APPLIED
     return reload(job)
 
 
@@ -107,7 +107,7 @@ def fail(job: ExportJob, reason: FailureReason = FailureReason.BUILD_FAILED, det
     written = ExportJob.objects.db_manager("worker").finish_failed(
         job_id=job.id, attempt_id=get_attempt_id(job), worker_id=WORKER_ID, reason=reason, detail=detail
     )
-    assert written is Written.APPLIED
+    assert written is WriteResult.APPLIED
     return reload(job)
 
 
@@ -116,14 +116,14 @@ def stop(job: ExportJob) -> ExportJob:
     written = ExportJob.objects.db_manager("worker").finish_stopped(
         job_id=job.id, attempt_id=get_attempt_id(job), worker_id=WORKER_ID, stop_point="build"
     )
-    assert written is Written.APPLIED
+    assert written is WriteResult.APPLIED
     return reload(job)
 
 
 def reject(job: ExportJob, *reasons: str) -> ExportJob:
     """Reject a queued export, and return the updated export."""
     written = ExportJob.objects.db_manager("worker").reject(job_id=job.id, checked_version=job.version, reasons=reasons)
-    assert written is Written.APPLIED
+    assert written is WriteResult.APPLIED
     return reload(job)
 
 
@@ -144,7 +144,7 @@ def append_evidence(job: ExportJob, *records: Evidence | str) -> None:
         written = ExportAttemptEvent.objects.db_manager("worker").append_evidence(
             job_id=job.id, attempt_id=get_attempt_id(job), observed_by=WORKER_ID, detail=detail
         )
-        assert written is Written.APPLIED
+        assert written is WriteResult.APPLIED
 
 
 def about_to_publish(job: ExportJob, before: Found = Found.ABSENT) -> AboutToPublish:

@@ -3,9 +3,9 @@
 from collections.abc import Callable
 
 from exports.models import Destination, ExportJob
-from exports.states import Authorization, FailureReason, Status, Written
+from exports.states import Authorization, FailureReason, Status, WriteResult
 from reconciliation.actions import count_evidence
-from reconciliation.managers import Settlements
+from reconciliation.managers import outcomes
 from tests.support.cancellation import build_cancellation, submit
 from tests.support.factories import ExportFactory
 from tests.support.queries import get_attempt_id, reload
@@ -133,36 +133,36 @@ def failed_by_recovery(destination: Destination) -> ExportJob:
 
 def settle(job: ExportJob, resolution: Status) -> ExportJob:
     """Reconcile an unknown outcome."""
-    written = Settlements("reconciliation").reconcile(
+    written = outcomes.db_manager("reconciliation").reconcile(
         tenant_id=job.tenant_id,
         job_id=job.id,
         attempt_id=get_attempt_id(job),
         resolution=resolution,
-        judged_evidence=count_evidence(job.id, job.attempt_id),
+        evidence_count=count_evidence(job.id, job.attempt_id),
         reconciled_by="user:rita",
         evidence_ref="ticket 1",
         reason="the partner said so",
     )
-    assert written is Written.APPLIED
+    assert written is WriteResult.APPLIED
     return reload(job)
 
 
 def correct(job: ExportJob, to: Status) -> ExportJob:
     """Correct a record that turned out wrong."""
-    written = Settlements("reconciliation").correct(
+    written = outcomes.db_manager("reconciliation").correct(
         tenant_id=job.tenant_id,
         job_id=job.id,
         attempt_id=get_attempt_id(job),
         recorded_status=Status(job.status),
         corrected_status=to,
         failure_reason=FailureReason.NOT_DELIVERED if to is Status.FAILED else None,
-        judged_evidence=count_evidence(job.id, job.attempt_id),
+        evidence_count=count_evidence(job.id, job.attempt_id),
         corrected_by="user:carl",
         evidence_ref="ticket 2",
         reason="late acknowledgment to Completed: as the partner wrote",
         allow_same_person=False,
     )
-    assert written is Written.APPLIED
+    assert written is WriteResult.APPLIED
     return reload(job)
 
 

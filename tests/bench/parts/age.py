@@ -14,7 +14,7 @@ from django.test.utils import override_settings
 
 from exports.actions.request_cancellation import CancellationInput, Recorded, request_cancellation
 from exports.models import ExportJob
-from exports.states import Claim, Written
+from exports.states import Claim, WriteResult
 from tests.bench.bench import Bench
 from tests.bench.datasets import CONTRACT, DESTINATION, LARGE_TENANT, copy_of, jobs
 from tests.bench.places import BY
@@ -56,7 +56,7 @@ class Aged:
         job_id = uuid.uuid4()
         names = {"tenant_id": LARGE_TENANT, "destination_id": DESTINATION, "delivery_key": job_id.hex}
         written = ExportJob.objects.db_manager(self.api).create_export(job_id=job_id, created_by=BY, **names)  # type: ignore[arg-type]
-        assert written is Written.APPLIED
+        assert written is WriteResult.APPLIED
         return job_id
 
     def open(self, page: str) -> None:

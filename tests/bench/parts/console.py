@@ -21,7 +21,7 @@ from exports.actions.change_contract import propose_contract
 from exports.delivery.verdicts import evidence as seen
 from exports.models import Destination, Tenant
 from exports.models.contacts import create_default_fields
-from exports.sql import body_of
+from exports.sql import strip_header
 from tests.bench import datasets
 from tests.bench.bench import Bench
 from tests.bench.results import Figure, percentile
@@ -162,6 +162,6 @@ def fill(owner: psycopg.Connection, jobs: int) -> None:
         "looked": seen.encode(seen.LaterCheck(files={"contacts.csv": there}, observed_by="recovery")),
         "late": seen.encode(statement),
     }
-    for text in re.split(r";\n", body_of(HISTORY.read_text(encoding="utf-8"))):
+    for text in re.split(r";\n", strip_header(HISTORY.read_text(encoding="utf-8"))):
         if text.strip():
             owner.execute(text.encode(), values)

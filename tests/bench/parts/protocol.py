@@ -12,7 +12,6 @@ from uuid import UUID
 
 import psycopg
 from django.db import connections
-from django.test.utils import CaptureQueriesContext
 
 from tests.bench.bench import Bench
 from tests.bench.deliveries import live, repeat_side_by_side
@@ -20,6 +19,7 @@ from tests.bench.places import BenchDestination, make_place
 from tests.bench.programs import Child, find_postgres_client, get_login, run_child
 from tests.bench.programs import run as run_program
 from tests.bench.results import Figure, format_rounds
+from tests.support.database.capture import capture_statements
 
 AT_ONCE = (1, 4, 16)
 THREADS_A_PROCESS = 4
@@ -90,10 +90,10 @@ def _run_pgbench(bench: Bench, program: str, script: Path, at_once: int) -> floa
 def record_life(place: BenchDestination) -> list[str]:
     """Return one life's statements, each after its role and a space, with {job} and {attempt} for its two ids."""
     live(place)  # the first opens the sessions
-    with CaptureQueriesContext(connections["api"]) as created, CaptureQueriesContext(connections["worker"]) as worked:
+    with capture_statements("api") as created, capture_statements("worker") as worked:
         writes = live(place)
     ids = {"job": writes.job_id, "attempt": writes.attempt_id}
-    sent = [f"api {each['sql']}" for each in created] + [f"worker {each['sql']}" for each in worked]
+    sent = [f"api {each}" for each in created] + [f"worker {each}" for each in worked]
     return [_insert_ids(" ".join(re.sub(r"--.*", "", each).split()), ids) for each in sent]
 
 

@@ -10,7 +10,6 @@ from typing import TYPE_CHECKING, Any
 import psycopg
 import pytest
 from django.db import connections
-from django.test.utils import CaptureQueriesContext
 
 from exports import failpoints
 from exports.actions.change_terms import (
@@ -29,6 +28,7 @@ from exports.states import Claim, Status
 from tests.support import valid_histories
 from tests.support.cancellation import build_cancellation, submit
 from tests.support.constants import ALIASES
+from tests.support.database.capture import capture_statements
 from tests.support.database.sessions import Background, run, session, wait_until_blocked_by
 from tests.support.factories import DestinationFactory, ExportFactory
 from tests.support.queries import get_event_kinds, get_wake_up_ids, reload
@@ -286,10 +286,10 @@ def test_the_captured_sql_of_an_edit_sets_woken_at_by_the_databases_clock_and_se
 ) -> None:
     """The logged SQL of a terms edit: woken_at from the database's clock, no timestamp among the parameters."""
     job = ExportFactory.create(destination=destination)
-    with CaptureQueriesContext(connections["api"]) as captured:
+    with capture_statements("api") as captured:
         submit_edit(an_edit(job, elsewhere))
 
-    statement = captured.captured_queries[0]["sql"]
+    statement = captured[0]
     assert "woken_at = clock_timestamp()" in statement
     assert not re.search(r"\d{4}-\d{2}-\d{2}[ T]\d{2}:\d{2}", statement)
     assert "%(woken_at)s" not in STATEMENTS["change_terms"].text

@@ -18,7 +18,7 @@ from exports.actions import request_cancellation as action
 from exports.actions.request_cancellation import Busy, BusyCause, ChangedUnderLockError, Recorded, RequestIdReused
 from exports.models import CancellationRequest, Destination, ExportJob
 from exports.sql import STATEMENTS
-from exports.states import CancellationOutcome, Claim, Status, Written
+from exports.states import CancellationOutcome, Claim, Status, WriteResult
 from tests.support.cancellation import build_cancellation, get_record_parameters, recorded, submit
 from tests.support.constants import ALIASES
 from tests.support.database.sessions import Background, run, session, wait_until_blocked_by
@@ -102,7 +102,7 @@ def test_the_same_click_committed_elsewhere_meanwhile_is_answered_from_its_recor
     lookups = iter([None])  # the lookup under the lock comes too early to see the record
     find = action._find
     monkeypatch.setattr(action, "_find", lambda *asked: next(lookups, find(*asked)))
-    monkeypatch.setattr(action, "_apply", lambda *_: Written.APPLIED)
+    monkeypatch.setattr(action, "_apply", lambda *_: WriteResult.APPLIED)
 
     again = submit(click)
 

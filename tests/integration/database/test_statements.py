@@ -115,7 +115,7 @@ def test_the_headers_state_exactly_the_transitions_of_the_table_with_their_roles
     stated = {
         (*move, Role(role))
         for statement in STATEMENTS.values()
-        for move in read_moves(statement.moves)
+        for move in read_moves(statement.transition)
         for role in statement.roles
     }
     assert stated == {(*move, role) for move, roles in TRANSITIONS.items() for role in roles}

@@ -9,9 +9,9 @@ from typing import TYPE_CHECKING
 import pytest
 
 from exports.database import lost_response
-from exports.states import Status, Written
+from exports.states import Status, WriteResult
 from reconciliation import recovery
-from reconciliation.managers import Takeovers
+from reconciliation.managers import outcomes
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.faults.relay import AcceptMode
 from tests.support.faults.wire_proxy import Fault
@@ -136,14 +136,14 @@ def resolve_as_unknown(job: ExportJob) -> None:
     expire_lease(job)
     expired = reload(job).attempt_id
     assert expired is not None
-    written = Takeovers("worker").resolve(
+    written = outcomes.db_manager("worker").resolve(
         job_id=job.id,
         expired_attempt_id=expired,
         resolution=Status.OUTCOME_UNKNOWN,
         evidence_summary="nothing was seen",
         recovery_run_id="recovery:test",
     )
-    assert written is Written.APPLIED
+    assert written is WriteResult.APPLIED
 
 
 @pytest.mark.parametrize(

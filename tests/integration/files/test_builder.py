@@ -6,7 +6,7 @@ import io
 
 import pytest
 
-from exports.errors import ExportBuildException
+from exports.errors import ExportBuildError
 from exports.models import Tenant
 from tests.support import samples
 from tests.support.builds import build_file, build_text, read
@@ -76,7 +76,7 @@ def test_a_character_the_encoding_lacks_is_reported_by_its_row(tenant: Tenant, h
     rows[4_321] = ("04321", "e", "", "", "", "", "", '"\n李\n')
     samples.load(tenant, rows)
 
-    with pytest.raises(ExportBuildException) as refused:
+    with pytest.raises(ExportBuildError) as refused:
         build_file(tenant, encoding="latin-1", header=header)
 
     assert str(refused.value) == "Row 4322 holds “李” (U+674E), which latin-1 cannot represent."

@@ -11,7 +11,7 @@ import psycopg
 import pytest
 from django.db import connections
 
-from exports.errors import BuildInterrupted, BuildStopped, ExportBuildException
+from exports.errors import BuildInterruptedError, BuildStoppedError, ExportBuildError
 from exports.files.spool import ExportFile
 from exports.models import Tenant
 from exports.stop_signal import StopReason, StopSignal
@@ -35,7 +35,7 @@ def failing_query() -> Iterator[None]:
 def test_query_error_is_reported_without_contact_data(tenant: Tenant, spool: Path) -> None:
     samples.load_one(tenant, "1", email="private@example.org")
 
-    with pytest.raises(ExportBuildException, match=r"^The database refused .* \(SQLSTATE 22P02\)\.$") as failed:
+    with pytest.raises(ExportBuildError, match=r"^The database refused .* \(SQLSTATE 22P02\)\.$") as failed:
         build_file(tenant)
 
     assert "private" not in repr(failed.value.__cause__) + repr(failed.value.__context__)
@@ -53,7 +53,7 @@ def test_the_negative_control_the_database_does_quote_the_contact(tenant: Tenant
     "fields", [{"columns": ("email", "shoe_size")}, {"filters": ({"field": "shoe_size", "operator": "not_empty"},)}]
 )
 def test_an_unknown_column_is_named_with_those_there_are(tenant: Tenant, fields: dict[str, Any]) -> None:
-    with pytest.raises(ExportBuildException, match=r"no field shoe_size\. The fields are: external_id, email, "):
+    with pytest.raises(ExportBuildError, match=r"no field shoe_size\. The fields are: external_id, email, "):
         build_file(tenant, **fields)
 
 
@@ -61,7 +61,7 @@ def test_a_source_the_role_may_not_read_is_reported_with_the_cure(tenant: Tenant
     with connections["default"].cursor() as owner:
         owner.execute("REVOKE SELECT ON contacts FROM exports_worker")
     try:
-        with pytest.raises(ExportBuildException, match="Run provision_roles"):
+        with pytest.raises(ExportBuildError, match="Run provision_roles"):
             build_file(tenant)
     finally:
         with connections["default"].cursor() as owner:
@@ -73,7 +73,7 @@ def test_a_database_that_cannot_be_reached_interrupts_the_build(tenant: Tenant, 
     values = connections["worker"].settings_dict
     port, values["PORT"] = values["PORT"], 1
     try:
-        with pytest.raises(BuildInterrupted, match="The database could not be reached"):
+        with pytest.raises(BuildInterruptedError, match="The database could not be reached"):
             build_file(tenant)
     finally:
         values["PORT"] = port
@@ -90,7 +90,7 @@ def test_a_session_that_is_ended_from_outside_interrupts_the_build(tenant: Tenan
             "SELECT pg_terminate_backend(%s)", [running.find_server_process(superuser_connection)]
         )
 
-    assert isinstance(running.end(), BuildInterrupted)
+    assert isinstance(running.end(), BuildInterruptedError)
     assert list(spool.iterdir()) == []
 
 
@@ -98,7 +98,7 @@ def test_a_bug_of_ours_is_a_build_failure_and_no_stop(tenant: Tenant, spool: Pat
     def fail(_rows: int, _size: int) -> None:
         raise RuntimeError("private")
 
-    with pytest.raises(ExportBuildException, match=r"could not be built: RuntimeError\.$"):
+    with pytest.raises(ExportBuildError, match=r"could not be built: RuntimeError\.$"):
         build_file(tenant, progress=fail)
 
     assert list(spool.iterdir()) == []
@@ -108,7 +108,7 @@ def test_a_second_build_of_the_same_attempt_leaves_the_first_one_s_file(tenant: 
     ids: dict[str, Any] = {"job_id": uuid.uuid4(), "attempt_id": uuid.uuid4()}
     first = build_file(tenant, **ids)
 
-    with pytest.raises(ExportBuildException, match="already exists"):
+    with pytest.raises(ExportBuildError, match="already exists"):
         build_file(tenant, **ids)
 
     assert first.path.exists()
@@ -117,7 +117,7 @@ def test_a_second_build_of_the_same_attempt_leaves_the_first_one_s_file(tenant: 
 def test_a_full_disk_is_a_build_failure_and_leaves_no_file(tenant: Tenant, small_disk: Path) -> None:
     samples.load(tenant, samples.awkward_rows(20_000))
 
-    with pytest.raises(ExportBuildException, match=r"^The disk of the spool directory is full\.$"):
+    with pytest.raises(ExportBuildError, match=r"^The disk of the spool directory is full\.$"):
         build_file(tenant)
 
     assert list(small_disk.iterdir()) == []
@@ -142,7 +142,7 @@ def test_a_stop_ends_a_streaming_build_and_the_server_s_work_for_it(
             pid = running.find_server_process(superuser_connection)
             taken.append(running.seconds_to_stop())
             until(partial(has_ended, superuser_connection, pid))
-        assert isinstance(running.end(), BuildStopped)
+        assert isinstance(running.end(), BuildStoppedError)
     assert list(spool.iterdir()) == []
     assert min(taken) < 0.1  # the best of three: a busy machine may hold any thread up for longer than that
 
@@ -155,7 +155,7 @@ def test_a_stop_ends_a_build_that_waits_for_a_lock(
         running = RunningBuild(tenant)
         wait_until_blocked(running, holder, admin_url)
         taken.append(running.seconds_to_stop())
-        assert isinstance(running.end(), BuildStopped)
+        assert isinstance(running.end(), BuildStoppedError)
     assert list(spool.iterdir()) == []
     assert min(taken) < 0.1
 
@@ -164,7 +164,7 @@ def test_a_stop_before_the_build_began_leaves_nothing_behind(tenant: Tenant, spo
     stop = StopSignal()
     stop.set(StopReason.DRAINING)
 
-    with pytest.raises(BuildStopped):
+    with pytest.raises(BuildStoppedError):
         build_file(tenant, stop=stop)
 
     assert not spool.exists()
@@ -173,7 +173,7 @@ def test_a_stop_before_the_build_began_leaves_nothing_behind(tenant: Tenant, spo
 def test_a_stop_after_the_last_row_is_obeyed(tenant: Tenant, spool: Path) -> None:
     stop = StopSignal()
 
-    with pytest.raises(BuildStopped):
+    with pytest.raises(BuildStoppedError):
         build_file(tenant, stop=stop, progress=lambda *_: stop.set(StopReason.LEASE_LOST))
 
     assert list(spool.iterdir()) == []

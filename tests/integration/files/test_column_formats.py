@@ -10,7 +10,7 @@ from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
 from exports.contracts.file_format import Delimiter, Encoding, LineEnd
-from exports.errors import ExportBuildException
+from exports.errors import ExportBuildError
 from exports.files.preview import preview_file
 from exports.files.source import ContactQuery
 from exports.models import Contact, Tenant
@@ -100,7 +100,7 @@ def test_phone_numbers_are_marked_too_where_people_open_the_file(tenant: Tenant)
 
 
 def test_format_of_another_field_type_fails_the_build(tenant: Tenant) -> None:
-    with pytest.raises(ExportBuildException, match="Notes has the type text and cannot be written as yyyy-mm-dd"):
+    with pytest.raises(ExportBuildError, match="Notes has the type text and cannot be written as yyyy-mm-dd"):
         build_file(tenant, columns=({"field": "notes", "format": "yyyy-mm-dd"},))
 
 

@@ -14,7 +14,7 @@ from pydantic import ValidationError
 from pysequoia import Tsk
 
 from exports.contracts.pgp import find_usable_keys
-from exports.errors import ExportBuildException
+from exports.errors import ExportBuildError
 from exports.files.packing import pack
 from tests.support.contracts import make_contract
 from tests.support.gnupg import GnuPG, run_gnupg
@@ -64,7 +64,7 @@ def test_zip_opens_in_streaming_readers(tmp_path: Path) -> None:
 
 def test_zip_over_the_size_limit_fails_with_advice(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(zipfile, "ZIP64_LIMIT", len(CONTENT) - 1)
-    with pytest.raises(ExportBuildException, match="Choose gzip"):
+    with pytest.raises(ExportBuildError, match="Choose gzip"):
         make_file(compression="zip")
 
 
@@ -97,7 +97,7 @@ def test_legacy_key_without_gnupg_fails_with_advice(gnupg: GnuPG, monkeypatch: p
     key = make_sha1_key(gnupg)
     with monkeypatch.context() as patch:
         patch.setenv("PATH", "")
-        with pytest.raises(ExportBuildException, match="Install GnuPG"):
+        with pytest.raises(ExportBuildError, match="Install GnuPG"):
             make_file(pgp_keys=key)
 
 

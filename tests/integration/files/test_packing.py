@@ -21,7 +21,7 @@ from exports.conf import get_settings
 from exports.contracts.contract import list_problems
 from exports.contracts.file_format import Compression
 from exports.contracts.pgp import describe_keys, find_expiry
-from exports.errors import BuildInterrupted, BuildStopped, ExportBuildException
+from exports.errors import BuildInterruptedError, BuildStoppedError, ExportBuildError
 from exports.models import Destination, Tenant
 from exports.queries.holds import find_holds
 from exports.queue.policy import EXPIRED_KEY, NO_SIGNING_KEY, Allow, PolicyHold, evaluate_contract
@@ -122,7 +122,7 @@ def test_the_memory_of_the_building_process_stays_flat(tenant: Tenant, key: str)
 def test_a_full_disk_ends_the_build_and_the_encryption(tenant: Tenant, small_disk: Path, key: str) -> None:
     samples.load(tenant, samples.awkward_rows(20_000))
 
-    with pytest.raises(ExportBuildException, match=r"^The disk of the spool directory is full\."):
+    with pytest.raises(ExportBuildError, match=r"^The disk of the spool directory is full\."):
         build_file(tenant, pgp_keys=key)
 
     assert list(small_disk.iterdir()) == []
@@ -136,7 +136,7 @@ def test_a_stop_ends_the_encryption_too(tenant: Tenant, spool: Path, key: str) -
 
     running.seconds_to_stop()
 
-    assert isinstance(running.end(), BuildStopped)
+    assert isinstance(running.end(), BuildStoppedError)
     assert (encrypting(), list(spool.iterdir())) == ([], [])
 
 
@@ -147,7 +147,7 @@ def test_whoever_kills_the_encryption_fails_no_export(tenant: Tenant, spool: Pat
         for pid in encrypting():
             os.kill(pid, signal.SIGKILL)
 
-    with pytest.raises(BuildInterrupted):
+    with pytest.raises(BuildInterruptedError):
         build_file(tenant, pgp_keys=key, compression="zip", progress=kill)
 
     assert list(spool.iterdir()) == []

@@ -10,7 +10,7 @@ import pytest
 from config.celery import configure
 from exports.database.lost_response import REREAD_SECONDS
 from exports.database.roles import DEFAULTS
-from exports.database.sessions import ANSWER_SECONDS
+from exports.database.sessions import RESPONSE_MARGIN_SECONDS
 from exports.queue import broker, dispatcher
 from exports.states import Role, Status
 from exports.worker.writes import CLAIM_RETRY_SECONDS
@@ -75,7 +75,7 @@ def test_a_worker_told_to_go_while_its_broker_is_away_finishes_its_build_and_end
 
 def test_no_unsettled_message_is_delivered_again_while_its_worker_may_still_settle_it() -> None:
     statement = float(DEFAULTS[Role.WORKER]["statement_timeout"].removesuffix("s"))
-    one_answer = statement + ANSWER_SECONDS
+    one_answer = statement + RESPONSE_MARGIN_SECONDS
     longest_claim = CLAIM_RETRY_SECONDS + one_answer + REREAD_SECONDS + one_answer
     pause = broker.REDELIVERY_PAUSE_SECONDS[1]
     options = configure()["broker_transport_options"]

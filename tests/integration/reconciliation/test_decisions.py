@@ -107,7 +107,7 @@ def test_of_two_people_who_decide_at_once_the_second_is_told_that_it_is_decided(
             job_id=job.id,
             attempt_id=job.attempt_id,
             resolution="Failed",
-            judged_evidence=decided.judged_evidence,
+            evidence_count=decided.evidence_count,
             reconciled_by=decisions.ROSA,
             evidence_ref="ticket 7",
             reason="it never came",

@@ -21,7 +21,7 @@ from exports.models import Destination, DestinationContract, ExportAttemptEvent,
 from exports.queries.delivery_case import load_evidence
 from exports.states import Authorization, EventKind, Status
 from reconciliation import recovery, remote_file_checks
-from reconciliation.managers import Takeovers
+from reconciliation.managers import OutcomeManager
 from tests.support.constants import ALIASES, CONTENT
 from tests.support.database.sessions import Background, run, session, wait_until_blocked_by
 from tests.support.factories import DestinationFactory, ExportFactory
@@ -325,13 +325,13 @@ def test_a_refusal_for_good_is_counted_and_stops_nothing_else(
     )
     expire_lease(broken, seconds=60)
     expire_lease(free)
-    requeue = Takeovers.requeue
+    requeue = OutcomeManager.requeue
 
     def refuse_one(self: Any, **params: Any) -> Any:
         params["max_attempts"] = "none" if params["job_id"] == broken.id else params["max_attempts"]
         return requeue(self, **params)
 
-    monkeypatch.setattr(Takeovers, "requeue", refuse_one)
+    monkeypatch.setattr(OutcomeManager, "requeue", refuse_one)
     recovered = recover()
 
     assert (recovered.failed, recovered.requeued, recovered.unfinished) == (1, 1, 0)

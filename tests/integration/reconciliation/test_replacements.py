@@ -19,7 +19,7 @@ from exports.actions.create_replacement import (
 from exports.actions.request_cancellation import CancellationInput, Recorded, request_cancellation
 from exports.delivery.verdicts.evidence import Acknowledged, Binding
 from exports.models import Destination, ExportJob, OverwriteAgreement
-from exports.states import Authorization, FailureReason, Status, Written
+from exports.states import Authorization, FailureReason, Status, WriteResult
 from reconciliation.actions import DecisionResult, count_evidence
 from tests.support import decisions, transitions
 from tests.support.constants import ALIASES
@@ -41,7 +41,7 @@ def fail(job: ExportJob, reason: FailureReason) -> ExportJob:
     written = ExportJob.objects.db_manager("worker").finish_failed(
         job_id=job.id, attempt_id=get_attempt_id(job), worker_id="w", reason=reason, detail=None
     )
-    assert written is Written.APPLIED
+    assert written is WriteResult.APPLIED
     return reload(job)
 
 
@@ -54,7 +54,7 @@ def fail_delivery(job: ExportJob, reason: FailureReason) -> ExportJob:
         reason=reason,
         detail="test",
     )
-    assert written is Written.APPLIED
+    assert written is WriteResult.APPLIED
     return reload(job)
 
 
@@ -188,7 +188,7 @@ def _correction(job: ExportJob) -> dict[str, Any]:
         "recorded_status": job.status,
         "corrected_status": "Completed",
         "failure_reason": None,
-        "judged_evidence": count_evidence(job.id, job.attempt_id),
+        "evidence_count": count_evidence(job.id, job.attempt_id),
         "corrected_by": decisions.RUDI,
         "evidence_ref": "ticket 8",
         "reason": "late evidence",

@@ -13,7 +13,7 @@ from django.db import connections
 from exports import failpoints
 from exports.delivery.verdicts.evidence import encode
 from exports.models import Destination, ExportAttemptEvent, ExportJob
-from exports.states import Authorization, CancellationOutcome, EventKind, FailureReason, Status, Written
+from exports.states import Authorization, CancellationOutcome, EventKind, FailureReason, Status, WriteResult
 from reconciliation import recovery
 from tests.support import valid_histories
 from tests.support.cancellation import build_cancellation, recorded, submit
@@ -27,7 +27,7 @@ from tests.support.transitions import about_to_publish, append_evidence, authori
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
-def renew(job: ExportJob, attempt_id: UUID | None = None) -> Written:
+def renew(job: ExportJob, attempt_id: UUID | None = None) -> WriteResult:
     return ExportJob.objects.db_manager("worker").renew_lease(
         job_id=job.id, attempt_id=attempt_id or get_attempt_id(job), lease_seconds=LEASE_SECONDS
     )
@@ -119,7 +119,7 @@ def test_a_requeue_that_waits_for_a_late_authorization_matches_only_if_that_is_u
         worker.commit() if commits else worker.rollback()
         written = returning.result()
 
-    assert written is (Written.REFUSED if commits else Written.APPLIED)
+    assert written is (WriteResult.REFUSED if commits else WriteResult.APPLIED)
     assert reload(job).status == (Status.DELIVERING if commits else Status.QUEUED)
 
 
@@ -176,7 +176,7 @@ def test_an_uncommitted_renewal_makes_the_takeover_wait_and_then_match_nothing(d
             run(worker, "renew_lease", job_id=job.id, attempt_id=job.attempt_id, lease_seconds=LEASE_SECONDS)
             returning = Background(lambda: requeue(job))
             wait_until_blocked_by(worker)
-        assert returning.result() is Written.REFUSED
+        assert returning.result() is WriteResult.REFUSED
 
     assert get_event_kinds(job) == ["Claimed"]
 
@@ -230,7 +230,7 @@ def test_a_worker_whose_lease_merely_expired_renews_as_long_as_no_takeover_commi
     job = stage(destination)
     expire_lease(job, seconds=10_000)
 
-    assert renew(job) is Written.APPLIED
+    assert renew(job) is WriteResult.APPLIED
     assert recover().moved_on == 0
     assert reload(job).status == job.status
 
@@ -246,7 +246,7 @@ def test_a_worker_that_resumes_after_a_takeover_cannot_renew(
     after = reload(job)
 
     assert after.status in {Status.QUEUED, Status.FAILED}
-    assert renew(job) is Written.REFUSED
+    assert renew(job) is WriteResult.REFUSED
     assert reload(job).lease_expires_at is None
 
 
@@ -261,7 +261,7 @@ def test_a_worker_with_an_expired_lease_is_refused_at_cutoff_2_until_it_renews(d
 
     assert (refused, renewed, allowed) == (
         Authorization.LEASE_LAPSED,
-        Written.APPLIED,
+        WriteResult.APPLIED,
         Authorization.AUTHORIZED,
     )
 
@@ -371,5 +371,5 @@ def test_after_a_takeover_the_old_attempts_writes_match_nothing(destination: Des
         reason=FailureReason.BUILD_FAILED,
         detail=None,
     )
-    assert (finished, failed) == (Written.REFUSED, Written.REFUSED)
+    assert (finished, failed) == (WriteResult.REFUSED, WriteResult.REFUSED)
     assert (reload(job).status, reload(sent).status) == (Status.QUEUED, Status.FAILED)

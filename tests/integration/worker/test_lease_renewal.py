@@ -12,7 +12,7 @@ from django.db import connections
 
 from exports.conf import get_settings
 from exports.models import ExportJob
-from exports.states import Written
+from exports.states import WriteResult
 from exports.worker import lease_renewer as keeping
 from exports.worker.lease_renewer import HeldLease, LeaseRenewer
 from tests.support.factories import ExportFactory, Recipient
@@ -182,7 +182,7 @@ def test_a_renewal_on_demand_tries_a_few_times_and_gives_up(
     assert proxy.accepted == keeping.ON_DEMAND_TRIES
 
     proxy.set_accept_mode(AcceptMode.OPEN)
-    assert run_as(lossy, lease.renew) is Written.APPLIED
+    assert run_as(lossy, lease.renew) is WriteResult.APPLIED
 
 
 def test_finishing_waits_for_the_renewal_under_way(proxy: WireProxy, lossy: str, recipient: Recipient) -> None:

@@ -8,7 +8,7 @@ import factory
 
 from exports.delivery.verdicts.evidence import Found, Reply, StatResult
 from exports.models import Destination, ExportJob
-from exports.states import Authorization, FailureReason, Status, Written, derive_delivery_key
+from exports.states import Authorization, FailureReason, Status, WriteResult, derive_delivery_key
 from tests.support import transitions
 from tests.support.constants import CONTENT, LEASE_SECONDS, SHA256
 from tests.support.factories.destinations import ContractFactory, DestinationFactory
@@ -88,7 +88,7 @@ def _insert(
         values.setdefault("replacement_reason", "the partner never saw it")
         values.setdefault("overwrite_agreement_ref", None)
         written = ExportJob.objects.db_manager("api").create_replacement(original_job_id=original.id, **values)
-    assert written is Written.APPLIED
+    assert written is WriteResult.APPLIED
     return get_export(job_id)
 
 

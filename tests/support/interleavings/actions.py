@@ -67,7 +67,7 @@ def _values(call: Call) -> dict[str, Any]:
         "sweep_after_seconds": SWEEP_AFTER_SECONDS,
         "batch": 1,
         "after_tenant": LAST_TENANT,
-        "judged_evidence": call.judged,
+        "evidence_count": call.judged,
         "outcome": call.outcome or call.to.value,
         "resolution": call.to.value,
         "corrected_status": call.to.value,

@@ -108,7 +108,7 @@ def audited(transactional_db: None) -> Iterator[None]:  # noqa: ARG001 - asked b
 @pytest.fixture
 def short_timeouts(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
     """Let the server end statements of the lossy alias, and the worker its waits, within a part of a second."""
-    monkeypatch.setattr(sessions, "ANSWER_SECONDS", 0.1)
+    monkeypatch.setattr(sessions, "RESPONSE_MARGIN_SECONDS", 0.1)
     options = dict(connections.databases[LOSSY]["OPTIONS"])
     connections.databases[LOSSY]["OPTIONS"] |= {"options": "-c statement_timeout=300ms"}
     yield

@@ -1,0 +1,32 @@
+"""A client-side response timeout for psycopg connections.
+
+Private API: `Connection.wait()` and its `timeout` argument are undocumented.
+
+Reason: neither libpq nor psycopg has a read timeout. `statement_timeout` needs a working server, and TCP keepalives
+are acknowledged by the kernel even if the server or a proxy is frozen. Without this timeout, a query, a COMMIT or
+Django's health check could block forever.
+
+Contract test: tests/integration/database/test_response_timeout.py.
+"""
+
+from typing import Any
+from weakref import proxy
+
+import psycopg
+from psycopg.abc import PQGen
+from psycopg.pq import TransactionStatus
+
+
+def set_response_timeout(connection: psycopg.Connection[Any], seconds: float | None) -> None:
+    """Close the connection and raise OperationalError when a response takes over `seconds`. None waits forever."""
+    weak_connection = proxy(connection)  # a reference cycle would keep abandoned connections open
+
+    def wait(gen: PQGen[Any], interval: float = 0.1, timeout: float | None = None) -> Any:
+        try:
+            return psycopg.Connection.wait(weak_connection, gen, interval, seconds if timeout is None else timeout)
+        except psycopg.OperationalError:
+            if weak_connection.info.transaction_status == TransactionStatus.ACTIVE:
+                weak_connection.close()  # the statement is still in progress, so the connection cannot be reused
+            raise
+
+    connection.wait = wait  # type: ignore[method-assign] # see the module docstring

@@ -1,0 +1,39 @@
+"""Capture the statements and round trips of database connections."""
+
+import threading
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from typing import Any
+from unittest.mock import patch
+
+import psycopg
+from django.db import connections
+
+
+@contextmanager
+def capture_statements(alias: str) -> Iterator[list[str]]:
+    """Collect a connection's statements with their values inlined. Django's query log omits server-bound values."""
+    statements: list[str] = []
+
+    def record(execute: Callable[..., object], text: str, params: Any, *args: object) -> object:
+        statements.append(psycopg.ClientCursor(connections[alias].connection).mogrify(text, params))
+        return execute(text, params, *args)
+
+    with connections[alias].execute_wrapper(record):
+        yield statements
+
+
+@contextmanager
+def capture_round_trips() -> Iterator[list[str]]:
+    """Collect the connection's role name each time psycopg waits for the server in this thread."""
+    roles: list[str] = []
+    wait = psycopg.Connection.wait
+    thread = threading.current_thread()
+
+    def record(connection: psycopg.Connection[Any], *args: Any, **kwargs: Any) -> Any:
+        if threading.current_thread() is thread:
+            roles.append(connection.info.user)
+        return wait(connection, *args, **kwargs)
+
+    with patch.object(psycopg.Connection, "wait", record):
+        yield roles
