@@ -1,4 +1,4 @@
-"""Real worker processes: `celery -A config worker` children with this run's environment, watched and ended by id."""
+"""Start the application's real processes against the test database, and capture their output."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from tests.support.faults.relay import Relay
 
 START_SECONDS = 60.0
-"""A start takes two or three seconds; the machine may be very busy."""
+"""Generous, because a start that normally takes two seconds is much slower on a busy machine."""
 END_SECONDS = 30.0
 
 TIMINGS = {
@@ -33,18 +33,18 @@ TIMINGS = {
     "EXPORT_RECOVER_EVERY_SECONDS": "0.5",
     "EXPORT_RESOLVE_AFTER_SECONDS": "5",
 }
-"""Short, with production's relations to each other."""
+"""Shortened intervals with roughly the same ratios as in production."""
 
 
 def worker_environment(broker_url: str, spool: Path, role: str = "worker", **extra: str) -> dict[str, str]:
-    """Return what a process of this role on this run's test database needs."""
-    login = f"{role.upper()}_DATABASE_URL"
+    """Return the environment variables for a process that connects to the test database as `role`."""
+    variable = f"{role.upper()}_DATABASE_URL"
     return {
         **os.environ,
         **TIMINGS,
         "DJANGO_SETTINGS_MODULE": "config.settings.local",
         "EXPORT_ROLE": role,
-        login: _in_test_database(os.environ[login]),
+        variable: _in_test_database(os.environ[variable]),
         "BROKER_URL": broker_url,
         "EXPORT_SPOOL_DIR": str(spool),
         "PYTHONUNBUFFERED": "1",
@@ -57,13 +57,13 @@ def _in_test_database(url: str) -> str:
 
 
 def through_relay(relay: Relay, url: str) -> str:
-    """Lead this address through a relay."""
+    """Return the URL with its port replaced by the relay's port."""
     parts = urlsplit(url)
     return urlunsplit(parts._replace(netloc=parts.netloc.replace(f":{parts.port}", f":{relay.port}")))
 
 
 class Process:
-    """One child in a session of its own, its output in a file."""
+    """A child process in its own process group, with its output written to a log file."""
 
     def __init__(self, command: list[str], environment: Mapping[str, str], log: Path) -> None:
         self.log = log
@@ -79,44 +79,41 @@ class Process:
 
     @property
     def pid(self) -> int:
-        """The child's process id."""
         return self._child.pid
 
     @property
     def is_running(self) -> bool:
-        """Whether it has not ended yet."""
         return self._child.poll() is None
 
     def read_output(self) -> str:
-        """Return everything it has written so far."""
+        """Return the process's output so far."""
         return self.log.read_text(errors="replace")
 
-    def wait_for(self, words: str, seconds: float = START_SECONDS) -> None:
-        """Wait until it has said these words."""
-        wait_until(lambda: words in self.read_output() or not self.is_running, seconds)
-        assert words in self.read_output(), f"it ended with {self._child.returncode} and said:\n{self.read_output()}"
+    def wait_for(self, text: str, seconds: float = START_SECONDS) -> None:
+        """Wait until the process's output contains `text`."""
+        wait_until(lambda: text in self.read_output() or not self.is_running, seconds)
+        assert text in self.read_output(), f"Exit code {self._child.returncode}. Output:\n{self.read_output()}"
 
-    def until(self, holds: Callable[[], bool]) -> None:
-        """Wait for something this process brings about; show what it said when that does not come."""
+    def until(self, condition: Callable[[], bool]) -> None:
+        """Wait until `condition` returns True. On timeout, fail with the process's output."""
         try:
-            wait_until(holds)
+            wait_until(condition)
         except AssertionError as error:
-            state = Path(f"/proc/{self.pid}/status").read_text(encoding="ascii").splitlines()[2:3]
-            raise AssertionError(f"{error}; {state}; it said:\n{self.read_output()}") from None
+            raise AssertionError(f"{error}; exit code: {self._child.poll()}. Output:\n{self.read_output()}") from None
 
     def send(self, number: signal.Signals) -> None:
-        """Send it a signal."""
+        """Send a signal to the process."""
         self._child.send_signal(number)
 
     def wait(self, seconds: float = END_SECONDS) -> int:
-        """Wait for its end; return its exit code, negative for a signal."""
+        """Wait for the process to exit, and return its exit code (negative if killed by a signal)."""
         try:
             return self._child.wait(seconds)
         except subprocess.TimeoutExpired:
-            raise AssertionError(f"it did not end within {seconds} s and said:\n{self.read_output()}") from None
+            raise AssertionError(f"Still running after {seconds} s. Output:\n{self.read_output()}") from None
 
     def end(self) -> None:
-        """End it whatever it does, stopped or not."""
+        """Kill the process if it is still running."""
         if self.is_running:
             self._child.kill()
             self._child.wait()
@@ -126,7 +123,7 @@ class Process:
 def running_worker(
     environment: Mapping[str, str], log: Path, *, app: str = "config", slots: int = 4, wait: bool = True
 ) -> Iterator[Process]:
-    """Run a worker on the exports queue until the block ends; unless told otherwise it is ready when that begins."""
+    """Run a Celery worker on the exports queue during the block. With `wait`, block until the worker is ready."""
     command = [sys.executable, "-m", "celery", "-A", app, "--quiet", "worker", "-Q", "exports", "-c", str(slots)]
     command += ["-n", f"{log.stem}@%h", "--without-gossip", "--without-mingle"]
     process = Process(command, environment, log)
@@ -149,5 +146,5 @@ def running_dispatcher(environment: Mapping[str, str], log: Path) -> Iterator[Pr
 
 
 def is_stopped(pid: int) -> bool:
-    """Whether a process stands still under SIGSTOP."""
+    """Return whether a process is suspended by SIGSTOP."""
     return Path(f"/proc/{pid}/stat").read_text(encoding="ascii").rsplit(")", 1)[1].split()[0] == "T"

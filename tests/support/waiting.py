@@ -1,4 +1,4 @@
-"""Waiting for what can be observed: a condition is asked again and again, within a bound, never slept for."""
+"""Poll for conditions, and hold database locks so that other sessions block."""
 
 from __future__ import annotations
 
@@ -15,21 +15,21 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
 WAIT_TIMEOUT_SECONDS = 20.0
-"""Bound of every wait; what is waited for takes milliseconds on an idle machine."""
-_PAUSE_SECONDS = 0.005
+"""The default timeout. Most conditions become true within milliseconds on an idle machine."""
+_POLL_SECONDS = 0.005
 
 
-def wait_until(holds: Callable[[], bool], seconds: float = WAIT_TIMEOUT_SECONDS) -> None:
-    """Return as soon as the condition holds; fail when it does not within the bound."""
-    stop_at = time.monotonic() + seconds
-    while not holds():
-        assert time.monotonic() < stop_at, f"it never came to hold; sessions: {other_sessions()}"
-        time.sleep(_PAUSE_SECONDS)
+def wait_until(condition: Callable[[], bool], seconds: float = WAIT_TIMEOUT_SECONDS) -> None:
+    """Poll until `condition` returns True, and fail the test after `seconds`."""
+    deadline = time.monotonic() + seconds
+    while not condition():
+        assert time.monotonic() < deadline, f"Timed out after {seconds} s waiting for {condition}"
+        time.sleep(_POLL_SECONDS)
 
 
 @contextmanager
 def lock_export_row(job: ExportJob) -> Iterator[int]:
-    """Hold the job's row as a cancellation does; yield the holder's session."""
+    """Lock the export's row as a cancellation does, and yield the locking session's PID."""
     with transaction.atomic(using="api"), connections["api"].cursor() as cursor:
         ExportJob.objects.db_manager("api").lock_for_cancellation(tenant_id=job.tenant_id, job_id=job.id)
         cursor.execute("SELECT pg_backend_pid()")
@@ -38,8 +38,8 @@ def lock_export_row(job: ExportJob) -> Iterator[int]:
 
 @contextmanager
 def lock_export_tables() -> Iterator[int]:
-    """Hold every row of an export and its history against any write; yield the holder's session."""
-    # On a line of its own: a transaction that has looked at the sessions once sees no new ones.
+    """Block all writes to exports and their events, and yield the locking session's PID."""
+    # Use a separate connection: inside a transaction, pg_stat_activity is a snapshot and would miss new sessions.
     with closing(psycopg.connect(**connections["default"].get_connection_params())) as connection:
         connection.execute("LOCK TABLE export_jobs, export_attempt_events IN EXCLUSIVE MODE")
         yield connection.info.backend_pid
@@ -47,37 +47,36 @@ def lock_export_tables() -> Iterator[int]:
 
 @contextmanager
 def lock_contacts() -> Iterator[psycopg.Connection[Any]]:
-    """Hold the contacts as a reload does, so that every build waits; commit the connection to let them go on."""
+    """Lock the contacts table to block every build. Commit the yielded connection to unlock the table early."""
     with closing(psycopg.connect(**connections["default"].get_connection_params())) as connection:
         connection.execute("LOCK TABLE contacts IN ACCESS EXCLUSIVE MODE")
         yield connection
 
 
 def blocked_by(holder: int) -> list[int]:
-    """Return the sessions that wait for this session's locks."""
-    return _pids("SELECT pid FROM pg_stat_activity WHERE %s = ANY(pg_blocking_pids(pid))", holder)
+    """Return the PIDs of the sessions that are blocked by the session `holder`."""
+    return _fetch_pids("SELECT pid FROM pg_stat_activity WHERE %s = ANY(pg_blocking_pids(pid))", holder)
 
 
 def wait_for_blocked_session(holder: int) -> int:
-    """Wait until somebody waits for this session; return who."""
+    """Wait until the session `holder` blocks another session, and return the blocked session's PID."""
     wait_until(lambda: bool(blocked_by(holder)))
     return blocked_by(holder)[0]
 
 
 def is_alive(pid: int) -> bool:
-    """Whether this session exists."""
-    return bool(_pids("SELECT pid FROM pg_stat_activity WHERE pid = %s", pid))
+    """Return whether the database session still exists."""
+    return bool(_fetch_pids("SELECT pid FROM pg_stat_activity WHERE pid = %s", pid))
 
 
-def _pids(question: str, pid: int) -> list[int]:
-    """Ask on the owner's connection of the calling thread; a thread that is not the test's own keeps none."""
+def _fetch_pids(query: str, pid: int) -> list[int]:
     with connections["default"].cursor() as cursor:
-        cursor.execute(question, [pid])
+        cursor.execute(query, [pid])
         return [row[0] for row in cursor.fetchall()]
 
 
 def other_sessions() -> list[tuple[int, str, str]]:
-    """Return every other session on this database: who it is, and what it does where the owner may know that."""
+    """Return the PID, role and query of every other client session on the test database."""
     with connections["default"].cursor() as cursor:
         cursor.execute("""
             SELECT pid, usename, query FROM pg_stat_activity

@@ -1,4 +1,4 @@
-"""Wake-ups run by the worker's own code, in this process, as exports_worker."""
+"""Run the production worker code inside the test process, and pause it at failpoints."""
 
 from __future__ import annotations
 
@@ -24,37 +24,39 @@ Result = TypeVar("Result")
 
 
 class Message:
-    """A broker's message, which is acknowledged at most once."""
+    """A fake broker message that counts acknowledgments."""
 
     def __init__(self) -> None:
         self.acknowledged = 0
 
     def acknowledge(self) -> None:
-        """Take it from the broker for good."""
         self.acknowledged += 1
 
 
 class LocalWorker:
-    """Takes wake-ups as a worker process would, one after the other or at the same time."""
+    """Processes exports like a worker process, but without a broker.
+
+    The `using` argument selects the database alias: `worker`, or `lossy` to connect through the fault proxy.
+    """
 
     def __init__(self) -> None:
         self.message = Message()
         self._workers: dict[str, WorkerProcess] = {}
-        self._pool = ThreadPoolExecutor(thread_name_prefix="waking")
+        self._pool = ThreadPoolExecutor(thread_name_prefix="local-worker")
 
     def worker(self, using: str = "worker") -> WorkerProcess:
-        """Return this process's worker on an alias, with its one renewer and watcher."""
+        """Return the shared worker state for a database alias, including the lease renewer and stop watcher."""
         if using not in self._workers:
             self._workers[using] = WorkerProcess()
         return self._workers[using]
 
     @property
     def drain(self) -> Drain:
-        """The way out of the worker on its own alias."""
+        """The worker's graceful shutdown controller."""
         return bind_role("worker", self.worker().drain)
 
     def run(self, job: ExportJob, using: str = "worker") -> bool:
-        """Take one wake-up as far as it goes, in this thread; whether its message was acknowledged."""
+        """Process one wake-up message in the calling thread, and return whether the message was acknowledged."""
         message = Message()
 
         def acknowledge() -> None:
@@ -65,22 +67,21 @@ class LocalWorker:
         return message.acknowledged == 1
 
     def start(self, job: ExportJob, using: str = "worker") -> Future[bool]:
-        """Take one wake-up in a thread of its own, so that the test can look on."""
+        """Call `run()` in a background thread."""
         return self.call(lambda: self.run(job, using), using)
 
     def call(self, work: Callable[[], Result], using: str = "worker") -> Future[Result]:
-        """Do something else in a thread of its own."""
-        return self._pool.submit(_in_thread, work, using)
+        """Call a function in a background thread, and close the thread's database connections afterwards."""
+        return self._pool.submit(_call_and_disconnect, work, using)
 
     def end(self) -> None:
-        """Wait for everything that was started."""
+        """Wait for all background threads, and close the worker's connections."""
         self._pool.shutdown(wait=True)
         for using in self._workers:
             connections[using].close()
 
 
-def _in_thread(work: Callable[[], Result], using: str) -> Result:
-    """Run in a thread that leaves no connection behind."""
+def _call_and_disconnect(work: Callable[[], Result], using: str) -> Result:
     try:
         return work()
     finally:
@@ -89,7 +90,7 @@ def _in_thread(work: Callable[[], Result], using: str) -> Result:
 
 
 class Pause:
-    """Holds whoever is first to reach a named point until it is let go; the test sees that it stands there."""
+    """A failpoint action that blocks the first thread to arrive until `resume()` is called."""
 
     def __init__(self, point: str) -> None:
         self.point = point
@@ -100,24 +101,24 @@ class Pause:
         if self._reached.is_set():
             return
         self._reached.set()
-        assert self._resumed.wait(WAIT_TIMEOUT_SECONDS), f"nobody let the attempt go on from {self.point}"
+        assert self._resumed.wait(WAIT_TIMEOUT_SECONDS), f"The test did not resume the thread paused at {self.point}"
 
     def wait(self) -> None:
-        """Wait until somebody stands at the point."""
+        """Wait until a thread has reached the failpoint."""
         assert self._reached.wait(WAIT_TIMEOUT_SECONDS), f"{self.point} was never reached"
 
     def resume(self) -> None:
-        """Let it go on, now and every later time."""
+        """Unblock the paused thread."""
         self._resumed.set()
 
 
 @contextmanager
 def paused_at(point: str) -> Iterator[Pause]:
-    """Hold the attempt at a point for the time of the block, or until it is let go earlier."""
-    stand = Pause(point)
-    failpoints.arm(point, stand)
+    """Pause the first thread that reaches a failpoint until the block exits or `resume()` is called."""
+    pause = Pause(point)
+    failpoints.arm(point, pause)
     try:
-        yield stand
+        yield pause
     finally:
-        stand.resume()
+        pause.resume()
         failpoints.disarm(point)

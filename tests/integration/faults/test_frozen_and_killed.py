@@ -1,4 +1,4 @@
-"""A worker process that is frozen or dies in the middle of an attempt, and what others make of it meanwhile."""
+"""Recovery of exports whose worker process is frozen or killed during an attempt."""
 
 from __future__ import annotations
 
@@ -13,9 +13,10 @@ from exports.models import Destination
 from exports.states import FailureReason, Status
 from reconciliation.actions import DecisionResult
 from reconciliation.polling import poll_destination
+from tests.support.constants import ALIASES
 from tests.support.decisions import reconcile
 from tests.support.factories import ExportFactory, Recipient, RecipientFactory
-from tests.support.faults.steps import stepping
+from tests.support.faults.steps import run_in_child
 from tests.support.queries import get_evidence, get_transitions, reload
 from tests.support.recovery import recover
 from tests.support.routing import run_as
@@ -29,11 +30,11 @@ if TYPE_CHECKING:
 
 pytestmark = [
     pytest.mark.usefixtures("audited"),
-    pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "reconciliation", "acknowledger"]),
+    pytest.mark.django_db(transaction=True, databases=ALIASES),
 ]
 
 TAKEN_OVER = ["Claimed", "DeliveryAuthorized", "ResolvedByRecovery"]
-ONLY_DATA = PartnerStatement(
+MARKER_MISSING = PartnerStatement(
     received=True,
     lacks_control_files=True,
     reference="ticket 1",
@@ -43,27 +44,25 @@ ONLY_DATA = PartnerStatement(
 
 
 @pytest.mark.parametrize("point", ["acknowledge.after", "build.after", "authorize.before"])
-def test_frozen_before_cutoff_2_it_authorizes_nothing_that_recovery_took_over(
-    point: str, spool: Path, recipient: Recipient
-) -> None:
+def test_frozen_worker_cannot_authorize_after_recovery_requeues(point: str, spool: Path, recipient: Recipient) -> None:
     job = ExportFactory.create(destination=recipient.destination)
-    with stepping("deliver", job.id, f"{point}=stop") as worker:
+    with run_in_child("deliver", job.id, f"{point}=stop") as worker:
         worker.wait_until_frozen()
         expire_lease(job)
         assert recover().requeued == 1
-        worker.go_on()
+        worker.resume_and_wait()
 
     assert (reload(job).status, get_transitions(job)) == (Status.QUEUED, ["Claimed", "RequeuedByRecovery"])
     assert (get_evidence(job), recipient.list_files(), list(spool.iterdir())) == ([], [], [])
 
 
 @pytest.mark.parametrize("point", ["build.after", "delivery.after_close"])
-def test_frozen_past_its_lease_it_renews_and_delivers_when_nobody_took_over(point: str, recipient: Recipient) -> None:
+def test_frozen_worker_delivers_if_its_expired_lease_was_not_recovered(point: str, recipient: Recipient) -> None:
     job = ExportFactory.create(destination=recipient.destination)
-    with stepping("deliver", job.id, f"{point}=stop") as worker:
+    with run_in_child("deliver", job.id, f"{point}=stop") as worker:
         worker.wait_until_frozen()
         expire_lease(job)
-        worker.go_on()
+        worker.resume_and_wait()
 
     assert (reload(job).status, get_transitions(job)) == (
         Status.COMPLETED,
@@ -73,15 +72,15 @@ def test_frozen_past_its_lease_it_renews_and_delivers_when_nobody_took_over(poin
 
 
 @pytest.mark.parametrize("point", ["authorize.after", "delivery.before_write", "delivery.after_close"])
-def test_frozen_before_it_announced_its_file_it_publishes_nothing_that_recovery_ended(
+def test_worker_frozen_during_upload_does_not_publish_after_recovery(
     point: str, spool: Path, recipient: Recipient
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
-    with stepping("deliver", job.id, f"{point}=stop") as worker:
+    with run_in_child("deliver", job.id, f"{point}=stop") as worker:
         worker.wait_until_frozen()
         expire_lease(job)
         assert recover().not_delivered == 1
-        worker.go_on()
+        worker.resume_and_wait()
 
     assert (reload(job).status, reload(job).failure_reason) == (Status.FAILED, FailureReason.NOT_DELIVERED)
     assert get_transitions(job) == TAKEN_OVER
@@ -89,41 +88,41 @@ def test_frozen_before_it_announced_its_file_it_publishes_nothing_that_recovery_
     assert (recipient.list_files(), list(spool.iterdir())) == ([], [])
 
 
-def test_frozen_before_its_rename_it_still_publishes_and_its_evidence_settles_the_unknown_outcome(
+def test_late_rename_provides_evidence_to_reconcile_the_unknown_outcome(
     recipient: Recipient,
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
-    with stepping("deliver", job.id, "delivery.before_publish=stop") as worker:
+    with run_in_child("deliver", job.id, "delivery.before_publish=stop") as worker:
         worker.wait_until_frozen()
         expire_lease(job)
         assert recover().outcome_unknown == 1
-        worker.go_on()
+        worker.resume_and_wait()
 
     assert get_transitions(job) == TAKEN_OVER
     assert recipient.has_authorized_file(job)
-    assert reconcile(reload(job), justification="") is DecisionResult.RECORDED  # the evidence proves it
+    assert reconcile(reload(job), justification="") is DecisionResult.RECORDED  # No justification is needed.
 
 
 @pytest.mark.parametrize("point", ["delivery.after_publish", "finished.before"])
-def test_frozen_after_its_rename_it_is_completed_by_recovery(point: str, recipient: Recipient) -> None:
+def test_recovery_completes_export_of_worker_frozen_after_rename(point: str, recipient: Recipient) -> None:
     job = ExportFactory.create(destination=recipient.destination)
-    with stepping("deliver", job.id, f"{point}=stop") as worker:
+    with run_in_child("deliver", job.id, f"{point}=stop") as worker:
         worker.wait_until_frozen()
         expire_lease(job)
         assert recover().completed == 1
-        worker.go_on()
+        worker.resume_and_wait()
 
     assert (reload(job).status, get_transitions(job)) == (Status.COMPLETED, TAKEN_OVER)
     assert '"published"' in "".join(get_evidence(job))
     assert recipient.list_files() == [recipient.file_path(job).name]
 
 
-def test_an_original_frozen_before_its_rename_publishes_nothing_after_its_replacement(
+def test_frozen_original_does_not_publish_after_its_replacement(
     recipient: Recipient, local_worker: LocalWorker
 ) -> None:
-    """The partner has taken the replacement's file by then, so that nothing at the final name would refuse another."""
+    """The partner has already collected the replacement's file, so no name conflict protects against a duplicate."""
     original = ExportFactory.create(destination=recipient.destination)
-    with stepping("deliver", original.id, "delivery.before_publish=stop") as worker:
+    with run_in_child("deliver", original.id, "delivery.before_publish=stop") as worker:
         worker.wait_until_frozen()
         expire_lease(original)
         assert recover().outcome_unknown == 1
@@ -131,21 +130,21 @@ def test_an_original_frozen_before_its_rename_publishes_nothing_after_its_replac
         local_worker.run(replacement)
         assert reload(replacement).status == Status.COMPLETED
         recipient.file_path(replacement).unlink()
-        worker.go_on()
+        worker.resume_and_wait()
 
     assert recipient.list_files() == []
     assert reload(original).status == Status.OUTCOME_UNKNOWN
 
 
 @pytest.mark.parametrize(("publishing", "content"), [("rename", "checksum"), ("direct", "empty")])
-def test_killed_between_data_file_and_marker_its_outcome_is_unknown_until_somebody_has_the_marker_delivered(
+def test_marker_file_missing_after_a_crash_is_delivered_once_on_request(
     partner: PartnerAccount, publishing: str, content: str
 ) -> None:
     recipient = RecipientFactory.create(
         account=partner, terms={"control_files": [{"suffix": ".done", "content": content}], "publishing": publishing}
     )
     job = ExportFactory.create(destination=recipient.destination)
-    with stepping("deliver", job.id, "delivery.before_publish=kill:2") as worker:
+    with run_in_child("deliver", job.id, "delivery.before_publish=kill:2") as worker:
         assert worker.wait() == -signal.SIGKILL
     expire_lease(job)
 
@@ -161,8 +160,8 @@ def test_killed_between_data_file_and_marker_its_outcome_is_unknown_until_somebo
     run_as("acknowledger", poll_destination, job.destination_id)
     assert not marker.exists()
 
-    for _ in range(2):  # said twice, it is delivered once
-        append_evidence(reload(job), ONLY_DATA)
+    for _ in range(2):  # Repeating the statement must not deliver a second marker.
+        append_evidence(reload(job), MARKER_MISSING)
         Destination.objects.update(polled_at=None)
         run_as("acknowledger", poll_destination, job.destination_id)
         assert marker.read_text().endswith(f"  {recipient.file_path(job).name}\n" if content == "checksum" else "")

@@ -1,7 +1,6 @@
-"""Leases of attempts that take long, of paused workers, and of those whose renewals get no answer.
+"""Lease renewal during long attempts, worker pauses and connection failures.
 
-An attempt that takes long is one that stands at a named point while leases pass. A paused worker is one that does not
-renew: that is all anybody else can see of a pause.
+A long attempt is simulated by pausing at a failpoint. A paused worker is simulated by delaying renewals.
 """
 
 from __future__ import annotations
@@ -19,9 +18,10 @@ from exports.files.spool import ExportFile
 from exports.states import Status
 from exports.worker.lease_renewer import HeldLease, LeaseRenewer
 from tests.support import transitions
+from tests.support.constants import ALIASES
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.faults.wire_proxy import Fault
-from tests.support.queries import get_transitions, is_lease_expired, reload
+from tests.support.queries import get_attempt_id, get_transitions, is_lease_expired, reload
 from tests.support.recovery import recover
 from tests.support.routing import bind_role, run_as
 from tests.support.waiting import wait_until
@@ -33,7 +33,7 @@ if TYPE_CHECKING:
     from tests.support.faults.wire_proxy import WireProxy
 
 pytestmark = [
-    pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "lossy"]),
+    pytest.mark.django_db(transaction=True, databases=[*ALIASES, "lossy"]),
     pytest.mark.usefixtures("short_leases", "audited"),
 ]
 
@@ -41,23 +41,23 @@ DELIVERED = ["Claimed", "DeliveryAuthorized", "Finished"]
 
 
 @pytest.fixture
-def paused(short_leases: None, settings: Any) -> None:  # noqa: ARG001 - changes what that has set
-    """Set leases that lapse before the renewer's first renewal, as those of a paused worker do."""
+def paused(short_leases: None, settings: Any) -> None:  # noqa: ARG001 - overrides that fixture
+    """Make leases expire before their first renewal, as if the worker were paused."""
     settings.EXPORTS = replace(settings.EXPORTS, lease_seconds=0.2, renew_seconds=60.0)
 
 
 @pytest.mark.parametrize("point", ["build.after", "delivery.after_close"])
-def test_an_attempt_that_outlasts_its_first_lease_keeps_renewing_and_delivers_once(
+def test_long_attempt_renews_its_lease_and_delivers_once(
     point: str, proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
-    with paused_at(point) as stand:
+    with paused_at(point) as pause:
         running = local_worker.start(job, lossy)
-        stand.wait()
+        pause.wait()
         renewals = proxy.sent("renew_lease")
         wait_until(lambda: proxy.sent("renew_lease") >= renewals + 4)  # more than a whole lease
         assert not any(vars(recover()).values())
-        stand.resume()
+        pause.resume()
         assert running.result()
 
     assert (reload(job).status, get_transitions(job)) == (Status.COMPLETED, DELIVERED)
@@ -65,7 +65,7 @@ def test_an_attempt_that_outlasts_its_first_lease_keeps_renewing_and_delivers_on
 
 
 @pytest.mark.usefixtures("paused")
-def test_a_worker_paused_past_its_lease_is_refused_at_cutoff_2_renews_and_delivers(
+def test_worker_renews_an_expired_lease_and_retries_authorization(
     proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -76,7 +76,7 @@ def test_a_worker_paused_past_its_lease_is_refused_at_cutoff_2_renews_and_delive
         building.resume()
         running.result()
 
-    # Refused once, renewed once because no takeover had committed, and then let through.
+    # Authorization fails, the renewal succeeds because recovery has not run, and the retry is authorized.
     assert proxy.sent("authorize_delivery") == 2
     assert proxy.sent("renew_lease") == 1
     assert get_transitions(job) == DELIVERED
@@ -84,7 +84,7 @@ def test_a_worker_paused_past_its_lease_is_refused_at_cutoff_2_renews_and_delive
 
 
 @pytest.mark.usefixtures("paused")
-def test_a_worker_whose_attempt_was_taken_over_before_its_renewal_stops(
+def test_worker_stops_if_recovery_takes_over_before_renewal(
     proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -99,7 +99,7 @@ def test_a_worker_whose_attempt_was_taken_over_before_its_renewal_stops(
         injected.release()
         running.result()
 
-    # A takeover committed between the refusal and the renewal: the renewal changes nothing, and it stops.
+    # Recovery ran between the refused authorization and the renewal, so the renewal fails.
     assert taken == [1]
     assert proxy.sent("renew_lease") == 1
     assert proxy.sent("authorize_delivery") == 1
@@ -109,16 +109,14 @@ def test_a_worker_whose_attempt_was_taken_over_before_its_renewal_stops(
 
 
 @pytest.mark.usefixtures("paused")
-def test_an_attempt_taken_over_by_another_worker_cannot_end_that_ones_delivery(
-    recipient: Recipient, local_worker: LocalWorker
-) -> None:
+def test_superseded_attempt_does_not_affect_the_next_attempt(recipient: Recipient, local_worker: LocalWorker) -> None:
     job = ExportFactory.create(destination=recipient.destination)
-    with paused_at("build.after") as stand:
+    with paused_at("build.after") as pause:
         first = local_worker.start(job)
-        stand.wait()
+        pause.wait()
         wait_until(lambda: is_lease_expired(job))
         recover()
-        stand.resume()
+        pause.resume()
         local_worker.start(job).result()
         first.result()
 
@@ -128,7 +126,7 @@ def test_an_attempt_taken_over_by_another_worker_cannot_end_that_ones_delivery(
 
 
 @pytest.mark.parametrize("fault", [Fault.CUT_REPLY, Fault.DROP_REQUEST])
-def test_a_renewal_that_throws_does_not_stop_a_healthy_build(
+def test_renewal_error_does_not_stop_the_build(
     fault: Fault, proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -136,7 +134,7 @@ def test_a_renewal_that_throws_does_not_stop_a_healthy_build(
     with paused_at("build.before") as building:
         running = local_worker.start(job, lossy)
         injected.wait()
-        wait_until(lambda: proxy.sent("renew_lease") >= 2)  # it was tried again
+        wait_until(lambda: proxy.sent("renew_lease") >= 2)  # The renewal was retried.
         building.resume()
         assert running.result()
 
@@ -145,7 +143,7 @@ def test_a_renewal_that_throws_does_not_stop_a_healthy_build(
 
 
 @pytest.mark.usefixtures("short_timeouts")
-def test_a_renewal_whose_answer_is_swallowed_is_given_up_in_time_and_made_on_another_connection(
+def test_renewal_without_a_response_is_retried_before_the_lease_expires(
     proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -161,13 +159,13 @@ def test_a_renewal_whose_answer_is_swallowed_is_given_up_in_time_and_made_on_ano
     assert get_transitions(job) == DELIVERED
 
 
-def test_a_renewal_on_demand_waits_for_the_scheduled_one_under_way(
+def test_on_demand_renewal_waits_for_the_scheduled_renewal(
     proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination, running=True)
     injected = proxy.inject("renew_lease", Fault.HOLD_REPLY)
-    lease = bind_role(lossy, LeaseRenewer()).hold(job.id, attempt_of(job), lambda: None, time.monotonic())
-    injected.wait()  # the scheduled one is under way
+    lease = bind_role(lossy, LeaseRenewer()).hold(job.id, get_attempt_id(job), lambda: None, time.monotonic())
+    injected.wait()  # The scheduled renewal is in progress.
 
     on_demand = local_worker.call(lambda: run_as("worker", lease.renew_now))
     assert lease._one_at_a_time.locked()
@@ -178,15 +176,15 @@ def test_a_renewal_on_demand_waits_for_the_scheduled_one_under_way(
     lease.finish()
 
 
-def test_a_renewal_under_way_at_the_terminal_write_that_finds_no_row_is_no_loss(
+def test_renewal_after_the_final_write_does_not_report_a_lost_lease(
     proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker, caplog: pytest.LogCaptureFixture
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
-    injected = proxy.inject("finish_delivery", Fault.HOLD_REPLY)  # committed; its answer takes longer than a renewal
+    injected = proxy.inject("finish_delivery", Fault.HOLD_REPLY)  # The write commits, but its response is delayed.
     running = local_worker.start(job, lossy)
     injected.wait()
     (lease,) = local_worker.worker(lossy).renewer._leases
-    wait_until(lambda: lease.is_finished)  # the renewer has seen that its renewal changed no row
+    wait_until(lambda: lease.is_finished)  # The next renewal matches no row.
     injected.release()
 
     assert running.result()
@@ -195,7 +193,7 @@ def test_a_renewal_under_way_at_the_terminal_write_that_finds_no_row_is_no_loss(
 
 
 @pytest.mark.parametrize("end", ["finished", "stopped"])
-def test_renewals_are_finished_right_after_the_terminal_write_before_anything_is_tidied_up(
+def test_renewals_stop_between_the_final_write_and_file_cleanup(
     end: str, recipient: Recipient, local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -203,28 +201,25 @@ def test_renewals_are_finished_right_after_the_terminal_write_before_anything_is
     if end == "stopped":
         failpoints.arm("authorize.before", lambda: transitions.cancel(job))
     failpoints.arm(f"{end}.after", lambda: order.append("written"))
-    monkeypatch.setattr(HeldLease, "finish", noting(order, "renewals finished", HeldLease.finish))
-    monkeypatch.setattr(ExportFile, "delete", noting(order, "file deleted", ExportFile.delete))
+    monkeypatch.setattr(HeldLease, "finish", record_calls(order, "renewals finished", HeldLease.finish))
+    monkeypatch.setattr(ExportFile, "delete", record_calls(order, "file deleted", ExportFile.delete))
 
-    try:
-        local_worker.run(job)
-    finally:
-        failpoints.disarm()
+    local_worker.run(job)
 
     assert order[:3] == ["written", "renewals finished", "file deleted"]
 
 
-def noting(order: list[str], what: str, method: Callable[..., Any]) -> Callable[..., Any]:
-    """Note each call, then do what it does."""
+def record_calls(order: list[str], label: str, method: Callable[..., Any]) -> Callable[..., Any]:
+    """Wrap a method so that each call appends `label` to `order`."""
 
-    def noted(*args: Any) -> Any:
-        order.append(what)
+    def wrapper(*args: Any) -> Any:
+        order.append(label)
         return method(*args)
 
-    return noted
+    return wrapper
 
 
-def test_a_lease_that_was_finished_is_never_renewed_nor_reported_lost(recipient: Recipient) -> None:
+def test_finished_lease_is_neither_renewed_nor_reported_lost(recipient: Recipient) -> None:
     job = ExportFactory.create(destination=recipient.destination, running=True)
     lost = threading.Event()
     lease = bind_role("worker", LeaseRenewer()).hold(job.id, uuid.uuid4(), lost.set, time.monotonic())
@@ -234,7 +229,7 @@ def test_a_lease_that_was_finished_is_never_renewed_nor_reported_lost(recipient:
     assert not lost.is_set()
 
 
-def test_a_renewal_that_changes_no_row_reports_the_loss_once(recipient: Recipient) -> None:
+def test_lost_lease_is_reported_once(recipient: Recipient) -> None:
     job = ExportFactory.create(destination=recipient.destination, running=True)
     losses: list[Any] = []
     lease = bind_role("worker", LeaseRenewer()).hold(
@@ -244,9 +239,3 @@ def test_a_renewal_that_changes_no_row_reports_the_loss_once(recipient: Recipien
     wait_until(lambda: lease.is_finished)
 
     assert len(losses) == 1
-
-
-def attempt_of(job: Any) -> uuid.UUID:
-    attempt_id = reload(job).attempt_id
-    assert attempt_id is not None
-    return attempt_id

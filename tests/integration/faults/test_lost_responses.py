@@ -1,4 +1,4 @@
-"""The test matrix's row "Lost responses": whole attempts against a real partner, with the database's answers lost."""
+"""Complete attempts against a real SFTP server, with lost database requests and responses."""
 
 from __future__ import annotations
 
@@ -12,6 +12,7 @@ from exports.database import lost_response
 from exports.states import Status, WriteResult
 from reconciliation import recovery
 from reconciliation.managers import outcomes
+from tests.support.constants import ALIASES
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.faults.relay import AcceptMode
 from tests.support.faults.wire_proxy import Fault
@@ -25,7 +26,7 @@ if TYPE_CHECKING:
     from tests.support.faults.wire_proxy import WireProxy
 
 pytestmark = [
-    pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "lossy"]),
+    pytest.mark.django_db(transaction=True, databases=[*ALIASES, "lossy"]),
     pytest.mark.usefixtures("audited"),
 ]
 
@@ -34,11 +35,11 @@ DELIVERED = ["Claimed", "DeliveryAuthorized", "Finished"]
 
 @pytest.fixture(autouse=True)
 def _short_rereads(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Give an unreachable database up as in production, only sooner."""
+    """Shorten the timeout for rereading a row while the database is unreachable."""
     monkeypatch.setattr(lost_response, "REREAD_SECONDS", 0.3)
 
 
-def test_a_connection_lost_after_the_claim_committed_is_found_running_as_its_own_and_goes_on(
+def test_worker_continues_after_a_lost_claim_response(
     proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -54,7 +55,7 @@ def test_a_connection_lost_after_the_claim_committed_is_found_running_as_its_own
     assert recipient.list_files() == [recipient.file_path(job).name]
 
 
-def test_a_connection_lost_after_cutoff_2_committed_is_found_delivering_as_its_own_and_goes_on(
+def test_worker_continues_after_a_lost_authorization_response(
     proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -63,26 +64,26 @@ def test_a_connection_lost_after_cutoff_2_committed_is_found_delivering_as_its_o
     assert local_worker.run(job, lossy)
 
     injected.wait()
-    # The same again after cutoff 2: state and ownership agree, and the delivery goes on, once.
+    # The reread confirms the status and the owner, so the statement is not repeated.
     assert proxy.sent("authorize_delivery") == 1
     assert get_transitions(job) == DELIVERED
     assert reload(job).status == Status.COMPLETED
     assert recipient.has_authorized_file(job)
 
 
-def test_a_claim_lost_before_it_committed_with_a_failed_reread_is_delivered_again_and_runs_once(
+def test_dropped_claim_during_an_outage_runs_once_after_redelivery(
     proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     injected = proxy.inject("claim", Fault.DROP_REQUEST, then=lambda: proxy.set_accept_mode(AcceptMode.CLOSED))
 
-    # Lost before the claim commits, and the re-read fails: the message stays unsettled.
+    # The claim is dropped and the reread fails, so the message is not acknowledged.
     assert not local_worker.run(job, lossy)
     injected.wait()
     assert local_worker.message.acknowledged == 0
     assert reload(job).status == Status.QUEUED
 
-    # It is delivered again, and the next claim runs the job once.
+    # The redelivered message runs the export once.
     proxy.set_accept_mode(AcceptMode.OPEN)
     assert local_worker.run(job, lossy)
     assert get_transitions(job) == DELIVERED
@@ -90,7 +91,7 @@ def test_a_claim_lost_before_it_committed_with_a_failed_reread_is_delivered_agai
     assert recipient.list_files() == [recipient.file_path(job).name]
 
 
-def test_a_claim_lost_after_it_committed_with_a_failed_reread_is_left_to_recovery(
+def test_committed_claim_during_an_outage_is_left_to_recovery(
     proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -114,7 +115,7 @@ def test_a_claim_lost_after_it_committed_with_a_failed_reread_is_left_to_recover
     assert recipient.list_files() == [recipient.file_path(job).name]
 
 
-def test_an_attempt_that_recovery_resolved_before_the_reread_does_nothing_further(
+def test_worker_stops_if_recovery_resolves_the_attempt_before_the_reread(
     proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -123,16 +124,15 @@ def test_an_attempt_that_recovery_resolved_before_the_reread_does_nothing_furthe
     assert local_worker.run(job, lossy)
 
     injected.wait()
-    # Recovery moved the attempt to OutcomeUnknown first: the worker sees its own id in the wrong state …
+    # The worker finds its own attempt ID with an unexpected status, so it neither writes nor uploads.
     assert reload(job).status == Status.OUTCOME_UNKNOWN
-    # … and does nothing further: no write to the row, no evidence of an upload, nothing at the partner.
     assert get_transitions(job) == ["Claimed", "DeliveryAuthorized", "ResolvedByRecovery"]
     assert get_evidence(job) == []
     assert recipient.list_files() == []
 
 
 def resolve_as_unknown(job: ExportJob) -> None:
-    """Let the lease lapse and a recovery run resolve the attempt, from whatever thread this is."""
+    """Expire the lease, and resolve the attempt as OutcomeUnknown as recovery would."""
     expire_lease(job)
     expired = reload(job).attempt_id
     assert expired is not None
@@ -149,7 +149,7 @@ def resolve_as_unknown(job: ExportJob) -> None:
 @pytest.mark.parametrize(
     "lost", [*product(["record_publishing", "finish_delivery"], [Fault.CUT_REPLY, Fault.DROP_REQUEST])]
 )
-def test_a_lost_answer_after_cutoff_2_is_asked_of_the_database_and_nothing_is_published_or_written_twice(
+def test_lost_write_during_delivery_duplicates_no_file_or_event(
     lost: tuple[str, Fault], proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)

@@ -1,7 +1,7 @@
-"""The matrix row "Correction and replacement", as a worker lives it: an original completed before cutoff 2.
+"""An original export is reconciled as Completed while its replacement is in progress.
 
-The replacement ends Failed with OriginalDelivered, having sent nothing, whether it was still queued or already
-building when that committed. Completed after cutoff 2, the replacement goes on under its own checks.
+Before delivery authorization, the replacement fails with OriginalDelivered and sends nothing. After
+authorization, the replacement continues.
 """
 
 from __future__ import annotations
@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from exports.states import FailureReason, Status
+from tests.support.constants import ALIASES
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.faults.replacements import complete_original_of
 from tests.support.queries import get_evidence, get_transitions, reload
@@ -22,7 +23,7 @@ if TYPE_CHECKING:
     from exports.models import ExportJob
 
 pytestmark = [
-    pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "reconciliation"]),
+    pytest.mark.django_db(transaction=True, databases=ALIASES),
     pytest.mark.usefixtures("audited"),
 ]
 
@@ -36,7 +37,7 @@ def assert_refused_with_nothing_sent(job: ExportJob, recipient: Recipient, spool
     assert (recipient.list_files(), list(spool.iterdir())) == ([], [])
 
 
-def test_a_replacement_still_queued_when_its_original_is_completed_is_refused_at_cutoff_2(
+def test_queued_replacement_fails_if_the_original_is_completed(
     recipient: Recipient, local_worker: LocalWorker, spool: Path
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination, replacement=True)
@@ -48,29 +49,29 @@ def test_a_replacement_still_queued_when_its_original_is_completed_is_refused_at
 
 
 @pytest.mark.parametrize("point", ["build.before", "build.after", "connect.after", "authorize.before"])
-def test_a_replacement_already_building_when_its_original_is_completed_is_refused_at_cutoff_2(
+def test_running_replacement_fails_if_the_original_is_completed(
     point: str, recipient: Recipient, local_worker: LocalWorker, spool: Path
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination, replacement=True)
-    with paused_at(point) as stand:
+    with paused_at(point) as pause:
         running = local_worker.start(job)
-        stand.wait()
+        pause.wait()
         complete_original_of(job)
-        stand.resume()
+        pause.resume()
         running.result()
 
     assert_refused_with_nothing_sent(job, recipient, spool)
 
 
-def test_a_replacement_past_cutoff_2_when_its_original_is_completed_goes_on_under_its_own_checks(
+def test_authorized_replacement_continues_if_the_original_is_completed(
     recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination, replacement=True)
-    with paused_at("authorize.after") as stand:
+    with paused_at("authorize.after") as pause:
         running = local_worker.start(job)
-        stand.wait()
+        pause.wait()
         complete_original_of(job)
-        stand.resume()
+        pause.resume()
         running.result()
 
     assert get_transitions(job) == ["Claimed", "DeliveryAuthorized", "Finished"]

@@ -1,4 +1,4 @@
-"""One job whose build ends its process every time, among healthy ones: they arrive, and it alone is exhausted."""
+"""An export that always kills its worker exhausts its attempts, while other exports are delivered."""
 
 from __future__ import annotations
 
@@ -12,6 +12,7 @@ from exports.models import ExportJob
 from exports.queue import dispatcher
 from exports.states import FailureReason, Status
 from reconciliation import recovery
+from tests.support.constants import ALIASES
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.processes import Process, running_worker, worker_environment
 from tests.support.queries import get_transitions, reload
@@ -26,66 +27,66 @@ if TYPE_CHECKING:
 pytestmark = [
     pytest.mark.processes,
     pytest.mark.usefixtures("empty_broker"),
-    pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "dispatcher"]),
+    pytest.mark.django_db(transaction=True, databases=ALIASES),
 ]
 
 HEALTHY = 10
 ATTEMPTS = 2
-REST_SECONDS = 120.0
+TIMEOUT_SECONDS = 120.0
 
 
 class Supervisor:
-    """Starts the worker again whenever it dies, as whatever runs it in production does."""
+    """Restarts the worker process whenever it dies."""
 
     def __init__(self, environment: dict[str, str], directory: Path, stack: ExitStack) -> None:
         self._environment = environment
         self._directory = directory
         self._stack = stack
-        self.deaths = -1
+        self.crashes = -1
         self._worker: Process | None = None
 
-    def look(self) -> None:
-        """See whether it lives, and keep outbox and expired leases moving as beat and the dispatcher do."""
+    def poll(self) -> None:
+        """Restart the worker if necessary, then run recovery and the dispatcher once."""
         if self._worker is None or not self._worker.is_running:
-            self.deaths += 1
-            log = self._directory / f"worker{self.deaths}.log"
-            # One export at a time: what else ran in a process that dies loses an attempt too.
-            worker = running_worker(self._environment, log, app="tests.support.poisoned", slots=1)
+            self.crashes += 1
+            log = self._directory / f"worker{self.crashes}.log"
+            # Use one slot, because a crash also costs every concurrent export an attempt.
+            worker = running_worker(self._environment, log, app="tests.support.faults.poisoned_app", slots=1)
             self._worker = self._stack.enter_context(worker)
         run_as("worker", recovery.recover)
         run_as("dispatcher", dispatcher.run_once, 100)
 
 
-def told_about(poison: ExportJob) -> dict[str, str]:
-    """Return what makes workers die of this job."""
+def poison_variables(poison: ExportJob) -> dict[str, str]:
+    """Return the environment variables that make a worker crash on the given export."""
     return {
         "EXPORT_MAX_ATTEMPTS": str(ATTEMPTS),
         "EXPORT_TEST_POISON": str(poison.id),
     }
 
 
-def to_rest(environment: dict[str, str], directory: Path) -> int:
-    """Let a deployment go on until every export rests; return how often its worker died."""
+def run_until_idle(environment: dict[str, str], directory: Path) -> int:
+    """Supervise a worker until all exports have finished, and return the number of crashes."""
     with ExitStack() as processes:
         supervisor = Supervisor(environment, directory, processes)
 
-        def all_at_rest() -> bool:
-            supervisor.look()
+        def is_idle() -> bool:
+            supervisor.poll()
             return not ExportJob.objects.filter(status__in=["Queued", "Running", "Delivering"]).exists()
 
-        wait_until(all_at_rest, REST_SECONDS)
-    return supervisor.deaths
+        wait_until(is_idle, TIMEOUT_SECONDS)
+    return supervisor.crashes
 
 
-def test_a_job_that_kills_its_process_runs_out_of_attempts_and_no_healthy_one_does(
+def test_export_that_kills_its_worker_fails_without_affecting_others(
     stack: Stack, spool: Path, recipient: Recipient, settings: Any
 ) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, max_attempts=ATTEMPTS)
     jobs = [ExportFactory.create(destination=recipient.destination) for _ in range(HEALTHY)]
     poison = ExportFactory.create(destination=recipient.destination)
 
-    deaths = to_rest(worker_environment(stack.broker.url(), spool, **told_about(poison)), spool.parent)
+    crashes = run_until_idle(worker_environment(stack.broker.url(), spool, **poison_variables(poison)), spool.parent)
 
     assert (reload(poison).status, reload(poison).failure_reason) == (Status.FAILED, FailureReason.ATTEMPTS_EXHAUSTED)
-    assert deaths == get_transitions(poison).count("Claimed") == ATTEMPTS
+    assert crashes == get_transitions(poison).count("Claimed") == ATTEMPTS
     assert {reload(job).status for job in jobs} == {Status.COMPLETED}

@@ -1,4 +1,4 @@
-"""The database's server is restarted at each write of an attempt, and between the writes of whole attempts."""
+"""PostgreSQL restarts during and between a worker's writes."""
 
 from __future__ import annotations
 
@@ -9,6 +9,7 @@ from django.db import connections
 
 from exports import failpoints
 from exports.states import Status
+from tests.support.constants import ALIASES
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.faults.attempt_writes import ATTEMPT_WRITES, AttemptWrite
 from tests.support.faults.wire_proxy import Fault
@@ -23,55 +24,55 @@ if TYPE_CHECKING:
     from config.dev.stack import Stack
     from tests.support.faults.wire_proxy import WireProxy
 
-pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "lossy"])
+pytestmark = pytest.mark.django_db(transaction=True, databases=[*ALIASES, "lossy"])
 each_write = pytest.mark.parametrize("write", ATTEMPT_WRITES, ids=[write.name for write in ATTEMPT_WRITES])
 
 
 @pytest.fixture
 def restart(stack: Stack) -> Iterator[Callable[[], None]]:
-    """Yield what restarts the server, which ends every session. No other process of the run uses it."""
+    """Yield a function that restarts PostgreSQL. Each pytest process has its own server."""
 
     def stop_and_start() -> None:
-        failpoints.disarm()  # a write that is tried again passes its point again
+        failpoints.disarm()  # Otherwise, a retried write would trigger another restart.
         stack.postgres.stop()
         stack.postgres.start()
 
     yield stop_and_start
-    connections.close_all()  # also those of a test that failed
+    connections.close_all()
 
 
 @each_write
-def test_a_write_that_waited_when_the_server_went_down_is_known_as_not_applied_once_it_is_back(
+def test_write_blocked_during_a_restart_is_retried_or_reported_as_not_applied(
     write: AttemptWrite, restart: Callable[[], None], recipient: Recipient, local_worker: LocalWorker
 ) -> None:
-    at = write.situation(recipient, "worker")
+    context = write.prepare(recipient, "worker")
     with lock_export_tables() as holder:
-        answer = local_worker.call(lambda: write.write(at))
+        future = local_worker.call(lambda: write.write(context))
         wait_for_blocked_session(holder)
         restart()
 
-    assert answer.result() == write.refused_once
+    assert future.result() == write.after_lost_request
     connections["default"].close()
-    assert at.status() == (write.after if write.tries_again() else write.before)
+    assert context.status() == (write.after if write.retries() else write.before)
 
 
 @each_write
-def test_a_write_whose_answer_was_lost_with_the_server_is_known_as_applied_once_it_is_back(
+def test_write_committed_before_a_restart_is_reported_as_applied(
     write: AttemptWrite, restart: Callable[[], None], proxy: WireProxy, lossy: str, recipient: Recipient
 ) -> None:
-    at = write.situation(recipient, lossy)
+    context = write.prepare(recipient, lossy)
     injected = proxy.inject(write.statement, Fault.CUT_REPLY, then=restart)
 
-    assert write.write(at) == write.applied
+    assert write.write(context) == write.applied
 
     injected.wait()
     connections["default"].close()
-    assert at.status() == write.after
-    assert write.event is None or at.events(write.event) == 1
+    assert context.status() == write.after
+    assert write.event is None or context.events(write.event) == 1
 
 
 @pytest.mark.parametrize("point", ["build.after", "connect.after", "delivery.after_close", "finished.before"])
-def test_an_attempt_whose_server_is_restarted_between_its_writes_delivers_once(
+def test_export_is_delivered_once_after_a_restart_between_writes(
     point: str, restart: Callable[[], None], recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -87,7 +88,7 @@ def test_an_attempt_whose_server_is_restarted_between_its_writes_delivers_once(
     assert recipient.list_files() == [recipient.file_path(job).name]
 
 
-def test_an_attempt_that_lost_the_server_when_it_began_to_build_is_given_back(
+def test_restart_during_the_build_releases_the_lease(
     restart: Callable[[], None], recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)

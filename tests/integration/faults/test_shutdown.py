@@ -1,4 +1,4 @@
-"""A deploy, as it comes to real worker processes: SIGTERM, the bound, exit 0, and the next worker."""
+"""Graceful shutdown of real worker processes on SIGTERM."""
 
 from __future__ import annotations
 
@@ -14,6 +14,7 @@ from exports.queue import dispatcher
 from exports.states import Status
 from reconciliation import recovery
 from tests.support.broker.messages import held_by
+from tests.support.constants import ALIASES
 from tests.support.contacts import builds_blocked
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.processes import running_dispatcher, running_worker, worker_environment
@@ -33,8 +34,8 @@ if TYPE_CHECKING:
 
 pytestmark = [
     pytest.mark.processes,
-    pytest.mark.usefixtures("audited"),
-    pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "dispatcher"]),
+    pytest.mark.usefixtures("audited", "empty_broker"),
+    pytest.mark.django_db(transaction=True, databases=ALIASES),
 ]
 
 
@@ -46,10 +47,7 @@ def is_running(job: ExportJob) -> bool:
     return reload(job).status == Status.RUNNING
 
 
-def test_a_build_goes_on_after_sigterm_and_a_second_one_changes_nothing(
-    stack: Stack, spool: Path, recipient: Recipient, empty_broker: redis.Redis
-) -> None:
-    del empty_broker
+def test_build_finishes_despite_repeated_sigterm(stack: Stack, spool: Path, recipient: Recipient) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     dispatch()
     with running_worker(worker_environment(stack.broker.url(), spool), spool.parent / "worker.log") as worker:
@@ -60,14 +58,14 @@ def test_a_build_goes_on_after_sigterm_and_a_second_one_changes_nothing(
             late = ExportFactory.create(destination=recipient.destination)
             dispatch()
             renewed = get_lease_expiry(job)
-            wait_until(lambda: get_lease_expiry(job) > renewed)  # it keeps its lease through the drain
+            wait_until(lambda: get_lease_expiry(job) > renewed)  # Renewals continue while draining.
         assert worker.wait() == 0
 
     assert reload(job).status == Status.COMPLETED
     assert reload(late).status == Status.QUEUED
 
 
-def test_at_the_bound_the_attempt_is_given_back_and_waiting_messages_are_not_lost(
+def test_drain_timeout_releases_the_lease_and_keeps_queued_messages(
     stack: Stack, spool: Path, recipient: Recipient, empty_broker: redis.Redis
 ) -> None:
     jobs = [ExportFactory.create(destination=recipient.destination) for _ in range(3)]
@@ -86,10 +84,7 @@ def test_at_the_bound_the_attempt_is_given_back_and_waiting_messages_are_not_los
     assert {message.job_id for message in held_by(empty_broker)} == others
 
 
-def test_a_new_worker_and_dispatcher_take_over_from_old_ones_while_exports_come_in(
-    stack: Stack, spool: Path, recipient: Recipient, empty_broker: redis.Redis
-) -> None:
-    del empty_broker
+def test_rolling_deployment_delivers_every_export_once(stack: Stack, spool: Path, recipient: Recipient) -> None:
     worker = worker_environment(stack.broker.url(), spool)
     dispatching = worker_environment(stack.broker.url(), spool, "dispatcher")
     with ExitStack() as processes:
@@ -113,34 +108,33 @@ def test_a_new_worker_and_dispatcher_take_over_from_old_ones_while_exports_come_
 
 
 BUILD_SECONDS = 60.0
-MINUTE_LONG = {
+SINGLE_ATTEMPT = {
     "EXPORT_DRAIN_SECONDS": "1",
     "EXPORT_MAX_ATTEMPTS": "1",
 }
-"""A cap of one: a single attempt that counted would be the last."""
+"""With a limit of one attempt, the export fails if any restart counts as an attempt."""
 
 
 @pytest.mark.soak
-def test_three_workers_restarted_in_turn_during_a_build_of_a_minute_burn_no_attempt(
-    stack: Stack, spool: Path, recipient: Recipient, empty_broker: redis.Redis
+def test_worker_restarts_during_a_long_build_do_not_count_as_attempts(
+    stack: Stack, spool: Path, recipient: Recipient
 ) -> None:
-    del empty_broker
     job = ExportFactory.create(destination=recipient.destination)
-    environment = worker_environment(stack.broker.url(), spool, **MINUTE_LONG)
+    environment = worker_environment(stack.broker.url(), spool, **SINGLE_ATTEMPT)
     with ExitStack() as processes, ExitStack() as blocked:
         blocked.enter_context(builds_blocked())
 
-        def another(name: str) -> Process:
+        def start_worker(name: str) -> Process:
             return processes.enter_context(running_worker(environment, spool.parent / f"{name}.log"))
 
-        workers = [another(f"old{number}") for number in range(3)]
+        workers = [start_worker(f"old{number}") for number in range(3)]
         for number in range(3):
             dispatch()
             wait_until(lambda: is_running(job) and not is_lease_expired(job))
-            builds_it = next(worker for worker in workers if f":{worker.pid}:" in str(reload(job).claimed_by))
-            builds_it.send(signal.SIGTERM)
-            assert builds_it.wait() == 0
-            workers[workers.index(builds_it)] = another(f"new{number}")
+            owner = next(worker for worker in workers if f":{worker.pid}:" in str(reload(job).claimed_by))
+            owner.send(signal.SIGTERM)
+            assert owner.wait() == 0
+            workers[workers.index(owner)] = start_worker(f"new{number}")
             assert run_as("worker", recovery.recover)["returned"] == 1
         dispatch()
         wait_until(lambda: is_running(job))
@@ -156,9 +150,9 @@ def test_three_workers_restarted_in_turn_during_a_build_of_a_minute_burn_no_atte
 
 
 def seconds_of_last_build(job: ExportJob) -> float:
-    """Return what lay between the last claim and cutoff 2, by the database's clock."""
+    """Return the seconds between the last claim and delivery authorization, by the database clock."""
     events = ExportAttemptEvent.objects.filter(job_id=job.id).order_by("id")
     claimed, authorized = events.filter(kind="Claimed").last(), events.get(kind="DeliveryAuthorized")
     assert claimed is not None
-    took: timedelta = authorized.recorded_at - claimed.recorded_at
-    return took.total_seconds()
+    duration: timedelta = authorized.recorded_at - claimed.recorded_at
+    return duration.total_seconds()

@@ -1,4 +1,4 @@
-"""The proxy itself: each fault does exactly what its name says, at the moment it says."""
+"""Tests of the fault-injecting PostgreSQL proxy itself."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
 @pytest.fixture
 def direct(stack: Stack) -> Iterator[psycopg.Connection]:
-    """Return a connection past the proxy, and a table to see effects in."""
+    """Yield a connection that bypasses the proxy, with a scratch table named `effects`."""
     with psycopg.connect(stack.postgres.url(), autocommit=True) as connection:
         connection.execute("CREATE TABLE effects (n int)")
         yield connection
@@ -28,7 +28,7 @@ def direct(stack: Stack) -> Iterator[psycopg.Connection]:
 
 
 @contextmanager
-def through(proxy: WireProxy, stack: Stack) -> Iterator[psycopg.Connection]:
+def connect_through(proxy: WireProxy, stack: Stack) -> Iterator[psycopg.Connection]:
     url = stack.postgres.url().replace(f":{stack.postgres.port}/", f":{proxy.port}/")
     with closing(psycopg.connect(url, autocommit=True, connect_timeout=5)) as connection:
         yield connection
@@ -50,10 +50,10 @@ def assert_waiting(direct: psycopg.Connection, pid: int) -> None:
 INSERT = "INSERT INTO effects VALUES (%s)"
 
 
-def test_without_a_fault_both_protocols_and_copy_pass_unchanged(
+def test_proxy_forwards_both_query_protocols_and_copy(
     proxy: WireProxy, stack: Stack, direct: psycopg.Connection
 ) -> None:
-    with through(proxy, stack) as connection:
+    with connect_through(proxy, stack) as connection:
         connection.execute(INSERT, [1])
         psycopg.ClientCursor(connection).execute(INSERT, [2])
         with connection.cursor().copy("COPY effects FROM STDIN") as copy:
@@ -63,29 +63,27 @@ def test_without_a_fault_both_protocols_and_copy_pass_unchanged(
     assert effects(direct) == [1, 2, 3]
 
 
-def test_a_cut_reply_leaves_the_effect_and_an_error(proxy: WireProxy, stack: Stack, direct: psycopg.Connection) -> None:
+def test_cut_reply_commits_and_raises(proxy: WireProxy, stack: Stack, direct: psycopg.Connection) -> None:
     injected = proxy.inject(containing("INSERT INTO effects"), Fault.CUT_REPLY)
-    with through(proxy, stack) as connection, pytest.raises(psycopg.OperationalError):
+    with connect_through(proxy, stack) as connection, pytest.raises(psycopg.OperationalError):
         connection.execute(INSERT, [1])
     injected.wait()
     assert effects(direct) == [1]
 
 
-def test_a_dropped_request_leaves_no_effect_and_the_same_error(
-    proxy: WireProxy, stack: Stack, direct: psycopg.Connection
-) -> None:
+def test_dropped_request_raises_without_committing(proxy: WireProxy, stack: Stack, direct: psycopg.Connection) -> None:
     injected = proxy.inject(containing("INSERT INTO effects"), Fault.DROP_REQUEST)
-    with through(proxy, stack) as connection, pytest.raises(psycopg.OperationalError):
+    with connect_through(proxy, stack) as connection, pytest.raises(psycopg.OperationalError):
         connection.execute(INSERT, [1])
     injected.wait()
     assert effects(direct) == []
 
 
-def test_a_fault_waits_for_the_statement_it_was_laid_for_and_for_its_turn(
+def test_fault_triggers_on_the_nth_matching_statement(
     proxy: WireProxy, stack: Stack, direct: psycopg.Connection
 ) -> None:
     proxy.inject(containing("INSERT INTO effects"), Fault.DROP_REQUEST, nth=2)
-    with through(proxy, stack) as connection:
+    with connect_through(proxy, stack) as connection:
         connection.execute("SELECT 1")
         connection.execute(INSERT, [1])
         with pytest.raises(psycopg.OperationalError):
@@ -93,13 +91,13 @@ def test_a_fault_waits_for_the_statement_it_was_laid_for_and_for_its_turn(
     assert effects(direct) == [1]
 
 
-def test_a_lost_client_leaves_a_session_that_still_commits(
+def test_session_commits_after_its_client_is_disconnected(
     proxy: WireProxy, stack: Stack, direct: psycopg.Connection
 ) -> None:
     with closing(psycopg.connect(stack.postgres.url())) as holder:
         holder.execute("LOCK TABLE effects")
         injected = proxy.inject(containing("INSERT INTO effects"), Fault.LOSE_CLIENT)
-        with through(proxy, stack) as connection:
+        with connect_through(proxy, stack) as connection:
             zombie = connection.info.backend_pid
             with pytest.raises(psycopg.OperationalError):
                 connection.execute(INSERT, [1])
@@ -110,11 +108,11 @@ def test_a_lost_client_leaves_a_session_that_still_commits(
     assert effects(direct) == [1]
 
 
-def test_a_black_hole_keeps_the_connection_and_swallows_the_answer(
+def test_black_hole_discards_the_response_and_keeps_the_connection_open(
     proxy: WireProxy, stack: Stack, direct: psycopg.Connection
 ) -> None:
     injected = proxy.inject(containing("INSERT INTO effects"), Fault.BLACK_HOLE)
-    with through(proxy, stack) as connection:
+    with connect_through(proxy, stack) as connection:
         connection.pgconn.send_query(b"INSERT INTO effects VALUES (1)")
         connection.pgconn.flush()
         injected.wait()
@@ -124,10 +122,10 @@ def test_a_black_hole_keeps_the_connection_and_swallows_the_answer(
 
 
 @pytest.mark.parametrize("accept_mode", [AcceptMode.RESET, AcceptMode.CLOSED])
-def test_closed_doors_refuse_and_open_again(accept_mode: AcceptMode, proxy: WireProxy, stack: Stack) -> None:
+def test_proxy_refuses_connections_until_reopened(accept_mode: AcceptMode, proxy: WireProxy, stack: Stack) -> None:
     proxy.set_accept_mode(accept_mode)
-    with pytest.raises(psycopg.OperationalError), through(proxy, stack):
+    with pytest.raises(psycopg.OperationalError), connect_through(proxy, stack):
         pass
     proxy.set_accept_mode(AcceptMode.OPEN)
-    with through(proxy, stack) as connection:
+    with connect_through(proxy, stack) as connection:
         assert connection.execute("SELECT 1").fetchone() == (1,)

@@ -1,8 +1,7 @@
-"""A connection is lost while its write waits for a lock; the write must never be applied after the row was believed.
+"""A worker loses its connection while its write is waiting for a lock.
 
-The zombie: the worker's line is gone, the server's session lives on, waits, gets its lock and commits. So the
-old session is ended before a re-read is believed. The negative control leaves it alive, and the worker then
-knows something else than the row says.
+The server's session survives as a zombie, and could commit after the worker has reread the row. The worker
+therefore terminates the old session first. A negative control shows the late commit without that protection.
 """
 
 from __future__ import annotations
@@ -12,6 +11,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
+from tests.support.constants import ALIASES
 from tests.support.factories import Recipient
 from tests.support.faults.attempt_writes import ATTEMPT_WRITES, AttemptWrite
 from tests.support.faults.wire_proxy import Fault
@@ -21,66 +21,68 @@ from tests.support.worker import LocalWorker
 if TYPE_CHECKING:
     from concurrent.futures import Future
 
-    from tests.support.faults.attempt_writes import Situation
+    from tests.support.faults.attempt_writes import WriteContext
     from tests.support.faults.wire_proxy import WireProxy
 
-pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "lossy"])
+pytestmark = pytest.mark.django_db(transaction=True, databases=[*ALIASES, "lossy"])
 
-WAITS = [write for write in ATTEMPT_WRITES if isinstance(write.statement, str) and write.name != "evidence"]
-"""Evidence waits for no row: its foreign key check passes one that is held; nor does a COMMIT."""
-GOES_ON = [write for write in WAITS if not write.tries_again()]
-"""After a write that was not applied, these leave the next step to their caller."""
+BLOCKING_WRITES = [write for write in ATTEMPT_WRITES if isinstance(write.statement, str) and write.name != "evidence"]
+"""The writes that a row lock blocks. The foreign key check of an evidence insert does not conflict with the lock."""
+NON_RETRYING_WRITES = [write for write in BLOCKING_WRITES if not write.retries()]
+"""The writes that leave retrying to the caller."""
 
 
 @dataclass
 class Zombie:
-    """The session that was left waiting, and the write that lost it."""
+    """The PID of the orphaned session, and the pending result of the worker's write."""
 
     pid: int
-    answer: Future[Any]
+    future: Future[Any]
 
 
-def make_zombie(write: AttemptWrite, at: Situation, holder: int, proxy: WireProxy, local_worker: LocalWorker) -> Zombie:
-    """Start the write, and lose its line once the server has it waiting for the row."""
+def make_zombie(
+    write: AttemptWrite, context: WriteContext, holder: int, proxy: WireProxy, local_worker: LocalWorker
+) -> Zombie:
+    """Start a write, and disconnect the client once the statement is blocked on the row lock."""
     found: list[int] = []
 
     injected = proxy.inject(
         write.statement, Fault.LOSE_CLIENT, then=lambda: found.append(wait_for_blocked_session(holder))
     )
-    answer = local_worker.call(lambda: write.write(at), using="lossy")
+    future = local_worker.call(lambda: write.write(context), using="lossy")
     injected.wait()
-    return Zombie(found[0], answer)
+    return Zombie(found[0], future)
 
 
-@pytest.mark.parametrize("write", WAITS, ids=[write.name for write in WAITS])
-def test_a_write_left_waiting_for_the_row_is_ended_before_the_row_is_believed(
+@pytest.mark.parametrize("write", BLOCKING_WRITES, ids=[write.name for write in BLOCKING_WRITES])
+def test_blocked_session_is_terminated_before_the_reread(
     write: AttemptWrite, proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
-    at = write.situation(recipient, lossy)
-    with lock_export_row(at.job) as holder:
-        zombie = make_zombie(write, at, holder, proxy, local_worker)
+    context = write.prepare(recipient, lossy)
+    with lock_export_row(context.job) as holder:
+        zombie = make_zombie(write, context, holder, proxy, local_worker)
         wait_until(lambda: not is_alive(zombie.pid))
 
-    assert zombie.answer.result() == write.refused_once
-    assert at.status() == (write.after if write.tries_again() else write.before)
+    assert zombie.future.result() == write.after_lost_request
+    assert context.status() == (write.after if write.retries() else write.before)
 
 
 @pytest.fixture
-def _zombies_live(monkeypatch: pytest.MonkeyPatch) -> None:
+def _without_termination(monkeypatch: pytest.MonkeyPatch) -> None:
     """Take the guard away: every old session counts as gone."""
     monkeypatch.setattr("exports.database.lost_response.end_session", lambda _old, _using: True)
 
 
-@pytest.mark.usefixtures("_zombies_live")
-@pytest.mark.parametrize("write", GOES_ON, ids=[write.name for write in GOES_ON])
-def test_control_a_write_that_is_not_ended_is_applied_after_the_worker_was_told_it_was_not(
+@pytest.mark.usefixtures("_without_termination")
+@pytest.mark.parametrize("write", NON_RETRYING_WRITES, ids=[write.name for write in NON_RETRYING_WRITES])
+def test_blocked_write_commits_late_if_termination_is_disabled(
     write: AttemptWrite, proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
-    at = write.situation(recipient, lossy)
-    with lock_export_row(at.job) as holder:
-        zombie = make_zombie(write, at, holder, proxy, local_worker)
-        returned = zombie.answer.result()
+    context = write.prepare(recipient, lossy)
+    with lock_export_row(context.job) as holder:
+        zombie = make_zombie(write, context, holder, proxy, local_worker)
+        returned = zombie.future.result()
         assert is_alive(zombie.pid)
 
-    assert returned == write.refused_once
-    wait_until(lambda: at.status() == write.after)
+    assert returned == write.after_lost_request
+    wait_until(lambda: context.status() == write.after)

@@ -12,7 +12,7 @@ from django.db import connections
 
 from exports.conf import get_settings
 from exports.models import ExportJob
-from exports.states import WriteResult
+from exports.states import Status, WriteResult
 from exports.worker import lease_renewer as keeping
 from exports.worker.lease_renewer import HeldLease, LeaseRenewer
 from tests.support.factories import ExportFactory, Recipient
@@ -66,12 +66,13 @@ def renewals(job: ExportJob, count: int) -> None:
         wait_until(lambda: get_lease_expiry(job) > expires)  # noqa: B023 - used up within the turn
 
 
-@pytest.mark.parametrize("arrange", [running, delivering])
+@pytest.mark.parametrize("status", [Status.RUNNING, Status.DELIVERING])
 def test_a_lease_is_renewed_from_the_claim_through_the_delivery(
-    arrange: object, recipient: Recipient, kept: Keeping
+    status: Status, recipient: Recipient, kept: Keeping
 ) -> None:
-    assert callable(arrange)
-    job = arrange(recipient, get_settings().lease_seconds)
+    job = ExportFactory.create(
+        destination=recipient.destination, status=status, lease_seconds=get_settings().lease_seconds
+    )
     kept.hold(job)
     renewals(job, 4)
     assert not is_lease_expired(job)

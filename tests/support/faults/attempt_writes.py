@@ -1,4 +1,4 @@
-"""The writes an attempt cannot go on without: how each is made, and what must be known when it got no answer."""
+"""A table of the worker's database writes, with the expected result of each after a lost response."""
 
 from __future__ import annotations
 
@@ -13,209 +13,181 @@ from exports.models import ExportAttemptEvent, ExportJob
 from exports.states import Authorization, Claim, FailureReason, Status
 from exports.worker.recipients import Recipients
 from exports.worker.writes import AttemptWrites, FinalWrite
+from tests.support.constants import WORKER_ID
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.queries import reload
 from tests.support.routing import bind_role
+from tests.support.transitions import cancel
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
 
-PATIENCE_SECONDS = 3.0
+RETRY_SECONDS = 3.0
 FILE = ExportFile(Path("/nowhere"), rows=1, bytes=10, sha256=b"\1" * 32)
-WORKER_ID = "worker:tests"
 
 
 @dataclass(frozen=True)
-class Situation:
-    """A job in the state before a write, and the attempt about to write."""
+class WriteContext:
+    """An export that is ready for a write, and the attempt that performs the write."""
 
     recipient: Recipient
     job: ExportJob
     writes: AttemptWrites
 
     def status(self) -> str:
-        """Return the job's status now."""
+        """Fetch the export's current status."""
         return reload(self.job).status
 
     def events(self, kind: str) -> int:
-        """Count the job's events of one kind."""
+        """Count the export's events of the given kind."""
         return ExportAttemptEvent.objects.filter(job_id=self.job.id, kind=kind).count()
 
 
 @dataclass(frozen=True)
 class AttemptWrite:
-    """One write: the state it needs, the call, and what it does to the job.
+    """One database write of a worker, and its expected results.
 
-    `applied` is the answer when it was applied. `refused_once` is the answer after it certainly was not applied,
-    once: for claims and authorizations the caller goes on, the attempt's last writes try again by themselves.
+    Attributes:
+        applied: The result if the statement committed.
+        after_lost_request: The result if the first request never committed.
+        unknown: The result if the database stays unreachable.
+        before: The export's status before the write.
+        after: The export's status after the write.
+        event: The kind of event that the write records.
     """
 
     name: str
     statement: str | Callable[[str], bool]
     arrange: Callable[[Recipient], ExportJob]
-    write: Callable[[Situation], Any]
+    write: Callable[[WriteContext], Any]
     applied: Any
-    refused_once: Any
+    after_lost_request: Any
     unknown: Any
     before: Status
     after: Status
     event: str | None
 
-    def situation(self, recipient: Recipient, using: str) -> Situation:
-        """Bring a job to the state before this write; the writes go over `using`."""
+    def prepare(self, recipient: Recipient, using: str) -> WriteContext:
+        """Create an export that is ready for this write. The write will use the database alias `using`."""
         job = self.arrange(recipient)
         attempt_id = reload(job).attempt_id or uuid.uuid4()
         writes = bind_role(
-            using, AttemptWrites(job.id, attempt_id, WORKER_ID, lambda: time.monotonic() + PATIENCE_SECONDS)
+            using, AttemptWrites(job.id, attempt_id, WORKER_ID, lambda: time.monotonic() + RETRY_SECONDS)
         )
-        return Situation(recipient, job, writes)
+        return WriteContext(recipient, job, writes)
 
-    def tries_again(self) -> bool:
-        """Whether the write itself tries again after a certain refusal."""
-        return bool(self.refused_once == self.applied)
-
-
-def claim(job: ExportJob, recipient: Recipient, lease_seconds: float = 60.0) -> None:
-    """Claim an export for an attempt of its own."""
-    claim = ExportJob.objects.db_manager("worker").claim(
-        job_id=job.id,
-        checked_version=job.version,
-        attempt_id=uuid.uuid4(),
-        worker_id=WORKER_ID,
-        contract_id=recipient.contract.id,
-        lease_seconds=lease_seconds,
-        destination_id=job.destination_id,
-        max_running=1_000,
-    )
-    assert claim is Claim.CLAIMED
+    def retries(self) -> bool:
+        """Return whether the write retries automatically after a lost request."""
+        return bool(self.after_lost_request == self.applied)
 
 
-def running(recipient: Recipient, lease_seconds: float = 60.0) -> ExportJob:
-    """Return a claimed job."""
-    job = ExportFactory.create(destination=recipient.destination)
-    claim(job, recipient, lease_seconds)
+def _running(recipient: Recipient) -> ExportJob:
+    return ExportFactory.create(destination=recipient.destination, running=True)
+
+
+def _stop_requested(recipient: Recipient) -> ExportJob:
+    job = _running(recipient)
+    cancel(job)
     return reload(job)
 
 
-def stop_requested(recipient: Recipient, lease_seconds: float = 60.0) -> ExportJob:
-    """Return a claimed job somebody asked to stop."""
-    job = running(recipient, lease_seconds)
-    ExportJob.objects.filter(id=job.id).update(stop_request_id=uuid.uuid4())
-    return reload(job)
+def _delivering(recipient: Recipient) -> ExportJob:
+    return ExportFactory.create(destination=recipient.destination, delivering=True)
 
 
-def delivering(recipient: Recipient, lease_seconds: float = 60.0) -> ExportJob:
-    """Return an authorized job."""
-    job = running(recipient, lease_seconds)
-    assert job.attempt_id is not None
-    word = ExportJob.objects.db_manager("worker").authorize_delivery(
-        job_id=job.id,
-        attempt_id=job.attempt_id,
-        final_name=recipient.file_path(job).name,
-        file_rows=FILE.rows,
-        file_bytes=FILE.bytes,
-        file_sha256=FILE.sha256,
-        parts=[],
-        members=b"",
-    )
-    assert word is Authorization.AUTHORIZED
-    return reload(job)
+def _claim(context: WriteContext) -> Claim:
+    return context.writes.claim(context.job, context.recipient.contract.id, max_running=2)
 
 
-def _claim(at: Situation) -> Claim:
-    return at.writes.claim(at.job, at.recipient.contract.id, max_running=2)
-
-
-def _authorize(at: Situation) -> Authorization:
-    name = at.recipient.file_path(at.job).name
-    return at.writes.authorize(FILE, name, Recipients([], b""), lease_until=time.monotonic() + PATIENCE_SECONDS)
+def _authorize(context: WriteContext) -> Authorization:
+    name = context.recipient.file_path(context.job).name
+    return context.writes.authorize(FILE, name, Recipients([], b""), lease_until=time.monotonic() + RETRY_SECONDS)
 
 
 ATTEMPT_WRITES = (
     AttemptWrite(
-        "claim",
-        "claim",
-        lambda recipient: ExportFactory.create(destination=recipient.destination),
-        _claim,
-        Claim.CLAIMED,
-        Claim.UNKNOWN,  # still queued: its message goes back, which is its wake-up
-        Claim.UNKNOWN,
-        Status.QUEUED,
-        Status.RUNNING,
-        "Claimed",
+        name="claim",
+        statement="claim",
+        arrange=lambda recipient: ExportFactory.create(destination=recipient.destination),
+        write=_claim,
+        applied=Claim.CLAIMED,
+        after_lost_request=Claim.UNKNOWN,  # The export is still queued, so its message is redelivered.
+        unknown=Claim.UNKNOWN,
+        before=Status.QUEUED,
+        after=Status.RUNNING,
+        event="Claimed",
     ),
     AttemptWrite(
-        "authorize",
-        "authorize_delivery",
-        running,
-        _authorize,
-        Authorization.AUTHORIZED,
-        Authorization.LEASE_LAPSED,  # nothing refuses it any more: one renewal, one retry
-        Authorization.UNKNOWN,
-        Status.RUNNING,
-        Status.DELIVERING,
-        "DeliveryAuthorized",
+        name="authorize",
+        statement="authorize_delivery",
+        arrange=_running,
+        write=_authorize,
+        applied=Authorization.AUTHORIZED,
+        after_lost_request=Authorization.LEASE_LAPSED,  # The caller renews the lease and retries.
+        unknown=Authorization.UNKNOWN,
+        before=Status.RUNNING,
+        after=Status.DELIVERING,
+        event="DeliveryAuthorized",
     ),
     AttemptWrite(
-        "stopped",
-        "finish_stopped",
-        stop_requested,
-        lambda at: at.writes.finish_stopped("while building"),
-        FinalWrite.APPLIED,
-        FinalWrite.APPLIED,
-        FinalWrite.UNKNOWN,
-        Status.RUNNING,
-        Status.STOPPED,
-        "Stopped",
+        name="stopped",
+        statement="finish_stopped",
+        arrange=_stop_requested,
+        write=lambda context: context.writes.finish_stopped("while building"),
+        applied=FinalWrite.APPLIED,
+        after_lost_request=FinalWrite.APPLIED,
+        unknown=FinalWrite.UNKNOWN,
+        before=Status.RUNNING,
+        after=Status.STOPPED,
+        event="Stopped",
     ),
     AttemptWrite(
-        "failed",
-        "finish_failed",
-        running,
-        lambda at: at.writes.finish_failed(FailureReason.BUILD_FAILED, "no disk"),
-        FinalWrite.APPLIED,
-        FinalWrite.APPLIED,
-        FinalWrite.UNKNOWN,
-        Status.RUNNING,
-        Status.FAILED,
-        "Failed",
+        name="failed",
+        statement="finish_failed",
+        arrange=_running,
+        write=lambda context: context.writes.finish_failed(FailureReason.BUILD_FAILED, "no disk"),
+        applied=FinalWrite.APPLIED,
+        after_lost_request=FinalWrite.APPLIED,
+        unknown=FinalWrite.UNKNOWN,
+        before=Status.RUNNING,
+        after=Status.FAILED,
+        event="Failed",
     ),
     AttemptWrite(
-        "finished",
-        "finish_delivery",
-        delivering,
-        lambda at: at.writes.finish_delivery(Status.COMPLETED, None, "Completed: seen"),
-        FinalWrite.APPLIED,
-        FinalWrite.APPLIED,
-        FinalWrite.UNKNOWN,
-        Status.DELIVERING,
-        Status.COMPLETED,
-        "Finished",
+        name="finished",
+        statement="finish_delivery",
+        arrange=_delivering,
+        write=lambda context: context.writes.finish_delivery(Status.COMPLETED, None, "Completed: seen"),
+        applied=FinalWrite.APPLIED,
+        after_lost_request=FinalWrite.APPLIED,
+        unknown=FinalWrite.UNKNOWN,
+        before=Status.DELIVERING,
+        after=Status.COMPLETED,
+        event="Finished",
     ),
     AttemptWrite(
-        "returned",
-        "return_lease",
-        running,
-        lambda at: at.writes.return_lease(),
-        FinalWrite.APPLIED,
-        FinalWrite.APPLIED,
-        FinalWrite.UNKNOWN,
-        Status.RUNNING,
-        Status.RUNNING,
-        None,
+        name="returned",
+        statement="return_lease",
+        arrange=_running,
+        write=lambda context: context.writes.return_lease(),
+        applied=FinalWrite.APPLIED,
+        after_lost_request=FinalWrite.APPLIED,
+        unknown=FinalWrite.UNKNOWN,
+        before=Status.RUNNING,
+        after=Status.RUNNING,
+        event=None,
     ),
     AttemptWrite(
-        "evidence",
-        "append_evidence",
-        delivering,
-        lambda at: at.writes.append('{"v":1,"kind":"test"}'),
-        True,  # noqa: FBT003 - the answer itself
-        True,  # noqa: FBT003 - the answer itself
-        False,  # noqa: FBT003 - the answer itself
-        Status.DELIVERING,
-        Status.DELIVERING,
-        "DeliveryEvidence",
+        name="evidence",
+        statement="append_evidence",
+        arrange=_delivering,
+        write=lambda context: context.writes.append('{"v":1,"kind":"test"}'),
+        applied=True,
+        after_lost_request=True,
+        unknown=False,
+        before=Status.DELIVERING,
+        after=Status.DELIVERING,
+        event="DeliveryEvidence",
     ),
 )
-"""Every write whose lost answer matters. Cancellation is its own action, with its own tests."""

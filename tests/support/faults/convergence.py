@@ -1,4 +1,4 @@
-"""What a deployment does after a crash, and what must be true when it has come to rest."""
+"""Simulate a deployment's recovery after a crash, and check the invariants afterwards."""
 
 from __future__ import annotations
 
@@ -22,48 +22,49 @@ if TYPE_CHECKING:
 
     from tests.support.faults.scenarios import Scenario
 
-ROUNDS = 6
-"""More than an export needs from any crash to its end."""
-LIVE = {Status.RUNNING, Status.DELIVERING}
+MAX_STEPS = 6
+"""More steps than any export needs to reach its final status after a crash."""
+IN_PROGRESS = {Status.RUNNING, Status.DELIVERING}
 NOTHING_SENT = {Status.QUEUED, Status.CANCELED, Status.REJECTED, Status.STOPPED, Status.FAILED}
 
 
-def come_to_rest(scenario: Scenario, job_id: uuid.UUID) -> ExportJob:
-    """Go on as beat, other workers and a client that got no answer do, until the export rests."""
+def converge(scenario: Scenario, job_id: uuid.UUID) -> ExportJob:
+    """Run recovery, workers and client retries until the export reaches its final status."""
     job: ExportJob | None = None
-    for _ in range(ROUNDS):
+    for _ in range(MAX_STEPS):
         job = ExportJob.objects.filter(id=job_id).first()
-        if job is not None and (job.status in scenario.ends or (job.status in TERMINAL and not asks_again(scenario))):
-            rested: ExportJob = job
-            return rested
-        go_on(scenario, job_id)
-    raise AssertionError(f"export {job_id} does not come to rest: {job and job.status}")
+        if job is not None and (
+            job.status in scenario.final_statuses or (job.status in TERMINAL and not asks_again(scenario))
+        ):
+            return job
+        advance(scenario, job_id)
+    raise AssertionError(f"Export {job_id} did not reach a final status: {job and job.status}")
 
 
-def go_on(scenario: Scenario, job_id: uuid.UUID) -> None:
-    """Do the next thing that a deployment does by itself for this export, or that its client does."""
+def advance(scenario: Scenario, job_id: uuid.UUID) -> None:
+    """Advance the export by one step: a client retry, a worker run or a recovery run."""
     for connection in connections.all(initialized_only=True):
-        connection.close()  # whoever goes on is another process
+        connection.close()  # In production, a different process would continue.
     job = ExportJob.objects.filter(id=job_id).first()
     if asks_again(scenario):
         scenario.act(job_id, scenario.role)
     if job is not None and job.status == Status.QUEUED:
         wake(job_id, "worker")
-    elif job is not None and job.status in LIVE:
+    elif job is not None and job.status in IN_PROGRESS:
         expire_lease(job)
         run_as("worker", recovery.recover)
 
 
 def asks_again(scenario: Scenario) -> bool:
-    """Whether whoever got no answer does the same again: a client or person, or the collector at its next run."""
+    """Return whether the scenario's caller repeats its action after a crash."""
     return scenario.role in {"api", "acknowledger"}
 
 
-def assert_promises_hold(recipient: Recipient, job: ExportJob) -> None:
-    """Audit the whole database, and compare the partner's directory and the spool with the record."""
+def assert_invariants(recipient: Recipient, job: ExportJob) -> None:
+    """Audit the database, and check that the partner's files and the spool match the export's status."""
     connections["auditor"].close()
-    found = [str(finding) for finding in run_audit() if finding.rule.is_violation]
-    assert found == [], found
+    violations = [str(finding) for finding in run_audit() if finding.rule.is_violation]
+    assert violations == [], violations
     published = [name for name in recipient.list_files() if name.endswith(".csv")]
     assert published in ([], [recipient.file_path(job).name])
     if job.status in NOTHING_SENT:
@@ -74,5 +75,5 @@ def assert_promises_hold(recipient: Recipient, job: ExportJob) -> None:
 
 
 def list_spool_files(job_id: uuid.UUID, spool: Path) -> list[Path]:
-    """Return the local files of an export that nobody took away."""
+    """Return the export's files that remain in the spool directory."""
     return list(spool.glob(f"{job_id}.*"))

@@ -1,4 +1,4 @@
-"""The failpoints of the product, found in its source: a new one is found without being told of."""
+"""Find all failpoints by parsing the source code, so that a new failpoint cannot go untested."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ def _sources() -> Iterator[Path]:
 
 def _points_of(tree: ast.Module) -> Iterator[str]:
     if not _imports_failpoint(tree):
-        return  # another function of that name
+        return  # Any function named `failpoint` here is unrelated.
     for function in ast.walk(tree):
         if isinstance(function, ast.FunctionDef):
             for call in _calls(function, "failpoint"):
@@ -39,11 +39,11 @@ def _imports_failpoint(tree: ast.Module) -> bool:
 
 
 def _names(argument: ast.expr, tree: ast.Module) -> Iterator[str]:
-    """Return what a point is called: its literal, or one name for each literal its function is called with."""
+    """Yield the failpoint names for a call argument, which is a literal or an f-string with one parameter."""
     if isinstance(argument, ast.Constant):
         yield str(argument.value)
         return
-    assert isinstance(argument, ast.JoinedStr), "a point's name is a literal or made from one"
+    assert isinstance(argument, ast.JoinedStr), "A failpoint name must be a literal or an f-string"
     parameter, end = argument.values
     assert isinstance(parameter, ast.FormattedValue)
     assert isinstance(parameter.value, ast.Name)
@@ -55,10 +55,10 @@ def _names(argument: ast.expr, tree: ast.Module) -> Iterator[str]:
 def _literals_for(parameter: str, tree: ast.Module) -> Iterator[str]:
     for function in ast.walk(tree):
         if isinstance(function, ast.FunctionDef) and parameter in (names := [a.arg for a in function.args.args]):
-            place = names.index(parameter) - (names[0] == "self")
+            index = names.index(parameter) - (names[0] == "self")
             for call in _calls(tree, function.name):
-                value = call.args[place]
-                assert isinstance(value, ast.Constant), f"{function.name} is called with a point that is no literal"
+                value = call.args[index]
+                assert isinstance(value, ast.Constant), f"{function.name} must be called with a literal failpoint name"
                 yield str(value.value)
 
 

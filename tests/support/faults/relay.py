@@ -1,7 +1,7 @@
-"""A TCP relay of the tests' own: it stands between a client and a real server and can fail in every way a network can.
+"""A TCP relay that simulates network faults between a client and a real server.
 
-One thread a direction and connection. What it does with the bytes is a `Wire`'s business; the plain one passes
-them on. Every fault is observed by events, never by sleeping.
+Each connection uses one thread per direction. A `Wire` subclass can parse the traffic to time a fault
+precisely.
 """
 
 from __future__ import annotations
@@ -17,69 +17,69 @@ if TYPE_CHECKING:
     from collections.abc import Callable
 
 LOOPBACK = "127.0.0.1"
-BLOCK = 65_536
+BUFFER_SIZE = 65_536
 RESET = struct.pack("ii", 1, 0)
-"""SO_LINGER with no time to linger: the peer sees a reset, as from a machine that lost its memory."""
+"""SO_LINGER with a zero timeout, which makes close() send a TCP reset."""
 
 
 class AcceptMode(Enum):
-    """What happens to a new connection."""
+    """How the relay treats new connections."""
 
     OPEN = auto()
     RESET = auto()
-    """Accepted and reset at once."""
+    """Accept the connection and reset it immediately."""
     SILENT = auto()
-    """Accepted, and never a word."""
+    """Accept the connection and never respond."""
     CLOSED = auto()
-    """Nobody listens: connection refused."""
+    """Refuse the connection."""
 
 
 class Link:
-    """One relayed connection: its two sockets and the threads between them."""
+    """The client and server sockets of one relayed connection."""
 
     def __init__(self, client: socket.socket, server: socket.socket) -> None:
         self.client = client
         self.server = server
         self.muted = threading.Event()
-        """Once set, what the server says is swallowed, and so is what the client says."""
+        """While set, traffic in both directions is discarded."""
 
     def to_client(self, data: bytes) -> None:
-        """Send to the client, unless the link is a black hole by now."""
+        """Send data to the client unless the link is muted."""
         if not self.muted.is_set():
             self.client.sendall(data)
 
     def to_server(self, data: bytes) -> None:
-        """Send to the server, unless the link is a black hole by now."""
+        """Send data to the server unless the link is muted."""
         if not self.muted.is_set():
             self.server.sendall(data)
 
     def cut_client(self) -> None:
-        """Reset the client's side only: the server's session lives on and knows nothing."""
+        """Reset the client's socket, and leave the server's socket open."""
         _reset(self.client)
 
     def cut(self) -> None:
-        """Reset both sides."""
+        """Reset both sockets."""
         _reset(self.client)
         _reset(self.server)
 
 
 class Wire:
-    """Passes bytes on as they come; a subclass follows a protocol and fails at the right moment."""
+    """Forwards traffic unchanged. Subclasses parse a protocol to inject faults."""
 
     def __init__(self, link: Link) -> None:
         self.link = link
 
     def from_client(self, data: bytes) -> None:
-        """Take what the client sent."""
+        """Handle data received from the client."""
         self.link.to_server(data)
 
     def from_server(self, data: bytes) -> None:
-        """Take what the server sent."""
+        """Handle data received from the server."""
         self.link.to_client(data)
 
 
 class Relay:
-    """Listens on a loopback port and relays each connection to one server; a context manager."""
+    """A context manager that listens on a loopback port and forwards each connection to a server."""
 
     def __init__(self, host: str, port: int, wire: Callable[[Link], Wire] = Wire) -> None:
         self._target = (host, port)
@@ -97,7 +97,7 @@ class Relay:
 
     def __exit__(self, *_: object) -> None:
         self.accept_mode = AcceptMode.CLOSED
-        _shut(self._listener)
+        _close(self._listener)
         self.cut()
 
     def redirect(self, port: int) -> None:
@@ -105,31 +105,32 @@ class Relay:
         self._target = (self._target[0], port)
 
     def set_accept_mode(self, accept_mode: AcceptMode) -> None:
-        """Change what happens to new connections; those that exist go on."""
+        """Change how new connections are treated. Existing connections are unaffected."""
         if accept_mode is AcceptMode.CLOSED:
             self.accept_mode = accept_mode
-            _shut(self._listener)
+            _close(self._listener)
             return
-        was_closed, self.accept_mode = self.accept_mode is AcceptMode.CLOSED, accept_mode
+        was_closed = self.accept_mode is AcceptMode.CLOSED
+        self.accept_mode = accept_mode
         if was_closed:
             self._listener = _listen(self.port)
             self._start()
 
     def cut(self) -> None:
-        """Reset every connection there is."""
+        """Reset all open connections."""
         with self._lock:
             links, self._links = self._links, []
         for link in links:
             link.cut()
 
     def mute(self) -> None:
-        """Make every connection there is a black hole: it stays open and nothing passes any more."""
+        """Discard the traffic of all open connections without closing them."""
         with self._lock:
             for link in self._links:
                 link.muted.set()
 
     def unmute(self) -> None:
-        """Let bytes pass again; what was swallowed stays lost."""
+        """Resume forwarding. Discarded data is not resent."""
         with self._lock:
             for link in self._links:
                 link.muted.clear()
@@ -142,9 +143,9 @@ class Relay:
             while True:
                 client, _ = listener.accept()
                 self.accepted += 1
-                self._welcome(client)
+                self._connect(client)
 
-    def _welcome(self, client: socket.socket) -> None:
+    def _connect(self, client: socket.socket) -> None:
         if self.accept_mode is AcceptMode.RESET:
             _reset(client)
             return
@@ -164,15 +165,15 @@ class Relay:
             self._links.append(link)
         wire = self._wire(link)
         pumps = ((link.client, wire.from_client, link.server), (link.server, wire.from_server, link.client))
-        for source, take, other in pumps:
-            threading.Thread(target=_pump, args=(source, take, other, link), name="relay-pump", daemon=True).start()
+        for source, handle, other in pumps:
+            threading.Thread(target=_pump, args=(source, handle, other, link), name="relay-pump", daemon=True).start()
 
 
-def _pump(source: socket.socket, take: Callable[[bytes], None], other: socket.socket, link: Link) -> None:
-    """Move bytes until this side ends; its end is passed on, unless the link is a black hole."""
+def _pump(source: socket.socket, handle: Callable[[bytes], None], other: socket.socket, link: Link) -> None:
+    """Forward data until the source closes, then propagate the close unless the link is muted."""
     with suppress(OSError):
-        while data := source.recv(BLOCK):
-            take(data)
+        while data := source.recv(BUFFER_SIZE):
+            handle(data)
     if not link.muted.is_set():
         with suppress(OSError):
             other.shutdown(socket.SHUT_WR)
@@ -185,11 +186,11 @@ def _listen(port: int) -> socket.socket:
 def _reset(side: socket.socket) -> None:
     with suppress(OSError):
         side.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, RESET)
-    _shut(side)
+    _close(side)
 
 
-def _shut(side: socket.socket) -> None:
-    """Wake whoever waits on it, then close."""
+def _close(side: socket.socket) -> None:
+    """Close a socket, first shutting it down to wake any thread that is blocked on it."""
     with suppress(OSError):
         side.shutdown(socket.SHUT_RDWR)
     with suppress(OSError):

@@ -1,4 +1,4 @@
-"""A replacement of an original whose outcome nobody knew, and the original settled as Completed after all."""
+"""Reconcile the original of a replacement export."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from tests.support.queries import get_export
 
 
 def complete_original_of(job: ExportJob) -> None:
-    """Settle a replacement's original as Completed, as somebody from reconciliation does."""
+    """Reconcile the replacement's original export as Completed."""
     assert job.replaces_job_id is not None
     original = get_export(job.replaces_job_id)
     assert original.attempt_id is not None

@@ -1,12 +1,7 @@
-"""Lives of an export, one for each way through the product, and the failpoints each passes.
-
-`act` is the one step under test, as one process does it; everything before is arranged, and everything after is
-the ordinary recovery of a deployment.
-"""
+"""Crash scenarios: one for each code path that contains failpoints."""
 
 from __future__ import annotations
 
-import hashlib
 import os
 import uuid
 from dataclasses import dataclass, replace
@@ -21,8 +16,7 @@ from exports.actions.change_terms import TermsEdit, change_terms
 from exports.actions.create_export import create_export
 from exports.actions.request_cancellation import CancellationInput, request_cancellation
 from exports.conf import ExportSettings, get_settings
-from exports.delivery.verdicts.evidence import AboutToPublish, FileToPublish, Found, StatResult, encode
-from exports.models import Destination, ExportAttemptEvent, ExportJob, Hold
+from exports.models import Destination, ExportJob, Hold
 from exports.models.base import ClockTimestamp
 from exports.queue import dispatcher, holds, sweeper
 from exports.sql import STATEMENTS
@@ -31,7 +25,8 @@ from exports.worker.process import WorkerProcess
 from exports.worker.runner import run_wake_up
 from reconciliation import recovery
 from reconciliation.polling import poll_destination
-from tests.support.constants import ACTOR, CLOSED_PORT
+from tests.support import transitions
+from tests.support.constants import ACTOR, CLOSED_PORT, CONTENT
 from tests.support.factories import ExportFactory, Recipient, RecipientFactory
 from tests.support.routing import run_as
 from tests.support.transitions import expire_lease
@@ -46,28 +41,37 @@ DELIVERED = frozenset({Status.COMPLETED})
 
 @dataclass(frozen=True)
 class Scenario:
-    """One way through the product. `role` is whose process acts; `ends` is where the export may come to rest."""
+    """An action to crash, with its setup and acceptable results.
+
+    Attributes:
+        role: The database role of the process that performs the action.
+        arrange: Creates the initial state and returns the export's ID.
+        act: Performs the action, given the export's ID and a database alias.
+        points: The failpoints that the action passes.
+        final_statuses: The statuses that the export may have after recovery.
+        contract: Contract terms that override the defaults.
+    """
 
     name: str
     role: str
     arrange: Callable[[Recipient], uuid.UUID]
     act: Callable[[uuid.UUID, str], Any]
     points: tuple[str, ...]
-    ends: frozenset[Status] = DELIVERED
+    final_statuses: frozenset[Status] = DELIVERED
     contract: dict[str, Any] | None = None
     max_attempts: int = 5
 
-    def recipient(self, account: PartnerAccount) -> Recipient:
-        """Make the world this life takes place in."""
+    def create_recipient(self, account: PartnerAccount) -> Recipient:
+        """Create a recipient with this scenario's contract terms."""
         return RecipientFactory.create(account=account, terms=self.contract or {})
 
     def get_settings(self) -> ExportSettings:
-        """Return this process's limits with what is particular to this life."""
+        """Return the current settings with this scenario's attempt limit."""
         return replace(get_settings(), max_attempts=self.max_attempts)
 
 
 def wake(job_id: uuid.UUID, using: str, acknowledge: Callable[[], None] = lambda: None) -> None:
-    """Take one wake-up as far as it goes."""
+    """Process one wake-up message with a new worker."""
     run_as(using, run_wake_up, job_id, acknowledge, WorkerProcess())
 
 
@@ -82,9 +86,9 @@ def _create(job_id: uuid.UUID, using: str) -> None:
 
 def _cancel(job_id: uuid.UUID, using: str) -> None:
     job = ExportJob.objects.using(using).get(id=job_id)
-    request_id = uuid.uuid5(job_id, "click")  # a client that got no answer sends the same click again
-    click = CancellationInput(tenant_id=job.tenant_id, job_id=job_id, request_id=request_id, requested_by=ACTOR)
-    run_as(using, request_cancellation, click)
+    request_id = uuid.uuid5(job_id, "cancel")  # A retry uses the same ID.
+    request = CancellationInput(tenant_id=job.tenant_id, job_id=job_id, request_id=request_id, requested_by=ACTOR)
+    run_as(using, request_cancellation, request)
 
 
 def _wake_and_stop(job_id: uuid.UUID, using: str) -> None:
@@ -126,27 +130,23 @@ def _edit(job_id: uuid.UUID, using: str) -> None:
     run_as(using, change_terms, edit)
 
 
-def _dispatch(job_id: uuid.UUID, using: str) -> None:
-    del job_id
+def _dispatch(_job_id: uuid.UUID, using: str) -> None:
     run_as(using, dispatcher.run_once, 10)
 
 
-def _recover(job_id: uuid.UUID, using: str) -> None:
-    """Recover as beat has it done: whom one run waited for in vain, on a busy machine, the next one visits."""
-    del job_id
+def _recover(_job_id: uuid.UUID, using: str) -> None:
+    """Run recovery up to three times, because checking a partner's server can time out on a busy machine."""
     for _ in range(3):
         done = run_as(using, recovery.recover)
         if not (done["waiting"] or done["skipped"] or done["unfinished"]):
             return
 
 
-def _sweep(job_id: uuid.UUID, using: str) -> None:
-    del job_id
+def _sweep(_job_id: uuid.UUID, using: str) -> None:
     run_as(using, sweeper.run_once, 10, time_budget_seconds=20)
 
 
-def _wake_held(job_id: uuid.UUID, using: str) -> None:
-    del job_id
+def _wake_held(_job_id: uuid.UUID, using: str) -> None:
     run_as(using, holds.run_once)
 
 
@@ -161,22 +161,20 @@ def _expired(job: ExportJob) -> uuid.UUID:
     return job.id
 
 
-def _asked_to_stop(recipient: Recipient) -> uuid.UUID:
+def _abandoned_with_stop_request(recipient: Recipient) -> uuid.UUID:
     job = ExportFactory.create(destination=recipient.destination, running=True)
     _cancel(job.id, "api")
     return _expired(job)
 
 
-def _long_unwoken(recipient: Recipient) -> uuid.UUID:
+def _stale(recipient: Recipient) -> uuid.UUID:
     job = ExportFactory.create(destination=recipient.destination)
-    long_ago = "UPDATE export_jobs SET woken_at = woken_at - interval '1 day' WHERE id = %s"
-    with connections["default"].cursor() as cursor:
-        cursor.execute(long_ago, [job.id])
+    transitions.backdate_wake_up(job, seconds=86_400)
     return job.id
 
 
-def _after_a_hold(recipient: Recipient) -> uuid.UUID:
-    job_id = _long_unwoken(recipient)
+def _released_from_hold(recipient: Recipient) -> uuid.UUID:
+    job_id = _stale(recipient)
     Hold.objects.create(
         destination=recipient.destination,
         reason="a pause",
@@ -188,81 +186,61 @@ def _after_a_hold(recipient: Recipient) -> uuid.UUID:
     return job_id
 
 
-def _taken(recipient: Recipient) -> uuid.UUID:
-    """Let another file stand under the name of this export."""
+def _name_in_use(recipient: Recipient) -> uuid.UUID:
+    """Create an export whose file name is already in use on the partner's server."""
     job = ExportFactory.create(destination=recipient.destination)
     recipient.file_path(job).write_bytes(b"another's")
     return job.id
 
 
-def _visit(job_id: uuid.UUID, using: str) -> None:
+def _poll(job_id: uuid.UUID, using: str) -> None:
     job = ExportJob.objects.using(using).get(id=job_id)
     Destination.objects.using(using).filter(id=job.destination_id).update(polled_at=None)
     run_as(using, poll_destination, job.destination_id)
 
 
-def _announce(name: str) -> str:
-    """Return the record that a file was about to be published."""
-    file = FileToPublish(temporary=f".{name}.part", final=name, before=StatResult(found=Found.ABSENT))
-    return encode(AboutToPublish(files=(file,)))
-
-
 def _died_publishing(recipient: Recipient) -> uuid.UUID:
-    """Return a job whose worker died when it was about to publish."""
+    """Create an export whose worker died just before renaming the uploaded file."""
     job = ExportFactory.create(destination=recipient.destination, delivering=True)
-    assert job.attempt_id is not None
-    ExportAttemptEvent.objects.db_manager("worker").append_evidence(
-        job_id=job.id, attempt_id=job.attempt_id, observed_by=ACTOR, detail=_announce(recipient.file_path(job).name)
-    )
+    transitions.append_evidence(job, transitions.about_to_publish(job))
     return _expired(job)
 
 
 def _acknowledged(recipient: Recipient) -> uuid.UUID:
-    """Let a delivery whose answer was lost stand at the partner, with the partner's acknowledgment beside it."""
-    job, content = ExportFactory.create(destination=recipient.destination, running=True), b"what was sent"
-    name, sha256 = recipient.file_path(job).name, hashlib.sha256(content).digest()
-    named: dict[str, Any] = {"job_id": job.id, "attempt_id": job.attempt_id}
-    jobs, events = ExportJob.objects.db_manager("worker"), ExportAttemptEvent.objects.db_manager("worker")
-    file: dict[str, Any] = {
-        "file_rows": 1,
-        "file_bytes": len(content),
-        "file_sha256": sha256,
-        "parts": [],
-        "members": b"",
-        "counts": "{}",
-        "revision": 0,
-    }
-    jobs.authorize_delivery(**named, final_name=name, **file)
-    events.append_evidence(**named, observed_by=ACTOR, detail=_announce(name))
-    outcome = Status.OUTCOME_UNKNOWN
-    jobs.finish_delivery(**named, worker_id=ACTOR, outcome=outcome, reason=None, detail=f"{outcome}: no answer")
-    recipient.file_path(job).write_bytes(content)
-    recipient.file_path(job).with_name(f"{name}.ack").touch()
+    """Create an export with an unknown outcome whose file the partner has received and acknowledged."""
+    job = ExportFactory.create(destination=recipient.destination, unknown=True)
+    path = recipient.file_path(job)
+    path.write_bytes(CONTENT)
+    path.with_name(f"{path.name}.ack").touch()
     return job.id
 
 
-def _both(*names: str) -> tuple[str, ...]:
+def _abandoned(recipient: Recipient) -> uuid.UUID:
+    return _expired(ExportFactory.create(destination=recipient.destination, running=True))
+
+
+def _before_and_after(*names: str) -> tuple[str, ...]:
     return tuple(f"{name}.{side}" for name in names for side in ("before", "after"))
 
 
-DELIVERING = ("before_write", "after_close", "after_announce", "before_publish", "after_publish")
-BEFORE_CUTOFF_2 = _both("claim", "acknowledge", "build", "connect", "authorize")
-AFTER_CUTOFF_2 = (*(f"delivery.{name}" for name in DELIVERING), *_both("evidence", "finished"))
+DELIVERY_STEPS = ("before_write", "after_close", "after_announce", "before_publish", "after_publish")
+BEFORE_AUTHORIZATION = _before_and_after("claim", "acknowledge", "build", "connect", "authorize")
+AFTER_AUTHORIZATION = (*(f"delivery.{name}" for name in DELIVERY_STEPS), *_before_and_after("evidence", "finished"))
 STOPPED = frozenset({Status.STOPPED})
 FAILED = frozenset({Status.FAILED})
-ANY_END = frozenset({Status.COMPLETED, Status.OUTCOME_UNKNOWN, Status.FAILED})
-"""A worker that dies after cutoff 2 and before it publishes leaves a delivery that certainly did not happen."""
+DELIVERY_OUTCOMES = frozenset({Status.COMPLETED, Status.OUTCOME_UNKNOWN, Status.FAILED})
+"""Includes Failed, the outcome when a worker dies between delivery authorization and publishing."""
 
 SCENARIOS = (
-    Scenario("create", "api", lambda _world: uuid.uuid4(), _create, _both("create")),
-    Scenario("dispatch", "dispatcher", _queued, _dispatch, _both("dispatch.publish", "dispatch.commit")),
+    Scenario("create", "api", lambda _recipient: uuid.uuid4(), _create, _before_and_after("create")),
+    Scenario("dispatch", "dispatcher", _queued, _dispatch, _before_and_after("dispatch.publish", "dispatch.commit")),
     Scenario(
         "deliver",
         "worker",
         _queued,
         wake,
-        (*BEFORE_CUTOFF_2, *AFTER_CUTOFF_2),
-        ANY_END,
+        (*BEFORE_AUTHORIZATION, *AFTER_AUTHORIZATION),
+        DELIVERY_OUTCOMES,
         contract={"control_files": [{"suffix": ".done"}]},
     ),
     Scenario(
@@ -270,49 +248,49 @@ SCENARIOS = (
         "worker",
         _queued,
         wake,
-        ("build.after", "authorize.after", *(f"delivery.{name}" for name in DELIVERING)),
-        ANY_END,
+        ("build.after", "authorize.after", *(f"delivery.{name}" for name in DELIVERY_STEPS)),
+        DELIVERY_OUTCOMES,
         contract={"compression": "gzip", "pgp_keys": str(Tsk.generate("files@partner.example").extract_certificate())},
     ),
-    Scenario("stop", "worker", _queued, _wake_and_stop, _both("stopped"), STOPPED),
-    Scenario("fail", "worker", _queued, wake, _both("failed"), FAILED, contract={"columns": ["no such"]}),
-    Scenario("find taken", "worker", _taken, wake, ("delivery.before_remove",), FAILED),
+    Scenario("stop", "worker", _queued, _wake_and_stop, _before_and_after("stopped"), STOPPED),
+    Scenario("fail", "worker", _queued, wake, _before_and_after("failed"), FAILED, contract={"columns": ["no such"]}),
+    Scenario("name conflict", "worker", _name_in_use, wake, ("delivery.before_remove",), FAILED),
     Scenario(
-        "give back",
+        "release",
         "worker",
         _queued,
         wake,
-        _both("returned"),
+        _before_and_after("returned"),
         frozenset({Status.QUEUED}),
         contract={"port": CLOSED_PORT},
     ),
-    Scenario("reject", "worker", _refused_by_policy, wake, _both("reject"), frozenset({Status.REJECTED})),
-    Scenario("cancel", "api", _queued, _cancel, _both("cancel.commit"), frozenset({Status.CANCELED})),
-    Scenario("edit", "api", _queued, _edit, _both("terms")),
-    Scenario("sweep", "worker", _long_unwoken, _sweep, _both("sweep")),
-    Scenario("wake", "worker", _after_a_hold, _wake_held, _both("wake")),
+    Scenario("reject", "worker", _refused_by_policy, wake, _before_and_after("reject"), frozenset({Status.REJECTED})),
+    Scenario("cancel", "api", _queued, _cancel, _before_and_after("cancel.commit"), frozenset({Status.CANCELED})),
+    Scenario("edit", "api", _queued, _edit, _before_and_after("terms")),
+    Scenario("sweep", "worker", _stale, _sweep, _before_and_after("sweep")),
+    Scenario("wake", "worker", _released_from_hold, _wake_held, _before_and_after("wake")),
     Scenario(
         "requeue",
         "worker",
-        lambda recipient: _expired(ExportFactory.create(destination=recipient.destination, running=True)),
+        _abandoned,
         _recover,
-        _both("recover.requeued"),
+        _before_and_after("recover.requeued"),
     ),
     Scenario(
         "exhaust",
         "worker",
-        lambda recipient: _expired(ExportFactory.create(destination=recipient.destination, running=True)),
+        _abandoned,
         _recover,
-        _both("recover.exhausted"),
+        _before_and_after("recover.exhausted"),
         FAILED,
         max_attempts=1,
     ),
     Scenario(
         "stop expired",
         "worker",
-        _asked_to_stop,
+        _abandoned_with_stop_request,
         _recover,
-        _both("recover.stopped"),
+        _before_and_after("recover.stopped"),
         STOPPED,
     ),
     Scenario(
@@ -320,27 +298,27 @@ SCENARIOS = (
         "worker",
         _died_publishing,
         _recover,
-        _both("recover.stat", "recover.evidence", "recover.resolved"),
+        _before_and_after("recover.stat", "recover.evidence", "recover.resolved"),
         frozenset({Status.OUTCOME_UNKNOWN}),
     ),
     Scenario(
         "acknowledge",
         "acknowledger",
         _acknowledged,
-        _visit,
-        _both("acknowledgment.append", "acknowledgment.complete"),
+        _poll,
+        _before_and_after("acknowledgment.append", "acknowledgment.complete"),
         contract={"acknowledgment_name": "{name}.ack", "acknowledgment_completes": True},
     ),
 )
 BY_NAME = {scenario.name: scenario for scenario in SCENARIOS}
 
-BY_PEOPLE = frozenset(
+POINTS_WITHOUT_SCENARIO = frozenset(
     (
-        *_both("replace", "decision", "user_evidence", "feed.number", "notification"),
+        *_before_and_after("replace", "decision", "user_evidence", "feed.number", "notification"),
         "hold.open.after",
         "hold.end.after",
         "agreement.after",
         "bulk.item.after",
     )
 )
-"""Points on the way of a person's own decision: one statement each, on a page whose answer the person waits for."""
+"""Failpoints in console actions and notifications, which no scenario covers."""

@@ -1,6 +1,6 @@
-"""One scenario's step in a process of its own, which can be killed or frozen at any failpoint.
+"""Run a scenario's action in a child process that can be killed or frozen at any failpoint.
 
-The processes are forked from one that has loaded everything, so each starts within milliseconds.
+Children are forked from a server process that has already loaded Django, so they start within milliseconds.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from django.conf import settings
 
 from tests.support.waiting import wait_until
 
-if not apps.ready:  # in the process that the steps are forked from
+if not apps.ready:  # True in the fork server.
     django.setup()
 
 from django.db import connections
@@ -32,65 +32,68 @@ if TYPE_CHECKING:
     import uuid
     from collections.abc import Callable, Iterator
 
-END_SECONDS = 60.0
+EXIT_TIMEOUT_SECONDS = 60.0
 _FORKING = multiprocessing.get_context("forkserver")
 _FORKING.set_forkserver_preload([__name__])
 
 
-class Step:
-    """The process of one step."""
+class ChildProcess:
+    """A child process that runs a scenario's action."""
 
     def __init__(self, process: ForkServerProcess) -> None:
         self._process = process
 
     def wait(self) -> int | None:
-        """Wait for its end; return its exit code, negative for a signal."""
-        self._process.join(END_SECONDS)
+        """Wait for the process to exit, and return its exit code (negative if killed by a signal)."""
+        self._process.join(EXIT_TIMEOUT_SECONDS)
         return self._process.exitcode
 
     def wait_until_frozen(self) -> None:
-        """Wait until it stands still at its point."""
+        """Wait until the process has suspended itself at a failpoint."""
         wait_until(lambda: self._process.exitcode is not None or is_stopped(self.pid))
-        assert self._process.exitcode is None, "it ended before its point"
+        assert self._process.exitcode is None, "The process exited before reaching the failpoint"
 
-    def go_on(self) -> None:
-        """Let it go on as if nothing had happened, to its end."""
+    def resume_and_wait(self) -> None:
+        """Resume the frozen process, and wait for it to exit successfully."""
         os.kill(self.pid, signal.SIGCONT)
         assert self.wait() == 0
 
     @property
     def pid(self) -> int:
-        """Its process id."""
         assert self._process.pid is not None
         return self._process.pid
 
 
 def start(points: str, work: Callable[..., object], *arguments: Any) -> ForkServerProcess:
-    """Do some work on this test's database in a process with these points armed, as EXPORT_FAILPOINTS names them."""
+    """Call `work` in a child process. `points` arms failpoints, in the format of EXPORT_FAILPOINTS."""
     database = connections["default"].settings_dict["NAME"]
-    process = _FORKING.Process(target=_do, args=(points, database, get_settings(), work, *arguments), daemon=True)
+    process = _FORKING.Process(
+        target=_run_child, args=(points, database, get_settings(), work, *arguments), daemon=True
+    )
     process.start()
     return process
 
 
 @contextmanager
-def stepping(scenario: str, job_id: uuid.UUID, points: str) -> Iterator[Step]:
-    """Take a scenario's step with these points armed; end it with the block."""
-    process = start(points, _take_step, scenario, job_id)
+def run_in_child(scenario: str, job_id: uuid.UUID, points: str) -> Iterator[ChildProcess]:
+    """Run the named scenario's action in a child process, which is killed when the block exits."""
+    process = start(points, _run_scenario, scenario, job_id)
     try:
-        yield Step(process)
+        yield ChildProcess(process)
     finally:
         process.kill()
         process.join()
 
 
-def _do(points: str, database: str, its_limits: ExportSettings, work: Callable[..., object], *arguments: Any) -> None:
+def _run_child(
+    points: str, database: str, export_settings: ExportSettings, work: Callable[..., object], *arguments: Any
+) -> None:
     for alias in connections:
         connections.databases[alias]["NAME"] = database
-    settings.EXPORTS = its_limits
+    settings.EXPORTS = export_settings
     failpoints.arm_from(points)
     work(*arguments)
 
 
-def _take_step(scenario: str, job_id: uuid.UUID) -> None:
+def _run_scenario(scenario: str, job_id: uuid.UUID) -> None:
     BY_NAME[scenario].act(job_id, BY_NAME[scenario].role)

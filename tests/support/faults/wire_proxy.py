@@ -1,8 +1,7 @@
-"""A relay that follows PostgreSQL's wire protocol, so that a fault hits one statement at one exact moment.
+"""A proxy that parses PostgreSQL's wire protocol to inject a fault at a specific statement.
 
-Messages are taken apart on both sides (startup and sign-in included; no TLS). A fault waits for a statement by
-its text; when the reply is cut, the server's CommandComplete and ReadyForQuery have been seen, so that the row
-proves the commit. The simple and the extended protocol are both understood.
+The proxy supports the simple and extended query protocols, without TLS. A response is dropped only after the
+server has sent ReadyForQuery, which guarantees that an autocommitted statement has committed.
 """
 
 from __future__ import annotations
@@ -23,82 +22,82 @@ from tests.support.faults.relay import Link, Relay, Wire
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
-FIRED_SECONDS = 20
-"""Bound on waiting for a fault; what is waited for takes milliseconds."""
+TRIGGER_TIMEOUT_SECONDS = 20
+
 
 _NO_TLS = {80877103, 80877104}  # SSLRequest, GSSENCRequest
 _CANCEL = 80877102
-_SEND = {b"Q", b"S"}  # after a Query or a Sync the server answers up to ReadyForQuery
+_SEND = {b"Q", b"S"}  # The server responds to Query and Sync with messages that end in ReadyForQuery.
 
 
 class Fault(Enum):
-    """What becomes of a statement."""
+    """The network fault to inject."""
 
     DROP_REQUEST = auto()
     """The request never reaches the server; the connection is reset."""
     CUT_REPLY = auto()
-    """The server has answered in full; the answer is lost and the connection reset."""
+    """The statement completes, but the response is dropped and the connection is reset."""
     HOLD_REPLY = auto()
-    """The server has answered in full; the answer waits for `release`."""
+    """The statement completes, but the response is delayed until `release()`."""
     LOSE_CLIENT = auto()
-    """The request reaches the server, the client's connection is reset, the server's session lives on."""
+    """The request reaches the server, and the client is disconnected. The server's session stays open."""
     BLACK_HOLE = auto()
-    """The request reaches the server; nothing passes on this connection any more, and it stays open."""
+    """The request reaches the server. The connection stays open, but all further traffic is discarded."""
 
 
-def _nothing() -> None:
-    """Do nothing else."""
+def _no_op() -> None:
+    """The default callback, which does nothing."""
 
 
 @dataclass
 class InjectedFault:
-    """A fault waiting for its statement; it strikes the nth time and then never again."""
+    """A fault that triggers once, on the nth matching statement."""
 
     matches: Callable[[str], bool]
     fault: Fault
     countdown: int = 1
-    then: Callable[[], None] = _nothing
-    """Done at the moment it strikes, before the client can notice."""
-    struck: threading.Event = field(default_factory=threading.Event)
+    then: Callable[[], None] = _no_op
+    """Called when the fault triggers, before the client notices."""
+    triggered: threading.Event = field(default_factory=threading.Event)
     released: threading.Event = field(default_factory=threading.Event)
 
     def wait(self) -> None:
-        """Wait until it has struck: for CUT_REPLY, until the server's whole answer was seen."""
-        assert self.struck.wait(FIRED_SECONDS), f"{self.fault} never met its statement"
+        """Wait until the fault has triggered."""
+        assert self.triggered.wait(TRIGGER_TIMEOUT_SECONDS), f"{self.fault} did not trigger: no statement matched"
 
     def release(self) -> None:
-        """Let a held answer go."""
+        """Forward a response that HOLD_REPLY has delayed."""
         self.released.set()
 
-    def strike(self) -> None:
-        """Do what is to be done at this moment; it may have used the database in the relay's own thread."""
+    def run_callback(self) -> None:
+        """Run the callback, and close any database connections that it opened in the proxy's thread."""
         self.then()
         connections.close_all()
 
 
 def statement(name: str) -> Callable[[str], bool]:
-    """Recognise a registered statement, however its parameters are sent."""
+    """Return a predicate that matches the named SQL statement with any parameters."""
     parts = re.split(r"%\(\w+\)s", STATEMENTS[name].text)
     pattern = re.compile(".*?".join(re.escape(part) for part in parts), re.DOTALL)
     return lambda text: pattern.search(text) is not None
 
 
-def containing(words: str) -> Callable[[str], bool]:
-    """Recognise any statement with these words in it."""
-    return lambda text: words in text
+def containing(fragment: str) -> Callable[[str], bool]:
+    """Return a predicate that matches any SQL containing `fragment`."""
+    return lambda text: fragment in text
 
 
 class WireProxy(Relay):
-    """The relay in front of PostgreSQL."""
+    """A relay in front of PostgreSQL that records statements and injects faults."""
 
     def __init__(self, host: str, port: int) -> None:
         super().__init__(host, port, self._new_wire)
-        self._ambushes: list[InjectedFault] = []
-        self._ambush_lock = threading.Lock()
+        self._faults: list[InjectedFault] = []
+        self._faults_lock = threading.Lock()
         self.statements: list[str] = []
         """Every statement that reached the server, in order, as text."""
         self.watch: Callable[[str], None] = self.statements.append
-        """Told of each of them as it passes."""
+        """Called with each statement that is forwarded to the server."""
 
     def inject(
         self,
@@ -106,26 +105,33 @@ class WireProxy(Relay):
         fault: Fault,
         *,
         nth: int = 1,
-        then: Callable[[], None] = _nothing,
+        then: Callable[[], None] = _no_op,
     ) -> InjectedFault:
-        """Lay a fault for the nth statement recognised by `matches` (or registered under this name)."""
+        """Schedule a fault for a future statement.
+
+        Args:
+            matches: The name of a registered statement, or a predicate on the SQL text.
+            fault: The fault to inject.
+            nth: Which matching statement triggers the fault, counting from 1.
+            then: A callback that runs when the fault triggers, before the client notices.
+        """
         matches = statement(matches) if isinstance(matches, str) else matches
         injected = InjectedFault(matches, fault, nth, then)
-        with self._ambush_lock:
-            self._ambushes.append(injected)
+        with self._faults_lock:
+            self._faults.append(injected)
         return injected
 
     def sent(self, name: str) -> int:
-        """Count how often a registered statement reached the server."""
+        """Return how many times the named statement reached the server."""
         return sum(map(statement(name), list(self.statements)))
 
     def find(self, text: str) -> InjectedFault | None:
-        """Return the ambush this statement runs into, if it is its turn."""
-        with self._ambush_lock:
-            for injected in [each for each in self._ambushes if each.matches(text)]:
+        """Count a statement against the pending faults, and return the fault that is now due, if any."""
+        with self._faults_lock:
+            for injected in [each for each in self._faults if each.matches(text)]:
                 injected.countdown -= 1
                 if injected.countdown == 0:
-                    self._ambushes.remove(injected)
+                    self._faults.remove(injected)
                     return injected
         return None
 
@@ -134,13 +140,13 @@ class WireProxy(Relay):
 
 
 class _PostgresWire(Wire):
-    """One connection's two streams, cut into messages."""
+    """Splits a connection's traffic into PostgreSQL protocol messages."""
 
     def __init__(self, link: Link, proxy: WireProxy) -> None:
         super().__init__(link)
         self._proxy = proxy
-        self._client_rest = b""
-        self._server_rest = b""
+        self._client_buffer = b""
+        self._server_buffer = b""
         self._started = False
         self._extended: list[bytes] = []
         self._prepared: dict[bytes, str] = {}
@@ -148,35 +154,35 @@ class _PostgresWire(Wire):
         self._held = b""
 
     def from_client(self, data: bytes) -> None:
-        self._client_rest += data
+        self._client_buffer += data
         while not self._started and self._startup():
             pass
         if self._started:
-            messages, self._client_rest = _messages(self._client_rest)
+            messages, self._client_buffer = _split_messages(self._client_buffer)
             for message in messages:
                 self._request(message)
 
     def _startup(self) -> bool:
-        """Take one untyped message; whether there was a whole one."""
-        if len(self._client_rest) < 8:
+        """Consume one startup message. Return False if the message is incomplete."""
+        if len(self._client_buffer) < 8:
             return False
-        length, code = struct.unpack("!II", self._client_rest[:8])
-        if len(self._client_rest) < length:
+        length, code = struct.unpack("!II", self._client_buffer[:8])
+        if len(self._client_buffer) < length:
             return False
-        message, self._client_rest = self._client_rest[:length], self._client_rest[length:]
+        message, self._client_buffer = self._client_buffer[:length], self._client_buffer[length:]
         if code in _NO_TLS:
             self.link.to_client(b"N")
             return True
         self._started = code != _CANCEL
-        self._waiting.append(None)  # the sign-in ends in a ReadyForQuery too
+        self._waiting.append(None)  # Authentication also ends with ReadyForQuery.
         self.link.to_server(message)
         return True
 
     def _request(self, message: bytes) -> None:
-        """Gather the messages of one statement; pass it on, or spring the ambush it runs into."""
+        """Buffer client messages until they form a complete statement."""
         kind = message[:1]
         if kind not in {b"P", b"B", b"D", b"E", b"C", b"H", b"Q", b"S"}:
-            self.link.to_server(message)  # sign-in, COPY data, goodbye
+            self.link.to_server(message)  # Authentication, COPY data or Terminate.
             return
         self._extended.append(message)
         if kind in _SEND:
@@ -198,36 +204,36 @@ class _PostgresWire(Wire):
     def _statement(self, data: bytes, text: str) -> None:
         injected = self._proxy.find(text) if text else None
         if injected is not None and injected.fault is Fault.DROP_REQUEST:
-            injected.strike()
+            injected.run_callback()
             self.link.cut()
-            injected.struck.set()
+            injected.triggered.set()
             return
-        lost_at_once = injected is not None and injected.fault in {Fault.LOSE_CLIENT, Fault.BLACK_HOLE}
-        self._waiting.append(None if lost_at_once else injected)
+        mutes_link = injected is not None and injected.fault in {Fault.LOSE_CLIENT, Fault.BLACK_HOLE}
+        self._waiting.append(None if mutes_link else injected)
         if text:
             self._proxy.watch(text)
-        if injected is not None and lost_at_once:
-            self._lose(injected, data)
+        if injected is not None and mutes_link:
+            self._forward_and_mute(injected, data)
         else:
             self.link.to_server(data)
 
-    def _lose(self, injected: InjectedFault, request: bytes) -> None:
-        # Before the request goes: its answer may be quicker than this thread. The client's end is not passed on either.
+    def _forward_and_mute(self, injected: InjectedFault, request: bytes) -> None:
+        # Mute first, or the response could reach the client. Muting also hides the disconnect from the server.
         self.link.muted.set()
         self.link.server.sendall(request)
-        injected.strike()
+        injected.run_callback()
         if injected.fault is Fault.LOSE_CLIENT:
             self.link.cut_client()
-        injected.struck.set()
+        injected.triggered.set()
 
     def from_server(self, data: bytes) -> None:
-        self._server_rest += data
-        messages, self._server_rest = _messages(self._server_rest)
+        self._server_buffer += data
+        messages, self._server_buffer = _split_messages(self._server_buffer)
         for message in messages:
             self._reply(message)
 
     def _reply(self, message: bytes) -> None:
-        """Pass an answer on; the answer to an ambushed statement is kept until it is whole."""
+        """Forward a server message, or buffer the message if a fault applies to the response."""
         injected = self._waiting[0] if self._waiting else None
         ready = message[:1] == b"Z"
         if ready and self._waiting:
@@ -238,25 +244,26 @@ class _PostgresWire(Wire):
         self._held += message
         if ready:
             held, self._held = self._held, b""
-            self._spring(injected, held)
+            self._intercept_response(injected, held)
 
-    def _spring(self, injected: InjectedFault, answer: bytes) -> None:
-        """Lose the server's whole answer, or keep it until it is released."""
-        injected.strike()
+    def _intercept_response(self, injected: InjectedFault, response: bytes) -> None:
+        """Drop or delay a complete response."""
+        injected.run_callback()
         if injected.fault is Fault.CUT_REPLY:
             self.link.cut()
-        injected.struck.set()
+        injected.triggered.set()
         if injected.fault is Fault.HOLD_REPLY:
-            injected.released.wait(FIRED_SECONDS)
-            self.link.to_client(answer)
+            injected.released.wait(TRIGGER_TIMEOUT_SECONDS)
+            self.link.to_client(response)
 
 
-def _messages(data: bytes) -> tuple[list[bytes], bytes]:
-    """Cut typed messages off; return them and the incomplete rest."""
-    return (found := list(_whole(data))), data[sum(map(len, found)) :]
+def _split_messages(data: bytes) -> tuple[list[bytes], bytes]:
+    """Split a buffer into complete protocol messages and the remaining bytes."""
+    messages = list(_iter_complete_messages(data))
+    return messages, data[sum(map(len, messages)) :]
 
 
-def _whole(data: bytes) -> Iterator[bytes]:
+def _iter_complete_messages(data: bytes) -> Iterator[bytes]:
     start = 0
     while len(data) >= start + 5:
         (length,) = struct.unpack("!I", data[start + 1 : start + 5])

@@ -1,4 +1,4 @@
-"""A world, a proxy before the database, an alias that goes through it as the worker, a spool, an empty broker."""
+"""Fixtures that are available to every test. Only the fixtures that a test requests need servers."""
 
 from __future__ import annotations
 
@@ -11,13 +11,17 @@ import psycopg
 import pytest
 import redis
 from django.conf import settings as django_settings
+from django.core.cache import cache
 from django.db import connections
 
+from exports import failpoints
 from exports.database import sessions
+from exports.models import Destination, Tenant
 from tests.support.audit import run_audit
-from tests.support.factories import Recipient, RecipientFactory
+from tests.support.factories import DestinationFactory, Recipient, RecipientFactory, TenantFactory
 from tests.support.faults.wire_proxy import WireProxy
 from tests.support.plugins.summary import SUMMARY_COUNTS
+from tests.support.routing import RoleClient
 from tests.support.waiting import other_sessions, wait_until
 from tests.support.worker import LocalWorker
 
@@ -29,17 +33,17 @@ if TYPE_CHECKING:
     from config.dev.stack import Stack
 
 Count = Callable[[str], None]
-"""Adds one to what the suite prints under these words in the end."""
+"""Increments the named counter in the test run's summary."""
 
 LOSSY = "lossy"
-"""The alias that reaches the database as exports_worker through the proxy."""
+"""The database alias that connects as exports_worker through the fault proxy."""
 
 LOSSY_API = "lossy_api"
-"""The same for exports_api: what a click, made in a web process, has to live through."""
+"""The database alias that connects as exports_api through the fault proxy."""
 
 
 def pytest_configure() -> None:
-    """Declare the aliases before the first test makes the database; where they lead, each proxy says."""
+    """Register the proxied database aliases before the test database is created."""
     for alias, role in ((LOSSY, "worker"), (LOSSY_API, "api")):
         if alias not in django_settings.DATABASES:
             django_settings.DATABASES[alias] = deepcopy(django_settings.DATABASES[role])
@@ -47,59 +51,59 @@ def pytest_configure() -> None:
 
 @pytest.fixture
 def count(request: pytest.FixtureRequest) -> Count:
-    """Count for the summary."""
-    tally = request.config.stash.setdefault(SUMMARY_COUNTS, [])
-    return lambda words: tally.append({words: 1})
+    """Return a function that increments a counter in the test run's summary."""
+    counts = request.config.stash.setdefault(SUMMARY_COUNTS, [])
+    return lambda label: counts.append({label: 1})
 
 
 @pytest.fixture
 def proxy(stack: Stack) -> Iterator[WireProxy]:
-    """Stand before the run's PostgreSQL."""
+    """Run a fault-injecting proxy in front of PostgreSQL."""
     with WireProxy("127.0.0.1", stack.postgres.port) as relay:
         yield relay
 
 
 @pytest.fixture(autouse=True)
 def _check_for_leaked_sessions(request: pytest.FixtureRequest) -> Iterator[None]:
-    """Wait until no session of this test is left: the database is dropped in the end, who stays has forgotten it."""
+    """Fail a test that runs a worker if the test leaves a database session open."""
     opens_sessions = {"local_worker", "lossy", "empty_broker"}.intersection(request.fixturenames)
     if not opens_sessions or request.node.get_closest_marker("django_db") is None:
         yield
         return
     request.getfixturevalue("transactional_db")
-    earlier = _pids()
+    earlier = _get_session_pids()
     yield
     for connection in connections.all(initialized_only=True):
         if connection.alias != "default":
             connection.close()
-    wait_until(lambda: not _pids() - earlier)
+    wait_until(lambda: not _get_session_pids() - earlier)
 
 
-def _pids() -> set[int]:
+def _get_session_pids() -> set[int]:
     return {pid for pid, _, _ in other_sessions()}
 
 
 @pytest.fixture
-def lossy(proxy: WireProxy, transactional_db: None) -> Iterator[str]:  # noqa: ARG001 - the database exists first
-    """Return the worker's alias through the proxy."""
-    yield from _through(proxy, LOSSY)
+def lossy(proxy: WireProxy, transactional_db: None) -> Iterator[str]:  # noqa: ARG001 - needs the database
+    """Return a database alias that connects as the worker role through `proxy`."""
+    yield from _route_through_proxy(proxy, LOSSY)
 
 
 @pytest.fixture
-def lossy_api(proxy: WireProxy, transactional_db: None) -> Iterator[str]:  # noqa: ARG001 - the database exists first
-    """Return the web process's alias through the proxy."""
-    yield from _through(proxy, LOSSY_API)
+def lossy_api(proxy: WireProxy, transactional_db: None) -> Iterator[str]:  # noqa: ARG001 - needs the database
+    """Return a database alias that connects as the API role through `proxy`."""
+    yield from _route_through_proxy(proxy, LOSSY_API)
 
 
-def _through(proxy: WireProxy, alias: str) -> Iterator[str]:
+def _route_through_proxy(proxy: WireProxy, alias: str) -> Iterator[str]:
     connections.databases[alias] |= {"HOST": "127.0.0.1", "PORT": proxy.port}
     yield alias
     connections[alias].close()
 
 
 @pytest.fixture
-def audited(transactional_db: None) -> Iterator[None]:  # noqa: ARG001 - asked before the tables are emptied
-    """Ask every promise of the whole database once the test is over."""
+def audited(transactional_db: None) -> Iterator[None]:  # noqa: ARG001 - must run before the tables are emptied
+    """Check all invariants against the whole database after the test."""
     yield
     connections["default"].close()
     assert [str(finding) for finding in run_audit("default") if finding.rule.is_violation] == []
@@ -107,7 +111,7 @@ def audited(transactional_db: None) -> Iterator[None]:  # noqa: ARG001 - asked b
 
 @pytest.fixture
 def short_timeouts(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
-    """Let the server end statements of the lossy alias, and the worker its waits, within a part of a second."""
+    """Reduce the statement and response timeouts of the `lossy` alias to under a second."""
     monkeypatch.setattr(sessions, "RESPONSE_MARGIN_SECONDS", 0.1)
     options = dict(connections.databases[LOSSY]["OPTIONS"])
     connections.databases[LOSSY]["OPTIONS"] |= {"options": "-c statement_timeout=300ms"}
@@ -116,29 +120,29 @@ def short_timeouts(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
 
 
 @pytest.fixture
-def recipient(transactional_db: None, partner: PartnerAccount) -> Recipient:  # noqa: ARG001 - the database exists first
-    """Return a tenant with contacts and a partner."""
+def recipient(transactional_db: None, partner: PartnerAccount) -> Recipient:  # noqa: ARG001 - needs the database
+    """Create a tenant with contacts, and a destination on the test SFTP server."""
     return RecipientFactory.create(account=partner)
 
 
 @pytest.fixture
 def superuser_connection(stack: Stack) -> Iterator[psycopg.Connection[Any]]:
-    """Return the administrator's connection, who may end anybody's session."""
+    """Connect to PostgreSQL as the superuser, for example to terminate other sessions."""
     with psycopg.connect(stack.postgres.url(), autocommit=True) as connection:
         yield connection
 
 
 @pytest.fixture
-def local_worker(transactional_db: None) -> Iterator[LocalWorker]:  # noqa: ARG001 - the database exists first
-    """Run wake-ups in this process, and see to it that none of their sessions outlives the test."""
-    running = LocalWorker()
-    yield running
-    running.end()
+def local_worker(transactional_db: None) -> Iterator[LocalWorker]:  # noqa: ARG001 - needs the database
+    """Provide a worker that runs inside the test process."""
+    worker = LocalWorker()
+    yield worker
+    worker.end()
 
 
 @pytest.fixture
 def spool(tmp_path: Path, settings: Any) -> Path:
-    """Return a spool for child processes and for this one alike."""
+    """Configure and return an empty spool directory."""
     directory = tmp_path / "spool"
     directory.mkdir(mode=0o700)
     settings.EXPORTS = replace(settings.EXPORTS, spool_dir=directory)
@@ -147,7 +151,7 @@ def spool(tmp_path: Path, settings: Any) -> Path:
 
 @pytest.fixture
 def empty_broker(stack: Stack) -> Iterator[redis.Redis]:
-    """Return a line to the run's broker, which holds no message when the test begins."""
+    """Delete all messages from the broker, and yield a Redis client."""
     with redis.Redis.from_url(stack.broker.url()) as broker:
         broker.flushdb()
         yield broker
@@ -155,7 +159,43 @@ def empty_broker(stack: Stack) -> Iterator[redis.Redis]:
 
 @pytest.fixture
 def short_leases(settings: Any) -> None:
-    """Set timings that a test can wait for; the relations between them stay those of production."""
+    """Shorten the lease, renewal, polling and drain intervals so that a test can wait for them."""
     settings.EXPORTS = replace(
         settings.EXPORTS, lease_seconds=1.5, renew_seconds=0.5, stop_poll_seconds=0.1, drain_seconds=5.0
     )
+
+
+@pytest.fixture(autouse=True)
+def _disarm_failpoints() -> Iterator[None]:
+    yield
+    failpoints.disarm()
+
+
+@pytest.fixture(autouse=True)
+def web_process(settings: Any) -> None:
+    """Serve static files from their source directories and reset the rate limits."""
+    cache.clear()
+    settings.WHITENOISE_AUTOREFRESH = True
+    settings.WHITENOISE_USE_FINDERS = True
+
+
+@pytest.fixture
+def browser() -> RoleClient:
+    """Return an anonymous test client."""
+    return RoleClient()
+
+
+@pytest.fixture
+def tenant() -> Tenant:
+    return TenantFactory.create()
+
+
+@pytest.fixture
+def destination(tenant: Tenant) -> Destination:
+    return DestinationFactory.create(tenant=tenant)
+
+
+@pytest.fixture
+def approved_destination(tenant: Tenant) -> Destination:
+    """Create a destination with an active contract and an unreachable server."""
+    return DestinationFactory.create(tenant=tenant, approved=True)

@@ -1,8 +1,7 @@
-"""The watcher at the partners over a whole run: no final name is ever written twice or seen half-written.
+"""Fail the test run if any delivered file was written twice or was visible while incomplete.
 
-The embedded partner and the faulty servers note what came in through them; when the session ends, every note about a
-final name is judged, in whichever process the tests ran, and a violation fails the session. Tests that break the rule
-on purpose note for themselves. Servers that are not ours are watched by inotify where they are tested.
+The embedded SFTP server and the faulty test servers log their file operations. This plugin checks those logs at
+the end of the run. Tests against third-party servers use inotify instead.
 """
 
 from __future__ import annotations
@@ -22,42 +21,42 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
 SEEN: list[Event] = []
-"""What was done at this process's own servers."""
+"""File operations on the SFTP servers that run inside this process."""
 
-FINAL: Final = re.compile(r"contacts-[A-Za-z0-9-]+\.csv", re.ASCII)
-APPEARS: Final = {FileOperation.CREATED, FileOperation.LINKED, FileOperation.RENAMED}
+FINAL_NAME: Final = re.compile(r"contacts-[A-Za-z0-9-]+\.csv", re.ASCII)
+CREATING_OPERATIONS: Final = {FileOperation.CREATED, FileOperation.LINKED, FileOperation.RENAMED}
 
-_VIOLATIONS: Final = "names at partners"
+_OUTPUT_KEY: Final = "delivered_files"
 _FOUND = pytest.StashKey[list[str]]()
 _WATCHED = pytest.StashKey[int]()
 
 
-def violations(events: Iterable[Event]) -> list[str]:
-    """Return a sentence for each rule that these events, in their order, break."""
+def find_violations(events: Iterable[Event]) -> list[str]:
+    """Return a message for each violation in a sequence of file operations."""
     by_path: dict[str, list[Event]] = defaultdict(list)
     for event in events:
-        if FINAL.fullmatch(Path(event.path).name):
+        if FINAL_NAME.fullmatch(Path(event.path).name):
             by_path[event.path].append(event)
-    return [f"{path} {words}" for path, its in by_path.items() for words in _broken(its)]
+    return [f"{path} {message}" for path, file_events in by_path.items() for message in _check_file(file_events)]
 
 
-def _broken(events: list[Event]) -> Iterator[str]:
-    """Yield what is wrong with one final name's events; a replacement says itself that it was agreed upon."""
-    if sum(event.operation in APPEARS for event in events) > 1:
+def _check_file(events: list[Event]) -> Iterator[str]:
+    """Yield the violations among the operations on one delivered file. Explicit overwrites are allowed."""
+    if sum(event.operation in CREATING_OPERATIONS for event in events) > 1:
         yield f"was written more than once: {', '.join(event.operation for event in events)}"
     for event in events:
         if event.operation is FileOperation.OPENED:
-            yield "was opened for writing without asking that it be new"
+            yield "was opened for writing without exclusive creation"
         if event.operation is FileOperation.REMOVED:
             yield "was removed"
         if event.operation is FileOperation.RENAMED and event.existed:
-            yield "was replaced without saying so"
+            yield "was overwritten by a plain rename"
         if event.half_written:
-            yield "was seen half-written"
+            yield "was visible while incomplete"
 
 
-def noted_in(journal: Path) -> list[Event]:
-    """Return what an embedded partner noted; nothing where it never ran."""
+def read_journal(journal: Path) -> list[Event]:
+    """Parse the embedded SFTP server's journal, which is missing if the server never ran."""
     if not journal.exists():
         return []
     lines = map(json.loads, journal.read_text(encoding="utf-8").splitlines())
@@ -66,34 +65,35 @@ def noted_in(journal: Path) -> list[Event]:
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_sessionfinish(session: pytest.Session) -> None:
-    """Judge what this process saw; hand it to the process that prints, or fail the session."""
+    """Check the logged file operations, and report violations to the xdist controller or fail the run."""
     config = session.config
     stack = config.stash.get(STACK, None)
-    events = [*SEEN, *(noted_in(stack.partner.journal) if stack is not None else [])]
-    found = [*config.stash.get(_FOUND, []), *violations(events)]
-    watched = config.stash.get(_WATCHED, 0) + len({e.path for e in events if FINAL.fullmatch(Path(e.path).name)})
-    config.stash[_FOUND], config.stash[_WATCHED] = found, watched
-    handed_over = getattr(config, "workeroutput", None)
-    if handed_over is not None:
-        handed_over[_VIOLATIONS] = {"found": found, "watched": watched}
+    events = [*SEEN, *(read_journal(stack.partner.journal) if stack is not None else [])]
+    found = [*config.stash.get(_FOUND, []), *find_violations(events)]
+    watched = config.stash.get(_WATCHED, 0) + len({e.path for e in events if FINAL_NAME.fullmatch(Path(e.path).name)})
+    config.stash[_FOUND] = found
+    config.stash[_WATCHED] = watched
+    output = getattr(config, "workeroutput", None)
+    if output is not None:
+        output[_OUTPUT_KEY] = {"found": found, "watched": watched}
     elif found:
         session.exitstatus = pytest.ExitCode.TESTS_FAILED
 
 
 @pytest.hookimpl(optionalhook=True)
 def pytest_testnodedown(node: Any) -> None:
-    """Take what a process that has ended saw."""
-    reported = getattr(node, "workeroutput", {}).get(_VIOLATIONS, {"found": [], "watched": 0})
+    """Collect the results of a finished xdist worker."""
+    reported = getattr(node, "workeroutput", {}).get(_OUTPUT_KEY, {"found": [], "watched": 0})
     stash = node.config.stash
     stash[_FOUND] = [*stash.get(_FOUND, []), *reported["found"]]
     stash[_WATCHED] = stash.get(_WATCHED, 0) + reported["watched"]
 
 
 def pytest_terminal_summary(terminalreporter: Any) -> None:
-    """Say how many names were watched, and what was broken."""
+    """Print the number of files checked and any violations."""
     stash = terminalreporter.config.stash
     if stash.get(_WATCHED, 0) or stash.get(_FOUND, []):
-        terminalreporter.section("final names watched at partners")
+        terminalreporter.section("delivered files checked")
         terminalreporter.write_line(f"{stash.get(_WATCHED, 0):,} names, {len(stash.get(_FOUND, []))} violations")
-        for words in stash.get(_FOUND, []):
-            terminalreporter.write_line(words, red=True)
+        for message in stash.get(_FOUND, []):
+            terminalreporter.write_line(message, red=True)

@@ -1,7 +1,6 @@
-"""Prints what the schedules and the failpoints came to, also when several processes share the tests.
+"""Print counters, such as the number of interleavings and crashes tested, at the end of a run.
 
-A process that runs tests for another hands its counts over; whoever prints adds them up. A plugin and not a
-conftest: under `-n` the process that prints collects no tests, so it reads none of their conftests.
+Under pytest-xdist, each worker sends its counters to the controller, which adds them up.
 """
 
 from __future__ import annotations
@@ -12,30 +11,30 @@ from typing import Any
 import pytest
 
 SUMMARY_COUNTS = pytest.StashKey[list[dict[str, int]]]()
-"""Where whoever counts puts what it has counted: `config.stash.setdefault(TALLY, [])`."""
+"""To report counters, append a dictionary to `config.stash.setdefault(SUMMARY_COUNTS, [])`."""
 
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_sessionfinish(session: pytest.Session) -> None:
-    """Hand the counts to the process that prints, if this is not the one."""
-    handed_over = getattr(session.config, "workeroutput", None)
-    if handed_over is not None:
-        handed_over["counts"] = session.config.stash.get(SUMMARY_COUNTS, [])
+    """Send this xdist worker's counters to the controller."""
+    output = getattr(session.config, "workeroutput", None)
+    if output is not None:
+        output["counts"] = session.config.stash.get(SUMMARY_COUNTS, [])
 
 
 @pytest.hookimpl(optionalhook=True)
 def pytest_testnodedown(node: Any) -> None:
-    """Take the counts of a process that has ended."""
+    """Collect the counters of a finished xdist worker."""
     counts = getattr(node, "workeroutput", {}).get("counts", [])
     node.config.stash.setdefault(SUMMARY_COUNTS, []).extend(counts)
 
 
 def pytest_terminal_summary(terminalreporter: Any) -> None:
-    """Print one line a count."""
-    tally: Counter[str] = sum(map(Counter, terminalreporter.config.stash.get(SUMMARY_COUNTS, [])), Counter())
-    if not tally:
+    """Print one line per counter."""
+    totals: Counter[str] = sum(map(Counter, terminalreporter.config.stash.get(SUMMARY_COUNTS, [])), Counter())
+    if not totals:
         return
-    terminalreporter.section("counted")
-    width = max(map(len, tally))
-    for words, count in sorted(tally.items()):
-        terminalreporter.write_line(f"{words:<{width}} {count:>7,}")
+    terminalreporter.section("cases tested")
+    width = max(map(len, totals))
+    for label, count in sorted(totals.items()):
+        terminalreporter.write_line(f"{label:<{width}} {count:>7,}")

@@ -1,7 +1,6 @@
-"""A cancellation request whose answer is lost on the wire, at each statement of its transaction.
+"""The database connection fails at each statement of a cancellation's transaction.
 
-The proxy loses a reply after the server's CommandComplete, or a request before it arrives. Whoever clicked is told
-what is recorded, or that nobody knows; never an outcome without its record (I6, I9).
+The caller receives either the recorded outcome or an unknown result, never an unrecorded outcome (I6, I9).
 """
 
 from __future__ import annotations
@@ -15,7 +14,7 @@ from django.db import connections
 from exports.actions.request_cancellation import Busy, BusyCause, CancellationInput, Recorded, request_cancellation
 from exports.models import CancellationRequest
 from exports.states import CancellationOutcome, Status
-from tests.support.constants import ACTOR
+from tests.support.constants import ACTOR, ALIASES
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.faults.relay import AcceptMode
 from tests.support.faults.wire_proxy import Fault, containing
@@ -31,7 +30,7 @@ if TYPE_CHECKING:
     from tests.support.faults.wire_proxy import WireProxy
 
 pytestmark = [
-    pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "lossy_api"]),
+    pytest.mark.django_db(transaction=True, databases=[*ALIASES, "lossy_api"]),
     pytest.mark.usefixtures("audited"),
 ]
 
@@ -42,18 +41,18 @@ STEPS: dict[str, Callable[[str], bool]] = {
     "update": registered("cancel_queued"),
     "insert": registered("record_cancellation"),
 }
-"""The statements before the commit: without it, none of them has happened."""
+"""The statements that precede the commit."""
 LOSSES = (Fault.CUT_REPLY, Fault.DROP_REQUEST)
 each_loss = pytest.mark.parametrize("loss", LOSSES, ids=[loss.name for loss in LOSSES])
 
 
-def a_click(job: ExportJob) -> CancellationInput:
+def build_request(job: ExportJob) -> CancellationInput:
     return CancellationInput(tenant_id=job.tenant_id, job_id=job.id, request_id=uuid.uuid4(), requested_by=ACTOR)
 
 
-def outcome_of(answer: CancellationResult) -> str:
-    assert isinstance(answer, Recorded)
-    return answer.request.outcome
+def outcome_of(result: CancellationResult) -> str:
+    assert isinstance(result, Recorded)
+    return result.request.outcome
 
 
 def assert_nothing_happened(job: ExportJob) -> None:
@@ -63,34 +62,34 @@ def assert_nothing_happened(job: ExportJob) -> None:
 
 @each_loss
 @pytest.mark.parametrize("step", STEPS)
-def test_a_click_lost_before_its_commit_is_not_known_and_has_done_nothing(
+def test_cancellation_interrupted_before_commit_changes_nothing(
     step: str, loss: Fault, proxy: WireProxy, lossy_api: str, recipient: Recipient
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
-    click = a_click(job)
+    request = build_request(job)
     injected = proxy.inject(STEPS[step], loss)
 
-    assert run_as(lossy_api, request_cancellation, click) == Busy(click.request_id, BusyCause.UNKNOWN)
+    assert run_as(lossy_api, request_cancellation, request) == Busy(request.request_id, BusyCause.UNKNOWN)
 
     injected.wait()
     assert_nothing_happened(job)
-    # It holds nothing either: the same click goes through, and nobody waits for the lost session.
-    assert outcome_of(run_as(lossy_api, request_cancellation, click)) == CancellationOutcome.CANCELED_WHILE_QUEUED
-    assert (reload(job).status, reload(job).cancellation_request_id) == (Status.CANCELED, click.request_id)
+    # The lost session holds no lock, so a retry succeeds.
+    assert outcome_of(run_as(lossy_api, request_cancellation, request)) == CancellationOutcome.CANCELED_WHILE_QUEUED
+    assert (reload(job).status, reload(job).cancellation_request_id) == (Status.CANCELED, request.request_id)
 
 
-def test_a_click_whose_commit_never_arrived_is_not_known_and_counts_when_it_is_sent_again(
+def test_cancellation_with_a_dropped_commit_succeeds_on_retry(
     proxy: WireProxy, lossy_api: str, recipient: Recipient
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
-    click = a_click(job)
+    request = build_request(job)
     injected = proxy.inject(containing("COMMIT"), Fault.DROP_REQUEST)
 
-    assert run_as(lossy_api, request_cancellation, click) == Busy(click.request_id, BusyCause.UNKNOWN)
+    assert run_as(lossy_api, request_cancellation, request) == Busy(request.request_id, BusyCause.UNKNOWN)
 
     injected.wait()
     assert_nothing_happened(job)
-    assert outcome_of(run_as(lossy_api, request_cancellation, click)) == CancellationOutcome.CANCELED_WHILE_QUEUED
+    assert outcome_of(run_as(lossy_api, request_cancellation, request)) == CancellationOutcome.CANCELED_WHILE_QUEUED
     assert CancellationRequest.objects.count() == 1
 
 
@@ -108,7 +107,7 @@ def test_a_click_whose_commit_never_arrived_is_not_known_and_counts_when_it_is_s
     ],
     ids=["queued", "running"],
 )
-def test_a_click_whose_committed_answer_was_lost_is_told_what_was_recorded(
+def test_cancellation_with_a_lost_commit_response_returns_the_recorded_outcome(
     arrange: Callable[[Recipient], ExportJob],
     outcome: CancellationOutcome,
     proxy: WireProxy,
@@ -116,31 +115,31 @@ def test_a_click_whose_committed_answer_was_lost_is_told_what_was_recorded(
     recipient: Recipient,
 ) -> None:
     job = arrange(recipient)
-    click = a_click(job)
+    request = build_request(job)
     injected = proxy.inject(containing("COMMIT"), Fault.CUT_REPLY)
 
-    answer = run_as(lossy_api, request_cancellation, click)
+    result = run_as(lossy_api, request_cancellation, request)
 
     injected.wait()
-    assert outcome_of(answer) == outcome
-    assert outcome_of(run_as(lossy_api, request_cancellation, click)) == outcome
+    assert outcome_of(result) == outcome
+    assert outcome_of(run_as(lossy_api, request_cancellation, request)) == outcome
     assert CancellationRequest.objects.count() == 1
 
 
-def test_a_committed_click_is_not_known_while_the_database_is_away_and_told_when_it_is_back(
+def test_committed_cancellation_is_unknown_until_the_database_is_reachable(
     proxy: WireProxy, lossy_api: str, recipient: Recipient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("exports.database.lost_response.REREAD_SECONDS", 0.3)
     job = ExportFactory.create(destination=recipient.destination)
-    click = a_click(job)
+    request = build_request(job)
     injected = proxy.inject(
         containing("COMMIT"), Fault.CUT_REPLY, then=lambda: proxy.set_accept_mode(AcceptMode.CLOSED)
     )
 
-    assert run_as(lossy_api, request_cancellation, click) == Busy(click.request_id, BusyCause.UNKNOWN)
+    assert run_as(lossy_api, request_cancellation, request) == Busy(request.request_id, BusyCause.UNKNOWN)
 
     injected.wait()
     proxy.set_accept_mode(AcceptMode.OPEN)
     connections[lossy_api].close()
-    assert outcome_of(run_as(lossy_api, request_cancellation, click)) == CancellationOutcome.CANCELED_WHILE_QUEUED
+    assert outcome_of(run_as(lossy_api, request_cancellation, request)) == CancellationOutcome.CANCELED_WHILE_QUEUED
     assert CancellationRequest.objects.count() == 1
