@@ -54,7 +54,8 @@ class ImportLease:
 
     def checkpoint(self, rows_read: int, percent: int) -> None:
         """Record progress. Raise ImportStoppedError if the attempt no longer owns the import."""
-        self._rows_read, self._percent = rows_read, percent
+        self._rows_read = rows_read
+        self._percent = percent
         if self._on_progress:
             self._on_progress(rows_read, percent)
         if self._is_lost:

@@ -1,7 +1,6 @@
-"""`python -m tests.bench [PART …]`: every figure a ratio taken in the same run, its target beside it."""
+"""Run benchmarks and print each figure with its target. Ratios compare measurements from the same run."""
 
 import argparse
-import logging
 import os
 import signal
 import sys
@@ -20,60 +19,65 @@ from tests.bench.bench import DURABLE, Bench, Sizes, set_up_django
 from tests.bench.results import PartResult, format_table, write_results
 
 INTERRUPTED = 130
-"""As a shell calls the end by Ctrl-C."""
+"""The conventional exit status after SIGINT."""
 
 
 def main(arguments: Sequence[str]) -> int:
-    """Measure; 0 when every part ran or had a reason not to, whatever its figures say."""
+    """Run the selected parts and return the exit status. A missed target is reported, but is not an error."""
     options = _parse(arguments)
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     try:
-        with Stack(options.directory, postgres_options=DURABLE, report=_say) as stack:
-            bench = Bench(
-                stack, stack.prepare(), Sizes(finished_jobs=options.jobs, imported_contacts=options.rows), _say
-            )
+        with Stack(options.directory, postgres_options=DURABLE, report=_print) as stack:
+            sizes = Sizes(options.jobs, options.rows, options.small_rows or options.rows // 20, options.megabytes)
+            bench = Bench(stack, stack.prepare(), sizes, options.rounds, _print)
             set_up_django(bench.values)
-            logging.disable(logging.ERROR)  # a line for each of a million rows would be measured too
-            outcomes = [_measure(name, bench) for name in options.parts or parts.ORDINARY]
+            results = [_measure(name, bench) for name in options.parts or parts.DEFAULT]
     except DevstackError as error:
-        _say(str(error))
+        _print(str(error))
         return 1
     except KeyboardInterrupt:
         return INTERRUPTED
     file = options.results / f"bench-{time.strftime('%Y%m%d-%H%M%S')}.json"
-    _say(f"\n{write_results(file, outcomes)}\n\n{format_table(outcomes)}\n\n{file}")
-    return int(any(outcome.failed for outcome in outcomes))
+    _print(f"\n{write_results(file, results)}\n\n{format_table(results)}\n\n{file}")
+    return int(any(result.failed for result in results))
 
 
 def _parse(arguments: Sequence[str]) -> argparse.Namespace:
-    names = [*parts.ORDINARY, parts.CONSOLE]
+    names = [*parts.DEFAULT, parts.CONSOLE]
     parser = argparse.ArgumentParser(prog="make bench", description=__doc__)
     parser.add_argument("parts", nargs="*", choices=[*names, []], metavar="PART", help=", ".join(names))
-    parser.add_argument("--directory", type=Path, default=Path("bench-data"), help="servers and data sets, kept")
-    parser.add_argument("--results", type=Path, default=Path("bench-results"), help="where the JSON file goes")
-    parser.add_argument("--jobs", type=int, default=Sizes().finished_jobs, help="finished jobs in the large data set")
-    parser.add_argument("--rows", type=int, default=Sizes().imported_contacts, help="rows of the imported file")
+    parser.add_argument("--directory", type=Path, default=Path("bench-data"), help="caches servers and data sets")
+    parser.add_argument("--results", type=Path, default=Path("bench-results"), help="receives the JSON report")
+    parser.add_argument("--rounds", type=int, default=3, help="repetitions of each comparison")
+    parser.add_argument("--jobs", type=int, default=1_000_000, help="scales the export history of the console part")
+    parser.add_argument("--rows", type=int, default=1_000_000, help="contacts in the large data set")
+    parser.add_argument("--small-rows", type=int, help="contacts in the small data set (default: 5%% of --rows)")
+    parser.add_argument("--megabytes", type=int, default=1_024, help="file size for the packing and upload parts")
     return parser.parse_args(arguments)
 
 
 def _measure(name: str, bench: Bench) -> PartResult:
-    _say(f"measuring {name}")
-    outcome, began = PartResult(name), time.monotonic()
+    _print(f"measuring {name}")
+    result = PartResult(name)
+    start = time.monotonic()
     try:
-        bench.empty()
-        outcome.figures = list(import_module(f"tests.bench.parts.{name}").run(bench))
+        bench.delete_exports()
+        if name == parts.CONSOLE:  # its data set starts as a copy of this database
+            bench.delete_tenants()
+        result.figures.extend(import_module(f"tests.bench.parts.{name}").run(bench))
     except pytest.skip.Exception as reason:
-        outcome.skipped = str(reason)
-    except (Exception, pytest.fail.Exception) as error:  # noqa: BLE001 - the other parts' figures are worth having
+        result.skipped = str(reason)
+    except (Exception, pytest.fail.Exception) as error:  # noqa: BLE001 - reported, and the remaining parts still run
         traceback.print_exc()
-        outcome.failed = f"{type(error).__name__}: {error}"
-    outcome.seconds, outcome.load_after = time.monotonic() - began, os.getloadavg()[0]
-    _say(format_table([outcome]))
-    return outcome
+        result.failed = f"{type(error).__name__}: {error}"
+    result.seconds = time.monotonic() - start
+    result.load_after = os.getloadavg()[0]
+    _print(format_table([result]))
+    return result
 
 
-def _say(line: str) -> None:
-    print(line, flush=True)  # noqa: T201 - a command speaks
+def _print(line: str) -> None:
+    print(line, flush=True)  # noqa: T201 - command output
 
 
 if __name__ == "__main__":

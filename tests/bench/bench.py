@@ -1,10 +1,13 @@
-"""What every part is given: durable servers of its own, the project's processes, and an empty database."""
+"""The servers, settings and process helpers that all benchmark parts share."""
 
+import logging
 import os
 import sys
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from concurrent.futures import ProcessPoolExecutor
 from contextlib import contextmanager
 from dataclasses import dataclass, field
+from multiprocessing import get_context
 from pathlib import Path
 
 import psycopg
@@ -23,70 +26,81 @@ DURABLE = (
     "shared_buffers=512MB",
     "max_wal_size=4GB",
 )
-"""A database that loses nothing when the machine loses power."""
+"""PostgreSQL options for durable commits, as in production."""
 
 
 @dataclass(frozen=True, slots=True)
 class Sizes:
-    """How large the data sets are."""
+    """The sizes of the data sets, from the command line."""
 
-    finished_jobs: int = 1_000_000
-    stale_jobs: int = 1_000_000
-    expired_jobs: int = 100_000
-    imported_contacts: int = 1_000_000
-    contacts: int = 5_000_000
-    delta_contacts: int = 1_000_000
+    finished_jobs: int
+    contacts: int
+    small_contacts: int
+    megabytes: int
 
 
 @dataclass
 class Bench:
-    """The servers of this run and the variables that lead to them."""
+    """The context of a benchmark run. `values` has the environment variables that point to its servers."""
 
     stack: Stack
     values: Mapping[str, str]
     sizes: Sizes
+    rounds: int
     report: Callable[[str], None]
-    _numbers: dict[str, int] = field(default_factory=dict)
+    _process_counts: dict[str, int] = field(default_factory=dict)
 
     @property
     def directory(self) -> Path:
-        """A place for files of the run, on the disk of the database where that is possible."""
+        """The directory for generated files, which is kept between runs."""
         return self.stack.directory.path
 
     def url(self, role: str = "postgres", database: str = DATABASE) -> str:
-        """Return the address of a database for a role (exports_api, …), or for the superuser."""
+        """Return the database URL for a role, by default for the superuser."""
         return self.stack.postgres.url(role, database)
 
     @contextmanager
     def session(self, role: str = "postgres", database: str = DATABASE) -> Iterator[psycopg.Connection]:
-        """Lend an autocommit session of a role."""
+        """Yield an autocommit connection for a role, by default for the superuser."""
         with psycopg.connect(self.url(role, database), autocommit=True) as connection:
             yield connection
 
-    def empty(self) -> None:
-        """Remove every tenant with all it has, and every message, so that no part measures what another one left."""
+    def delete_exports(self) -> None:
+        """Delete all destinations, exports and broker messages. Contacts are kept, because importing them is slow."""
         with redis.Redis.from_url(self.values["BROKER_URL"]) as broker:
             broker.flushdb()
-        with self.session() as owner:
-            owner.execute("TRUNCATE tenants, export_jobs, export_attempt_events, outbox, attempt_progress CASCADE")
-            owner.execute("VACUUM ANALYZE")
+        with self.session() as admin:
+            admin.execute(
+                "TRUNCATE destinations, export_jobs, export_attempt_events, outbox, attempt_progress,"
+                " exported_contacts, delta_files, delta_rows CASCADE"
+            )
+
+    def delete_tenants(self) -> None:
+        """Delete all tenants and their data, including the cached contacts."""
+        with self.session() as admin:
+            admin.execute("TRUNCATE tenants CASCADE")
+
+    def start_child(self) -> ProcessPoolExecutor:
+        """Return an executor with one new Django process, whose peak memory is independent of this process."""
+        return ProcessPoolExecutor(1, get_context("spawn"), set_up_django, (dict(self.values),))
 
     @contextmanager
     def process(
         self, name: str, command: Sequence[str], role: str, *, descriptor: int | None = None, **variables: str
     ) -> Iterator[Process]:
-        """Run `python …` as a process of this role until the block ends; its output is a log of that name."""
-        self._numbers[name] = self._numbers.get(name, 0) + 1
-        unique = f"{name}-{self._numbers[name]}"
+        """Run Python with the arguments in `command` until the block ends. `role` becomes its EXPORT_ROLE."""
+        self._process_counts[name] = self._process_counts.get(name, 0) + 1
+        unique = f"{name}-{self._process_counts[name]}"
         environment = {**self.values, "PYTHONUNBUFFERED": "1", "EXPORT_ROLE": role, **variables}
-        processes, inherited = self.stack.processes, () if descriptor is None else (descriptor,)
+        processes = self.stack.processes
+        inherited = () if descriptor is None else (descriptor,)
         try:
             yield processes.start(unique, [sys.executable, *command], environment=environment, pass_fds=inherited)
         finally:
             processes.stop([unique])
 
     def alias(self, name: str, role: str, database: str) -> str:
-        """Let Django reach another database under a role's login; return the alias."""
+        """Register a Django alias that connects to another database with a role's credentials, and return its name."""
         from django.db import connections  # noqa: PLC0415 - Django is set up after this module is read
 
         connections.databases[name] = {**connections.databases[role], "NAME": database}
@@ -94,9 +108,10 @@ class Bench:
 
 
 def set_up_django(values: Mapping[str, str]) -> None:
-    """Make this process one that may write as any role: the settings of the tests, on the run's own servers."""
+    """Set up Django with the test settings, which have an alias for each role, and the benchmark's servers."""
     os.environ.update(values)
     os.environ.update({"DJANGO_SETTINGS_MODULE": "config.settings.test", "EXPORT_ROLE": "worker"})
     import django  # noqa: PLC0415 - it reads the environment that was just set
 
     django.setup()
+    logging.disable(logging.WARNING)

@@ -13,42 +13,86 @@ from faker import Faker
 from tests.support.sftp.partner import TestPartner
 
 HEADER = (
-    *("external_id", "email", "given_name", "family_name", "phone", "company", "country", "notes", "street"),
-    *("postal_code", "city", "region", "birthday", "consent", "opt_out", "score", "created", "owner", "segment"),
-    *("language", "job_title"),
+    "external_id",
+    "email",
+    "given_name",
+    "family_name",
+    "phone",
+    "company",
+    "country",
+    "notes",
+    "street",
+    "postal_code",
+    "city",
+    "region",
+    "birthday",
+    "consent",
+    "opt_out",
+    "score",
+    "created",
+    "owner",
+    "segment",
+    "language",
+    "job_title",
 )
 EXPORTED = ("external_id", "email", "given_name", "family_name", "street", "postal_code", "city", "phone", "birthday")
+FORMATTED = (*EXPORTED[:-2], {"field": "phone", "format": "e164"}, {"field": "birthday", "format": "dd.mm.yyyy"})
 POOL_SIZE = 5_000
 
 
-def write_crm_file(path: Path, count: int, day: int) -> None:
-    """Write the export of a day. Exactly 1% of its rows, spread evenly, differ from those of the day before."""
-    with path.open("w", newline="", encoding="utf-8") as file:
-        writer = csv.writer(file)
-        writer.writerow(HEADER)
-        writer.writerows(_make_rows(count, day))
+def get_crm_file(directory: Path, count: int, day: int) -> Path:
+    """Return the cached CRM export of a day, writing it if necessary. Consecutive days differ in 1% of their rows."""
+    path = directory / f"crm-{count}-{day}.csv"
+    if not path.exists():
+        draft = path.with_suffix(".part")
+        with draft.open("w", newline="", encoding="utf-8") as file:
+            writer = csv.writer(file)
+            writer.writerow(HEADER)
+            writer.writerows(_make_rows(count, day))
+        draft.rename(path)
+    return path
 
 
 def _make_rows(count: int, day: int) -> Iterator[tuple[object, ...]]:
-    fake, dice = Faker("de_DE"), random.Random(0)  # noqa: S311 - test data
+    fake = Faker("de_DE")
+    generator = random.Random(0)  # noqa: S311 - test data
     fake.seed_instance(0)
     makers = (fake.user_name, fake.first_name, fake.last_name, fake.company, fake.street_address, fake.city, fake.job)
     pools = [[make() for _ in range(POOL_SIZE)] for make in makers]
     for n in range(count):
-        user, given_name, family_name, company, street, city, job = map(dice.choice, pools)
+        user, given_name, family_name, company, street, city, job = map(generator.choice, pools)
         notes = "called, will call back" if n % 100 < day else ""
         birthday = f"{1940 + n % 65}-{1 + n % 12:02}-{1 + n % 28:02}"
         yield (
-            *(f"C-{n:08}", f"{user}{n}@example.org", given_name, family_name, f"030 {20_000_000 + n}", company),
-            *("DE", notes, street, f"{n % 99_999:05}", city, "Berlin", birthday, n % 10 > 0, n % 50 == 0, n % 997),
-            *("2024-03-01", f"owner {n % 40}", "retail", "de", job),
+            f"C-{n:08}",
+            f"{user}{n}@example.org",
+            given_name,
+            family_name,
+            f"030 {20_000_000 + n}",
+            company,
+            "DE",
+            notes,
+            street,
+            f"{n % 99_999:05}",
+            city,
+            "Berlin",
+            birthday,
+            n % 10 > 0,
+            n % 50 == 0,
+            n % 997,
+            "2024-03-01",
+            f"owner {n % 40}",
+            "retail",
+            "de",
+            job,
         )
 
 
 def deliver_with_script(source: Path, target: Path, partner: TestPartner) -> None:
     """Format a CRM export in one pass into `target`, and upload that with pipelined writes and a rename."""
     with source.open(newline="", encoding="utf-8") as raw, target.open("w", newline="", encoding="utf-8") as formatted:
-        reader, writer = csv.reader(raw), csv.writer(formatted, lineterminator="\n")
+        reader = csv.reader(raw)
+        writer = csv.writer(formatted, lineterminator="\n")
         header = next(reader)
         *plain, phone, birthday = map(header.index, EXPORTED)
         country = header.index("country")
@@ -57,7 +101,8 @@ def deliver_with_script(source: Path, target: Path, partner: TestPartner) -> Non
             number = phonenumbers.parse(row[phone], row[country])
             e164 = phonenumbers.format_number(number, phonenumbers.PhoneNumberFormat.E164)
             writer.writerow([*(row[index] for index in plain), e164, ".".join(reversed(row[birthday].split("-")))])
-    contract, key = partner.contract, paramiko.Ed25519Key.from_private_key(io.StringIO(partner.secret.private_key))
+    contract = partner.contract
+    key = paramiko.Ed25519Key.from_private_key(io.StringIO(partner.secret.private_key))
     with paramiko.Transport((contract.host, contract.port)) as transport:
         transport.connect(username=contract.user, pkey=key)
         sftp = transport.open_sftp_client()

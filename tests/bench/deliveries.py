@@ -4,12 +4,10 @@ import hashlib
 import io
 import time
 import uuid
-from collections.abc import Callable, Iterator, Sequence
-from concurrent.futures import ThreadPoolExecutor
+from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import Any, cast
 
-from config import startup
 from exports.delivery.connections import Partner
 from exports.delivery.publishing import PartnerDelivery
 from exports.delivery.session import OpenFile, SftpSession
@@ -125,29 +123,3 @@ def live(place: BenchDestination) -> AttemptWrites:
     detail, evidence = f"{status}: {verdict.reason}", encode(delivery.last_evidence)
     assert writes.finish_delivery(status, reason, detail, evidence) is FinalWrite.APPLIED
     return writes
-
-
-def run_lives(orders: Iterator[str], threads: str, seconds: str, contract_id: str) -> Iterator[object]:
-    """For each line, live lives side by side for so long; yield how many (a measuring process)."""
-    place = BenchDestination.find(contract_id)
-    return repeat_side_by_side(orders, lambda: live(place), int(threads), float(seconds))
-
-
-def repeat_side_by_side(
-    orders: Iterator[str], act: Callable[[], object], threads: int, seconds: float
-) -> Iterator[object]:
-    """Yield "ready" once every thread has acted, and for each line how often all of them acted within `seconds`."""
-
-    def repeat(until: float) -> int:
-        count = 0
-        while not count or time.monotonic() < until:
-            act()
-            count += 1
-        return count
-
-    with ThreadPoolExecutor(threads) as pool:
-        list(pool.map(repeat, [time.monotonic() + 1] * threads))
-        startup.freeze_gc()  # as a worker does once it is ready
-        yield "ready"
-        for _ in orders:
-            yield sum(pool.map(repeat, [time.monotonic() + seconds] * threads))

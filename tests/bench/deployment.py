@@ -1,45 +1,42 @@
-"""The project's own processes, started as the documentation starts them, and a client of their API."""
+"""Runs the application's processes as a production deployment does."""
 
 import http.client
 import json
 import uuid
 from collections.abc import Callable, Iterator
-from contextlib import AbstractContextManager, ExitStack, contextmanager
+from contextlib import AbstractContextManager, ExitStack, closing, contextmanager
 from dataclasses import dataclass
-from datetime import timedelta
 
 from config.dev.directory import LOOPBACK, find_free_port, listen_on_free_port
 from config.dev.processes import DevstackError, Process, wait_until
-from exports.models import Client, ClientScope, ClientToken, Tenant
+from exports.models import Tenant
 from tests.bench.bench import Bench
-from tests.bench.places import BenchDestination
+from tests.support.factories import CallerFactory
 
 START_SECONDS = 90
 SLOTS = 4
-"""Of one worker process, as the documented deployment has them."""
+"""Concurrent exports per worker process, as in the documented deployment."""
 WEB_THREADS = 8
 UNTHROTTLED = {f"EXPORT_API_{kind}S_PER_MINUTE": "1000000" for kind in ("READ", "WRITE", "CANCEL")}
-"""What one client may ask for in a minute is a setting; here one client is all of them."""
+"""Lifts the per-client rate limits, because one client generates the whole load."""
 
 
 @contextmanager
-def run_workers(bench: Bench, processes: int = 2, slots: int = SLOTS, **variables: str) -> Iterator[None]:
-    """Run so many worker processes, ready when the block begins."""
+def run_workers(bench: Bench, processes: int = 2) -> Iterator[None]:
+    """Run export workers until the block ends. They are ready when the block begins."""
     with ExitStack() as stack:
         started = []
         for number in range(processes):
             command = ["-m", "celery", "-A", "config", "--quiet", "worker", "-n", f"bench{number}@%h"]
-            command += ["-Q", "exports", "-c", str(slots), "--without-gossip", "--without-mingle"]
-            started.append(
-                stack.enter_context(bench.process("worker", command, "worker", descriptor=None, **variables))
-            )
+            command += ["-Q", "exports", "-c", str(SLOTS), "--without-gossip", "--without-mingle"]
+            started.append(stack.enter_context(bench.process("worker", command, "worker")))
         _wait(lambda: all("ready." in child.read_output() for child in started))
         yield
 
 
 @contextmanager
 def run_plain_workers(bench: Bench, processes: int, **variables: str) -> Iterator[None]:
-    """Run as many workers for the plain task that whole exports are measured against."""
+    """Run workers for the plain Celery task until the block ends."""
     with ExitStack() as stack:
         command = ["-m", "celery", "-A", "tests.bench.plain_task", "--quiet", "worker", "-c", str(SLOTS)]
         for number in range(processes):
@@ -54,37 +51,35 @@ def run_dispatcher(bench: Bench) -> AbstractContextManager[Process]:
 
 
 @contextmanager
-def run_web(bench: Bench, place: BenchDestination) -> Iterator["Api"]:
-    """Run the web process; yield a client system that may cancel for this tenant."""
-    client = Client.objects.create(name=f"bench-{uuid.uuid4().hex[:8]}", scopes=ClientScope.values)
-    client.tenants.add(Tenant.objects.get(id=place.tenant_id))
-    token = str(ClientToken.issue(client, timedelta(days=1), uuid.uuid4()))
+def run_web(bench: Bench, tenant: Tenant) -> Iterator["Api"]:
+    """Run the web process, and yield an API client that may cancel the tenant's exports."""
+    token = CallerFactory.create(tenants=[tenant], scopes=["cancel"]).token
     with listen_on_free_port([find_free_port()]) as listener:
         command = ["-m", "gunicorn", "config.wsgi", "--bind", f"fd://{listener.fileno()}", "--worker-class", "gthread"]
         command += ["--threads", str(WEB_THREADS), "--no-control-socket"]
         with bench.process("web", command, "api", descriptor=listener.fileno(), **UNTHROTTLED):
-            line = http.client.HTTPConnection(LOOPBACK, listener.getsockname()[1], timeout=START_SECONDS)
-            yield Api(token, line)  # the first request waits until it is answered
+            yield Api(token, listener.getsockname()[1])  # the first request waits for the server to start
 
 
 def _wait(condition: Callable[[], bool]) -> None:
     if not wait_until(condition, seconds=START_SECONDS):
-        raise DevstackError(f"a process was not ready within {START_SECONDS} s; its log says why")
+        raise DevstackError(f"A process was not ready within {START_SECONDS} s. See its log.")
 
 
 @dataclass(frozen=True, slots=True)
 class Api:
-    """The REST API, over one connection."""
+    """A minimal client of the REST API."""
 
     token: str
-    line: http.client.HTTPConnection
+    port: int
 
     def cancel(self, job_id: uuid.UUID) -> None:
-        """Click on cancel once."""
+        """Request the cancellation of an export. Raise DevstackError if the request fails."""
         headers = {"Authorization": f"Token {self.token}", "Content-Type": "application/json"}
         body = json.dumps({"request_id": str(uuid.uuid4())})
-        self.line.request("POST", f"/api/v1/exports/{job_id}/cancellation-requests/", body, headers)
-        answer = self.line.getresponse()
-        text = answer.read()
-        if answer.status >= http.client.BAD_REQUEST:
-            raise DevstackError(f"A cancel was answered {answer.status}: {text[:500]!r}")
+        with closing(http.client.HTTPConnection(LOOPBACK, self.port, timeout=START_SECONDS)) as connection:
+            connection.request("POST", f"/api/v1/exports/{job_id}/cancellation-requests/", body, headers)
+            response = connection.getresponse()
+            content = response.read()
+        if response.status >= http.client.BAD_REQUEST:
+            raise DevstackError(f"A cancellation request returned {response.status}: {content[:500]!r}")

@@ -1,13 +1,9 @@
 """Tenants with contacts and a destination, which the parts export from and to."""
 
 import secrets
-import tempfile
 import uuid
-from collections.abc import Iterator
-from contextlib import contextmanager
 from dataclasses import dataclass
-from pathlib import Path
-from typing import Any, Self
+from typing import Any
 
 from exports.conf import get_settings
 from exports.contacts.store import save_contacts
@@ -16,8 +12,6 @@ from exports.credentials import Secret, encrypt
 from exports.models import Destination, DestinationContract, DestinationSecret, ExportJob, Tenant
 from exports.states import WriteResult
 from tests.support.contracts import make_contract
-from tests.support.sftp.partner import TestPartner
-from tests.support.sftp.servers import run_openssh
 
 BY = "client:bench"
 CONTACTS = 10
@@ -31,12 +25,6 @@ class BenchDestination:
     destination_id: uuid.UUID
     contract_id: uuid.UUID
     contract: Contract
-
-    @classmethod
-    def find(cls, contract_id: str) -> Self:
-        """Return the place of this contract, for a process that was told no more."""
-        row = DestinationContract.objects.select_related("destination").get(id=contract_id)
-        return cls(row.destination.tenant_id, row.destination_id, row.id, Contract.model_validate(row.terms))
 
     def create(self) -> ExportJob:
         """Create an export as the API does; return it as it now stands in the queue."""
@@ -67,12 +55,3 @@ def make_place(
     )
     Destination.objects.filter(id=destination.id).update(active_contract=version)
     return BenchDestination(tenant.id, destination.id, version.id, agreed)
-
-
-@contextmanager
-def run_partner(memory: Path | None = None) -> Iterator[TestPartner]:
-    """Run an OpenSSH server until the block ends, its directory in `memory` if given; skips the part without one."""
-    with tempfile.TemporaryDirectory(prefix="bench-partner-", dir=memory) as directory:
-        Path(directory).chmod(0o755)
-        with run_openssh(Path(directory) / "server") as partner:
-            yield partner.agree(may_read=True, max_running=100, deadline_seconds=600)

@@ -1,45 +1,50 @@
-"""Figures with their targets, as a table to read and a JSON file to keep."""
+"""Benchmark figures and their targets, formatted as a table and as JSON."""
 
 import json
 import os
 import platform
 import tempfile
 import time
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import asdict, dataclass, field
 from datetime import UTC, datetime
 from pathlib import Path
-from typing import Any
+from statistics import median
+from typing import ParamSpec
 
-SYNCS = 50
-HEADINGS = ("part", "measure", "value", "target", "", "beside")
+FSYNC_SAMPLES = 50
+HEADERS = ("part", "measure", "value", "target", "", "detail")
+
+_Params = ParamSpec("_Params")
 
 
 @dataclass(frozen=True, slots=True)
 class Figure:
-    """One line of the table. At most one of the bounds is given; `beside` says what was compared."""
+    """A measured value with an optional target, either `at_least` or `at_most`. `detail` has the raw numbers."""
 
     measure: str
     value: float
     unit: str
     at_least: float | None = None
     at_most: float | None = None
-    beside: str = ""
+    detail: str = ""
 
     def get_cells(self) -> tuple[str, ...]:
-        """Return the line's cells after the part's name."""
+        """Return the figure's table cells."""
         value = f"{self.value:,.3g}" if abs(self.value) < 100 else f"{self.value:,.0f}"
         target = verdict = ""
         if self.at_least is not None:
-            target, verdict = f">= {self.at_least:g}", "met" if self.value >= self.at_least else "missed"
+            target = f">= {self.at_least:g}"
+            verdict = "met" if self.value >= self.at_least else "missed"
         elif self.at_most is not None:
-            target, verdict = f"<= {self.at_most:g}", "met" if self.value <= self.at_most else "missed"
-        return self.measure, f"{value} {self.unit}".strip(), target, verdict, self.beside
+            target = f"<= {self.at_most:g}"
+            verdict = "met" if self.value <= self.at_most else "missed"
+        return self.measure, f"{value} {self.unit}".strip(), target, verdict, self.detail
 
 
 @dataclass
 class PartResult:
-    """How one part went: its figures, or why there are none, and how busy the machine was."""
+    """One part's figures, its duration and the machine's load, or the reason why it was skipped or failed."""
 
     part: str
     load_before: float = field(default_factory=lambda: os.getloadavg()[0])
@@ -50,41 +55,41 @@ class PartResult:
     load_after: float = 0.0
 
     def get_rows(self) -> list[tuple[str, ...]]:
-        """Return its lines of the table."""
+        """Return the part's table rows."""
+        rows = [(self.part, *figure.get_cells()) for figure in self.figures]
         if self.skipped or self.failed:
-            words = f"skipped: {self.skipped}" if self.skipped else f"FAILED: {self.failed}"
-            return [(self.part, words, "", "", "", "")]
-        return [(self.part, *figure.get_cells()) for figure in self.figures]
+            rows.append((self.part, "skipped" if self.skipped else "FAILED", "", "", "", self.skipped or self.failed))
+        return rows
 
 
-def format_table(outcomes: list[PartResult]) -> str:
-    """Return all figures in columns; below them how busy the machine was: above its cores, figures suffer."""
-    rows = [HEADINGS, *(row for outcome in outcomes for row in outcome.get_rows())]
-    widths = [max(len(row[column]) for row in rows) for column in range(len(HEADINGS) - 1)]
+def format_table(results: list[PartResult]) -> str:
+    """Return a text table of all figures, followed by each part's load average and duration."""
+    rows = [HEADERS, *(row for result in results for row in result.get_rows())]
+    widths = [max(len(row[column]) for row in rows) for column in range(len(HEADERS) - 1)]
     lines = ["  ".join(cell.ljust(width) for cell, width in zip(row, [*widths, 0], strict=True)) for row in rows]
-    loads = [f"{o.part}: {o.load_before:.1f} → {o.load_after:.1f}, {o.seconds:.0f} s" for o in outcomes]
+    loads = [f"{each.part}: {each.load_before:.1f} → {each.load_after:.1f}, {each.seconds:.0f} s" for each in results]
     return "\n".join([line.rstrip() for line in lines] + ["", "load before → after, time: " + "; ".join(loads)])
 
 
-def write_results(file: Path, outcomes: list[PartResult]) -> dict[str, Any]:
-    """Write everything as one JSON file; return what describes the machine."""
+def write_results(file: Path, results: list[PartResult]) -> dict[str, object]:
+    """Write the results to a JSON file, and return the description of the machine that it includes."""
     machine = describe_machine()
     taken_at = datetime.now(UTC).isoformat(timespec="seconds")
-    result = {"taken_at": taken_at, "machine": machine, "parts": [asdict(each) for each in outcomes]}
+    report = {"taken_at": taken_at, "machine": machine, "parts": [asdict(each) for each in results]}
     file.parent.mkdir(parents=True, exist_ok=True)
-    file.write_text(json.dumps(result, indent=1) + "\n", encoding="utf-8")
+    file.write_text(json.dumps(report, indent=1) + "\n", encoding="utf-8")
     return machine
 
 
-def describe_machine() -> dict[str, Any]:
-    """Return cores, memory, Python, and what a small synced write costs where temporary files are."""
+def describe_machine() -> dict[str, object]:
+    """Return the platform, core count, memory size and fsync latency of this machine."""
     with tempfile.NamedTemporaryFile() as file:
-        began = time.monotonic()
-        for _ in range(SYNCS):
+        start = time.monotonic()
+        for _ in range(FSYNC_SAMPLES):
             file.write(b"x" * 8192)
             file.flush()
             os.fdatasync(file.fileno())
-        sync_ms = (time.monotonic() - began) / SYNCS * 1000
+        sync_ms = (time.monotonic() - start) / FSYNC_SAMPLES * 1000
     return {
         "system": f"{platform.system()} {platform.machine()}",
         "python": platform.python_version(),
@@ -101,5 +106,32 @@ def percentile(values: Sequence[float], percent: float) -> float:
 
 
 def format_rounds(values: Sequence[float]) -> str:
-    """Return all rounds' values, to judge the noise."""
+    """Format the value of each round, so that a reader can see the variance."""
     return "rounds " + ", ".join(f"{value:.2f}" for value in values)
+
+
+def compare(
+    measure: str,
+    unit: str,
+    rounds: Sequence[tuple[float, float]],
+    *,
+    at_least: float | None = None,
+    at_most: float | None = None,
+) -> Figure:
+    """Return the median ratio of two durations. Each round is a (numerator, denominator) pair in seconds."""
+    ratios = [numerator / denominator for numerator, denominator in rounds]
+    durations = " / ".join(f"{median(seconds):.2f} s" for seconds in zip(*rounds, strict=True))
+    return Figure(measure, median(ratios), unit, at_least, at_most, f"{durations}; {format_rounds(ratios)}")
+
+
+def measure_seconds(function: Callable[_Params, object], *args: _Params.args, **kwargs: _Params.kwargs) -> float:
+    """Call a function and return the elapsed wall-clock time."""
+    start = time.monotonic()
+    function(*args, **kwargs)
+    return time.monotonic() - start
+
+
+def get_peak_memory() -> float:
+    """Return this process's peak resident memory in MiB."""
+    status = Path("/proc/self/status").read_text(encoding="ascii")
+    return int(status.partition("VmHWM:")[2].split()[0]) / 1024

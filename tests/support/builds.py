@@ -1,4 +1,4 @@
-"""Builds for tests: as the worker's role, in this thread or in one that can be watched and stopped."""
+"""Runs builds with the worker's role, either directly or in a thread that a test can observe and stop."""
 
 import threading
 import time
@@ -16,17 +16,18 @@ from exports.stop_signal import StopReason, StopSignal
 from tests.support import samples
 from tests.support.contracts import make_contract
 from tests.support.routing import run_as
+from tests.support.waiting import wait_until
 
 
 def build_file(tenant: Tenant, *, stop: StopSignal | None = None, **changes: Any) -> ExportFile:
-    """Build as the worker's role; what is no argument of a build is a field of the contract."""
-    own = {
+    """Build a file with the worker's role. Keyword arguments that `build` does not accept are contract fields."""
+    build_arguments = {
         name: changes.pop(name)
         for name in ("job_id", "attempt_id", "name", "progress", "conditions", "numbers")
         if name in changes
     }
     ids: dict[str, Any] = {"job_id": uuid.uuid4(), "attempt_id": uuid.uuid4(), "tenant_id": tenant.id}
-    values = ids | own | {"contract": make_contract(**changes), "stop": stop or StopSignal()}
+    values = ids | build_arguments | {"contract": make_contract(**changes), "stop": stop or StopSignal()}
     return run_as("worker", build, **values)
 
 
@@ -39,13 +40,13 @@ def build_text(tenant: Tenant, **fields: Any) -> str:
     return read(build_file(tenant, **fields)).decode()
 
 
-def load_large_contacts(tenant: Tenant) -> None:
+def load_large_contacts(tenant: Tenant, count: int = 1_000) -> None:
     """Store more data than socket buffers hold, so that a RunningBuild streams for about ten seconds."""
-    samples.load(tenant, ((str(number), "x" * 33_000) for number in range(1_000)))
+    samples.load(tenant, ((str(number), "x" * 33_000) for number in range(count)))
 
 
 class RunningBuild:
-    """A build in a thread of its own, and what became of it."""
+    """A deliberately slow build in a background thread."""
 
     def __init__(self, tenant: Tenant, progress: Callable[[int, int], None] | None = None, **changes: Any) -> None:
         self.attempt_id = uuid.uuid4()
@@ -63,9 +64,9 @@ class RunningBuild:
 
     def _run(self, tenant: Tenant) -> None:
         try:
-            named: Any = {"attempt_id": self.attempt_id, "stop": self.stop, "progress": self._progress}
-            self._result = build_file(tenant, **named | self._changes)
-        except BaseException as error:  # noqa: BLE001 - whatever it is, the test looks at it
+            arguments: Any = {"attempt_id": self.attempt_id, "stop": self.stop, "progress": self._progress}
+            self._result = build_file(tenant, **arguments | self._changes)
+        except BaseException as error:  # noqa: BLE001 - returned to the test
             self._result = error
         finally:
             connections.close_all()
@@ -74,36 +75,26 @@ class RunningBuild:
         assert self.streaming.wait(20)
 
     def end(self) -> ExportFile | BaseException | None:
+        """Wait for the build to finish, and return its file or exception."""
         self._thread.join(20)
         assert not self._thread.is_alive()
         return self._result
 
-    def seconds_to_stop(self) -> float:
-        began = time.monotonic()
+    def request_stop(self) -> None:
         self.stop.set(StopReason.STOP_REQUESTED)
-        self.end()
-        return time.monotonic() - began
 
     def find_server_process(self, connection: psycopg.Connection[Any]) -> int:
-        """Return the build's process on the server, found by the name it gave itself."""
+        """Return the PID of the build's PostgreSQL backend."""
         name = f"contact-exports build {self.attempt_id}"
-        ask = "SELECT pid FROM pg_stat_activity WHERE application_name = %s"
-        pid: int = until(lambda: connection.execute(ask, [name]).fetchone())[0]
+        query = "SELECT pid FROM pg_stat_activity WHERE application_name = %s"
+        wait_until(lambda: connection.execute(query, [name]).rowcount > 0)
+        pid: int = connection.execute(query, [name]).fetchall()[0][0]
         return pid
 
 
-def until(look: Callable[[], Any], seconds: float = 20) -> Any:
-    """Return what `look` finds as soon as it finds something."""
-    give_up_at = time.monotonic() + seconds
-    while not (found := look()):
-        assert time.monotonic() < give_up_at, "nothing came of it"
-        time.sleep(0.005)
-    return found
-
-
 def wait_until_blocked(running: RunningBuild, holder: psycopg.Connection[Any], admin_url: str) -> None:
-    """Return once the build's session waits for the holder's."""
+    """Wait until the build is blocked by a lock of the connection `holder`."""
     with psycopg.connect(admin_url, autocommit=True) as admin:
         pid = running.find_server_process(admin)
-        ask = "SELECT %s = ANY (pg_blocking_pids(%s))"
-        until(lambda: admin.execute(ask, [holder.info.backend_pid, pid]).fetchone() == (True,))
+        query = "SELECT %s = ANY (pg_blocking_pids(%s))"
+        wait_until(lambda: admin.execute(query, [holder.info.backend_pid, pid]).fetchone() == (True,))

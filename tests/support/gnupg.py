@@ -1,4 +1,4 @@
-"""A partner with GnuPG: makes keys, and opens files that were encrypted for them."""
+"""Runs GnuPG as a partner would, to generate keys and decrypt files."""
 
 import os
 import shutil
@@ -11,7 +11,7 @@ import pytest
 
 
 class GnuPG:
-    """A keyring of its own."""
+    """Runs gpg commands against a private keyring."""
 
     def __init__(self, home: str) -> None:
         self._home = home
@@ -20,9 +20,9 @@ class GnuPG:
         command = ["gpg", "--homedir", self._home, "--batch", "--quiet", "--passphrase", "", *arguments]
         return subprocess.run(command, input=stdin, capture_output=True, check=True).stdout
 
-    def make_key(self, name: str, lasts: str = "1y", *more: str) -> str:
-        """Return the public key of a new pair."""
-        self.run(*more, "--quick-gen-key", name, "future-default", "default", lasts)
+    def make_key(self, name: str, lifetime: str = "1y", *options: str) -> str:
+        """Generate a key pair and return its armored public key."""
+        self.run(*options, "--quick-gen-key", name, "future-default", "default", lifetime)
         return self.run("--armor", "--export", name).decode()
 
     def decrypt(self, content: bytes) -> bytes:
@@ -31,11 +31,11 @@ class GnuPG:
 
 @contextmanager
 def run_gnupg() -> Iterator[GnuPG]:
-    """Provide a keyring, in a short path: its agent listens on a socket there."""
+    """Yield a temporary keyring. Its path is short, because it contains the agent's Unix socket."""
     if shutil.which("gpg") is None:
         if os.environ.get("REQUIRE_SERVERS") == "1":
             pytest.fail("REQUIRE_SERVERS=1, but gpg is not installed")
         pytest.skip("gpg is not installed")
     with tempfile.TemporaryDirectory(prefix="gpg", ignore_cleanup_errors=True) as home:
         yield GnuPG(home)
-        subprocess.run(["gpgconf", "--homedir", home, "--kill", "all"], check=False)  # noqa: S607 - as installed
+        subprocess.run(["gpgconf", "--homedir", home, "--kill", "all"], check=False)  # noqa: S607 - found on PATH

@@ -1,4 +1,4 @@
-"""Contacts that break careless writers of CSV, and what a careful one must make of them."""
+"""Contact rows with CSV and Unicode edge cases, and an independent CSV writer for the expected output."""
 
 import random
 from collections.abc import Iterable, Iterator
@@ -6,9 +6,8 @@ from collections.abc import Iterable, Iterator
 from django.db import connection
 
 from exports.contacts.hashing import get_hasher
-from exports.models import Contact, Tenant
+from exports.models import Tenant
 from tests.support.constants import COLUMNS
-from tests.support.factories import ContactFactory
 
 Row = tuple[str, ...]
 
@@ -22,12 +21,22 @@ NOTES = (
 )  # fmt: skip
 
 
-def awkward_rows(number: int) -> Iterator[Row]:
-    """Yield so many rows, the same ones every time; ids in the order of the file."""
-    chance = random.Random(number)  # noqa: S311 - test data
-    for at in range(number):
-        name, note = chance.choice(NAMES), chance.choice(NOTES)
-        yield (f"id-{at:07}", f"{at}@example.org", name, chance.choice(NAMES), f"+49 {at}", name, "DE", note)
+def edge_case_rows(number: int) -> Iterator[Row]:
+    """Yield `number` reproducible rows with special characters, ordered by ID."""
+    generator = random.Random(number)  # noqa: S311 - test data
+    for index in range(number):
+        name = generator.choice(NAMES)
+        note = generator.choice(NOTES)
+        yield (
+            f"id-{index:07}",
+            f"{index}@example.org",
+            name,
+            generator.choice(NAMES),
+            f"+49 {index}",
+            name,
+            "DE",
+            note,
+        )
 
 
 def load(tenant: Tenant, rows: Iterable[Row]) -> None:
@@ -39,10 +48,6 @@ def load(tenant: Tenant, rows: Iterable[Row]) -> None:
         for external_id, *cells in rows:
             values = [cell or None for cell in cells]
             copy.write_row((tenant.id, external_id, hasher.hash_id(external_id), values, values))
-
-
-def load_one(tenant: Tenant, external_id: str = "1", **values: str) -> Contact:
-    return ContactFactory.create(tenant=tenant, external_id=external_id, **{"email": ""} | values)
 
 
 def csv_cell(value: str, delimiter: str = ",") -> str:

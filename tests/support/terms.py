@@ -25,7 +25,8 @@ class GermanList(Series):
         super().__init__(
             account, local_worker, columns=["external_id"], filters=[{"field": "country", "values": ["DE"]}]
         )
-        self.tenant, self.destination = self.recipient.tenant, self.recipient.destination
+        self.tenant = self.recipient.tenant
+        self.destination = self.recipient.destination
         self.caller = CallerFactory.create(tenants=[self.tenant], scopes=ClientScope.values)
         save_contacts(self.tenant.id, CONTACTS)
 

@@ -1,20 +1,6 @@
-"""The parts of the benchmark: each is a module here with `run(bench: Bench) -> Iterator[Figure]`."""
+"""The benchmark's parts. Each is a module with a function `run(bench: Bench) -> Iterator[Figure]`."""
 
-ORDINARY = (
-    "protocol",
-    "end_to_end",
-    "latency",
-    "cancel",
-    "imports",
-    "build",
-    "delta",
-    "packing",
-    "upload",
-    "dispatch",
-    "sweep",
-    "age",
-    "lock",
-)
-"""In the order of the table."""
+DEFAULT = ("end_to_end", "latency", "cancel", "imports", "build", "delta", "packing", "upload")
+"""The parts that run if none is named. `build` and `delta` reuse the contacts that `imports` creates."""
 CONSOLE = "console"
-"""Only when named: its thousands of pages take longer than all the other parts."""
+"""This part runs only if it is named, because it takes longer than all others together."""

@@ -58,7 +58,7 @@ def run(bench: Bench) -> Iterator[Figure]:
     """Yield the slowest person's 95th percentile of each page, and how many queries read a large table whole."""
     admin.autodiscover()  # this process began as a worker, which has no console
     jobs = JOBS_OF_EACH * bench.sizes.finished_jobs
-    kept = datasets.kept(bench, f"bench_console_{jobs}", lambda _, owner: fill(owner, jobs))
+    kept = datasets.get_or_create(bench, f"bench_console_{jobs}", lambda _, owner: fill(owner, jobs))
     with datasets.copy_of(bench, kept) as database:
         alias = bench.alias("console", "api", database)
         routed = override_settings(ALLOWED_HOSTS=["testserver"])
@@ -133,8 +133,8 @@ def _compare(opened: list[tuple[str, Opened]]) -> Iterator[Figure]:
     for name, found in by_page.items():
         slowest, who, each = max(found, key=lambda one: one[0])
         statuses = ", ".join(sorted({str(one.status) for _, _, one in found}))
-        beside = f"{who}; {len(each.queries)} queries; answers {statuses}"
-        yield Figure(name, slowest, "ms", at_most=MUST_MS, beside=beside)
+        detail = f"{who}; {len(each.queries)} queries; answers {statuses}"
+        yield Figure(name, slowest, "ms", at_most=MUST_MS, detail=detail)
 
 
 def fill(owner: psycopg.Connection, jobs: int) -> None:

@@ -1,85 +1,44 @@
-"""How long an export waits from its creation to its claim: on an idle system, and under fifty a second."""
+"""Measures the time from an export's creation to its claim, on an idle system and under load."""
 
-import signal
-import threading
+import time
 from collections.abc import Iterator
+from uuid import UUID
 
-import psycopg
-from django.db import connections
-
-from exports.conf import get_settings
-from exports.queue import dispatcher
+from exports.models import ExportAttemptEvent
+from exports.states import EventKind, Status
 from tests.bench import deployment
 from tests.bench.bench import Bench
-from tests.bench.flow import create_in_background, create_steadily, measure_waits
-from tests.bench.places import BenchDestination, make_place, run_partner
-from tests.bench.programs import run_child
 from tests.bench.results import Figure, percentile
-from tests.support.routing import run_as
+from tests.bench.workload import create_at_rate, create_destination, create_in_background, run_partner, wait_for_status
 
-IDLE_A_SECOND, IDLE_SECONDS = 4.0, 25.0
-BUSY_A_SECOND, BUSY_SECONDS = 50.0, 20.0
-SELDOM_MS = 1_000
-"""A poll so seldom that a low latency is NOTIFY's."""
-IDLE_P50_MS, IDLE_P99_MS, BUSY_P99_MS = 50, 250, 60
-NOTIFYING = """
-    CREATE OR REPLACE FUNCTION bench_tell() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN NOTIFY outbox; RETURN NULL; END';
-    CREATE OR REPLACE TRIGGER bench_tell AFTER INSERT ON outbox FOR EACH STATEMENT EXECUTE FUNCTION bench_tell()"""
+IDLE_RATE = 4
+BUSY_RATE = 50
+SECONDS_PER_ROUND = 8
+WARM_UP_SECONDS = 2
+MAX_IDLE_P50_MS = 50
+MAX_IDLE_P99_MS = 250
+MAX_BUSY_P99_MS = 60
 
 
 def run(bench: Bench) -> Iterator[Figure]:
-    """Yield percentiles, by the clock of the database alone."""
-    with run_partner() as partner:
-        place = make_place(partner.contract, partner.secret)
-        with deployment.run_dispatcher(bench):
-            p50, p99, words = _measure_idle(bench, place)
-        words += f", a poll of {get_settings().dispatch_poll_ms} ms"
-        yield Figure("idle, p50", p50, "ms", at_most=IDLE_P50_MS, beside=words)
-        yield Figure("idle, p99", p99, "ms", at_most=IDLE_P99_MS, beside=words)
-        with bench.session() as owner:
-            owner.execute(NOTIFYING)
-            with run_child(bench, "parts.latency.dispatch_when_notified", EXPORT_DISPATCH_POLL_MS=str(SELDOM_MS)):
-                p50, p99, words = _measure_idle(bench, place)
-            owner.execute("DROP FUNCTION bench_tell CASCADE")
-        yield Figure("idle, woken by NOTIFY, p50", p50, "ms", beside=words)
-        yield Figure("idle, woken by NOTIFY, p99", p99, "ms", beside=words)
-        yield _measure_busy(bench, place)
+    """Yield latency percentiles, measured with the database's clock."""
+    seconds = SECONDS_PER_ROUND * bench.rounds
+    with run_partner() as partner, deployment.run_dispatcher(bench), deployment.run_workers(bench):
+        destination = create_destination(partner)
+        wait_for_status(create_at_rate(destination, BUSY_RATE / 2, WARM_UP_SECONDS), Status.COMPLETED)
+        idle = _get_latencies(create_at_rate(destination, IDLE_RATE, seconds))
+        with create_in_background(destination, BUSY_RATE) as ids:
+            time.sleep(seconds)
+        busy = _get_latencies(ids)
+    yield Figure("idle, p50", percentile(idle, 50), "ms", at_most=MAX_IDLE_P50_MS, detail=f"{len(idle)} exports")
+    yield Figure("idle, p99", percentile(idle, 99), "ms", at_most=MAX_IDLE_P99_MS)
+    detail = f"{len(busy) / seconds:.0f} exports/s to OpenSSH, p50 {percentile(busy, 50):.0f} ms"
+    yield Figure("under load, p99", percentile(busy, 99), "ms", at_most=MAX_BUSY_P99_MS, detail=detail)
 
 
-def _measure_idle(bench: Bench, place: BenchDestination) -> tuple[float, float, str]:
-    with deployment.run_workers(bench, 1):
-        create_steadily(place, IDLE_A_SECOND, 2.0)  # the first exports open every connection
-        waits = measure_waits(bench, create_steadily(place, IDLE_A_SECOND, IDLE_SECONDS))
-    return percentile(waits, 50), percentile(waits, 99), f"{len(waits)} exports"
-
-
-def _measure_busy(bench: Bench, place: BenchDestination) -> Figure:
-    with deployment.run_workers(bench), deployment.run_dispatcher(bench):
-        measure_waits(bench, create_steadily(place, BUSY_A_SECOND / 2, 2.0))  # every slot opens its sessions
-        with create_in_background(place, BUSY_A_SECOND) as made:
-            threading.Event().wait(BUSY_SECONDS)
-        waits = measure_waits(bench, made)
-    words = f"{len(made) / BUSY_SECONDS:.0f} exports/s to OpenSSH, p50 {percentile(waits, 50):.0f} ms"
-    return Figure("under 50 a second, p99", percentile(waits, 99), "ms", at_most=BUSY_P99_MS, beside=words)
-
-
-class _Notified(threading.Event):
-    """Waits for its poll as the dispatcher does, or for word of a new row, whichever comes first."""
-
-    def __init__(self) -> None:
-        super().__init__()
-        self._session = psycopg.connect(**connections["dispatcher"].get_connection_params(), autocommit=True)
-        self._session.execute("LISTEN outbox")
-
-    def wait(self, timeout: float | None = None) -> bool:
-        """Return at once for what was said since the last wait."""
-        list(self._session.notifies(timeout=timeout, stop_after=1))
-        return self.is_set()
-
-
-def dispatch_when_notified(_orders: Iterator[str]) -> Iterator[object]:
-    """Run the dispatcher, woken by NOTIFY before its poll is due, until SIGTERM (a measuring process)."""
-    stopped = _Notified()
-    signal.signal(signal.SIGTERM, lambda *_: stopped.set())
-    run_as("dispatcher", dispatcher.run, stopped)
-    yield "stopped"
+def _get_latencies(ids: list[UUID]) -> list[float]:
+    """Wait for the exports to complete, and return the milliseconds from each export's creation to its claim."""
+    wait_for_status(ids, Status.COMPLETED)
+    claims = ExportAttemptEvent.objects.filter(job_id__in=ids, kind=EventKind.CLAIMED)
+    times = claims.values_list("job__created_at", "recorded_at")
+    return [1000 * (claimed_at - created_at).total_seconds() for created_at, claimed_at in times]

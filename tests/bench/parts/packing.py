@@ -1,4 +1,4 @@
-"""A gibibyte compressed and encrypted while it is written, against `gzip | gpg` on the same machine."""
+"""Compares streaming compression and encryption of a large file with `gzip | gpg`."""
 
 import random
 import subprocess
@@ -14,51 +14,59 @@ from tests.bench.results import Figure
 from tests.support.contracts import make_contract
 from tests.support.gnupg import run_gnupg
 
-SIZE = 1024**3
-MOST_MIB = 20
+MAX_MEMORY_GROWTH_MIB = 20
 
 
 def run(bench: Bench) -> Iterator[Figure]:
-    """Yield how fast the same bytes get through both, and how much memory this process needs for it."""
+    """Yield the speed relative to `gzip | gpg`, and the growth of this process's memory."""
     rows = _make_rows()
-    blocks = [rows[at : at + BLOCK_BYTES] for at in range(0, len(rows), BLOCK_BYTES)]
-    rounds = SIZE // len(rows)
+    blocks = [rows[index : index + BLOCK_BYTES] for index in range(0, len(rows), BLOCK_BYTES)]
+    repetitions = max(1, bench.sizes.megabytes * 2**20 // len(rows))
     with run_gnupg() as partner:
         key = partner.make_key("partner@example.org")
-    key_file, target = bench.directory / "partner.asc", bench.directory / "packed"
+    key_file = bench.directory / "partner.asc"
+    target = bench.directory / "packed"
     key_file.write_text(key)
 
-    before = most = psutil.Process().memory_info().rss
-    began = time.monotonic()
+    before = peak = psutil.Process().memory_info().rss
+    start = time.monotonic()
     contract = make_contract(pgp_keys=key, compression="gzip")
     with target.open("wb") as file, pack(file, contract, "contacts.csv.gz.pgp") as packed:
-        for _ in range(rounds):
+        for _ in range(repetitions):
             packed.writelines(blocks)
-            most = max(most, psutil.Process().memory_info().rss)
-    ours, size = time.monotonic() - began, target.stat().st_size
+            peak = max(peak, psutil.Process().memory_info().rss)
+    seconds = time.monotonic() - start
+    size = target.stat().st_size
 
-    began = time.monotonic()
+    start = time.monotonic()
     command = (
         f"gzip | gpg --batch --no-options --compress-algo none --recipient-file '{key_file}' --encrypt > '{target}'"
     )
     with subprocess.Popen(["/bin/sh", "-c", command], stdin=subprocess.PIPE) as pipe:
         assert pipe.stdin
-        for _ in range(rounds):
+        for _ in range(repetitions):
             pipe.stdin.writelines(blocks)
-    theirs, their_size = time.monotonic() - began, target.stat().st_size
+    shell_seconds = time.monotonic() - start
+    shell_size = target.stat().st_size
     target.unlink()
 
-    words = f"{ours:.1f} s, gzip | gpg {theirs:.1f} s; the file is {size / their_size:.2f} times as large"
-    yield Figure("1 GiB with gzip and PGP", theirs / ours, "of gzip | gpg", at_least=1.0, beside=words)
-    yield Figure("more memory", (most - before) / 1024**2, "MiB", at_most=MOST_MIB)
+    detail = f"{seconds:.1f} s, gzip | gpg {shell_seconds:.1f} s; the file is {size / shell_size:.2f} times as large"
+    yield Figure(
+        f"{bench.sizes.megabytes:,} MiB with gzip and PGP",
+        shell_seconds / seconds,
+        "of gzip | gpg",
+        at_least=1.0,
+        detail=detail,
+    )
+    yield Figure("memory growth", (peak - before) / 1024**2, "MiB", at_most=MAX_MEMORY_GROWTH_MIB)
 
 
 def _make_rows() -> bytes:
-    """Return 200,000 contacts that compress as real ones do: to about a quarter."""
-    chance = random.Random(1)  # noqa: S311 - test data
+    """Return 200,000 CSV rows that compress to about a quarter of their size, like real contacts."""
+    generator = random.Random(1)  # noqa: S311 - test data
     names = ("Zoe", "Jurgen", "Lukasz", "Ann Lee", "Ingrid", "Paul")
     return "".join(
-        f"C-{at:07},{chance.choice(names)}.{chance.randrange(10**6)}@example.org,{chance.choice(names)},"
-        f"M{chance.randrange(999)},+49 30 {chance.randrange(10**7)},Acme {chance.randrange(9999)},DE,\n"
-        for at in range(200_000)
+        f"C-{index:07},{generator.choice(names)}.{generator.randrange(10**6)}@example.org,{generator.choice(names)},"
+        f"M{generator.randrange(999)},+49 30 {generator.randrange(10**7)},Acme {generator.randrange(9999)},DE,\n"
+        for index in range(200_000)
     ).encode()

@@ -12,13 +12,11 @@ from config.dev.stack import Stack
 from exports.conf import get_settings
 from exports.sql import STATEMENTS
 from reconciliation.recovery import find_expired_attempts
-from tests.bench.bench import Sizes
-from tests.bench.datasets import fill_jobs
+from tests.support.export_history import fill_jobs
 from tests.support.routing import run_as
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "worker"])
 
-SIZES = Sizes(stale_jobs=500, expired_jobs=200)
 FINISHED = 5_000
 BY_ID = {"export_jobs_pkey", "uq_export_jobs_tenant"}
 HALF_DELIVERING = """
@@ -32,7 +30,7 @@ def owner(stack: Stack, transactional_db: None) -> Iterator[psycopg.Connection]:
     url = stack.postgres.url(database=connections["default"].settings_dict["NAME"])
     with psycopg.connect(url, autocommit=True) as session:
         session.execute("SET session_replication_role = replica")
-        fill_jobs(session, SIZES, FINISHED)
+        fill_jobs(session, finished=FINISHED, stale=500, expired=200)
         session.execute(HALF_DELIVERING)
         session.execute("VACUUM ANALYZE export_jobs")
         yield session

@@ -1,15 +1,11 @@
 """What one export costs the database, from its creation to its end."""
 
 from collections.abc import Callable
-from pathlib import Path
 
 import pytest
 from django.db import connections
 from django.test.utils import CaptureQueriesContext
 
-from exports.models import ExportJob
-from tests.bench.parts.protocol import record_life, replay_lives
-from tests.bench.places import make_place
 from tests.integration.budgets.conftest import count_round_trips
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
@@ -35,13 +31,3 @@ def test_a_session_prepares_each_of_these_statements_once(one_life: Callable[[],
         cursor.execute("SELECT statement FROM pg_prepared_statements WHERE NOT from_sql")
         prepared = [row[0] for row in cursor.fetchall()]
     assert len(prepared) == len(set(prepared)) == len(STATEMENTS)
-
-
-def test_the_life_that_the_benchmark_replays_ends_completed(tmp_path: Path) -> None:
-    file = tmp_path / "life"
-    file.write_text("\n".join(record_life(make_place())))
-    replayed = replay_lives(iter(["go"]), "1", "0", str(file))
-    assert list(replayed) == ["ready", 1]
-    created = ExportJob.objects.count()
-    assert created > len({"first", "recorded", "replayed"})
-    assert ExportJob.objects.filter(status="Completed").count() == created

@@ -201,7 +201,8 @@ def test_viewing_contacts_is_logged_without_their_values(
 def test_pages_check_permission_and_tenant(manager: RoleClient) -> None:
     other = TenantFactory.create()
     administrator = one_of("Export administrators", other)
-    record, sync = ImportFactory.create(tenant=other, name="theirs"), SyncFactory.create(tenant=other, name="theirs")
+    record = ImportFactory.create(tenant=other, name="theirs")
+    sync = SyncFactory.create(tenant=other, name="theirs")
     contact_url = f"/admin/contacts/{ContactFactory.create(tenant=other).id}/"
     forms = [
         *(f"/admin/fields/{get_fields(other.id)['city'].id}/{page}" for page in ("", "delete/")),

@@ -34,7 +34,8 @@ def caller(tenant: Tenant) -> Caller:
 def call(caller: Caller, request: str, body: Any = "", media_type: str = "text/csv", **extra: Any) -> Any:
     method, path = request.split(" ", 1)
     if not isinstance(body, str):
-        body, media_type = json.dumps(body), "application/json"
+        body = json.dumps(body)
+        media_type = "application/json"
     return RoleClient().generic(method, f"/api/v1/{path}", body, media_type, headers=caller.headers, **extra)
 
 

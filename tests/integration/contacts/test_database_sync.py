@@ -80,7 +80,7 @@ def test_sync_is_mapped_once_and_then_runs_on_schedule(manager: RoleClient, tena
     assert "are missing: consent" in run_now(manager).detail
 
 
-def test_connection_cut_mid_sync_deletes_nobody(manager: RoleClient, crm: CrmDatabase) -> None:
+def test_connection_cut_mid_sync_deletes_no_contacts(manager: RoleClient, crm: CrmDatabase) -> None:
     class CutNearTheEnd(Wire):
         """Cuts so late that the missing contacts would be too few to need confirmation."""
 

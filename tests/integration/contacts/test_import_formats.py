@@ -59,8 +59,8 @@ def test_sparse_last_contact_is_not_a_footer(tenant: Tenant, content: str) -> No
 
 
 @pytest.mark.parametrize("delimiter", [",", ";", "\t", "|"])
-def test_awkward_text_is_stored_verbatim(tenant: Tenant, delimiter: str) -> None:
-    rows = [*samples.awkward_rows(200), ("long", *[""] * 6, "x" * 200_000)]
+def test_special_characters_are_stored_verbatim(tenant: Tenant, delimiter: str) -> None:
+    rows = [*samples.edge_case_rows(200), ("long", *[""] * 6, "x" * 200_000)]
 
     import_text(tenant, samples.csv_file(rows, delimiter=delimiter))
 
@@ -127,7 +127,7 @@ def test_headers_of_common_programs_are_mapped(tenant: Tenant, program: str) -> 
     assert contact.external_id == ("1" if has_id else address.lower())
 
 
-def test_workbook_cells_keep_their_meaning(tenant: Tenant) -> None:
+def test_xlsx_dates_booleans_and_numbers_are_parsed(tenant: Tenant) -> None:
     workbook = openpyxl.Workbook()
     sheet = workbook.worksheets[0]
     sheet.append(["Contact report"])

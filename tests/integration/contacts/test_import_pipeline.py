@@ -5,6 +5,7 @@ import signal
 import subprocess
 import sys
 import threading
+import time
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from datetime import timedelta
@@ -26,11 +27,11 @@ from exports.contacts.pipeline import Pipeline
 from exports.credentials import new_key
 from exports.models import Contact, ContactImport, ContactImportChunk, ContactStore, FeedEvent, Tenant
 from exports.notifications.messages import summarize_events
-from tests.support.builds import until
 from tests.support.contacts import delete, import_text, read_values, run_imports
 from tests.support.factories import ContactFactory
 from tests.support.privacy import erase
 from tests.support.routing import role
+from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
 
@@ -94,7 +95,7 @@ def test_only_changed_rows_are_parsed(tenant: Tenant) -> None:
             assert "0 added, 2 changed, 1 unchanged" in import_text(tenant, make_csv("123"))
 
 
-def test_settings_are_remembered_and_changing_them_parses_again(tenant: Tenant) -> None:
+def test_settings_are_remembered_and_a_change_reparses_rows(tenant: Tenant) -> None:
     content = "Nr,Born\n1,05.06.2007\n"
     assert "Line 2: Invalid value in: birthday." in import_text(
         tenant, content, "--map=nr=external_id", "--map=Born=birthday"
@@ -108,7 +109,7 @@ def test_settings_are_remembered_and_changing_them_parses_again(tenant: Tenant) 
     assert read_values(tenant, "birthday", normalized=True) == {"1": "2007-06-05", "2": "2007-05-06"}
 
 
-def test_phone_follows_the_contacts_country(tenant: Tenant) -> None:
+def test_phone_is_parsed_again_when_the_country_changes(tenant: Tenant) -> None:
     content = "id,phone,country\n1,030 1234567,Germany\n2,(202) 555-0102,\n3,(202) 555-0102,Atlantis\n"
     import_text(tenant, content, "--default-country=US")
     assert read_values(tenant, "phone", normalized=True) == {"1": "+49301234567", "2": "+12025550102", "3": None}
@@ -178,7 +179,7 @@ def test_allowed_deletions_supersede_the_waiting_import(tenant: Tenant) -> None:
     assert not ContactImport.objects.filter(finished_at=None).exists()
 
 
-def test_overtaken_preview_is_computed_again_even_if_the_counts_match(tenant: Tenant) -> None:
+def test_stale_preview_is_recomputed_even_if_the_counts_match(tenant: Tenant) -> None:
     import_text(tenant, make_csv("12"))
     queue(tenant, make_csv("1"), mode="full")
     run_imports()
@@ -208,7 +209,7 @@ def test_missing_mapped_column_fails_the_import(tenant: Tenant) -> None:
     assert "Ignored columns: Other" in import_text(tenant, "id,Other\n1,x\n", "--full", "--map=Opt Out=")
 
 
-def test_check_changes_nothing(tenant: Tenant) -> None:
+def test_check_option_previews_without_saving(tenant: Tenant) -> None:
     output = import_text(tenant, "id,Consent\n1,yes\n", "--check", "--add-fields")
 
     assert "Consent -> consent (boolean)\nPreview: 1 added" in output
@@ -222,7 +223,7 @@ def test_running_import_shows_progress_but_no_rows_and_can_be_canceled(tenant: T
     def cancel(rows: int, percent: int) -> None:
         if percent < 100:  # not all rows are written yet
             return
-        until(lambda: get_latest().rows_read == rows)
+        wait_until(lambda: get_latest().rows_read == rows)
         visible.append(get_ids(tenant))
         cancel_import(get_latest(), "user:bob")
 
@@ -247,7 +248,7 @@ def test_import_waits_for_another_writer_beyond_the_lock_timeout(tenant: Tenant)
         ContactFactory.create(tenant=tenant, external_id="1", email="first@example.org")
         second = pool.submit(import_observed, tenant, make_csv("1"), lambda rows, _: checkpoints.append(rows))
         pool.submit(connections.close_all)
-        until(lambda: len(checkpoints) > 1)  # one for the scan, one after a lock timeout
+        wait_until(lambda: len(checkpoints) > 1)  # one for the scan, one after a lock timeout
 
     assert (second.result().added, second.result().changed) == (0, 1)
 
@@ -258,7 +259,9 @@ def test_erasure_stops_an_import_that_holds_the_lock(tenant: Tenant) -> None:
 
     def save_until_stopped(pipeline: Pipeline) -> None:
         is_saving.set()
-        until(pipeline.report_progress)
+        for _ in range(300):
+            pipeline.report_progress()
+            time.sleep(0.1)
 
     with ThreadPoolExecutor(1) as pool, patch.object(Pipeline, "_delete_missing", save_until_stopped):
         running = pool.submit(import_observed, tenant, make_csv("123"), lambda *_: None)

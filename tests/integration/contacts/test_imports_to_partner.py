@@ -5,10 +5,11 @@ from django.core.management import CommandError
 
 from config.dev.partner import PartnerAccount
 from exports.models import Contact, ContactImport, ContactImportChunk
+from exports.privacy.disclosures import find_disclosures
 from tests.support.console.pages import one_of, text_of
 from tests.support.constants import ALIASES
 from tests.support.contacts import import_text
-from tests.support.factories import Recipient, RecipientFactory
+from tests.support.factories import ContractFactory, Recipient, RecipientFactory
 from tests.support.privacy import deliver, erase, suppress
 from tests.support.worker import LocalWorker
 
@@ -81,9 +82,7 @@ def test_delta_reports_a_contact_that_a_full_import_deleted(partner: PartnerAcco
     assert export(recipient, local_worker) == ["4,gone"]
 
 
-def test_erased_person_leaves_waiting_files_and_is_not_imported_again(
-    partner: PartnerAccount, local_worker: LocalWorker
-) -> None:
+def test_erasure_deletes_uploaded_files_and_blocks_reimport(partner: PartnerAccount, local_worker: LocalWorker) -> None:
     recipient = RecipientFactory.create(account=partner, contacts=0, terms={"columns": ["external_id"]})
     content = "id,email\n1,erased@example.org\n2,b@example.org\n"
     import_text(recipient.tenant, content + "3,c@example.org\n")
@@ -96,3 +95,21 @@ def test_erased_person_leaves_waiting_files_and_is_not_imported_again(
     assert "erased@" not in str(list(ContactImport.objects.values()))
     assert "Line 2: Skipped: this person was erased." in import_text(recipient.tenant, content)
     assert export(recipient, local_worker) == ["2", "3"]
+
+
+def test_field_added_later_does_not_change_old_disclosure_records(
+    partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
+    recipient = RecipientFactory.create(account=partner, contacts=0, terms={"columns": ["external_id"]})
+    import_text(recipient.tenant, "id\n1\n")
+    first = deliver(recipient, local_worker)
+
+    import_text(recipient.tenant, "id,Salary\n1,100\n", "--add-fields")
+    terms = {"columns": ["external_id", "salary"]}
+    ContractFactory.create(destination=recipient.destination, account=partner, terms=terms, active=True)
+    second = deliver(recipient, local_worker)
+
+    records = find_disclosures(recipient.tenant.id, [Contact.objects.get().id])
+    disclosed = {record.export.id: [column.title for column in record.columns] for record in records}
+    assert disclosed == {first.id: ["external_id"], second.id: ["external_id", "salary"]}
+    assert [recipient.file_path(job).read_text().splitlines()[1] for job in (first, second)] == ["1", "1,100"]

@@ -1,4 +1,4 @@
-"""What builds need: a spool, a tenant, and somebody who holds the contacts."""
+"""Fixtures for builds: a spool directory, a table lock and a small disk."""
 
 import os
 import shutil
@@ -31,8 +31,8 @@ def tenant(spool: Path) -> Tenant:  # noqa: ARG001 - every build needs a spool
 
 
 @pytest.fixture
-def holder(tenant: Tenant, admin_url: str) -> Iterator[psycopg.Connection[Any]]:  # noqa: ARG001 - the table exists
-    """Hold the contacts as a migration or a reload does, until the connection commits."""
+def holder(tenant: Tenant, admin_url: str) -> Iterator[psycopg.Connection[Any]]:  # noqa: ARG001 - needs the database
+    """Yield a connection that locks the contacts table, as a migration does, until it commits."""
     database = connections["default"].settings_dict["NAME"]
     with psycopg.connect(admin_url, dbname=database) as connection:
         connection.execute("LOCK TABLE contacts IN ACCESS EXCLUSIVE MODE")
@@ -41,14 +41,17 @@ def holder(tenant: Tenant, admin_url: str) -> Iterator[psycopg.Connection[Any]]:
 
 @pytest.fixture
 def small_disk(tmp_path: Path, settings: Any) -> Iterator[Path]:
-    """Mount a disk of two megabytes, as only root may, and have the spool on it."""
-    place = tmp_path / "disk"
-    place.mkdir()
+    """Put the spool on a 2 MB file system. Mounting it requires root."""
+    mount_point = tmp_path / "disk"
+    mount_point.mkdir()
     mount = shutil.which("mount")
-    if mount is None or subprocess.run([mount, "-t", "tmpfs", "-o", "size=2m", "tmpfs", place], check=False).returncode:
+    if (
+        mount is None
+        or subprocess.run([mount, "-t", "tmpfs", "-o", "size=2m", "tmpfs", mount_point], check=False).returncode
+    ):
         if os.environ.get("REQUIRE_SERVERS") == "1":
-            pytest.fail("REQUIRE_SERVERS=1, but nobody may mount a disk here that can be filled")
-        pytest.skip("only root may mount a disk that can be filled")
-    settings.EXPORTS = replace(get_settings(), spool_dir=place / "spool", spool_min_free_bytes=0)
-    yield place / "spool"
-    subprocess.run(["umount", place], check=False)  # noqa: S607 - where the system has it
+            pytest.fail("REQUIRE_SERVERS=1, but mounting a tmpfs failed")
+        pytest.skip("mounting a tmpfs requires root")
+    settings.EXPORTS = replace(get_settings(), spool_dir=mount_point / "spool", spool_min_free_bytes=0)
+    yield mount_point / "spool"
+    subprocess.run(["umount", mount_point], check=False)  # noqa: S607 - found on PATH

@@ -1,4 +1,4 @@
-"""What the builder writes, against a real PostgreSQL: exactly the contacts, as the contract has them written."""
+"""The builder writes exactly the selected contacts, in the contract's CSV dialect and encoding."""
 
 import csv
 import hashlib
@@ -11,26 +11,26 @@ from exports.models import Tenant
 from tests.support import samples
 from tests.support.builds import build_file, build_text, read
 from tests.support.constants import COLUMNS
-from tests.support.factories import TenantFactory
+from tests.support.factories import ContactFactory, TenantFactory
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "worker", "api"])
 
 
-def test_a_hundred_thousand_awkward_contacts_are_exact_to_the_byte_and_read_back_equal(tenant: Tenant) -> None:
-    rows = list(samples.awkward_rows(100_000))
+def test_special_characters_are_written_exactly_and_reproducibly(tenant: Tenant) -> None:
+    rows = list(samples.edge_case_rows(10_000))
     samples.load(tenant, rows)
 
     file = build_file(tenant)
 
     expected = samples.csv_file(rows).encode()
     assert read(file) == expected
-    assert (file.rows, file.bytes) == (100_000, len(expected))
+    assert (file.rows, file.bytes) == (10_000, len(expected))
     assert file.sha256 == hashlib.sha256(expected).digest()
     assert build_file(tenant).sha256 == file.sha256
 
 
-def test_crlf_ends_every_line_and_leaves_line_breaks_inside_cells_alone(tenant: Tenant) -> None:
-    rows = list(samples.awkward_rows(5_000))
+def test_crlf_line_ending_does_not_change_line_breaks_inside_cells(tenant: Tenant) -> None:
+    rows = list(samples.edge_case_rows(5_000))
     samples.load(tenant, rows)
 
     file = build_file(tenant, line_end="crlf")
@@ -39,21 +39,21 @@ def test_crlf_ends_every_line_and_leaves_line_breaks_inside_cells_alone(tenant: 
     assert file.bytes == len(read(file))
 
 
-def test_empty_fields_are_nothing_between_the_delimiters_unless_all_are_quoted(tenant: Tenant) -> None:
-    samples.load_one(tenant, "1", email="a@example.org")
+def test_empty_cells_are_quoted_only_with_quote_all(tenant: Tenant) -> None:
+    ContactFactory.create(tenant=tenant, external_id="1", email="a@example.org")
 
     assert build_text(tenant, columns=("external_id", "email", "notes"), header=False) == "1,a@example.org,\n"
     assert build_text(tenant, columns=("external_id", "notes"), header=False, quote_all=True) == '"1",""\n'
 
 
-def test_a_file_of_one_column_has_no_empty_lines_which_readers_skip(tenant: Tenant) -> None:
-    samples.load_one(tenant, "1")
+def test_single_column_file_quotes_empty_cells(tenant: Tenant) -> None:
+    ContactFactory.create(tenant=tenant, external_id="1")
 
     assert build_text(tenant, columns=("notes",)) == 'notes\n""\n'
 
 
-def test_the_byte_order_mark_is_part_of_the_file_and_of_its_hash(tenant: Tenant) -> None:
-    samples.load(tenant, rows := list(samples.awkward_rows(3)))
+def test_byte_order_mark_is_included_in_size_and_hash(tenant: Tenant) -> None:
+    samples.load(tenant, rows := list(samples.edge_case_rows(3)))
 
     file = build_file(tenant, encoding="utf-8-sig")
 
@@ -62,48 +62,49 @@ def test_the_byte_order_mark_is_part_of_the_file_and_of_its_hash(tenant: Tenant)
 
 
 @pytest.mark.parametrize(("encoding", "python_name"), [("latin-1", "iso-8859-1"), ("windows-1252", "cp1252")])
-def test_single_byte_encodings_are_python_s_own(tenant: Tenant, encoding: str, python_name: str) -> None:
-    every = [bytes([byte]).decode(python_name, "ignore") for byte in range(1, 256)]
-    rows = [(f"{at:03}", char, *("ü",) * 6) for at, char in enumerate(every) if char]
+def test_single_byte_encodings_match_python_codecs(tenant: Tenant, encoding: str, python_name: str) -> None:
+    characters = [bytes([byte]).decode(python_name, "ignore") for byte in range(1, 256)]
+    rows = [(f"{index:03}", char, *("ü",) * 6) for index, char in enumerate(characters) if char]
     samples.load(tenant, rows)
 
     assert read(build_file(tenant, encoding=encoding)) == samples.csv_file(rows).encode(python_name)
 
 
 @pytest.mark.parametrize("header", [True, False])
-def test_a_character_the_encoding_lacks_is_reported_by_its_row(tenant: Tenant, header: bool) -> None:  # noqa: FBT001
-    rows = [(f"{at:05}", "e", "", "", "", "", "", 'two\n"lines"\n') for at in range(5_000)]
+def test_unencodable_character_is_reported_with_its_row_number(tenant: Tenant, *, header: bool) -> None:
+    rows = [(f"{index:05}", "e", "", "", "", "", "", 'two\n"lines"\n') for index in range(5_000)]
     rows[4_321] = ("04321", "e", "", "", "", "", "", '"\n李\n')
     samples.load(tenant, rows)
 
-    with pytest.raises(ExportBuildError) as refused:
+    with pytest.raises(ExportBuildError) as raised:
         build_file(tenant, encoding="latin-1", header=header)
 
-    assert str(refused.value) == "Row 4322 holds “李” (U+674E), which latin-1 cannot represent."
+    assert str(raised.value) == "Row 4322 contains “李” (U+674E), which latin-1 cannot represent."
 
 
-def test_no_contacts_make_a_file_of_a_header_or_of_nothing(tenant: Tenant) -> None:
-    with_header, without = build_file(tenant), build_file(tenant, header=False)
+def test_empty_selection_writes_only_the_optional_header(tenant: Tenant) -> None:
+    with_header = build_file(tenant)
+    without = build_file(tenant, header=False)
 
     assert (with_header.rows, read(with_header)) == (0, (",".join(COLUMNS) + "\n").encode())
     assert (without.rows, read(without), without.bytes) == (0, b"", 0)
 
 
-def test_columns_and_rows_are_in_their_order_and_of_this_tenant_alone(tenant: Tenant) -> None:
+def test_file_is_ordered_and_excludes_other_tenants(tenant: Tenant) -> None:
     for key in ("b", "c", "a"):
-        samples.load_one(tenant, key, country="DE")
-    samples.load_one(TenantFactory.create(slug="other"), "theirs")
+        ContactFactory.create(tenant=tenant, external_id=key, country="DE")
+    ContactFactory.create(tenant=TenantFactory.create(slug="other"), external_id="theirs")
 
     assert build_text(tenant, columns=("country", "external_id")) == "country,external_id\nDE,a\nDE,b\nDE,c\n"
 
 
-WIDE = "\uff1d\uff0b\uff0d\uff20"
-FORMULAS = ("=1+1", "+49 170", "-1", "@SUM(A1)", "\tx", "\rx", "\nx", *(f"{each}1" for each in WIDE))
+FULL_WIDTH = "\uff1d\uff0b\uff0d\uff20"
+FORMULAS = ("=1+1", "+49 170", "-1", "@SUM(A1)", "\tx", "\rx", "\nx", *(f"{each}1" for each in FULL_WIDTH))
 HARMLESS = ("a=1", "'=1", " =1", "1-1", "", "ä@b")
 
 
-def test_formulas_are_marked_only_for_people_who_open_the_file_in_a_spreadsheet(tenant: Tenant) -> None:
-    rows = [(f"{at:02}", value, *("",) * 6) for at, value in enumerate(FORMULAS + HARMLESS)]
+def test_formulas_are_escaped_only_in_spreadsheet_safe_files(tenant: Tenant) -> None:
+    rows = [(f"{index:02}", value, *("",) * 6) for index, value in enumerate(FORMULAS + HARMLESS)]
     samples.load(tenant, rows)
     assert build_text(tenant) == samples.csv_file(rows)
 

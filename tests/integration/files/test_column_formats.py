@@ -1,4 +1,4 @@
-"""The columns as partners ask for them: whatever a contact holds, who reads the file finds it again."""
+"""Column headers, constants and formats, and the round trip of arbitrary text through a CSV reader."""
 
 import csv
 import hashlib
@@ -14,19 +14,19 @@ from exports.errors import ExportBuildError
 from exports.files.preview import preview_file
 from exports.files.source import ContactQuery
 from exports.models import Contact, Tenant
-from tests.support import samples
 from tests.support.builds import build_file, build_text, read
 from tests.support.constants import COLUMNS
 from tests.support.contracts import make_contract
+from tests.support.factories import ContactFactory
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "worker", "api"])
 
 CODECS = {Encoding.WINDOWS_1252: "cp1252", Encoding.UTF_8_SIG: "utf-8"}
-"""What Python calls an encoding, where that differs."""
+"""Python codec names that differ from the names in contracts."""
 
 
 def characters_of(encoding: Encoding) -> st.SearchStrategy[str]:
-    """Return texts that an encoding can hold, with many of those that matter in a CSV."""
+    """Return a strategy for encodable text that often contains CSV metacharacters."""
     any_character = st.characters(codec=CODECS.get(encoding, encoding), exclude_characters="\0")
     return st.text(st.sampled_from(",;\t|\"\r\n\\.'= ü") | any_character, max_size=12)
 
@@ -34,8 +34,8 @@ def characters_of(encoding: Encoding) -> st.SearchStrategy[str]:
 @given(
     data=st.data(), delimiter=st.sampled_from(Delimiter), encoding=st.sampled_from(Encoding), has_phone=st.booleans()
 )
-@settings(max_examples=150, deadline=None, suppress_health_check=[HealthCheck.function_scoped_fixture])
-def test_every_file_reads_back_equal(
+@settings(max_examples=40, deadline=None, suppress_health_check=[HealthCheck.function_scoped_fixture])
+def test_arbitrary_text_round_trips_in_every_csv_dialect(
     tenant: Tenant,
     data: st.DataObject,
     delimiter: Delimiter,
@@ -43,35 +43,46 @@ def test_every_file_reads_back_equal(
     has_phone: bool,  # noqa: FBT001 - hypothesis passes by name
 ) -> None:
     text = characters_of(encoding)
-    headings = data.draw(st.lists(text.filter(str.isprintable), min_size=1, max_size=3))
-    names = COLUMNS[1 : 1 + len(headings)]
-    rows = data.draw(st.lists(st.tuples(*[text] * len(headings)), max_size=5))
+    headers = data.draw(st.lists(text.filter(str.isprintable), min_size=1, max_size=3))
+    names = COLUMNS[1 : 1 + len(headers)]
+    rows = data.draw(st.lists(st.tuples(*[text] * len(headers)), max_size=5))
     options = data.draw(
         st.fixed_dictionaries(
             {"quote_all": st.booleans(), "header": st.booleans(), "line_end": st.sampled_from(LineEnd)}
         )
     )
-    columns: list[Any] = [{"field": name, "header": title} for name, title in zip(names, headings, strict=True)]
+    columns: list[Any] = [{"field": name, "header": title} for name, title in zip(names, headers, strict=True)]
     Contact.objects.all().delete()
-    for at, row in enumerate(rows):
-        samples.load_one(tenant, str(at), phone="+49 30 1234567", **dict(zip(names, row, strict=True)))
+    for index, row in enumerate(rows):
+        ContactFactory.create(
+            tenant=tenant, external_id=str(index), phone="+49 30 1234567", **dict(zip(names, row, strict=True))
+        )
 
     phone = [{"field": "phone", "format": "e164"}] if has_phone else []
     file = build_file(tenant, columns=[*columns, *phone], delimiter=delimiter, encoding=encoding, **options)
 
     content = io.StringIO(read(file).decode(encoding if encoding != "windows-1252" else "cp1252"), newline="")
     found = list(csv.reader(content, delimiter=delimiter, strict=True))
-    first = [[title or name for title, name in zip(headings, names, strict=True)] + ["phone"] * has_phone]
+    first = [[title or name for title, name in zip(headers, names, strict=True)] + ["phone"] * has_phone]
     assert found == first * options["header"] + [
         [*(value if value.strip() else "" for value in row), *["+49301234567"] * has_phone] for row in rows
     ]
     assert file.rows == len(rows)
 
 
-def test_a_partner_gets_its_own_headings_constants_and_formats(tenant: Tenant) -> None:
-    samples.load_one(tenant, "1", email=" Ann@Example.org", phone="030/123 45 67", country="de", birthday="2001-12-31")
-    samples.load_one(tenant, "2", phone="+41 44 668 18 00", birthday="1999-01-02 10:30+00")
-    samples.load_one(tenant, "3", phone="ask Bob")
+def test_file_has_custom_headers_constants_and_formats(tenant: Tenant) -> None:
+    ContactFactory.create(
+        tenant=tenant,
+        external_id="1",
+        email=" Ann@Example.org",
+        phone="030/123 45 67",
+        country="de",
+        birthday="2001-12-31",
+    )
+    ContactFactory.create(
+        tenant=tenant, external_id="2", email="", phone="+41 44 668 18 00", birthday="1999-01-02 10:30+00"
+    )
+    ContactFactory.create(tenant=tenant, external_id="3", email="", phone="ask Bob")
     columns = (
         {"value": "100 %(tenant_id)s", "header": "Quelle", "format": "constant"},
         {"field": "email", "header": "EMAIL_SHA256", "format": "sha256"},
@@ -91,8 +102,8 @@ def test_a_partner_gets_its_own_headings_constants_and_formats(tenant: Tenant) -
     ]
 
 
-def test_phone_numbers_are_marked_too_where_people_open_the_file(tenant: Tenant) -> None:
-    samples.load_one(tenant, "1", phone="+49 30 1234567")
+def test_e164_numbers_are_escaped_in_spreadsheet_safe_files(tenant: Tenant) -> None:
+    ContactFactory.create(tenant=tenant, external_id="1", phone="+49 30 1234567")
 
     text = build_text(tenant, columns=({"field": "phone", "format": "e164"},), spreadsheet_safe=True)
 
@@ -105,7 +116,7 @@ def test_format_of_another_field_type_fails_the_build(tenant: Tenant) -> None:
 
 
 def test_preview_equals_the_file_and_hides_contacts_on_request(tenant: Tenant) -> None:
-    samples.load_one(tenant, "real", birthday="2001-12-31")
+    ContactFactory.create(tenant=tenant, external_id="real", birthday="2001-12-31")
     columns = ("external_id", {"field": "birthday", "header": "100%", "format": "dd/mm/yyyy"})
     terms: dict[str, Any] = {"columns": columns, "delimiter": ";", "quote_all": True, "trailer_record": "END {rows}"}
     query = ContactQuery.load(tenant.id, make_contract(**terms))

@@ -68,7 +68,7 @@ def test_zip_over_the_size_limit_fails_with_advice(monkeypatch: pytest.MonkeyPat
         make_file(compression="zip")
 
 
-def test_key_with_sha1_self_signature_receives_a_signed_file(gnupg: GnuPG, settings: Any) -> None:
+def test_file_is_signed_and_encrypted_to_a_sha1_key(gnupg: GnuPG, settings: Any) -> None:
     signing_key = Tsk.generate("exports@acme.example")
     settings.EXPORTS = replace(settings.EXPORTS, signing_key=str(signing_key))
     gnupg.run("--import", stdin=bytes(signing_key.extract_certificate()))
@@ -79,7 +79,7 @@ def test_key_with_sha1_self_signature_receives_a_signed_file(gnupg: GnuPG, setti
     assert b"GOODSIG" in gnupg.run("--status-fd", "1", "--decrypt", stdin=encrypted)
 
 
-def test_key_without_key_flags_receives_a_file(gnupg: GnuPG) -> None:
+def test_file_is_encrypted_to_a_key_without_key_flags(gnupg: GnuPG) -> None:
     if not all(path.exists() for path in BOUNCY_CASTLE):
         skip("BouncyCastle is not installed")
     source = str(Path(__file__).with_name("LegacyKey.java"))

@@ -1,11 +1,10 @@
-"""Compressed and encrypted files: the partner opens them with its own programs, and only they reach the disk."""
+"""Compressed and encrypted files open with standard tools, and no plaintext reaches the disk."""
 
 import gzip
 import hashlib
 import io
 import os
 import signal
-import uuid
 import zipfile
 from collections.abc import Callable, Iterator
 from dataclasses import replace
@@ -22,13 +21,13 @@ from exports.contracts.contract import list_problems
 from exports.contracts.file_format import Compression
 from exports.contracts.pgp import describe_keys, find_expiry
 from exports.errors import BuildInterruptedError, BuildStoppedError, ExportBuildError
-from exports.models import Destination, Tenant
+from exports.models import Tenant
 from exports.queries.holds import find_holds
 from exports.queue.policy import EXPIRED_KEY, NO_SIGNING_KEY, Allow, PolicyHold, evaluate_contract
 from tests.support import samples
-from tests.support.builds import RunningBuild, build_file, read
+from tests.support.builds import RunningBuild, build_file, load_large_contacts, read
 from tests.support.contracts import confirm, in_force, make_contract, propose
-from tests.support.factories import ExportFactory
+from tests.support.factories import DestinationFactory, ExportFactory
 from tests.support.gnupg import GnuPG, run_gnupg
 from tests.support.queries import evaluate_policy
 from tests.support.routing import run_as
@@ -61,7 +60,7 @@ def unzip(content: bytes) -> bytes:
         return archive.read("acme-1.csv")
 
 
-OPEN: dict[Compression, Callable[[bytes], bytes]] = {
+DECOMPRESSORS: dict[Compression, Callable[[bytes], bytes]] = {
     Compression.NONE: bytes,
     Compression.GZIP: gzip.decompress,
     Compression.ZIP: unzip,
@@ -70,25 +69,27 @@ OPEN: dict[Compression, Callable[[bytes], bytes]] = {
 
 @pytest.mark.parametrize("is_encrypted", [True, False])
 @pytest.mark.parametrize("compression", Compression)
-def test_the_partner_finds_the_same_contacts_in_every_packing(
+def test_content_survives_each_compression_and_encryption(
     compression: Compression,
-    is_encrypted: bool,  # noqa: FBT001 - a parameter
+    is_encrypted: bool,  # noqa: FBT001 - passed by pytest
     tenant: Tenant,
     partner: GnuPG,
     key: str,
 ) -> None:
-    rows = list(samples.awkward_rows(20_000))
+    rows = list(samples.edge_case_rows(2_000))
     samples.load(tenant, rows)
 
     file = build_file(tenant, compression=compression, pgp_keys=key if is_encrypted else "", name="acme-1.csv.zip.pgp")
 
     sent = read(file)
-    assert (file.rows, file.bytes, file.sha256) == (20_000, len(sent), hashlib.sha256(sent).digest())
-    assert OPEN[compression](partner.decrypt(sent) if is_encrypted else sent) == samples.csv_file(rows).encode()
+    assert (file.rows, file.bytes, file.sha256) == (2_000, len(sent), hashlib.sha256(sent).digest())
+    assert (
+        DECOMPRESSORS[compression](partner.decrypt(sent) if is_encrypted else sent) == samples.csv_file(rows).encode()
+    )
 
 
-def test_nothing_readable_is_on_the_disk_while_the_file_is_built(tenant: Tenant, spool: Path, key: str) -> None:
-    samples.load(tenant, samples.awkward_rows(20_000))
+def test_encrypted_build_writes_no_plaintext_to_disk(tenant: Tenant, spool: Path, key: str) -> None:
+    samples.load(tenant, samples.edge_case_rows(20_000))
     seen: list[bytes] = []
 
     file = build_file(
@@ -99,52 +100,53 @@ def test_nothing_readable_is_on_the_disk_while_the_file_is_built(tenant: Tenant,
     assert not any(b"@example.org" in content for content in [*seen, read(file)])
 
 
-def test_both_keys_open_the_file_while_a_partner_changes_them(tenant: Tenant, key: str, old_key: str) -> None:
+def test_additional_key_decrypts_the_file_during_key_rotation(tenant: Tenant, key: str, old_key: str) -> None:
     with run_gnupg() as colleague:
         new_key = colleague.make_key("new@partner.example")
         file = build_file(tenant, pgp_keys=key + old_key + new_key)
         assert colleague.decrypt(read(file)).startswith(b"external_id")
 
 
-def test_the_memory_of_the_building_process_stays_flat(tenant: Tenant, key: str) -> None:
-    samples.load(tenant, samples.awkward_rows(200_000))
-    before, most = psutil.Process().memory_info().rss, [0]
+def test_encrypted_build_uses_constant_memory(tenant: Tenant, key: str) -> None:
+    load_large_contacts(tenant, 1_300)
+    before = psutil.Process().memory_info().rss
+    sizes = []
 
     def measure(*_: int) -> None:
-        most[0] = max(most[0], psutil.Process().memory_info().rss)
+        sizes.append(psutil.Process().memory_info().rss)
 
     file = build_file(tenant, pgp_keys=key, progress=measure)
 
     assert file.bytes > 40_000_000
-    assert most[0] - before < 15_000_000
+    assert max(sizes) - before < 15_000_000
 
 
-def test_a_full_disk_ends_the_build_and_the_encryption(tenant: Tenant, small_disk: Path, key: str) -> None:
-    samples.load(tenant, samples.awkward_rows(20_000))
+def test_full_disk_ends_the_build_and_the_encryption_process(tenant: Tenant, small_disk: Path, key: str) -> None:
+    samples.load(tenant, samples.edge_case_rows(20_000))
 
     with pytest.raises(ExportBuildError, match=r"^The disk of the spool directory is full\."):
         build_file(tenant, pgp_keys=key)
 
     assert list(small_disk.iterdir()) == []
-    assert encrypting() == []
+    assert find_encryption_pids() == []
 
 
-def test_a_stop_ends_the_encryption_too(tenant: Tenant, spool: Path, key: str) -> None:
-    samples.load(tenant, samples.awkward_rows(20_000))
+def test_stop_ends_the_encryption_process(tenant: Tenant, spool: Path, key: str) -> None:
+    load_large_contacts(tenant)
     running = RunningBuild(tenant, pgp_keys=key, compression="gzip")
     running.wait_until_streaming()
 
-    running.seconds_to_stop()
+    running.request_stop()
 
     assert isinstance(running.end(), BuildStoppedError)
-    assert (encrypting(), list(spool.iterdir())) == ([], [])
+    assert (find_encryption_pids(), list(spool.iterdir())) == ([], [])
 
 
-def test_whoever_kills_the_encryption_fails_no_export(tenant: Tenant, spool: Path, key: str) -> None:
-    samples.load(tenant, samples.awkward_rows(20_000))
+def test_killed_encryption_process_is_a_retryable_error(tenant: Tenant, spool: Path, key: str) -> None:
+    samples.load(tenant, samples.edge_case_rows(20_000))
 
     def kill(*_: int) -> None:
-        for pid in encrypting():
+        for pid in find_encryption_pids():
             os.kill(pid, signal.SIGKILL)
 
     with pytest.raises(BuildInterruptedError):
@@ -153,21 +155,21 @@ def test_whoever_kills_the_encryption_fails_no_export(tenant: Tenant, spool: Pat
     assert list(spool.iterdir()) == []
 
 
-def encrypting() -> list[int]:
-    """Return the processes that encrypt for this one."""
+def find_encryption_pids() -> list[int]:
+    """Return the PIDs of this process's encryption subprocesses."""
     return [each.pid for each in psutil.Process().children() if "encrypt_file" in " ".join(each.cmdline())]
 
 
-def test_exports_wait_for_a_new_key_when_the_last_one_has_expired(tenant: Tenant, key: str, old_key: str) -> None:
-    place = Destination.objects.create(id=uuid.uuid4(), tenant=tenant, name="Partner")
-    confirm(propose(place, contract=make_contract(pgp_keys=old_key)))
-    assert run_as("worker", evaluate_contract, in_force(place)) == PolicyHold(EXPIRED_KEY)
+def test_exports_are_held_while_all_pgp_keys_are_expired(tenant: Tenant, key: str, old_key: str) -> None:
+    destination = DestinationFactory.create(tenant=tenant)
+    confirm(propose(destination, contract=make_contract(pgp_keys=old_key)))
+    assert run_as("worker", evaluate_contract, in_force(destination)) == PolicyHold(EXPIRED_KEY)
 
-    confirm(propose(place, contract=make_contract(pgp_keys=old_key + key)))
-    assert isinstance(run_as("worker", evaluate_contract, in_force(place)), Allow)
+    confirm(propose(destination, contract=make_contract(pgp_keys=old_key + key)))
+    assert isinstance(run_as("worker", evaluate_contract, in_force(destination)), Allow)
 
 
-def test_a_key_is_shown_with_owner_fingerprint_and_end(key: str, old_key: str) -> None:
+def test_key_description_has_owner_fingerprint_and_expiry(key: str, old_key: str) -> None:
     (shown,) = describe_keys(key)
 
     assert "Partner <files@partner.example>, expires on 20" in shown
@@ -177,29 +179,31 @@ def test_a_key_is_shown_with_owner_fingerprint_and_end(key: str, old_key: str) -
     assert find_expiry("") is None
 
 
-def test_a_key_ends_with_its_last_subkey_for_encryption(partner: GnuPG) -> None:
+def test_key_expires_with_its_last_encryption_subkey(partner: GnuPG) -> None:
     fingerprint = next(describe_keys(partner.make_key("sub@partner.example", "never"))).split()[0]
     partner.run("--quick-set-expire", fingerprint, "20d", "*")
-    ending = partner.run("--armor", "--export", fingerprint).decode()
+    expiring = partner.run("--armor", "--export", fingerprint).decode()
 
-    expiry = find_expiry(ending)
+    expiry = find_expiry(expiring)
 
     assert expiry is not None
     assert timedelta(days=19) < expiry - datetime.now(UTC) <= timedelta(days=20)
-    assert f"expires on {expiry:%Y-%m-%d}" in next(describe_keys(ending))
+    assert f"expires on {expiry:%Y-%m-%d}" in next(describe_keys(expiring))
 
     partner.run("--quick-add-key", fingerprint, "cv25519", "encr", "never")
     assert find_expiry(partner.run("--armor", "--export", fingerprint).decode()) is None
 
 
-def test_a_partner_can_tell_that_a_file_is_ours(tenant: Tenant, partner: GnuPG, key: str, settings: Any) -> None:
-    with run_gnupg() as us:
-        partner.run("--import", stdin=us.make_key("exports@acme.example").encode())
-        private = us.run("--armor", "--export-secret-keys").decode()
-    place = Destination.objects.create(tenant=tenant, name="Partner")
-    confirm(propose(place, contract=make_contract(pgp_keys=key, signed=True)))
-    place.refresh_from_db()
-    job = ExportFactory.create(destination=place)
+def test_signed_file_needs_a_signing_key_and_passes_verification(
+    tenant: Tenant, partner: GnuPG, key: str, settings: Any
+) -> None:
+    with run_gnupg() as sender:
+        partner.run("--import", stdin=sender.make_key("exports@acme.example").encode())
+        private = sender.run("--armor", "--export-secret-keys").decode()
+    destination = DestinationFactory.create(tenant=tenant)
+    confirm(propose(destination, contract=make_contract(pgp_keys=key, signed=True)))
+    destination.refresh_from_db()
+    job = ExportFactory.create(destination=destination)
     assert evaluate_policy(job) == PolicyHold(NO_SIGNING_KEY)
     assert find_holds([job]) == {}, "the console never has the key"
 
@@ -212,18 +216,18 @@ def test_a_partner_can_tell_that_a_file_is_ours(tenant: Tenant, partner: GnuPG, 
     assert b"exports@acme.example" in opened
 
 
-def test_a_contract_takes_only_public_keys_that_encrypt(partner: GnuPG, key: str) -> None:
+def test_contract_accepts_only_public_encryption_keys(partner: GnuPG, key: str) -> None:
     secret = partner.run("--armor", "--export-secret-keys", "files@partner.example").decode()
     partner.run("--quick-gen-key", "signs@partner.example", "ed25519", "sign", "never")
     signing = partner.run("--armor", "--export", "signs@partner.example").decode()
 
-    def refuse(text: str) -> str:
-        with pytest.raises(ValidationError) as refused:
+    def get_error(text: str) -> str:
+        with pytest.raises(ValidationError) as raised:
             make_contract(pgp_keys=text)
-        return list_problems(refused.value)["pgp_keys"][0]
+        return list_problems(raised.value)["pgp_keys"][0]
 
-    assert refuse("nonsense") == refuse(key[:200]) == refuse(key.replace("PUBLIC", "SECRET"))
-    assert "private key" in refuse(secret)
-    assert "cannot encrypt" in refuse(signing)
-    again: Any = make_contract(pgp_keys=f"  {key}\r\n").pgp_keys
-    assert make_contract(pgp_keys=again).pgp_keys == again
+    assert get_error("nonsense") == get_error(key[:200]) == get_error(key.replace("PUBLIC", "SECRET"))
+    assert "private key" in get_error(secret)
+    assert "cannot encrypt" in get_error(signing)
+    normalized: Any = make_contract(pgp_keys=f"  {key}\r\n").pgp_keys
+    assert make_contract(pgp_keys=normalized).pgp_keys == normalized

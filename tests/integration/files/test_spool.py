@@ -1,4 +1,4 @@
-"""The spool: private, never through a link, never over somebody else's file, and clean once an attempt is over."""
+"""The spool is private, follows no symlinks, and is cleaned up after attempts error_type."""
 
 import logging
 import os
@@ -33,11 +33,12 @@ from exports.models import ExportJob
 from exports.worker import spool_clean_up
 from exports.worker.spool_clean_up import CleanUp
 from tests.support import transitions
-from tests.support.builds import until
 from tests.support.factories import ExportFactory
 from tests.support.routing import run_as
+from tests.support.waiting import wait_until
 
-JOB, ATTEMPT = uuid.UUID(int=1), uuid.UUID(int=2)
+JOB = uuid.UUID(int=1)
+ATTEMPT = uuid.UUID(int=2)
 NAME = file_name(JOB, ATTEMPT)
 OLD_SECONDS = 1_000.0
 
@@ -52,7 +53,7 @@ def mode(path: Path) -> int:
     return stat.S_IMODE(path.lstat().st_mode)
 
 
-def test_directory_and_file_are_the_process_s_alone(spool: Path) -> None:
+def test_directory_and_file_are_private_regardless_of_umask(spool: Path) -> None:
     umask = os.umask(0)
     try:
         file = write(spool)
@@ -64,7 +65,7 @@ def test_directory_and_file_are_the_process_s_alone(spool: Path) -> None:
 
 
 @pytest.mark.parametrize("shared", [0o701, 0o710, 0o750, 0o755, 0o777, 0o2750, 0o500])
-def test_a_directory_with_another_mode_is_refused(spool: Path, shared: int) -> None:
+def test_directory_without_mode_0700_is_rejected(spool: Path, shared: int) -> None:
     spool.mkdir()
     spool.chmod(shared)
 
@@ -74,14 +75,14 @@ def test_a_directory_with_another_mode_is_refused(spool: Path, shared: int) -> N
     assert list(spool.iterdir()) == []
 
 
-def test_a_set_group_id_bit_that_the_parent_passed_on_is_no_sharing(spool: Path) -> None:
+def test_inherited_setgid_bit_is_accepted(spool: Path) -> None:
     spool.parent.chmod(0o2700)
 
     assert mode(write(spool).path) == 0o600
 
 
-@pytest.mark.skipif(os.geteuid() != 0, reason="only root can give a directory away")
-def test_somebody_else_s_directory_is_refused(spool: Path) -> None:
+@pytest.mark.skipif(os.geteuid() != 0, reason="only root can change a directory's owner")
+def test_directory_of_another_user_is_rejected(spool: Path) -> None:
     spool.mkdir(mode=0o700)
     os.chown(spool, 65534, 65534)
 
@@ -89,15 +90,15 @@ def test_somebody_else_s_directory_is_refused(spool: Path) -> None:
         write(spool)
 
 
-def test_directories_that_cannot_be_used_are_refused_in_words(spool: Path, settings: Any) -> None:
-    for directory, words in ((Path("spool"), "absolute path"), (spool / "missing" / "spool", "No such file")):
+def test_unusable_directory_is_rejected_with_the_reason(spool: Path, settings: Any) -> None:
+    for directory, message in ((Path("spool"), "absolute path"), (spool / "missing" / "spool", "No such file")):
         settings.EXPORTS = replace(get_settings(), spool_dir=directory)
-        with pytest.raises(SpoolError, match=words), open_spool():
+        with pytest.raises(SpoolError, match=message), open_spool():
             pass
 
 
 @pytest.mark.parametrize("target", ["directory", "nothing", "file"])
-def test_a_link_or_a_file_in_the_directory_s_place_is_refused(spool: Path, tmp_path: Path, target: str) -> None:
+def test_symlink_or_file_is_rejected_as_the_spool_directory(spool: Path, tmp_path: Path, target: str) -> None:
     elsewhere = tmp_path / "elsewhere"
     if target == "directory":
         elsewhere.mkdir(mode=0o700)
@@ -112,7 +113,7 @@ def test_a_link_or_a_file_in_the_directory_s_place_is_refused(spool: Path, tmp_p
     assert not elsewhere.exists() or list(elsewhere.iterdir()) == []
 
 
-def test_no_link_is_written_through_read_or_followed_when_it_is_removed(spool: Path, tmp_path: Path) -> None:
+def test_symlink_is_not_followed_on_write_read_or_delete(spool: Path, tmp_path: Path) -> None:
     other = tmp_path / "other"
     other.write_text("kept")
     spool.mkdir(mode=0o700)
@@ -129,38 +130,36 @@ def test_no_link_is_written_through_read_or_followed_when_it_is_removed(spool: P
     assert other.read_text() == "kept"
 
 
-@pytest.mark.parametrize("end", [RuntimeError, KeyboardInterrupt, SystemExit])
-def test_an_unfinished_file_disappears_whatever_ends_it(spool: Path, end: type[BaseException]) -> None:
-    with pytest.raises(end), create_file(JOB, ATTEMPT):
-        raise end
+@pytest.mark.parametrize("error_type", [RuntimeError, KeyboardInterrupt, SystemExit])
+def test_unfinished_file_is_removed_on_any_exception(spool: Path, error_type: type[BaseException]) -> None:
+    with pytest.raises(error_type), create_file(JOB, ATTEMPT):
+        raise error_type
 
     assert list(spool.iterdir()) == []
 
 
-def test_a_file_that_cannot_be_removed_is_logged_with_its_attempt(
-    spool: Path, caplog: pytest.LogCaptureFixture
-) -> None:
+def test_failed_removal_is_logged_with_the_attempt_id(spool: Path, caplog: pytest.LogCaptureFixture) -> None:
     file = write(spool)
     file.delete()
     file.delete()
     assert caplog.records == []
-    file.path.mkdir()  # a directory: unlink refuses it, for root too
+    file.path.mkdir()  # unlink fails on a directory, even for root
 
     file.delete()
 
     [record] = caplog.records
     assert (record.levelno, record.message) == (logging.ERROR, "spool_file_not_removed")
-    facts: dict[str, Any] = vars(record)
-    assert (facts["job_id"], facts["attempt_id"]) == (str(JOB), str(ATTEMPT))
+    context: dict[str, Any] = vars(record)
+    assert (context["job_id"], context["attempt_id"]) == (str(JOB), str(ATTEMPT))
 
 
 @pytest.mark.parametrize("name", ["", "x.part", f"../{NAME}", f"{NAME}\n", f"{JOB}.part", "." + NAME])
-def test_other_names_are_nobody_s(name: str) -> None:
+def test_malformed_file_name_is_not_parsed(name: str) -> None:
     assert parse_file_name(name) is None
 
 
 @pytest.mark.usefixtures("spool")
-def test_too_little_free_space_is_refused_before_anything_is_written(settings: Any) -> None:
+def test_low_disk_space_raises_spool_error(settings: Any) -> None:
     settings.EXPORTS = replace(get_settings(), spool_min_free_bytes=1)
     require_space()
 
@@ -174,17 +173,17 @@ def test_too_little_free_space_is_refused_before_anything_is_written(settings: A
 in_database = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 
 
-def leave(spool: Path, job: ExportJob | None = None, *, age_seconds: float = OLD_SECONDS) -> Path:
-    """Leave a file of a job's current attempt, or of one nobody knows, last written so long ago."""
+def create_leftover(spool: Path, job: ExportJob | None = None, *, age_seconds: float = OLD_SECONDS) -> Path:
+    """Create a spool file of the given age, for the export's current attempt or for an unknown attempt."""
     spool.mkdir(mode=0o700, exist_ok=True)
     job_id, attempt_id = (job.id, job.attempt_id) if job else (uuid.uuid4(), None)
     file = spool / file_name(job_id, attempt_id or uuid.uuid4())
     file.write_bytes(b"a contact")
-    age(file, age_seconds)
+    set_age(file, age_seconds)
     return file
 
 
-def age(file: Path, seconds: float) -> None:
+def set_age(file: Path, seconds: float) -> None:
     then = time.time() - seconds
     os.utime(file, (then, then), follow_symlinks=False)
 
@@ -194,12 +193,12 @@ def clean_up(limit: int = 100) -> CleanUp:
 
 
 @in_database
-def test_only_files_of_attempts_that_are_over_are_removed(spool: Path, caplog: pytest.LogCaptureFixture) -> None:
+def test_cleanup_removes_only_files_of_finished_attempts(spool: Path, caplog: pytest.LogCaptureFixture) -> None:
     expired = ExportFactory.create(running=True)
     transitions.expire_lease(expired)
-    kept = [leave(spool, job) for job in (expired, ExportFactory.create(delivering=True))]
+    kept = [create_leftover(spool, job) for job in (expired, ExportFactory.create(delivering=True))]
     ended = transitions.finish(ExportFactory.create(delivering=True))
-    gone = [leave(spool), leave(spool, ended)]
+    gone = [create_leftover(spool), create_leftover(spool, ended)]
 
     assert clean_up() == CleanUp(removed=2, kept=2)
 
@@ -209,22 +208,22 @@ def test_only_files_of_attempts_that_are_over_are_removed(spool: Path, caplog: p
 
 @in_database
 @pytest.mark.parametrize(("leases", "removed"), [(1.9, 0), (2.1, 1)])
-def test_a_file_stays_for_two_leases_after_it_was_last_written(spool: Path, leases: float, removed: int) -> None:
-    leave(spool, age_seconds=leases * get_settings().lease_seconds)
+def test_cleanup_keeps_files_younger_than_two_leases(spool: Path, leases: float, removed: int) -> None:
+    create_leftover(spool, age_seconds=leases * get_settings().lease_seconds)
 
     assert clean_up() == CleanUp(removed=removed)
 
 
 @in_database
-def test_other_entries_are_not_touched(spool: Path, tmp_path: Path) -> None:
-    leave(spool).unlink()
+def test_cleanup_ignores_unrelated_directory_entries(spool: Path, tmp_path: Path) -> None:
+    create_leftover(spool).unlink()
     outside = tmp_path / file_name(uuid.uuid4(), uuid.uuid4())
     outside.write_text("not in the spool")
     (spool / "notes.txt").write_text("mine")
     (spool / file_name(uuid.uuid4(), uuid.uuid4())).mkdir()
     (spool / file_name(uuid.uuid4(), uuid.uuid4())).symlink_to(outside)
     for each in (outside, *spool.iterdir()):
-        age(each, OLD_SECONDS)
+        set_age(each, OLD_SECONDS)
 
     assert clean_up() == CleanUp()
     assert len(list(spool.iterdir())) == 3
@@ -232,16 +231,16 @@ def test_other_entries_are_not_touched(spool: Path, tmp_path: Path) -> None:
 
 
 @in_database
-def test_a_run_removes_no_more_than_its_limit_and_the_next_one_goes_on(spool: Path) -> None:
+def test_cleanup_respects_its_limit_and_continues_in_the_next_run(spool: Path) -> None:
     for _ in range(5):
-        leave(spool)
+        create_leftover(spool)
 
     assert [clean_up(limit=2).removed for _ in range(4)] == [2, 2, 1, 0]
 
 
 @in_database
-def test_without_the_database_nothing_is_removed(spool: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    file = leave(spool)
+def test_cleanup_removes_nothing_while_the_database_is_down(spool: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    file = create_leftover(spool)
     connections["default"].close()
     monkeypatch.setitem(connections["default"].settings_dict, "PORT", 1)
 
@@ -250,10 +249,8 @@ def test_without_the_database_nothing_is_removed(spool: Path, monkeypatch: pytes
 
 
 @in_database
-def test_the_command_prints_its_counts_and_refuses_a_spool_that_is_a_link(
-    spool: Path, tmp_path: Path, settings: Any
-) -> None:
-    leave(spool)
+def test_cleanup_command_prints_counts_and_rejects_a_symlink(spool: Path, tmp_path: Path, settings: Any) -> None:
+    create_leftover(spool)
     out = StringIO()
     call_command("clean_up", once=True, stdout=out)
     assert out.getvalue().strip() == '{"removed": 1, "failed": 0, "kept": 0}'
@@ -278,8 +275,8 @@ build(*map(uuid.UUID, sys.argv[1:]), contract, StopSignal())
 
 
 @contextmanager
-def build_elsewhere(job: ExportJob, spool: Path) -> Iterator[subprocess.Popen[bytes]]:
-    """Build this attempt's file in a process of its own, under the worker's role."""
+def build_in_subprocess(job: ExportJob, spool: Path) -> Iterator[subprocess.Popen[bytes]]:
+    """Build the export's file in a subprocess with the worker's role."""
     values = connections["worker"].settings_dict
     url = f"postgresql://{values['USER']}:{values['PASSWORD']}@{values['HOST']}:{values['PORT']}/{values['NAME']}"
     changes = {
@@ -298,21 +295,19 @@ def build_elsewhere(job: ExportJob, spool: Path) -> Iterator[subprocess.Popen[by
 
 
 @in_database
-def test_a_worker_killed_while_building_leaves_a_file_that_goes_when_its_attempt_is_taken_over(
-    spool: Path, admin_url: str
-) -> None:
+def test_killed_workers_file_is_removed_after_recovery(spool: Path, admin_url: str) -> None:
     job = ExportFactory.create(running=True)
     database = connections["default"].settings_dict["NAME"]
     with psycopg.connect(admin_url, autocommit=True) as admin, psycopg.connect(admin_url, dbname=database) as holder:
         holder.execute("LOCK TABLE contacts IN ACCESS EXCLUSIVE MODE")
-        ask = "SELECT 1 FROM pg_stat_activity WHERE application_name = %s AND %s = ANY (pg_blocking_pids(pid))"
-        wanted = [f"contact-exports build {job.attempt_id}", holder.info.backend_pid]
-        with build_elsewhere(job, spool) as process:
-            until(lambda: admin.execute(ask, wanted).fetchone(), seconds=60)
-            process.kill()  # SIGKILL: no finally of the worker runs
+        query = "SELECT 1 FROM pg_stat_activity WHERE application_name = %s AND %s = ANY (pg_blocking_pids(pid))"
+        parameters = [f"contact-exports build {job.attempt_id}", holder.info.backend_pid]
+        with build_in_subprocess(job, spool) as process:
+            wait_until(lambda: admin.execute(query, parameters).rowcount > 0, seconds=60)
+            process.kill()  # SIGKILL skips the worker's cleanup
 
     [file] = spool.iterdir()
-    age(file, OLD_SECONDS)
+    set_age(file, OLD_SECONDS)
     assert clean_up() == CleanUp(kept=1)
     with connections["default"].cursor() as owner:
         owner.execute("UPDATE export_jobs SET status = 'Queued', attempt_id = NULL WHERE id = %s", [job.id])

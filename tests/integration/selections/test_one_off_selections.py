@@ -1,4 +1,4 @@
-"""A one-off selection narrows an export and never widens it (I11), judged by the file at the partner."""
+"""A one-off selection narrows an export and never widens it (I11), verified with the file at the partner."""
 
 import json
 import uuid
@@ -28,7 +28,8 @@ from tests.support.transitions import cancel
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
-START, ADD_SCHEDULE = f"{EXPORTS}start/", "/admin/exports/schedule/add/"
+START = f"{EXPORTS}start/"
+ADD_SCHEDULE = "/admin/exports/schedule/add/"
 BERLIN = {"field": "city", "operator": "is", "values": ["berlin"]}
 BERLIN_ROW = {"filters-0-field": "city", "filters-0-operator": "is", "filters-0-value": "Berlin"}
 
@@ -49,7 +50,7 @@ def test_selection_narrows_within_the_contract(german: GermanList) -> None:
     assert german.receive(german.create()) == ["ann", "bob", "cy"]
 
 
-def test_unknown_ids_are_reported_and_select_nobody(german: GermanList) -> None:
+def test_unknown_ids_are_reported_and_select_no_contacts(german: GermanList) -> None:
     ContactFactory.create(external_id="of-another-tenant", country="DE")
     german.change_contract(send_empty=True)
 
@@ -71,7 +72,7 @@ def test_empty_or_invalid_selection_creates_nothing(german: GermanList) -> None:
     assert (ExportJob.objects.count(), Selection.objects.count()) == (0, 0)
 
 
-def test_retry_compares_the_selection_as_requested(german: GermanList) -> None:
+def test_idempotent_retry_must_repeat_the_original_selection(german: GermanList) -> None:
     job_id = str(german.create(selection={"external_ids": ["ann", "bob"]}).id)
     delete(german.tenant, "bob")
     german.change_contract(file_name="people.csv")
@@ -94,9 +95,11 @@ def test_replacement_inherits_the_selection(german: GermanList) -> None:
 
 @pytest.mark.parametrize("terms", [{"file_name": "people.csv"}, {"only_changes": True, "key_column": "external_id"}])
 def test_sequential_partner_rejects_selections(german: GermanList, operator: RoleClient, terms: dict[str, Any]) -> None:
-    selection, other = {"external_ids": ["ann"]}, DestinationFactory.create(tenant=german.tenant)
+    selection = {"external_ids": ["ann"]}
+    other = DestinationFactory.create(tenant=german.tenant)
     ContractFactory.create(destination=other, account=german.account, active=True)
-    queued, moved = german.create(selection=selection), german.create(selection=selection, destination_id=str(other.id))
+    queued = german.create(selection=selection)
+    moved = german.create(selection=selection, destination_id=str(other.id))
     partner_id = str(german.destination.id)
 
     german.change_contract(**terms)

@@ -68,7 +68,7 @@ def test_export_waits_for_its_start_time_and_is_woken_once(german: GermanList) -
     assert german.receive(job) == ["ann", "bob", "cy"]
 
 
-def test_windows_depend_on_the_origin_and_the_contract(german: GermanList, operator: RoleClient) -> None:
+def test_cancellation_window_depends_on_origin_and_contract(german: GermanList, operator: RoleClient) -> None:
     def windows() -> list[float]:
         schedule = ScheduleFactory.create(destination=german.destination)
         run_as("api", run_schedules.run)
@@ -114,7 +114,8 @@ def test_send_now_does_not_override_a_pause(german: GermanList, operator: RoleCl
 
 
 def test_start_time_survives_a_change_of_partner_and_a_custom_policy(german: GermanList, settings: Any) -> None:
-    job, other = german.create(not_before=TOMORROW.isoformat()), DestinationFactory.create(tenant=german.tenant)
+    job = german.create(not_before=TOMORROW.isoformat())
+    other = DestinationFactory.create(tenant=german.tenant)
     ContractFactory.create(destination=other, account=german.account, active=True)
     settings.EXPORTS = replace(settings.EXPORTS, policy=f"{__name__}.AllowEverything")
 
@@ -145,8 +146,9 @@ def test_file_is_dated_by_its_start_time(german: GermanList) -> None:
     assert run_as("api", find_file_time, job, contract).day == 4, "also for an export that no worker has read"
 
 
-def test_retry_compares_the_start_time(german: GermanList) -> None:
-    job_id, later = str(uuid.uuid4()), TOMORROW + timedelta(hours=1)
+def test_idempotent_retry_must_repeat_the_start_time(german: GermanList) -> None:
+    job_id = str(uuid.uuid4())
+    later = TOMORROW + timedelta(hours=1)
     bodies = [{"not_before": at.isoformat()} for at in (TOMORROW, TOMORROW, later)]
 
     assert [german.post(id=job_id, **body).status_code for body in (*bodies, {})] == [201, 200, 409, 409]

@@ -13,7 +13,7 @@ from exports.states import Status
 from tests.support.constants import COLUMNS
 from tests.support.factories import ExportFactory, RecipientFactory
 from tests.support.queries import reload
-from tests.support.samples import awkward_rows, csv_file, load
+from tests.support.samples import csv_file, edge_case_rows, load
 from tests.support.worker import LocalWorker
 
 if TYPE_CHECKING:
@@ -28,7 +28,7 @@ def test_a_hundred_thousand_awkward_contacts_arrive_byte_exact_and_python_reads_
     local_worker: LocalWorker, partner: PartnerAccount
 ) -> None:
     recipient = RecipientFactory.create(account=partner, contacts=0)
-    rows = list(awkward_rows(100_000))
+    rows = list(edge_case_rows(100_000))
     load(recipient.tenant, rows)
     job = ExportFactory.create(destination=recipient.destination)
     local_worker.run(job)

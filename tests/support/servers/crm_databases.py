@@ -51,9 +51,11 @@ def run_postgresql() -> Iterator[CrmDatabase]:
 @contextmanager
 def run_mariadb() -> Iterator[CrmDatabase]:
     """Run MariaDB."""
-    server, installer = require_program("mariadbd"), require_program("mariadb-install-db")
+    server = require_program("mariadbd")
+    installer = require_program("mariadb-install-db")
     with _make_directory() as (directory, certificate, key):
-        password, setup = secrets.token_hex(16), directory.path / "setup.sql"
+        password = secrets.token_hex(16)
+        setup = directory.path / "setup.sql"
         setup.write_text(
             "CREATE DATABASE crm CHARACTER SET utf8mb4;\n"
             f"GRANT ALL ON crm.* TO crm@'127.0.0.1' IDENTIFIED BY '{password}';\n"
@@ -87,7 +89,8 @@ def _make_directory() -> Iterator[tuple[StackDirectory, Path, Path]]:
     directory = StackDirectory(Path(tempfile.mkdtemp(prefix="contact-exports-crm-")))
     try:
         directory.path.chmod(0o711)
-        certificate, key = directory.path / "certificate.pem", directory.path / "key.pem"
+        certificate = directory.path / "certificate.pem"
+        key = directory.path / "key.pem"
         command = "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=crm -addext subjectAltName=IP:127.0.0.1"
         subprocess.run([*command.split(), "-keyout", key, "-out", certificate], check=True, capture_output=True)
         yield directory, certificate, key

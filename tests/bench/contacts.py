@@ -1,0 +1,55 @@
+"""Tenants whose contacts are imported from the generated CRM file, and cached between parts and runs."""
+
+from pathlib import Path
+
+from config import startup
+from exports.contacts.background import run_queued_imports
+from exports.contacts.import_settings import ImportSettings, UnknownColumns
+from exports.contacts.lifecycle import submit_import
+from exports.models import ContactImport, ImportMode, ImportSource, ImportStatus, Tenant
+from tests.bench.bench import Bench
+from tests.bench.crm_file import get_crm_file
+from tests.bench.results import measure_seconds
+from tests.support.factories import TenantFactory
+from tests.support.routing import role
+
+
+def get_tenant(count: int) -> Tenant:
+    """Return the tenant for the data set of `count` contacts. A new tenant has no contacts yet."""
+    slug = f"crm-{count}"
+    return Tenant.objects.filter(slug=slug).first() or TenantFactory.create(slug=slug)
+
+
+def load_contacts(bench: Bench, count: int) -> Tenant:
+    """Return a tenant with `count` contacts, importing them unless they are cached."""
+    tenant = get_tenant(count)
+    if not tenant.contacts.exists():
+        bench.report(f"importing {count:,} contacts")
+        upload(tenant, get_crm_file(bench.directory, count, day=0))
+        time_import()
+        vacuum(bench)
+    return tenant
+
+
+def upload(tenant: Tenant, path: Path) -> None:
+    """Store a file and queue its full import, as the REST API does."""
+    settings = ImportSettings(unknown_columns=UnknownColumns.ADD).as_json()
+    record = ContactImport(tenant=tenant, source=ImportSource.API, mode=ImportMode.FULL, settings=settings)
+    with path.open("rb") as file:
+        submit_import(record, file)
+
+
+def time_import() -> float:
+    """Run the queued import as the import worker does, and return its duration in seconds."""
+    startup.freeze_gc()
+    with role("api"):
+        seconds = measure_seconds(run_queued_imports)
+    record = ContactImport.objects.latest("created_at")
+    assert record.status == ImportStatus.COMPLETED, record.detail
+    return seconds
+
+
+def vacuum(bench: Bench) -> None:
+    """Do the work of autovacuum now, so that it does not run during a measurement."""
+    with bench.session() as admin:
+        admin.execute("VACUUM ANALYZE contacts, contact_import_chunks, delta_rows")

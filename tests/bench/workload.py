@@ -1,0 +1,91 @@
+"""Creates destinations and exports for benchmarks, and waits for the exports' results."""
+
+import tempfile
+import threading
+import time
+from collections.abc import Iterator, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
+from pathlib import Path
+from uuid import UUID
+
+from django.db import connections
+
+from config.dev.processes import wait_until
+from exports.conf import get_settings
+from exports.credentials import encrypt
+from exports.models import Destination, DestinationSecret, ExportJob, Tenant
+from exports.states import Status
+from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory, TenantFactory
+from tests.support.sftp.partner import TestPartner
+from tests.support.sftp.servers import run_openssh
+
+DEFAULT_CONTACTS = 10
+CREATOR_THREADS = 2
+MAX_WAIT_SECONDS = 300
+
+
+@contextmanager
+def run_partner(parent: Path | None = None) -> Iterator[TestPartner]:
+    """Run an OpenSSH server in a temporary directory under `parent`. Skip the part if OpenSSH is not installed."""
+    with tempfile.TemporaryDirectory(prefix="bench-partner-", dir=parent) as directory:
+        Path(directory).chmod(0o755)
+        with run_openssh(Path(directory) / "server") as partner:
+            yield partner
+
+
+def create_destination(partner: TestPartner, tenant: Tenant | None = None, **terms: object) -> Destination:
+    """Create a destination with an active contract for `partner`, by default in a new tenant with a few contacts."""
+    destination = DestinationFactory.create(tenant=tenant or TenantFactory.create(contacts=DEFAULT_CONTACTS))
+    ciphertext = encrypt(partner.secret, get_settings().credential_keys)
+    secret = DestinationSecret.objects.create(destination=destination, ciphertext=ciphertext, created_by="user:bench")
+    defaults = {"credential_id": secret.id, "may_read": True, "max_running": 100, "deadline_seconds": 600}
+    ContractFactory.create(destination=destination, terms=partner.contract.model_dump() | defaults | terms, active=True)
+    return destination
+
+
+def create_at_rate(destination: Destination, per_second: float, seconds: float) -> list[UUID]:
+    """Create exports at a steady rate for `seconds`, and return their IDs."""
+    ids = []
+    start = time.monotonic()
+    while time.monotonic() < start + seconds:
+        ids.append(ExportFactory.create(destination=destination).id)
+        time.sleep(max(0.0, start + len(ids) / per_second - time.monotonic()))
+    return ids
+
+
+@contextmanager
+def create_in_background(destination: Destination, per_second: float) -> Iterator[list[UUID]]:
+    """Create exports at a steady rate until the block ends. Their IDs are appended to the yielded list."""
+    ids: list[UUID] = []
+    stopped = threading.Event()
+
+    def create() -> None:
+        while not stopped.is_set():
+            ids.extend(create_at_rate(destination, per_second / CREATOR_THREADS, 0.5))
+        connections.close_all()
+
+    with ThreadPoolExecutor(CREATOR_THREADS) as pool:
+        creators = [pool.submit(create) for _ in range(CREATOR_THREADS)]
+        try:
+            yield ids
+        finally:
+            stopped.set()
+    for creator in creators:
+        creator.result()
+
+
+def wait_for_status(ids: Sequence[UUID], status: Status) -> None:
+    """Wait until all the exports have `status`. Raise TimeoutError otherwise."""
+    last = ExportJob.objects.filter(id=ids[-1], status=status)  # cheap to poll, which matters on a small machine
+    others = ExportJob.objects.filter(id__in=ids).exclude(status=status)
+    if not wait_until(lambda: last.exists() and not others.exists(), MAX_WAIT_SECONDS):
+        raise TimeoutError(f"{others.count()} of {len(ids)} exports are not {status} after {MAX_WAIT_SECONDS} s.")
+
+
+def deliver(destination: Destination) -> ExportJob:
+    """Create an export, wait for the running workers to deliver it, and return it."""
+    job = ExportFactory.create(destination=destination)
+    wait_for_status([job.id], Status.COMPLETED)
+    job.refresh_from_db()
+    return job
