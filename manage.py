@@ -17,6 +17,7 @@ from config.processes import EXIT_MISCONFIGURED
 
 ROLE_OF_COMMAND = {
     "setup": "owner",
+    "provision_roles": "owner",
     "migrate": "owner",
     "makemigrations": "owner",
     "showmigrations": "owner",

@@ -3,8 +3,9 @@
 from django.apps import AppConfig, apps
 from django.conf import settings
 from django.contrib.admin.apps import SimpleAdminConfig
+from django.db.models.signals import post_migrate
 
-ROLES_WITHOUT_CONSOLE = frozenset({"worker", "acknowledger", "dispatcher", "auditor", "retention"})
+ROLES_WITHOUT_CONSOLE = frozenset({"owner", "worker", "acknowledger", "dispatcher", "auditor", "retention"})
 
 
 class ConsoleAdminConfig(SimpleAdminConfig):
@@ -13,8 +14,11 @@ class ConsoleAdminConfig(SimpleAdminConfig):
     default_site = "exports.admin.site.ConsoleSite"
 
     def ready(self) -> None:
-        """Load the admin modules if this role serves pages. They cost 17 MB and a third of the startup time."""
+        """Create the user roles after migrations, and load the pages if needed: they take a third of startup time."""
+        from exports.access import create_groups  # noqa: PLC0415 - requires loaded apps
+
         super().ready()
+        post_migrate.connect(create_groups)
         if settings.EXPORT_ROLE not in ROLES_WITHOUT_CONSOLE:
             self.module.autodiscover()  # type: ignore[union-attr] # set before an app is ready
 

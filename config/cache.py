@@ -4,7 +4,7 @@ Values are stored as JSON: unpickling would let anyone with access to Redis run 
 """
 
 import json
-from contextlib import suppress
+import logging
 from functools import cache
 from typing import Any
 
@@ -14,6 +14,8 @@ from kombu.utils.url import url_to_parts
 from redis import Redis, RedisError, Sentinel
 from redis.backoff import NoBackoff
 from redis.retry import Retry
+
+logger = logging.getLogger(__name__)
 
 TIMEOUT_SECONDS = 0.5
 """Short, because one request uses the cache several times."""
@@ -44,18 +46,23 @@ class SharedCache(BaseCache):
     """Redis, with a per-process fallback so that requests still succeed while Redis is down, full or read-only.
 
     The fallback holds only the writes that Redis rejected, and takes precedence: a full Redis still serves reads, and
-    its stale values would otherwise disable the lock-out.
+    its stale values would otherwise disable the lock-out. A deletion that Redis rejected hides the key from this
+    process for five minutes, and is retried whenever the key is read.
     """
 
     def __init__(self, url: str, params: dict[str, Any]) -> None:
         super().__init__(params)
         self._redis = _get_client(url, params["OPTIONS"]["master_name"])
         self._fallback = LocMemCache(url, {"OPTIONS": {"MAX_ENTRIES": 10_000}})
+        self._pending_deletes = LocMemCache(f"{url} deletes", {"OPTIONS": {"MAX_ENTRIES": 10_000}})
 
     def get(self, key: str, default: Any = None, version: int | None = None) -> Any:
         """Return the cached value, or `default` if it is missing or not valid JSON."""
         if self._fallback.has_key(key, version):
             return self._fallback.get(key, default, version)
+        if self._pending_deletes.has_key(key, version):
+            self._delete_from_redis(key, version)
+            return default
         try:
             stored = self._redis.get(self.make_key(key, version))
             return default if stored is None else json.loads(stored)
@@ -70,6 +77,7 @@ class SharedCache(BaseCache):
             self._fallback.set(key, value, timeout, version)
         else:
             self._fallback.delete(key, version)
+            self._pending_deletes.delete(key, version)
 
     def add(self, key: str, value: Any, timeout: Any = DEFAULT_TIMEOUT, version: int | None = None) -> bool:
         """Store a value unless the key exists, and return whether it was stored."""
@@ -84,8 +92,16 @@ class SharedCache(BaseCache):
     def delete(self, key: str, version: int | None = None) -> bool:
         """Delete a key, and return whether it existed."""
         existed = self._fallback.delete(key, version)
-        with suppress(RedisError):
-            existed |= bool(self._redis.delete(self.make_key(key, version)))
+        return self._delete_from_redis(key, version) or existed
+
+    def _delete_from_redis(self, key: str, version: int | None) -> bool:
+        try:
+            existed = bool(self._redis.delete(self.make_key(key, version)))
+        except RedisError as error:
+            if self._pending_deletes.add(key, value=True, version=version):
+                logger.warning("cache_delete_deferred", extra={"error": type(error).__name__})
+            return False
+        self._pending_deletes.delete(key, version)
         return existed
 
     def _to_milliseconds(self, timeout: Any) -> int | None:

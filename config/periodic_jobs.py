@@ -46,13 +46,25 @@ def get_periodic_jobs(settings: ExportSettings) -> list[PeriodicJob]:
         # Runs as `manage.py remove_expired`, under a database role that no Celery worker has.
         PeriodicJob("retention", "exports.operations.pruning.apply_retention", 86_400),
         # Liveness monitoring.
-        PeriodicJob("exports.ping_exports", "exports.queue.heartbeats.receive_ping", 5, queue="exports"),
-        PeriodicJob("exports.ping_maintenance", "exports.queue.heartbeats.receive_ping", 5, queue="maintenance"),
-        PeriodicJob("web_heartbeat", "exports.queue.heartbeats.record_web_heartbeat", 5, threads_in=("web",)),
+        PeriodicJob(
+            "exports.ping_exports", "exports.queue.heartbeats.receive_ping", settings.heartbeat_seconds, queue="exports"
+        ),
+        PeriodicJob(
+            "exports.ping_maintenance",
+            "exports.queue.heartbeats.receive_ping",
+            settings.heartbeat_seconds,
+            queue="maintenance",
+        ),
+        PeriodicJob(
+            "web_heartbeat",
+            "exports.queue.heartbeats.record_web_heartbeat",
+            settings.heartbeat_seconds,
+            threads_in=("web",),
+        ),
         PeriodicJob(
             "worker_heartbeat",
             "exports.queue.heartbeats.record_worker_heartbeat",
-            5,
+            settings.heartbeat_seconds,
             threads_in=("worker", "acknowledger", "api"),
         ),
     ]

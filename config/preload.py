@@ -6,6 +6,8 @@ A module listed here must not read Django's settings, open a connection or start
 import gc
 from importlib import import_module
 
+from config.process_group import hide_process_memory
+
 MODULES = (
     "celery.apps.beat",
     "celery.apps.worker",
@@ -13,7 +15,6 @@ MODULES = (
     "celery.worker.consumer",
     "config.cache",
     "config.logs",
-    "config.process_group",
     "cryptography.x509",
     "django.contrib.admin",
     "django.contrib.postgres.fields",
@@ -34,6 +35,8 @@ MODULES = (
     "standardwebhooks",
     "yaml",
 )
+
+hide_process_memory()  # Before the fork, so that a child is protected by the time it receives its credentials.
 
 for module in MODULES:
     import_module(module)

@@ -6,6 +6,7 @@ Children come from the standard library's fork server: a fresh interpreter that 
 sees a secret. They share that memory, and each receives its own credentials through a pipe after the fork.
 """
 
+import ctypes
 import logging
 import multiprocessing
 import os
@@ -30,6 +31,16 @@ POLL_SECONDS = 2.0
 """The interval between checks for exited children, which also limits the rate of a crash loop."""
 EXIT_SECONDS = 20.0
 """The time a child gets to exit after the drain timeout."""
+PR_SET_DUMPABLE = 4
+
+
+def hide_process_memory() -> None:
+    """On Linux, block ptrace and /proc access to this process's memory and environment, even for the same account.
+
+    Forked children inherit the protection. It also disables core dumps, which would contain secrets.
+    """
+    if sys.platform == "linux" and ctypes.CDLL(None, use_errno=True).prctl(PR_SET_DUMPABLE, ctypes.c_ulong(0)) != 0:
+        raise OSError(ctypes.get_errno(), "Cannot protect the process's memory with prctl(PR_SET_DUMPABLE)")
 
 
 def run_processes(environments: Mapping[str, dict[str, str]], bind: str, drain_seconds: float) -> None:
@@ -44,10 +55,10 @@ def run_processes(environments: Mapping[str, dict[str, str]], bind: str, drain_s
         ImproperlyConfigured: A process failed its startup checks. The others have been stopped.
 
     """
+    hide_process_memory()
     _replace_environment(select_system_variables(os.environ))  # The fork server inherits it.
-    multiprocessing.set_start_method(
-        "spawn" if sys.platform == "darwin" else "forkserver"
-    )  # Forking is unsafe on macOS.
+    # Forking is unsafe on macOS.
+    multiprocessing.set_start_method("spawn" if sys.platform == "darwin" else "forkserver")
     multiprocessing.set_forkserver_preload(["config.preload"])
     stopped = stop_on_signal()
     children: dict[str, BaseProcess] = {}

@@ -100,6 +100,8 @@ class ExportSettings:
     """Rate limit for cancellations, per API client."""
 
     # Monitoring
+    heartbeat_seconds: Annotated[float, Field(gt=0, le=5)] = 5.0
+    """Interval between the heartbeats of processes and queues; at most 5."""
     metrics_token: str = field(default="", repr=False)
     """Bearer token for the web process's `/metrics`. Without it, the endpoint is disabled."""
     metrics_port: NonNegativeInt = 0

@@ -1,4 +1,4 @@
-"""Tests: `default` is the owner, one alias more for each role, all on one test database."""
+"""Test settings. `default` connects as the table owner; every other role has an alias for the same database."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from config.settings.local import *  # noqa: F403 - settings are inherited as a 
 from config.settings.local import CACHES, REST_FRAMEWORK, ROLE_DATABASE_URLS
 
 SECRET_KEY = "only for tests, never for a server"  # noqa: S105 - no server runs with these settings
-CACHES["default"] = CACHES["local"]  # tests that run beside each other share a Redis
+CACHES["default"] = CACHES["local"]  # Keeps rate limits out of the Redis server that tests share.
 PASSWORD_HASHERS = ["django.contrib.auth.hashers.MD5PasswordHasher"]
 REST_FRAMEWORK = REST_FRAMEWORK | {"DEFAULT_THROTTLE_RATES": dict.fromkeys(("read", "write", "cancel"))}
 

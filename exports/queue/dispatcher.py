@@ -22,7 +22,7 @@ from exports.failpoints import failpoint
 from exports.models import OutboxMessage
 from exports.models.exports import NO_TENANT
 from exports.queue import broker
-from exports.queue.heartbeats import HEARTBEAT_SECONDS, get_process_name, record_heartbeats
+from exports.queue.heartbeats import get_process_name, record_heartbeats
 
 logger = logging.getLogger(__name__)
 
@@ -87,7 +87,7 @@ def run(stopped: threading.Event) -> None:
     while not stopped.is_set():
         try:
             result = run_once(get_settings().dispatch_batch, last_tenant)
-            if time.monotonic() - last_heartbeat >= HEARTBEAT_SECONDS:
+            if time.monotonic() - last_heartbeat >= get_settings().heartbeat_seconds:
                 close_old_connections()  # Not on every poll, because it triggers a health check query.
                 record_heartbeats([name])
                 last_heartbeat = time.monotonic()

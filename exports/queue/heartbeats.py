@@ -21,7 +21,6 @@ from exports import metrics
 from exports.models import ProcessHeartbeat
 from exports.models.base import ClockTimestamp
 
-HEARTBEAT_SECONDS = 5.0
 MAX_PROCESS_AGE_SECONDS = 20.0
 """A process counts as down after three missed heartbeats."""
 MAX_QUEUE_AGE_SECONDS = 45.0

@@ -180,11 +180,10 @@ def request_wake_ups(destination_id: UUID) -> None:
 def _wake_requested() -> int:
     """Serve `request_wake_ups()`. Each request is cleared last, so that a crash repeats it."""
     woken = 0
-    for destination in Destination.objects.exclude(wake_requested_at=None).annotate(before=F("wake_requested_at")):
-        woken += _wake_destination(destination, destination.before)
-        Destination.objects.filter(id=destination.id, wake_requested_at=destination.before).update(
-            wake_requested_at=None
-        )
+    for destination in Destination.objects.exclude(wake_requested_at=None):
+        if requested_at := destination.wake_requested_at:
+            woken += _wake_destination(destination, requested_at)
+            Destination.objects.filter(id=destination.id, wake_requested_at=requested_at).update(wake_requested_at=None)
     return woken
 
 

@@ -31,6 +31,8 @@ pytestmark = pytest.mark.processes
 ADMIN_PASSWORD = "the-administrator-password"
 MAX_MEMORY_MIB = 719
 
+reads_process_memory = pytest.mark.skipif(os.geteuid() != 0, reason="only root can inspect the served processes")
+
 
 @dataclass
 class Installation:
@@ -156,6 +158,7 @@ def test_untrusted_certificate_is_rejected(installation: Installation, tmp_path:
         ("beat", set()),
     ],
 )
+@reads_process_memory
 def test_process_memory_holds_only_its_own_secrets(
     installation: Installation, monkeypatch: pytest.MonkeyPatch, name: str, expected: set[str]
 ) -> None:
@@ -172,6 +175,7 @@ def test_process_memory_holds_only_its_own_secrets(
     assert find_in_memory(installation.find_children()[name], values) == expected
 
 
+@reads_process_memory
 def test_memory_stays_within_budget(installation: Installation) -> None:
     parent = psutil.Process(installation.service.pid)
     used = sum(process.memory_full_info().pss for process in (parent, *parent.children(recursive=True)))

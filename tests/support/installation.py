@@ -70,7 +70,7 @@ def seed_partner(environment: Mapping[str, str], partner: PartnerAccount, direct
         "tenants": {"acme": "Acme"},
         "people": [],
         "clients": [{"name": "crm", "tenant": "acme"}],
-        "destinations": [destination | {"is_enabled": True, "is_approved": True, "columns": ["external_id"]}],
+        "destinations": [destination | {"is_enabled": True, "is_agreed": True, "columns": ["external_id"]}],
     }
     (directory / "plan.json").write_text(json.dumps(plan))
     manage(environment, "seed_demo", directory / "plan.json", directory / "seeded.json")

@@ -154,7 +154,7 @@ def make_plan(stack: Stack) -> dict[str, Any]:
             "private_key": account.private_key,
             "method": "password",
             "is_enabled": True,
-            "is_approved": True,
+            "is_agreed": True,
             "columns": [],
             **more,
         }

@@ -153,7 +153,7 @@ def seed_destination(spec: Mapping[str, Any], tenant: Tenant) -> str:
     versions = load_versions(destination)
     active = find_contract(destination.active_contract_id)
     has_changed = active is None or active != make_contract(spec, active.credential_id)
-    if has_changed and (spec["is_approved"] or not versions.latest_number):
+    if has_changed and (spec["is_agreed"] or not versions.latest_number):
         store_contract(destination, spec, versions.latest_number)
     return str(destination.id)
 
@@ -166,7 +166,7 @@ def store_contract(destination: Destination, spec: Mapping[str, Any], latest_num
         ciphertext=encrypt(_choose_secret(spec), get_settings().credential_keys),
         created_by=_ACTOR,
     )
-    _propose(destination, make_contract(spec, credential.id), latest_number, approve=spec["is_approved"])
+    _propose(destination, make_contract(spec, credential.id), latest_number, approve=spec["is_agreed"])
 
 
 def change_columns(destination: Destination, columns: Sequence[str]) -> None:

@@ -1,4 +1,4 @@
-"""`manage.py demo [DIR] [--once]`: everything on this machine, with exports that show what happens."""
+"""The command behind `make demo`."""
 
 import sys
 from argparse import ArgumentParser
@@ -12,29 +12,27 @@ from config.dev.processes import DevstackError, ShutdownRequestedError, handle_s
 
 
 class Command(BaseCommand):
-    """Starts the servers and every process, seeds two tenants, runs sample exports and serves until Ctrl-C."""
+    """Start a demo installation with sample data, run sample exports, and serve until SIGINT or SIGTERM."""
 
-    help = "Show everything at work in DIR. Ends on SIGINT or SIGTERM, or after the table with --once."
+    help = __doc__ or ""
     requires_system_checks: list[str] = []
 
     def add_arguments(self, parser: ArgumentParser) -> None:
-        """Take the directory and whether to end after the table."""
+        """Add the data directory and --once."""
         parser.add_argument("directory", type=Path, metavar="DIR", nargs="?", default=Path("demo-data"))
-        parser.add_argument(
-            "--once", action="store_true", help="end after the table; 0 if all exports ended as intended"
-        )
+        parser.add_argument("--once", action="store_true", help="exit after the sample exports")
 
     def handle(self, *_: Any, directory: Path, once: bool, **__: Any) -> None:
-        """Run the demo; exit with 1 if it cannot run or an export did not end as intended."""
+        """Run the demo. Exit with status 1 if it cannot start or a sample export has an unexpected outcome."""
         handle_stop_signals()
         try:
-            is_as_intended = run_demo(directory, self._report, once=once)
+            succeeded = run_demo(directory, self._report, once=once)
         except ShutdownRequestedError:
-            sys.exit(130)  # as a shell reports a program that Ctrl-C ended
+            sys.exit(130)  # The conventional status after Ctrl-C.
         except (DevstackError, OSError) as error:
             raise CommandError(str(error)) from error
-        if not is_as_intended:
-            raise CommandError("Not every sample export ended as intended.")
+        if not succeeded:
+            raise CommandError("A sample export had an unexpected outcome.")
 
     def _report(self, line: str) -> None:
         self.stdout.write(line)

@@ -1,4 +1,4 @@
-"""`manage.py devstack DIR`: the embedded servers in the foreground."""
+"""The `devstack` management command."""
 
 from argparse import ArgumentParser
 from pathlib import Path
@@ -11,17 +11,17 @@ from config.dev.stack import Stack
 
 
 class Command(BaseCommand):
-    """Starts PostgreSQL, a broker and a partner in DIR, migrates, writes DIR/env, prints `ready` and serves."""
+    """Run embedded PostgreSQL, Redis and SFTP servers until SIGINT or SIGTERM, and write their settings to DIR/env."""
 
-    help = "Start the embedded servers in DIR; DIR/env holds what processes need. Ends on SIGINT or SIGTERM."
+    help = __doc__ or ""
     requires_system_checks: list[str] = []
 
     def add_arguments(self, parser: ArgumentParser) -> None:
-        """Take the directory."""
-        parser.add_argument("directory", type=Path, metavar="DIR", help="made if missing; a restart keeps its data")
+        """Add the data directory."""
+        parser.add_argument("directory", type=Path, metavar="DIR", help="the data directory; created if missing")
 
     def handle(self, *_: Any, directory: Path, **__: Any) -> None:
-        """Serve until a signal."""
+        """Start the servers, migrate the database, print `ready`, and wait for a signal."""
         handle_stop_signals()
         try:
             with Stack(directory, report=self._report) as stack:

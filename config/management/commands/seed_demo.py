@@ -1,4 +1,4 @@
-"""`manage.py seed_demo PLAN ANSWER`: sets up what a JSON plan names, ready for exports at once."""
+"""The `seed_demo` management command."""
 
 import json
 from argparse import ArgumentParser
@@ -12,25 +12,33 @@ from config.dev.processes import write_private
 
 
 class Command(BaseCommand):
-    """PLAN has these keys; everything in it is created unless it exists.
+    """Create the sample data described in a JSON plan. Existing objects are kept, so the command can be repeated.
 
-    contacts_per_tenant: a number; tenants: {slug: name}; people: [{username, password, group}];
-    clients: [{name, tenant}]; destinations: [{tenant, name, host, port, host_key, user, password, private_key,
-    method, is_enabled, is_approved, columns}]; subscriptions, if any: [{tenant, to}], to a username or a
-    webhook's address; schedules, if any: [names of destinations with a daily export, the first at once]. ANSWER gets
-    destinations: {name: id}, tokens: {client: token}, secrets: {address: secret}, scheduled: {destination: export}.
+    Keys of the plan:
+        contacts_per_tenant: A number.
+        tenants: {slug: name}
+        people: [{username, password, group}]
+        clients: [{name, tenant}]
+        destinations: [{tenant, name, host, port, host_key, user, password, private_key, method, is_enabled,
+            is_agreed, columns}]
+        subscriptions: Optional. [{tenant, to}], where `to` is a username or a webhook URL.
+        schedules: Optional. The names of destinations that get a daily export, starting immediately.
+
+    Keys of the output:
+        destinations: {name: ID}
+        tokens: {client name: token}
+        secrets: {webhook URL: secret}
+        scheduled: {destination name: export ID}
     """
 
     help = __doc__ or ""
     requires_system_checks = ()
 
     def add_arguments(self, parser: ArgumentParser) -> None:
-        """Take the two files."""
+        """Add the input and output files."""
         parser.add_argument("plan", type=Path, help="a JSON file")
-        parser.add_argument(
-            "answer", type=Path, help="where ids and tokens are written, readable by this account alone"
-        )
+        parser.add_argument("output", type=Path, help="the file for IDs and tokens; created with mode 0600")
 
-    def handle(self, *_: Any, plan: Path, answer: Path, **__: Any) -> None:
-        """Seed it; what an interruption left out is made by the next run."""
-        write_private(answer, json.dumps(seed(json.loads(plan.read_text())), indent=1))
+    def handle(self, *_: Any, plan: Path, output: Path, **__: Any) -> None:
+        """Create the data and write the output file."""
+        write_private(output, json.dumps(seed(json.loads(plan.read_text())), indent=1))

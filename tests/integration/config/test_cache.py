@@ -7,14 +7,15 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from django.core.cache import cache
 from redis import Redis
 from rest_framework.throttling import ScopedRateThrottle
 
-from config.dev.broker import find_valkey_server
 from config.dev.stack import Stack
 from tests.support.constants import ALIASES
 from tests.support.factories import CallerFactory, DestinationFactory, ExportFactory
 from tests.support.routing import RoleClient
+from tests.support.servers.sentinel import run_sentinel
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
@@ -78,19 +79,25 @@ def test_cancellation_and_limits_survive_redis_fault(
 
 
 def test_lock_out_is_shared_through_sentinel(servers: Stack, settings: Any, tmp_path: Path) -> None:
-    password = servers.directory.get_password("broker")
-    configuration = tmp_path / "sentinel.conf"
-    configuration.write_text(
-        f"bind 127.0.0.1\nsentinel monitor main 127.0.0.1 {servers.broker.port} 1\nsentinel auth-pass main {password}\n"
-    )
-    port = servers.directory.start_server(
-        "sentinel",
-        lambda port: [find_valkey_server(), configuration, "--port", str(port), "--sentinel"],
-        ready="+monitor master",
-        cwd=tmp_path,
-    )
     assert not any(is_locked_out() for _ in range(ALLOWED_FAILURES))
 
-    use_cache(settings, f"sentinel://:{password}@127.0.0.1:1/0;sentinel://:{password}@127.0.0.1:{port}/0")
+    with run_sentinel(servers, tmp_path) as url:
+        use_cache(settings, url)
+        assert is_locked_out()
 
-    assert is_locked_out()
+
+def test_rejected_delete_hides_the_key_and_is_retried(servers: Stack, caplog: pytest.LogCaptureFixture) -> None:
+    cache.set("failures", 4)
+    with Redis.from_url(servers.broker.url()) as redis:
+        redis.replicaof("127.0.0.1", 1)  # A replica serves reads and rejects writes.
+        cache.delete("failures")
+        assert cache.get("failures") is None
+        assert redis.exists(cache.make_key("failures"))
+        assert caplog.messages == ["cache_delete_deferred"]
+
+        redis.replicaof("NO", "ONE")
+        assert cache.get("failures") is None
+        assert not redis.exists(cache.make_key("failures"))
+
+        redis.set(cache.make_key("failures"), 1)
+        assert cache.get("failures") == 1

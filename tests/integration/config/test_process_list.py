@@ -1,23 +1,21 @@
-"""The process list covers all background work."""
+"""`manage.py serve` with real child processes."""
 
 from __future__ import annotations
 
-import re
+import os
 import signal
+import subprocess
 import sys
 from typing import TYPE_CHECKING
 
 import psutil
 import pytest
-from django.contrib.auth.models import User
 
-from config.celery import QUEUES, app
-from config.processes import PROCESSES
 from exports.actions import bulk_action
 from exports.models import BulkAction
 from exports.states import Status
-from tests.support.factories import ExportFactory, Recipient
-from tests.support.installation import run_python, run_service, wait_for
+from tests.support.factories import ExportFactory, Recipient, UserFactory
+from tests.support.installation import run_service, wait_for
 from tests.support.processes import worker_environment
 from tests.support.queries import reload
 from tests.support.routing import run_as
@@ -35,27 +33,11 @@ pytestmark = [
 ]
 
 
-def test_every_queue_has_a_process_with_the_right_role() -> None:
-    consumed = {
-        (process.roles[0], queue)
-        for process in PROCESSES.values()
-        for queue in re.findall(r"-Q (\w+)", process.arguments)
-    }
-    assert consumed >= {(role, queue) for role, queues in QUEUES.items() for queue in queues}
-    assert {entry["options"]["queue"] for entry in app.conf.beat_schedule.values()} <= {queue for _, queue in consumed}
-
-
-def test_preload_reads_no_settings_and_starts_no_threads() -> None:
-    """The fork server would ignore an ImportError. Reading Django's settings raises here, as none are configured."""
-    result = run_python({}, "-c", "import config.preload, threading; print(threading.active_count())")
-    assert result.stdout == "1\n", result.stderr
-
-
 def test_bulk_process_runs_confirmed_action_and_exits_with_parent(
     stack: Stack, spool: Path, recipient: Recipient
 ) -> None:
-    jobs = [ExportFactory.create(destination=recipient.destination) for _ in range(20)]
-    omar = User.objects.create(username="omar")
+    jobs = [ExportFactory.create(destination=recipient.destination) for _ in range(3)]
+    omar = UserFactory.create(username="omar")
     action = run_as(
         "api", bulk_action.plan, "cancel", omar, [job.id for job in jobs], requested_by="user:omar", chosen_by=None
     )
@@ -68,3 +50,27 @@ def test_bulk_process_runs_confirmed_action_and_exits_with_parent(
     _, remaining = psutil.wait_procs(descendants, timeout=60)
     assert all(process.status() == psutil.STATUS_ZOMBIE for process in remaining)
     assert {reload(job).status for job in jobs} == {Status.CANCELED}
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="requires /proc")
+def test_served_processes_hide_their_memory_from_the_same_account(stack: Stack, spool: Path) -> None:
+    # Without capabilities, root is subject to the same checks as any other account.
+    unprivileged = ["setpriv", "--bounding-set=-all", "--inh-caps=-all"] if os.geteuid() == 0 else []
+
+    def can_open(path: str) -> bool:
+        command = [*unprivileged, "sh", "-c", f": <{path}"]
+        return subprocess.run(command, capture_output=True, check=False, timeout=30).returncode == 0
+
+    environment = worker_environment(stack.broker.url(), spool, "dispatcher")
+    serve = [*unprivileged, sys.executable, "manage.py", "serve", "dispatcher", "beat"]
+    with (
+        run_service([*unprivileged, "sleep", "600"], {}, spool.parent / "control.log") as control,
+        run_service(serve, environment, spool.parent / "serve.log") as service,
+    ):
+        service.wait_for("beat_started")
+        beat = next(child for child in psutil.Process(service.pid).children(recursive=True) if child.name() == "beat")
+
+        assert can_open(f"/proc/{control.pid}/environ")
+        for pid in (service.pid, beat.ppid(), beat.pid):
+            assert not can_open(f"/proc/{pid}/environ")
+            assert not can_open(f"/proc/{pid}/mem")

@@ -12,7 +12,7 @@ from config import celery
 from config.celery import BoundedScheduler, app
 from config.dev.stack import Stack
 from exports.models import ExportJob, Schedule
-from tests.integration.queue.test_heartbeats import a_celery
+from tests.support.broker.processes import running_beat, running_celery_worker
 from tests.support.factories import DestinationFactory, ScheduleFactory
 from tests.support.faults.relay import AcceptMode, Relay
 from tests.support.processes import through_relay, worker_environment
@@ -24,7 +24,7 @@ from tests.support.waiting import blocked_by, lock_export_tables, wait_until
 def test_beat_goes_on_after_an_outage_of_the_broker(stack: Stack, spool: Path, empty_broker: redis.Redis) -> None:
     with Relay("127.0.0.1", stack.broker.port) as relay:
         environment = worker_environment(through_relay(relay, stack.broker.url()), spool)
-        with a_celery(environment, spool.parent / "beat.log", "beat", "--pidfile=", ready="beat_started") as beat:
+        with running_beat(environment, spool.parent / "beat.log") as beat:
             wait_until(lambda: empty_broker.llen("maintenance") > 0)
             relay.set_accept_mode(AcceptMode.RESET)
             relay.cut()
@@ -41,11 +41,11 @@ def test_two_beats_and_three_restarts_across_a_due_time_make_one_export(stack: S
     due_at = timezone.now() + timedelta(seconds=5)
     schedule = ScheduleFactory.create(destination=DestinationFactory.create(), next_run_at=due_at)
     environment, logs = worker_environment(stack.broker.url(), spool, "api"), spool.parent
-    a_beat = partial(a_celery, environment, ready="beat_started")
-    a_worker = partial(a_celery, environment, ready="ready.")
-    on_bulk = ("worker", "-Q", "bulk", "-c", "2", "--without-gossip", "--without-mingle")
+    a_beat = partial(running_beat, environment)
+    a_worker = partial(running_celery_worker, environment)
+    on_bulk = ("-Q", "bulk", "-c", "2")
 
-    with a_beat(logs / "beat-1", "beat", "--pidfile="), a_beat(logs / "beat-2", "beat", "--pidfile="):
+    with a_beat(logs / "beat-1"), a_beat(logs / "beat-2"):
         with a_worker(logs / "1", *on_bulk):
             pass  # killed before the time has come
         with lock_export_tables() as holder, a_worker(logs / "2", *on_bulk) as worker:

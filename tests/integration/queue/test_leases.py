@@ -1,0 +1,38 @@
+"""The lease helper for background work, exercised on notification subscriptions."""
+
+from datetime import timedelta
+
+import pytest
+from django.db import transaction
+
+from exports.leases import lease_next, lock_next
+from exports.models import Subscription, Tenant
+from exports.models.base import ClockTimestamp
+from tests.support.database.sessions import Background
+
+pytestmark = pytest.mark.django_db(transaction=True)
+
+
+@pytest.fixture
+def subscription(tenant: Tenant) -> Subscription:
+    return Subscription.objects.create(tenant=tenant, channel="webhook", url="https://a.example")
+
+
+def lease() -> Subscription | None:
+    return lease_next(Subscription.objects.all(), timedelta(hours=1))
+
+
+def test_leased_row_is_unavailable_until_its_lease_expires(subscription: Subscription) -> None:
+    leased = lease()
+    assert leased is not None
+    assert leased.lease_expires_at == Subscription.objects.get().lease_expires_at
+    assert lease() is None
+
+    Subscription.objects.update(lease_expires_at=ClockTimestamp())
+    assert lease() == subscription
+
+
+def test_locked_row_is_skipped(subscription: Subscription) -> None:
+    with transaction.atomic():
+        assert lock_next(Subscription.objects.all()) == subscription
+        assert Background(lease).result() is None
