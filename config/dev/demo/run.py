@@ -179,7 +179,7 @@ def make_plan(stack: Stack) -> dict[str, Any]:
             make_destination("nordwind", SLOW_PARTNER, stat_delay_seconds=20),
             make_destination("sonnenhof", AD_PLATFORM, method="key", contract=make_ad_platform_terms()),
             make_destination("nordwind", FORMER_PARTNER, is_enabled=False),
-            make_destination("sonnenhof", NEW_PARTNER, is_approved=False),
+            make_destination("sonnenhof", NEW_PARTNER, is_agreed=False),
             make_destination("sonnenhof", WRONG_COLUMNS, columns=[*LOYALTY_COLUMNS, MISSING_FIELD]),
             make_destination(
                 "nordwind",

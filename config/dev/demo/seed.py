@@ -159,7 +159,7 @@ def seed_destination(spec: Mapping[str, Any], tenant: Tenant) -> str:
 
 
 def store_contract(destination: Destination, spec: Mapping[str, Any], latest_number: int) -> None:
-    """Store the credential and propose a contract version. Approve the version if `is_approved` is set."""
+    """Store the credential and propose a contract version. Approve the version if `is_agreed` is set."""
     # The proposal's connection test runs later, once a worker has started.
     credential = DestinationSecret.objects.create(
         destination=destination,

@@ -1,29 +1,20 @@
-"""A real PgBouncer: processes work behind one in session mode and refuse to start behind any other."""
-
-from __future__ import annotations
+"""Processes work behind PgBouncer in session mode, and refuse to start in any other mode."""
 
 import os
-import subprocess
-import sys
 import tempfile
+from collections.abc import Iterator
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import pytest
 
-from config.dev.processes import PROJECT
+from config.dev.stack import Stack
 from tests.support.database.scratch import manage, scratch_database
 from tests.support.factories import ExportFactory, Recipient
+from tests.support.installation import run_python
 from tests.support.processes import running_dispatcher, running_worker, worker_environment
 from tests.support.queries import reload
-from tests.support.servers.pgbouncer import pgbouncer, through
+from tests.support.servers.pgbouncer import pgbouncer, through_pooler
 from tests.support.waiting import wait_until
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from config.dev.stack import Stack
-
 
 pytestmark = [
     pytest.mark.processes,
@@ -35,7 +26,7 @@ ROLES = ("api", "worker", "dispatcher", "auditor", "acknowledger", "migration", 
 
 
 @pytest.fixture
-def place() -> Iterator[Path]:
+def pooler_directory() -> Iterator[Path]:
     """Return a directory that the pooler's account can enter."""
     with tempfile.TemporaryDirectory(prefix="bouncer-") as name:
         Path(name).chmod(0o755)
@@ -44,23 +35,19 @@ def place() -> Iterator[Path]:
 
 def behind_pooler(stack: Stack, spool: Path, role: str, port: int) -> dict[str, str]:
     environment = worker_environment(stack.broker.url(), spool, role)
-    login = f"{role.upper()}_DATABASE_URL"
-    return environment | {"EXPORT_ROLE": OWNS.get(role, role), login: through(port, environment[login])}
+    variable = f"{role.upper()}_DATABASE_URL"
+    return environment | {
+        "EXPORT_ROLE": ROLE_BY_PREFIX.get(role, role),
+        variable: through_pooler(port, environment[variable]),
+    }
 
 
-def logins() -> list[str]:
+def get_role_urls() -> list[str]:
     return [os.environ[f"{role.upper()}_DATABASE_URL"] for role in ROLES]
 
 
-def ended(environment: dict[str, str], *command: str) -> subprocess.CompletedProcess[str]:
-    command = (sys.executable, *command)
-    return subprocess.run(
-        command, cwd=PROJECT, env=environment, capture_output=True, text=True, check=False, timeout=120
-    )
-
-
-OWNS = {"migration": "owner"}
-"""The role of who prepares the database, by the address it is reached at."""
+ROLE_BY_PREFIX = {"migration": "owner"}
+"""The EXPORT_ROLE for URL variables whose prefix differs from it."""
 COMMANDS = {
     "worker": ("-m", "celery", "-A", "config", "worker"),
     "dispatcher": ("manage.py", "dispatch_outbox"),
@@ -73,36 +60,36 @@ COMMANDS = {
     ("role", "mode"),
     [("worker", "transaction"), ("dispatcher", "statement"), ("api", "transaction"), ("migration", "transaction")],
 )
-def test_no_process_starts_behind_a_pooler_that_lends_sessions(
-    mode: str, role: str, stack: Stack, spool: Path, place: Path
+def test_process_exits_behind_transaction_or_statement_pooling(
+    mode: str, role: str, stack: Stack, spool: Path, pooler_directory: Path
 ) -> None:
-    with pgbouncer(place, stack.postgres.port, logins(), mode) as port:
-        refused = ended(behind_pooler(stack, spool, role, port), *COMMANDS[role])
+    with pgbouncer(pooler_directory, stack.postgres.port, get_role_urls(), mode) as port:
+        result = run_python(behind_pooler(stack, spool, role, port), *COMMANDS[role])
 
-    assert refused.returncode != 0
-    assert "through a pooler that lends its sessions" in refused.stderr
-    assert "session mode" in refused.stderr
-    assert "Traceback" not in refused.stderr
+    assert result.returncode != 0
+    assert "through a pooler that lends its sessions" in result.stderr
+    assert "session mode" in result.stderr
+    assert "Traceback" not in result.stderr
 
 
-def test_a_database_is_made_and_migrated_through_a_pooler_in_session_mode(
-    stack: Stack, admin_url: str, place: Path
+def test_provisioning_and_migration_work_with_session_pooling(
+    stack: Stack, admin_url: str, pooler_directory: Path
 ) -> None:
     with (
-        pgbouncer(place, stack.postgres.port, logins(), "session") as port,
+        pgbouncer(pooler_directory, stack.postgres.port, get_role_urls(), "session") as port,
         scratch_database(admin_url) as scratch,
     ):
         urls = {name: url for name, url in scratch.environment.items() if name.endswith("_DATABASE_URL")}
-        pooled = {name: through(port, url) for name, url in urls.items()}
+        pooled = {name: through_pooler(port, url) for name, url in urls.items()}
         for command in ("provision_roles", "migrate"):
             manage(scratch, command, **pooled)
 
 
-def test_a_worker_behind_a_pooler_in_session_mode_works(
-    stack: Stack, spool: Path, recipient: Recipient, place: Path
+def test_export_is_delivered_with_session_pooling(
+    stack: Stack, spool: Path, recipient: Recipient, pooler_directory: Path
 ) -> None:
     with (
-        pgbouncer(place, stack.postgres.port, logins(), "session") as port,
+        pgbouncer(pooler_directory, stack.postgres.port, get_role_urls(), "session") as port,
         running_worker(behind_pooler(stack, spool, "worker", port), spool.parent / "worker.log", slots=1),
         running_dispatcher(behind_pooler(stack, spool, "dispatcher", port), spool.parent / "dispatcher.log"),
     ):

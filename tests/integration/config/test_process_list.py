@@ -1,16 +1,15 @@
 """`manage.py serve` with real child processes."""
 
-from __future__ import annotations
-
 import os
 import signal
 import subprocess
 import sys
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import psutil
 import pytest
 
+from config.dev.stack import Stack
 from exports.actions import bulk_action
 from exports.models import BulkAction
 from exports.states import Status
@@ -19,12 +18,6 @@ from tests.support.installation import run_service, wait_for
 from tests.support.processes import worker_environment
 from tests.support.queries import reload
 from tests.support.routing import run_as
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from config.dev.stack import Stack
-
 
 pytestmark = [
     pytest.mark.processes,

@@ -1,6 +1,4 @@
-"""What every answer of a production process carries: the headers and cookies that keep a browser from harm."""
-
-from __future__ import annotations
+"""Security headers and cookie flags under the production settings."""
 
 import json
 import os
@@ -10,7 +8,7 @@ import pytest
 
 from tests.support.installation import manage
 
-ASK = """
+PROBE_SCRIPT = """
 import json
 from django.conf import settings
 from django.test import Client
@@ -27,19 +25,19 @@ print(json.dumps({
 
 
 @pytest.fixture(scope="module")
-def answer() -> dict[str, Any]:
+def response() -> dict[str, Any]:
     production = {"DJANGO_SETTINGS_MODULE": "config.settings.base", "PUBLIC_URL": "https://testserver"}
-    output = manage(os.environ | production, "shell", "--no-imports", "-c", ASK)
+    output = manage(os.environ | production, "shell", "--no-imports", "-c", PROBE_SCRIPT)
     found: dict[str, Any] = json.loads(output.splitlines()[-1])
     return found
 
 
-def test_plain_http_is_sent_on_to_https(answer: dict[str, Any]) -> None:
-    assert answer["plain"] == [301, "https://testserver/admin/account/login/"]
+def test_http_redirects_to_https(response: dict[str, Any]) -> None:
+    assert response["plain"] == [301, "https://testserver/admin/account/login/"]
 
 
 @pytest.mark.parametrize(
-    ("header", "words"),
+    ("header", "expected"),
     [
         ("Strict-Transport-Security", "max-age=31536000; includeSubDomains; preload"),
         ("Content-Security-Policy", "default-src 'none'"),
@@ -50,12 +48,12 @@ def test_plain_http_is_sent_on_to_https(answer: dict[str, Any]) -> None:
         ("Cross-Origin-Opener-Policy", "same-origin"),
     ],
 )
-def test_every_answer_says_what_a_browser_may_do_with_it(answer: dict[str, Any], header: str, words: str) -> None:
-    assert answer["status"] == 200
-    assert words in answer["headers"][header]
-    assert "unsafe" not in answer["headers"]["Content-Security-Policy"]
+def test_response_has_security_header(response: dict[str, Any], header: str, expected: str) -> None:
+    assert response["status"] == 200
+    assert expected in response["headers"][header]
+    assert "unsafe" not in response["headers"]["Content-Security-Policy"]
 
 
 @pytest.mark.parametrize("cookie", ["csrf", "session"])
-def test_cookies_go_over_https_alone_to_no_script_and_with_no_foreign_form(answer: dict[str, Any], cookie: str) -> None:
-    assert answer[cookie] == [True, True, "Lax"]
+def test_cookies_are_secure_http_only_and_same_site(response: dict[str, Any], cookie: str) -> None:
+    assert response[cookie] == [True, True, "Lax"]

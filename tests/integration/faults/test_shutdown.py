@@ -13,7 +13,7 @@ from exports.models import ExportAttemptEvent
 from exports.queue import dispatcher
 from exports.states import Status
 from reconciliation import recovery
-from tests.support.broker.messages import held_by
+from tests.support.broker.messages import get_all_messages
 from tests.support.constants import ALIASES
 from tests.support.contacts import builds_blocked
 from tests.support.factories import ExportFactory, Recipient
@@ -81,7 +81,7 @@ def test_drain_timeout_releases_the_lease_and_keeps_queued_messages(
     assert is_lease_expired(building)
     assert list(spool.iterdir()) == []
     others = {job.id for job in jobs} - {building.id}
-    assert {message.job_id for message in held_by(empty_broker)} == others
+    assert {message.job_id for message in get_all_messages(empty_broker)} == others
 
 
 def test_rolling_deployment_delivers_every_export_once(stack: Stack, spool: Path, recipient: Recipient) -> None:

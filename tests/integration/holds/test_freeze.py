@@ -1,6 +1,4 @@
-"""The freeze refuses cutoff 2 from the moment it is committed, and burns no attempt (I4, I5)."""
-
-from __future__ import annotations
+"""A freeze blocks delivery authorization from the moment it commits (I4, I5)."""
 
 from datetime import UTC, datetime
 
@@ -21,20 +19,20 @@ def freeze() -> Hold:
     return Hold.objects.using("api").create(cause=HoldCause.FROZEN, reason="incident", created_by="user:ada")
 
 
-def thaw(hold: Hold) -> None:
+def unfreeze(hold: Hold) -> None:
     Hold.objects.using("api").filter(id=hold.id).update(ended_at=ClockTimestamp(), ended_by="user:ada")
 
 
-def test_a_frozen_export_is_not_authorized_and_one_thawed_is() -> None:
+def test_authorization_is_refused_until_freeze_ends() -> None:
     destination = DestinationFactory.create(approved=True)
     job = ExportFactory.create(destination=destination, running=True)
     hold = freeze()
     assert transitions.authorize(job, destination) is Authorization.FROZEN
-    thaw(hold)
+    unfreeze(hold)
     assert transitions.authorize(job, destination) is Authorization.AUTHORIZED
 
 
-def test_a_freeze_whose_time_is_over_holds_nothing() -> None:
+def test_expired_freeze_does_not_block_authorization() -> None:
     destination = DestinationFactory.create(approved=True)
     job = ExportFactory.create(destination=destination, running=True)
     Hold.objects.create(
@@ -43,14 +41,14 @@ def test_a_freeze_whose_time_is_over_holds_nothing() -> None:
     assert transitions.authorize(job, destination) is Authorization.AUTHORIZED
 
 
-def test_a_pause_of_one_destination_does_not_refuse_cutoff_2_of_what_already_runs_there() -> None:
+def test_pause_does_not_block_authorization_of_running_export() -> None:
     destination = DestinationFactory.create(approved=True)
     job = ExportFactory.create(destination=destination, running=True)
     Hold.objects.create(destination=destination, tenant=destination.tenant, reason="pause", created_by="user:ada")
     assert transitions.authorize(job, destination) is Authorization.AUTHORIZED
 
 
-def test_a_freeze_committed_while_cutoff_2_waits_for_its_lock_refuses_it() -> None:
+def test_freeze_blocks_authorization_that_was_waiting_for_a_lock() -> None:
     destination = DestinationFactory.create(approved=True)
     job = ExportFactory.create(destination=destination, running=True)
     with session("api") as holder:

@@ -1,4 +1,4 @@
-"""Holds keep exports waiting, and whatever ends one writes their wake-ups, as many as there is room for (I5)."""
+"""When a hold ends, its exports are woken up to the destination's concurrency limit (I5)."""
 
 from datetime import timedelta
 from typing import Any
@@ -41,8 +41,8 @@ def end(hold: Hold) -> None:
     Hold.objects.using("api").filter(id=hold.id).update(ended_at=ClockTimestamp(), ended_by="user:ada")
 
 
-def old(destination: Destination) -> ExportJob:
-    """Return a queued export whose wake-up came long ago."""
+def create_overdue_export(destination: Destination) -> ExportJob:
+    """Create a queued export that was last woken an hour ago."""
     job = ExportFactory.create(destination=destination)
     transitions.backdate_wake_up(job, seconds=3600)
     return job
@@ -52,13 +52,14 @@ def wake() -> WakeResult:
     return run_as("worker", run_once)
 
 
-def woken(*jobs: ExportJob) -> list[bool]:
-    """Return of each export whether it got a wake-up beside its first."""
+def were_woken(*jobs: ExportJob) -> list[bool]:
+    """Return, for each export, whether it has more than its initial wake-up."""
     return [len(get_wake_up_ids(job)) > 1 for job in jobs]
 
 
-def test_policy_holds_what_its_destination_its_tenant_or_everything_holds_and_nothing_else() -> None:
-    destination, elsewhere = DestinationFactory.create(approved=True), DestinationFactory.create(approved=True)
+def test_policy_applies_only_holds_that_cover_the_export() -> None:
+    destination = DestinationFactory.create(approved=True)
+    elsewhere = DestinationFactory.create(approved=True)
     job = ExportFactory.create(destination=destination)
     for scope in ({}, {"tenant": destination.tenant}, {"destination": None}):
         hold = pause(destination, **scope)
@@ -75,10 +76,12 @@ def test_policy_holds_what_its_destination_its_tenant_or_everything_holds_and_no
     assert isinstance(evaluate_policy(job), Allow)
 
 
-def test_while_a_hold_stands_nothing_wakes_what_it_keeps_and_the_rest_is_swept() -> None:
-    held, free = DestinationFactory.create(approved=True), DestinationFactory.create(approved=True)
+def test_held_exports_are_neither_woken_nor_swept() -> None:
+    held = DestinationFactory.create(approved=True)
+    free = DestinationFactory.create(approved=True)
     ExportBatchFactory.create(destination=held, count=5_000)
-    waiting, due = old(held), old(free)
+    waiting = create_overdue_export(held)
+    due = create_overdue_export(free)
     pause(held)
 
     assert wake() == WakeResult()
@@ -86,105 +89,104 @@ def test_while_a_hold_stands_nothing_wakes_what_it_keeps_and_the_rest_is_swept()
     assert [reload(job).sweep_count for job in (waiting, due)] == [0, 1]
 
 
-def test_the_end_of_a_hold_wakes_what_it_kept_once_and_raises_no_sweep_count() -> None:
+def test_ended_hold_wakes_each_export_once_without_counting_a_sweep() -> None:
     destination = DestinationFactory.create(approved=True)
-    jobs = [old(destination) for _ in range(3)]
+    jobs = [create_overdue_export(destination) for _ in range(3)]
     end(pause(destination))
 
     assert wake() == WakeResult(woken=3, released=1)
-    assert woken(*jobs) == [True] * 3
+    assert were_woken(*jobs) == [True] * 3
     assert [reload(job).sweep_count for job in jobs] == [0] * 3
     assert wake() == WakeResult()
 
 
-def test_as_many_are_woken_as_may_run_and_each_attempt_that_ends_wakes_the_next() -> None:
+def test_wake_ups_fill_free_slots_and_then_follow_one_per_attempt() -> None:
     destination = DestinationFactory.create(approved=True, terms={"max_running": 2})
-    jobs = [old(destination) for _ in range(5)]
+    jobs = [create_overdue_export(destination) for _ in range(5)]
     for hold in (
         pause(destination),
         pause(destination, tenant=destination.tenant),
         pause(destination, destination=None),
     ):
         end(hold)
-    assert wake().woken == 2, "though they waited behind three holds"
-    assert wake() == WakeResult(), "the two are on their way"
+    assert wake().woken == 2, "three ended holds still wake only two exports"
+    assert wake() == WakeResult(), "wake-ups in flight occupy both slots"
 
     for job in jobs:
-        if woken(job) == [True]:
+        if were_woken(job) == [True]:
             transitions.claim(reload(job), destination)
-    assert wake() == WakeResult(), "there is no room, and others wait"
+    assert wake() == WakeResult(), "running exports occupy both slots"
     for number in range(3, 6):
         run_as("worker", wake_next, destination.id)
-        assert sum(woken(*jobs)) == number
+        assert sum(were_woken(*jobs)) == number
 
 
-def test_where_nobody_waits_for_room_the_end_of_an_attempt_wakes_nobody() -> None:
+def test_wake_next_does_nothing_without_a_full_hold() -> None:
     destination = DestinationFactory.create(approved=True)
-    job = old(destination)
+    job = create_overdue_export(destination)
     run_as("worker", wake_next, destination.id)
-    assert woken(job) == [False]
+    assert were_woken(job) == [False]
 
 
-def test_who_found_the_destination_full_is_woken_after_half_a_minute_though_no_attempt_there_ended() -> None:
+def test_export_under_full_hold_is_woken_after_30_seconds_if_a_slot_is_free() -> None:
     destination = DestinationFactory.create(approved=True, terms={"max_running": 1})
     job = ExportFactory.create(destination=destination)
     for _ in range(3):
         run_as("worker", hold_full, destination.id, "worker:test")
-    assert Hold.objects.count() == 1, "however many find it full"
+    assert Hold.objects.count() == 1, "the open hold is reused"
     assert wake() == WakeResult()
     transitions.backdate_wake_up(job, seconds=31)
     assert wake() == WakeResult(woken=1)
     transitions.claim(reload(job), destination)
-    assert wake() == WakeResult(released=1), "nobody else waits there"
+    assert wake() == WakeResult(released=1), "no other export is waiting"
     assert Hold.objects.get().ended_by == MAINTENANCE
 
 
-def test_at_a_closed_destination_everybody_is_woken_to_be_refused() -> None:
+def test_all_exports_of_disabled_destination_are_woken_and_rejected() -> None:
     destination = DestinationFactory.create(approved=True, terms={"max_running": 1})
     ExportFactory.create(destination=destination, delivering=True)
-    jobs = [old(destination) for _ in range(3)]
+    jobs = [create_overdue_export(destination) for _ in range(3)]
     run_as("worker", hold_full, destination.id, "worker:test")
     close(destination)
     assert wake().woken == 3
     assert all(isinstance(evaluate_policy(job), Reject) for job in jobs)
 
 
-def test_many_exports_that_resume_keeps_nobody_else_waiting() -> None:
+def test_resumed_backlog_does_not_delay_other_destinations() -> None:
     busy = DestinationFactory.create(approved=True)
     ExportBatchFactory.create(destination=busy, count=1_000)
-    alone = old(DestinationFactory.create(approved=True))
+    alone = create_overdue_export(DestinationFactory.create(approved=True))
     end(pause(busy, destination=None))
     assert wake() == WakeResult(woken=Contract.model_fields["max_running"].default + 1, released=1)
-    assert woken(alone) == [True]
+    assert were_woken(alone) == [True]
 
 
-def test_the_end_of_a_wide_hold_does_not_wake_what_a_narrow_one_still_keeps() -> None:
-    held, guarded, free = (
-        DestinationFactory.create(approved=True),
-        DestinationFactory.create(approved=True),
-        DestinationFactory.create(approved=True),
-    )
-    jobs = [old(destination) for destination in (held, guarded, free)]
-    everything = pause(held, destination=None)
+def test_ending_global_hold_does_not_wake_exports_with_another_hold() -> None:
+    held = DestinationFactory.create(approved=True)
+    guarded = DestinationFactory.create(approved=True)
+    free = DestinationFactory.create(approved=True)
+    jobs = [create_overdue_export(destination) for destination in (held, guarded, free)]
+    global_hold = pause(held, destination=None)
     pause(held)
     run_as("worker", hold_for_review, jobs[1], [Finding(check=Check.NO_CONTACTS)], "worker:test")
-    end(everything)
+    end(global_hold)
     wake()
-    assert woken(*jobs) == [False, False, True]
+    assert were_woken(*jobs) == [False, False, True]
 
 
-def test_a_guarded_export_alone_is_woken_when_a_person_lets_it_go_on() -> None:
+def test_releasing_safety_hold_wakes_only_its_export() -> None:
     destination = DestinationFactory.create(approved=True)
-    guarded, other = old(destination), old(destination)
+    guarded = create_overdue_export(destination)
+    other = create_overdue_export(destination)
     run_as("worker", hold_for_review, guarded, [Finding(check=Check.NO_CONTACTS)], "worker:test")
     end(Hold.objects.get())
     assert wake() == WakeResult(woken=1, released=1)
-    assert woken(guarded, other) == [True, False]
+    assert were_woken(guarded, other) == [True, False]
 
 
-def test_a_row_that_somebody_locks_is_woken_later() -> None:
+def test_locked_export_is_woken_by_the_next_run() -> None:
     destination = DestinationFactory.create(approved=True)
-    job = old(destination)
+    job = create_overdue_export(destination)
     end(pause(destination))
     with session("api") as holder:
         holder.execute("BEGIN")
@@ -193,19 +195,20 @@ def test_a_row_that_somebody_locks_is_woken_later() -> None:
     assert wake().woken == 1
 
 
-def test_what_an_outage_held_is_woken_when_its_time_is_over() -> None:
+def test_expired_unreachable_hold_wakes_its_exports() -> None:
     destination = DestinationFactory.create(approved=True)
-    job = old(destination)
-    run_as("worker", hold_destination, destination.id, HoldCause.UNREACHABLE, "nobody answered", "worker:test")
+    job = create_overdue_export(destination)
+    run_as("worker", hold_destination, destination.id, HoldCause.UNREACHABLE, "Timed out", "worker:test")
     assert (wake(), isinstance(evaluate_policy(job), PolicyHold)) == (WakeResult(), True)
     Hold.objects.update(until=ClockTimestamp() - timedelta(seconds=1))
     assert wake() == WakeResult(woken=1, released=1)
 
 
-def test_a_contract_that_cannot_be_read_holds_its_exports_and_stops_no_others() -> None:
-    broken, sound = DestinationFactory.create(approved=True), DestinationFactory.create(approved=True)
+def test_invalid_contract_holds_only_its_own_exports() -> None:
+    broken = DestinationFactory.create(approved=True)
+    valid = DestinationFactory.create(approved=True)
     DestinationContract.objects.filter(id=get_contract_version(broken).id).update(terms={"format": 99})
-    jobs = [old(broken), old(sound)]
+    jobs = [create_overdue_export(broken), create_overdue_export(valid)]
     end(pause(broken, destination=None))
     assert wake().woken == 2
     decision = evaluate_policy(jobs[0])

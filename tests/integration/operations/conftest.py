@@ -1,4 +1,4 @@
-"""What is observed is a real export, real processes and a database that is lost, as in the fault tests."""
+"""Enables the metrics endpoint for the monitoring tests."""
 
 from dataclasses import replace
 from typing import Any

@@ -1,4 +1,4 @@
-"""The rules as they are shipped: fed with what processes really say, each fires for its own cause and for no other."""
+"""Evaluates deploy/alerts.yml against real metrics: each alert fires for its own cause only."""
 
 import json
 import os
@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from prometheus_client import generate_latest
+from prometheus_client import Counter, generate_latest
 from prometheus_client.parser import text_string_to_metric_families
 
 from config.dev.processes import PROJECT
@@ -23,7 +23,7 @@ from exports.worker.lease_renewer import RenewalFailure
 from exports.worker.writes import FinalWrite
 from reconciliation.recovery import Result
 from reconciliation.tasks import poll_due_destinations
-from tests.integration.operations.test_health import database_unavailable
+from tests.support.database.outage import database_unavailable
 from tests.support.factories import DestinationFactory, ExportFactory, TenantFactory
 from tests.support.heartbeats import ALL_COMPONENTS, seen
 from tests.support.rewinds import rewind_database
@@ -31,24 +31,24 @@ from tests.support.routing import RoleClient, run_as
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "acknowledger"])
 
-SCRAPES_A_MINUTE = 4
+SCRAPES_PER_MINUTE = 4
 Scrape = Callable[[], str]
 
 
 @pytest.fixture
 def scrape(browser: RoleClient) -> Scrape:
-    """Return what all processes show, when every part was seen just now; this process's counters are everybody's."""
+    """Record fresh heartbeats, and return a function that scrapes the gauges and counters."""
     seen(*ALL_COMPONENTS, "partner_poll")
 
     def scraped() -> str:
-        answer: Any = browser.get("/metrics", headers={"Authorization": "Bearer scraper"})
-        return str(answer.content.decode()) + generate_latest(metrics.REGISTRY).decode()
+        response: Any = browser.get("/metrics", headers={"Authorization": "Bearer scraper"})
+        return str(response.content.decode()) + generate_latest(metrics.REGISTRY).decode()
 
     return scraped
 
 
-def promtool() -> str:
-    """Return Prometheus's own tool for rules; where there is none, skip, or fail where servers are required."""
+def find_promtool() -> str:
+    """Return the path of promtool. If it is missing, skip the test, or fail with REQUIRE_SERVERS=1."""
     program = shutil.which("promtool")
     if program is None:
         if os.environ.get("REQUIRE_SERVERS") == "1":
@@ -58,24 +58,26 @@ def promtool() -> str:
 
 
 def check_firing(directory: Path, scrapes: Iterable[tuple[str, int]], expected: set[str]) -> None:
-    """Let each scrape's answer stay so for so many minutes; fail unless exactly these alerts fire at the end."""
-    phases = [(_samples(text), minutes * SCRAPES_A_MINUTE) for text, minutes in scrapes]
-    every = f"{60 // SCRAPES_A_MINUTE}s"
+    """Replay each (metrics text, minutes) pair in turn, and assert that exactly the expected alerts then fire."""
+    phases = [(_samples(text), minutes * SCRAPES_PER_MINUTE) for text, minutes in scrapes]
+    interval = f"{60 // SCRAPES_PER_MINUTE}s"
     series = [
         {"series": name, "values": " ".join(_constant(samples.get(name), times) for samples, times in phases)}
         for name in sorted({name for samples, _ in phases for name in samples})
     ]
-    question = {
+    query = {
         "expr": 'group by (alertname) (ALERTS{alertstate="firing"})',
-        "eval_time": f"{sum(times for _, times in phases) * 60 // SCRAPES_A_MINUTE}s",
+        "eval_time": f"{sum(times for _, times in phases) * 60 // SCRAPES_PER_MINUTE}s",
         "exp_samples": [{"labels": f'{{alertname="{name}"}}', "value": 1} for name in sorted(expected)],
     }
-    case = {"interval": every, "input_series": series, "promql_expr_test": [question]}
-    rules = {"rule_files": [str(PROJECT / "deploy/alerts.yml")], "evaluation_interval": every, "tests": [case]}
+    case = {"interval": interval, "input_series": series, "promql_expr_test": [query]}
+    rules = {"rule_files": [str(PROJECT / "deploy/alerts.yml")], "evaluation_interval": interval, "tests": [case]}
     file = directory / "alerts-test.yml"
     file.write_text(json.dumps(rules))  # JSON is YAML
-    done = subprocess.run([promtool(), "test", "rules", file], capture_output=True, text=True, check=False, timeout=120)
-    assert done.returncode == 0, done.stdout + done.stderr
+    result = subprocess.run(
+        [find_promtool(), "test", "rules", file], capture_output=True, text=True, check=False, timeout=120
+    )
+    assert result.returncode == 0, result.stdout + result.stderr
 
 
 def _samples(text: str) -> dict[str, float]:
@@ -88,105 +90,106 @@ def _samples(text: str) -> dict[str, float]:
 
 
 def _constant(value: float | None, times: int) -> str:
-    """Return one value so many times in promtool's words; None: there is none."""
+    """Return promtool's notation for a repeated sample, or for missing samples if `value` is None."""
     return f"_x{times}" if value is None else f"{value}+0x{times - 1}"
 
 
-def test_where_all_is_well_no_alert_fires(scrape: Scrape, tmp_path: Path) -> None:
+def test_healthy_system_fires_no_alert(scrape: Scrape, tmp_path: Path) -> None:
     check_firing(tmp_path, [(scrape(), 90)], set())
 
 
-def test_a_database_that_is_away_is_one_alert_and_not_all_of_them(scrape: Scrape, tmp_path: Path) -> None:
+def test_database_outage_fires_only_its_own_alert(scrape: Scrape, tmp_path: Path) -> None:
     with database_unavailable():
         text = scrape()
     check_firing(tmp_path, [(text, 5)], {"ExportsDatabaseDown"})
 
 
-def test_a_broker_that_is_away_is_one_alert_and_not_all_that_follow_from_it(
-    scrape: Scrape, tmp_path: Path, settings: Any
-) -> None:
+def test_broker_outage_suppresses_dependent_alerts(scrape: Scrape, tmp_path: Path, settings: Any) -> None:
     settings.CELERY_BROKER_URL = "redis://127.0.0.1:1/0"
     seen(*ALL_COMPONENTS, seconds_ago=200)
     check_firing(tmp_path, [(scrape(), 5)], {"ExportsBrokerDown"})
 
 
-def test_a_process_that_answers_no_scrape_is_told(scrape: Scrape, tmp_path: Path) -> None:
+def test_failed_scrapes_fire_an_alert(scrape: Scrape, tmp_path: Path) -> None:
     check_firing(tmp_path, [(scrape(), 5), ("", 15)], {"ExportsNotScraped"})
     down = '# TYPE up gauge\nup{job="contact-exports",instance="127.0.0.1:9103"} 0\n'
     check_firing(tmp_path, [(down + scrape(), 10)], {"ExportsNotScraped"})
 
 
 @pytest.mark.parametrize("row", ALL_COMPONENTS)
-def test_a_part_that_is_not_seen_any_more_is_told(row: str, scrape: Scrape, tmp_path: Path) -> None:
+def test_stale_heartbeat_fires_component_down(row: str, scrape: Scrape, tmp_path: Path) -> None:
     seen(row, seconds_ago=200)
     check_firing(tmp_path, [(scrape(), 5)], {"ExportsComponentDown"})
 
 
-def test_one_worker_that_takes_nothing_is_told_unless_beat_sends_nothing(scrape: Scrape, tmp_path: Path) -> None:
+def test_idle_worker_fires_an_alert_unless_beat_is_down(scrape: Scrape, tmp_path: Path) -> None:
     idle = "# TYPE exports_last_task_timestamp_seconds gauge\n"
-    idle += 'exports_last_task_timestamp_seconds{queue="exports",instance="127.0.0.1:9101"} 0\n'  # the test's clock
+    idle += 'exports_last_task_timestamp_seconds{queue="exports",instance="127.0.0.1:9101"} 0\n'
     check_firing(tmp_path, [(idle + scrape(), 70)], {"ExportsWorkerIdle"})
     seen("beat", seconds_ago=200)
     check_firing(tmp_path, [(idle + scrape(), 70)], {"ExportsComponentDown"})
 
 
-def test_it_is_told_when_no_worker_visits_partners(scrape: Scrape, tmp_path: Path) -> None:
+def test_stopped_partner_poll_fires_an_alert(scrape: Scrape, tmp_path: Path) -> None:
     seen("partner_poll", seconds_ago=100)
     check_firing(tmp_path, [(scrape(), 10)], {"ExportsPartnerPollStopped"})
     poll_due_destinations()
     check_firing(tmp_path, [(scrape(), 10)], set())
 
 
-def test_a_partner_that_is_not_reached_for_half_an_hour_is_told_though_a_hold_ends_between_them(
-    scrape: Scrape, tmp_path: Path
-) -> None:
-    without, held = scrape(), scrape() + '# TYPE exports_holds gauge\nexports_holds{cause="Unreachable"} 1\n'
+def test_flapping_partner_fires_unreachable_after_30_minutes(scrape: Scrape, tmp_path: Path) -> None:
+    without = scrape()
+    held = scrape() + '# TYPE exports_holds gauge\nexports_holds{cause="Unreachable"} 1\n'
     check_firing(
         tmp_path, [(held, 14), (without, 2), (held, 14), (without, 2), (held, 3)], {"ExportsPartnerUnreachable"}
     )
     check_firing(tmp_path, [(held, 5), (without, 40)], set())
 
 
-COUNTED: dict[str, Callable[[], None]] = {
-    "ExportsWakeUpsLost": metrics.swept_repeatedly.inc,
-    "ExportsSpoolUnavailable": metrics.spool_unavailable.inc,
-    "ExportsBuildsFailing": metrics.terminal_writes.labels(
-        Status.FAILED, FailureReason.BUILD_FAILED, FinalWrite.APPLIED
-    ).inc,
-    "ExportsTakeovers": lambda: metrics.takeovers.labels(Result.REQUEUED).inc(20),
-    "ExportsTakeovers of which one is refused": metrics.takeovers.labels(Result.FAILED).inc,
-    "ExportsLeaseRenewalsFailing": lambda: metrics.renewals_failed.labels(RenewalFailure.NO_RESPONSE).inc(10),
-    "ExportsLeaseRenewalsFailing for one lost lease": metrics.renewals_failed.labels(RenewalFailure.LOST).inc,
-    " when a deploy gives many attempts back": lambda: metrics.takeovers.labels(Result.RETURNED).inc(100),
-}
-
-
-@pytest.mark.parametrize("alert", COUNTED)
-def test_what_a_worker_counts_fires_once_it_has_happened(alert: str, scrape: Scrape, tmp_path: Path) -> None:
+@pytest.mark.parametrize(
+    ("counter", "increase", "alerts"),
+    [
+        (metrics.swept_repeatedly, 1, {"ExportsWakeUpsLost"}),
+        (metrics.spool_unavailable, 1, {"ExportsSpoolUnavailable"}),
+        (
+            metrics.terminal_writes.labels(Status.FAILED, FailureReason.BUILD_FAILED, FinalWrite.APPLIED),
+            1,
+            {"ExportsBuildsFailing"},
+        ),
+        (metrics.takeovers.labels(Result.REQUEUED), 20, {"ExportsTakeovers"}),
+        (metrics.takeovers.labels(Result.FAILED), 1, {"ExportsTakeovers"}),
+        (metrics.takeovers.labels(Result.RETURNED), 100, set()),  # A deployment releases many attempts.
+        (metrics.renewals_failed.labels(RenewalFailure.NO_RESPONSE), 10, {"ExportsLeaseRenewalsFailing"}),
+        (metrics.renewals_failed.labels(RenewalFailure.LOST), 1, {"ExportsLeaseRenewalsFailing"}),
+    ],
+)
+def test_counter_increase_fires_the_expected_alerts(
+    counter: Counter, increase: int, alerts: set[str], scrape: Scrape, tmp_path: Path
+) -> None:
     before = scrape()
-    COUNTED[alert]()
-    check_firing(tmp_path, [(before, 5), (scrape(), 5)], {alert.split(" ", maxsplit=1)[0]} - {""})
+    counter.inc(increase)
+    check_firing(tmp_path, [(before, 5), (scrape(), 5)], alerts)
 
 
-def unknown() -> None:
+def create_unknown_outcome() -> None:
     ExportFactory.create(status=Status.OUTCOME_UNKNOWN)
 
 
-def expired() -> None:
+def create_expired_lease() -> None:
     ExportFactory.create(status=Status.RUNNING)
     ExportJob.objects.update(lease_expires_at=ClockTimestamp())
 
 
-def waiting() -> None:
+def create_old_queued_export() -> None:
     ExportFactory.create(status=Status.QUEUED)
     ExportJob.objects.update(created_at=ClockTimestamp() - timedelta(hours=2))
 
 
-def guarded() -> None:
+def create_safety_hold() -> None:
     Hold.objects.create(tenant=TenantFactory.create(), cause="Guard", reason="why", created_by="user:ann")
 
 
-def refused() -> None:
+def create_refused_hold() -> None:
     run_as(
         "worker",
         hold_destination,
@@ -198,22 +201,24 @@ def refused() -> None:
 
 
 def test_partner_error_gauge_has_the_servers_message(scrape: Scrape) -> None:
-    refused()
+    create_refused_hold()
     assert 'error="No space left on device"} 1' in scrape()
 
 
-SHOWN: dict[str, Callable[[], object]] = {
-    "ExportsDatabaseRewound": rewind_database,
-    "ExportsPartnerRefusesFiles": refused,
-    "ExportsNeedReview": unknown,
-    "ExportsNeedReview for a held file": guarded,
-    "ExportsExpiredLeases": expired,
-    "ExportsQueuedTooLong": waiting,
-}
-
-
-@pytest.mark.parametrize("alert", SHOWN)
-def test_what_the_rows_show_fires_after_a_while(alert: str, scrape: Scrape, tmp_path: Path) -> None:
-    SHOWN[alert]()
+@pytest.mark.parametrize(
+    ("create_problem", "alert"),
+    [
+        (rewind_database, "ExportsDatabaseRewound"),
+        (create_refused_hold, "ExportsPartnerRefusesFiles"),
+        (create_unknown_outcome, "ExportsNeedReview"),
+        (create_safety_hold, "ExportsNeedReview"),
+        (create_expired_lease, "ExportsExpiredLeases"),
+        (create_old_queued_export, "ExportsQueuedTooLong"),
+    ],
+)
+def test_lasting_problem_fires_its_alert(
+    create_problem: Callable[[], object], alert: str, scrape: Scrape, tmp_path: Path
+) -> None:
+    create_problem()
     OutboxMessage.objects.all().delete()
-    check_firing(tmp_path, [(scrape(), 25)], {alert.split(" ", maxsplit=1)[0]})
+    check_firing(tmp_path, [(scrape(), 25)], {alert})

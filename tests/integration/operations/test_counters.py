@@ -1,6 +1,4 @@
-"""Each fact is counted once, where it happens, by what really happened."""
-
-from __future__ import annotations
+"""Each event increments its Prometheus counter exactly once."""
 
 import pytest
 
@@ -23,12 +21,12 @@ pytestmark = [
 
 
 @pytest.fixture
-def moved() -> Moved:
+def counters() -> Moved:
     return Moved()
 
 
-def test_a_delivered_export_is_counted_at_every_step(
-    recipient: Recipient, local_worker: LocalWorker, moved: Moved
+def test_delivered_export_is_counted_at_every_step(
+    recipient: Recipient, local_worker: LocalWorker, counters: Moved
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
 
@@ -36,55 +34,51 @@ def test_a_delivered_export_is_counted_at_every_step(
 
     size = len(recipient.file_path(job).read_bytes())
     assert reload(job).status == Status.COMPLETED
-    assert moved.by("policy_decisions_total", decision="Allow") == 1
-    assert moved.by("claims_total", result="Claimed") == 1
-    assert moved.by("authorizations_total", result="Authorized") == 1
-    assert moved.by("terminal_writes_total", status="Completed", reason="", result="Applied") == 1
-    assert moved.by("verdicts_total", conclusion="Completed", proof="size") == 1
-    assert [moved.by("phase_seconds_count", phase=phase) for phase in ("build", "connect", "deliver")] == [1, 1, 1]
-    assert (moved.by("built_rows_total"), moved.by("built_bytes_total")) == (20, size)
-    assert moved.by("delivered_bytes_total") == size
+    assert counters.by("policy_decisions_total", decision="Allow") == 1
+    assert counters.by("claims_total", result="Claimed") == 1
+    assert counters.by("authorizations_total", result="Authorized") == 1
+    assert counters.by("terminal_writes_total", status="Completed", reason="", result="Applied") == 1
+    assert counters.by("verdicts_total", conclusion="Completed", proof="size") == 1
+    assert [counters.by("phase_seconds_count", phase=phase) for phase in ("build", "connect", "deliver")] == [1, 1, 1]
+    assert (counters.by("built_rows_total"), counters.by("built_bytes_total")) == (20, size)
+    assert counters.by("delivered_bytes_total") == size
 
 
-def test_an_export_that_policy_refuses_is_counted_as_refused(
-    recipient: Recipient, local_worker: LocalWorker, moved: Moved
-) -> None:
+def test_rejected_export_is_counted_by_reason(recipient: Recipient, local_worker: LocalWorker, counters: Moved) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     Destination.objects.update(is_enabled=False)
 
     local_worker.run(job)
 
     assert reload(job).status == Status.REJECTED
-    assert moved.by("policy_decisions_total", decision="Reject") == 1
-    assert moved.by("rejections_total", reason="destination_disabled") == 1
-    assert moved.by("claims_total", result="Claimed") == 0
+    assert counters.by("policy_decisions_total", decision="Reject") == 1
+    assert counters.by("rejections_total", reason="destination_disabled") == 1
+    assert counters.by("claims_total", result="Claimed") == 0
 
 
-def test_a_partner_that_cannot_be_reached_is_counted_by_its_kind(
-    recipient: Recipient, local_worker: LocalWorker, moved: Moved
-) -> None:
+def test_connection_error_is_counted_by_kind(recipient: Recipient, local_worker: LocalWorker, counters: Moved) -> None:
     terms = recipient.contract.terms | {"port": 1}
     DestinationContract.objects.filter(id=recipient.contract.id).update(terms=terms)
 
     local_worker.run(ExportFactory.create(destination=recipient.destination))
 
-    assert moved.by("sftp_errors_total", step="connect", kind="no_response") == 1
-    assert moved.by("terminal_writes_total", status="Running", reason="", result="Applied") == 1
+    assert counters.by("sftp_errors_total", step="connect", kind="no_response") == 1
+    assert counters.by("terminal_writes_total", status="Running", reason="", result="Applied") == 1
 
 
-def test_a_takeover_is_counted_by_its_case_and_the_renewal_it_beat_as_lost(recipient: Recipient, moved: Moved) -> None:
+def test_takeover_and_lost_renewal_are_counted(recipient: Recipient, counters: Moved) -> None:
     export = ExportFactory.create(destination=recipient.destination, running=True)
     ExportJob.objects.filter(id=export.id).update(lease_expires_at=ClockTimestamp())
 
     run_as("worker", recovery.recover)
     run_as("worker", HeldLease(export.id, export.attempt_id, lambda: None, 0.0).renew)
 
-    assert moved.by("takeovers_total", result="requeued") == 1
-    assert moved.by("renewals_failed_total", reason="lost") == 1
+    assert counters.by("takeovers_total", result="requeued") == 1
+    assert counters.by("renewals_failed_total", reason="lost") == 1
 
 
 @pytest.mark.usefixtures("empty_broker")
-def test_what_was_swept_and_dispatched_is_counted(recipient: Recipient, moved: Moved) -> None:
+def test_sweeps_and_dispatches_are_counted(recipient: Recipient, counters: Moved) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     run_as("dispatcher", dispatcher.run_once, 10)
     ExportJob.objects.filter(id=job.id).update(woken_at="2020-01-01T00:00:00Z", sweep_count=2)
@@ -92,5 +86,9 @@ def test_what_was_swept_and_dispatched_is_counted(recipient: Recipient, moved: M
     run_as("worker", sweeper.run_once, 10, time_budget_seconds=10)
     run_as("dispatcher", dispatcher.run_once, 10)
 
-    assert (moved.by("sweeps_per_job_count"), moved.by("sweeps_per_job_sum")) == (1, 3)
-    assert (moved.by("swept_total"), moved.by("swept_repeatedly_total"), moved.by("dispatched_total")) == (1, 1, 2)
+    assert (counters.by("sweeps_per_job_count"), counters.by("sweeps_per_job_sum")) == (1, 3)
+    assert (counters.by("swept_total"), counters.by("swept_repeatedly_total"), counters.by("dispatched_total")) == (
+        1,
+        1,
+        2,
+    )

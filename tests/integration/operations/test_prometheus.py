@@ -1,4 +1,4 @@
-"""The gauges say what the tables hold, from indexes; workers and dispatchers show their counters on their own port."""
+"""The gauges at `/metrics`, and the counters on each background process's port."""
 
 import json
 import socket
@@ -20,7 +20,7 @@ from exports.operations.prometheus import GAUGES
 from exports.states import Status
 from exports.worker.lease_renewer import RenewalFailure
 from reconciliation.recovery import Result
-from tests.integration.operations.test_health import database_unavailable
+from tests.support.database.outage import database_unavailable
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.heartbeats import seen
 from tests.support.processes import running_dispatcher, running_worker, worker_environment
@@ -30,11 +30,11 @@ from tests.support.waiting import wait_until
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "dispatcher"])
 
 
-def gauges(browser: RoleClient) -> dict[tuple[str, str], float]:
-    """Return every gauge by its name and its one label."""
-    answer: Any = browser.get("/metrics", headers={"Authorization": "Bearer scraper"})
-    assert answer.status_code == 200
-    families = text_string_to_metric_families(answer.content.decode())
+def read_gauges(browser: RoleClient) -> dict[tuple[str, str], float]:
+    """Return the value of every gauge by its name and first label value."""
+    response: Any = browser.get("/metrics", headers={"Authorization": "Bearer scraper"})
+    assert response.status_code == 200
+    families = text_string_to_metric_families(response.content.decode())
     samples: Iterator[Any] = (sample for family in families for sample in family.samples)
     return {(each.name.removeprefix("exports_"), next(iter(each.labels.values()), "")): each.value for each in samples}
 
@@ -46,34 +46,34 @@ def test_metrics_require_token(browser: RoleClient, settings: Any, token: str, s
         assert browser.get("/metrics", headers={"Authorization": authorization}).status_code == status
 
 
-def test_exports_holds_outbox_and_processes_are_shown_as_they_are(browser: RoleClient) -> None:
+def test_gauges_reflect_exports_holds_outbox_and_heartbeats(browser: RoleClient) -> None:
     for status in (Status.QUEUED, Status.QUEUED, Status.RUNNING, Status.OUTCOME_UNKNOWN, Status.COMPLETED):
         job = ExportFactory.create(status=status)
     Hold.objects.create(tenant_id=job.tenant_id, cause="Paused", reason="moving", created_by="user:ann")
     seen("worker:x:1:a", seconds_ago=30)
     seen("worker:x:2:b", "exports")
 
-    found = gauges(browser)
+    gauges = read_gauges(browser)
 
     counts = {"Queued": 2, "Running": 1, "Delivering": 0, "OutcomeUnknown": 1}
-    assert {status: value for (name, status), value in found.items() if name == "jobs"} == counts
-    assert 0 < found["outbox_lag_seconds", ""] < 60
-    assert 0 < found["oldest_age_seconds", "Queued"] < 60
-    assert (found["holds", "Paused"], found["expired_leases", ""]) == (1, 0)
-    assert found["heartbeat_age_seconds", "worker"] < 20
-    assert found["heartbeat_age_seconds", "maintenance"] == float("inf"), "what was never started is not left out"
-    assert found["database_up", ""] == found["broker_up", ""] == 1
+    assert {status: value for (name, status), value in gauges.items() if name == "jobs"} == counts
+    assert 0 < gauges["outbox_lag_seconds", ""] < 60
+    assert 0 < gauges["oldest_age_seconds", "Queued"] < 60
+    assert (gauges["holds", "Paused"], gauges["expired_leases", ""]) == (1, 0)
+    assert gauges["heartbeat_age_seconds", "worker"] < 20
+    assert gauges["heartbeat_age_seconds", "maintenance"] == float("inf"), "a component that never ran is reported"
+    assert gauges["database_up", ""] == gauges["broker_up", ""] == 1
 
 
-def test_while_the_database_is_away_only_that_is_shown(browser: RoleClient) -> None:
+def test_database_outage_leaves_only_the_up_gauges(browser: RoleClient) -> None:
     with database_unavailable():
-        assert gauges(browser) == {("database_up", ""): 0, ("broker_up", ""): 1}
+        assert read_gauges(browser) == {("database_up", ""): 0, ("broker_up", ""): 1}
 
 
 @pytest.mark.parametrize("name", ["jobs", "oldest_age_seconds", "expired_leases", "outbox_lag_seconds"])
-def test_no_gauge_reads_a_table_that_grows_for_ever(name: str) -> None:
+def test_gauge_queries_use_partial_indexes(name: str) -> None:
     with transaction.atomic(), connection.cursor() as cursor:
-        cursor.execute("SET LOCAL enable_seqscan = off")  # what a full table would make it choose
+        cursor.execute("SET LOCAL enable_seqscan = off")  # Plan as for a large table.
         cursor.execute(f"EXPLAIN (FORMAT JSON) {GAUGES[name][2]}")
         plan = json.dumps(cursor.fetchone()[0])
 
@@ -83,18 +83,17 @@ def test_no_gauge_reads_a_table_that_grows_for_ever(name: str) -> None:
 
 
 def scrape(port: int) -> str:
-    with suppress(OSError), urlopen(f"http://127.0.0.1:{port}/metrics", timeout=20) as answer:
-        text: str = answer.read().decode()
+    with suppress(OSError), urlopen(f"http://127.0.0.1:{port}/metrics", timeout=20) as response:
+        text: str = response.read().decode()
         return text
     return ""
 
 
 @pytest.mark.processes
 @pytest.mark.usefixtures("empty_broker")
-def test_workers_and_dispatchers_show_what_they_counted_and_work_when_their_port_is_taken(
-    stack: Stack, spool: Path, recipient: Recipient
-) -> None:
-    port, taken = find_free_port(), find_free_port()
+def test_counters_are_served_and_port_conflict_is_not_fatal(stack: Stack, spool: Path, recipient: Recipient) -> None:
+    port = find_free_port()
+    taken = find_free_port()
     worker = worker_environment(stack.broker.url(), spool, EXPORT_METRICS_PORT=str(port))
     dispatcher = worker_environment(stack.broker.url(), spool, "dispatcher", EXPORT_METRICS_PORT=str(taken))
     with (
@@ -103,11 +102,11 @@ def test_workers_and_dispatchers_show_what_they_counted_and_work_when_their_port
         running_dispatcher(dispatcher, spool.parent / "dispatcher.log") as blocked,
     ):
         blocked.wait_for("metrics_server_failed")
-        # No rate sees the first of a series that begins above zero.
-        first = [f'renewals_failed_total{{reason="{why}"}}' for why in RenewalFailure]
-        first += [f'takeovers_total{{result="{result}"}}' for result in Result]
+        # Series must start at zero, or Prometheus misses their first increment.
+        series = [f'renewals_failed_total{{reason="{reason}"}}' for reason in RenewalFailure]
+        series += [f'takeovers_total{{result="{result}"}}' for result in Result]
         wait_until(lambda: scrape(port) != "", 40)
-        assert [each for each in first if f"exports_{each} 0.0" not in scrape(port)] == []
+        assert [each for each in series if f"exports_{each} 0.0" not in scrape(port)] == []
 
         ExportFactory.create(destination=recipient.destination)
         wait_until(lambda: 'exports_claims_total{result="Claimed"} 1.0' in scrape(port), 40)

@@ -1,13 +1,9 @@
-"""What contracts no longer let us keep is deleted by a login that can do nothing else, and the audit finds no fault."""
-
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+"""Only the retention role deletes expired records, and the audit still passes afterwards."""
 
 import pytest
 from django.db import DatabaseError, connections
 
-from exports.models import ExportAttemptEvent, ExportedContacts
+from exports.models import ExportAttemptEvent, ExportedContacts, ExportJob
 from exports.operations.pruning import remove_expired
 from exports.queries.evidence_text import describe_evidence
 from exports.queries.history import load_history
@@ -19,14 +15,11 @@ from tests.support.factories import DestinationFactory, ExportFactory
 from tests.support.queries import get_attempt_id
 from tests.support.routing import run_as
 
-if TYPE_CHECKING:
-    from exports.models import ExportJob
-
 pytestmark = pytest.mark.django_db(transaction=True, databases=[*ALIASES, "retention"])
 
 
-def age(job: ExportJob, days: int) -> None:
-    """Let an export's attempts have begun so many days earlier; its list of contacts is made up."""
+def backdate(job: ExportJob, days: int) -> None:
+    """Backdate the export's claims by `days`, and give it a placeholder disclosure list."""
     if job.attempt_id:
         ExportedContacts.objects.create(part=0, attempt_id=job.attempt_id, members=b"\1")
     with connections["default"].cursor() as cursor:
@@ -37,52 +30,50 @@ def age(job: ExportJob, days: int) -> None:
         )
 
 
-def kept(job: ExportJob) -> tuple[bool, set[bool]]:
-    """Return whether the list of contacts is there, and whether the evidence has its text."""
+def get_retained(job: ExportJob) -> tuple[bool, set[bool]]:
+    """Return whether the disclosure list exists, and whether the evidence records still have their text."""
     events = ExportAttemptEvent.objects.filter(job_id=job.id, kind=EventKind.DELIVERY_EVIDENCE)
     has_list = ExportedContacts.objects.filter(attempt_id=get_attempt_id(job)).exists()
     return has_list, {detail is not None for detail in events.values_list("detail", flat=True)}
 
 
-def test_evidence_and_lists_live_as_long_as_the_contract_says() -> None:
-    short, long = (
-        DestinationFactory.create(approved=True, terms={"keep_days": 30}),
-        DestinationFactory.create(approved=True),
-    )
-    expired, successor, recent, agreed = (
+def test_records_are_kept_for_the_contracts_retention_period() -> None:
+    short = DestinationFactory.create(approved=True, terms={"keep_days": 30})
+    long = DestinationFactory.create(approved=True)
+    expired, successor, recent, long_lived = (
         ExportFactory.create(destination=destination, completed_without_proof=True)
         for destination in (short, short, short, long)
     )
-    unsettled = ExportFactory.create(destination=short, unknown=True)
-    for job, days in ((expired, 31), (successor, 31), (recent, 29), (agreed, 31), (unsettled, 31)):
-        age(job, days)
+    unreconciled = ExportFactory.create(destination=short, unknown=True)
+    for job, days in ((expired, 31), (successor, 31), (recent, 29), (long_lived, 31), (unreconciled, 31)):
+        backdate(job, days)
 
     assert run_as("retention", remove_expired) == {"lists": 1, "evidence": 4}
     assert run_as("retention", remove_expired) == {"lists": 0, "evidence": 0}
 
-    assert kept(expired) == (False, {False})
-    assert kept(successor) == (True, {False})
-    assert {kept(job) == (True, {True}) for job in (recent, agreed, unsettled)} == {True}
+    assert get_retained(expired) == (False, {False})
+    assert get_retained(successor) == (True, {False})
+    assert {get_retained(job) == (True, {True}) for job in (recent, long_lived, unreconciled)} == {True}
     records = load_history(expired).evidence.values()
     assert set(map(describe_evidence, records)) == {"Deleted, because the contract's period is over."}
 
 
-def test_every_history_passes_the_audit_after_its_evidence_is_gone() -> None:
+def test_audit_passes_after_evidence_is_deleted() -> None:
     destination = DestinationFactory.create(approved=True, terms={"keep_days": 30})
     jobs = [history(destination) for history in valid_histories.HISTORIES]
     for job in jobs:
-        age(job, 31)
+        backdate(job, 31)
     assert run_as("retention", remove_expired)["evidence"] > 0
     assert [str(finding) for finding in run_audit() if finding.rule.is_violation] == []
 
 
 @pytest.mark.parametrize("alias", ["default", "worker", "api", "auditor"])
-def test_no_other_login_may_delete_what_has_expired(alias: str) -> None:
+def test_other_roles_cannot_delete_expired_records(alias: str) -> None:
     with pytest.raises(DatabaseError, match="may not remove what has expired"):
         run_as(alias, remove_expired)
 
 
 @pytest.mark.parametrize("statement", ["SELECT FROM contacts", "UPDATE export_attempt_events SET detail = NULL"])
-def test_its_login_may_do_nothing_else(statement: str) -> None:
+def test_retention_role_cannot_access_tables_directly(statement: str) -> None:
     with pytest.raises(DatabaseError, match="permission denied"), connections["retention"].cursor() as cursor:
         cursor.execute(statement)

@@ -1,4 +1,4 @@
-"""Beat as it runs in a deployment: twice, through an outage of the broker, and before a queue that nobody empties."""
+"""Celery beat during a broker outage, with a second instance, and without consumers."""
 
 from datetime import timedelta
 from functools import partial
@@ -21,7 +21,7 @@ from tests.support.waiting import blocked_by, lock_export_tables, wait_until
 
 @pytest.mark.processes
 @pytest.mark.django_db(transaction=True)
-def test_beat_goes_on_after_an_outage_of_the_broker(stack: Stack, spool: Path, empty_broker: redis.Redis) -> None:
+def test_beat_resumes_after_broker_outage(stack: Stack, spool: Path, empty_broker: redis.Redis) -> None:
     with Relay("127.0.0.1", stack.broker.port) as relay:
         environment = worker_environment(through_relay(relay, stack.broker.url()), spool)
         with running_beat(environment, spool.parent / "beat.log") as beat:
@@ -37,31 +37,31 @@ def test_beat_goes_on_after_an_outage_of_the_broker(stack: Stack, spool: Path, e
 @pytest.mark.processes
 @pytest.mark.django_db(transaction=True)
 @pytest.mark.usefixtures("empty_broker")
-def test_two_beats_and_three_restarts_across_a_due_time_make_one_export(stack: Stack, spool: Path) -> None:
+@pytest.mark.soak
+def test_schedule_creates_one_export_despite_two_beats_and_worker_restarts(stack: Stack, spool: Path) -> None:
     due_at = timezone.now() + timedelta(seconds=5)
     schedule = ScheduleFactory.create(destination=DestinationFactory.create(), next_run_at=due_at)
-    environment, logs = worker_environment(stack.broker.url(), spool, "api"), spool.parent
-    a_beat = partial(running_beat, environment)
-    a_worker = partial(running_celery_worker, environment)
-    on_bulk = ("-Q", "bulk", "-c", "2")
+    environment = worker_environment(stack.broker.url(), spool, "api")
+    logs = spool.parent
+    start_beat = partial(running_beat, environment)
+    start_worker = partial(running_celery_worker, environment)
+    options = ("-Q", "bulk", "-c", "2")
 
-    with a_beat(logs / "beat-1"), a_beat(logs / "beat-2"):
-        with a_worker(logs / "1", *on_bulk):
-            pass  # killed before the time has come
-        with lock_export_tables() as holder, a_worker(logs / "2", *on_bulk) as worker:
+    with start_beat(logs / "beat-1"), start_beat(logs / "beat-2"):
+        with start_worker(logs / "1", *options):
+            pass  # Killed before the schedule is due.
+        with lock_export_tables() as holder, start_worker(logs / "2", *options) as worker:
             worker.until(lambda: bool(blocked_by(holder)))  # killed while it creates the export
-        with a_worker(logs / "3", *on_bulk) as worker:
+        with start_worker(logs / "3", *options) as worker:
             worker.until(schedule.runs.exists)
-        Schedule.objects.update(next_run_at=due_at)  # as after a clock was set back
-        with a_worker(logs / "4", *on_bulk) as worker:
+        Schedule.objects.update(next_run_at=due_at)  # Simulates a clock that was set back.
+        with start_worker(logs / "4", *options) as worker:
             worker.until(Schedule.objects.exclude(next_run_at=due_at).exists)
 
     assert ExportJob.objects.get().id == schedule.export_id(due_at)
 
 
-def test_beat_adds_nothing_to_a_queue_that_nobody_empties(
-    empty_broker: redis.Redis, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_beat_stops_publishing_to_a_full_queue(empty_broker: redis.Redis, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(celery, "MAX_QUEUE_LENGTH", 3)
     beat = BoundedScheduler(app)
     for _ in range(10):

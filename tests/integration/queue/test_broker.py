@@ -1,32 +1,23 @@
-"""What the worker relies on in Celery and the broker, held by a real worker process and the broker's own records."""
-
-from __future__ import annotations
+"""Message acknowledgment and redelivery with a real worker. Contract tests for `exports.compat.celery_requests`."""
 
 import signal
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
+import redis
 
-from exports.models import OutboxMessage
+from config.dev.stack import Stack
+from exports.models import ExportJob, OutboxMessage
 from exports.queue import dispatcher
 from exports.states import Status
-from tests.support.broker.messages import held_by, unsettled
+from tests.support.broker.messages import get_all_messages, get_unacknowledged_messages
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.faults.relay import AcceptMode, Relay
-from tests.support.processes import is_stopped, running_worker, through_relay, worker_environment
+from tests.support.faults.wire_proxy import WireProxy
+from tests.support.processes import Process, is_stopped, running_worker, through_relay, worker_environment
 from tests.support.queries import get_transitions, reload
 from tests.support.routing import run_as
 from tests.support.waiting import lock_contacts, wait_until
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    import redis
-
-    from config.dev.stack import Stack
-    from exports.models import ExportJob
-    from tests.support.faults.wire_proxy import WireProxy
-    from tests.support.processes import Process
 
 pytestmark = [
     pytest.mark.processes,
@@ -36,77 +27,84 @@ pytestmark = [
 DELIVERED = ["Claimed", "DeliveryAuthorized", "Finished"]
 
 
-def woken(recipient: Recipient) -> ExportJob:
-    """Return an export whose wake-up is at the broker."""
+def dispatch_export(recipient: Recipient) -> ExportJob:
+    """Create an export and publish its wake-up."""
     job = ExportFactory.create(destination=recipient.destination)
     run_as("dispatcher", dispatcher.run_once, 10)
     return job
 
 
-def stands(process: Process) -> None:
-    """Wait until the process has stopped itself at its point."""
+def wait_until_stopped(process: Process) -> None:
+    """Wait until a failpoint has suspended the process."""
     wait_until(lambda: is_stopped(process.pid))
 
 
-def test_a_message_is_unsettled_until_the_claim_is_confirmed(
+def test_message_is_unacknowledged_until_claim_is_confirmed(
     stack: Stack, spool: Path, recipient: Recipient, empty_broker: redis.Redis
 ) -> None:
     environment = worker_environment(stack.broker.url(), spool, EXPORT_FAILPOINTS="acknowledge.before=stop")
     with running_worker(environment, spool.parent / "worker.log") as worker:
-        job = woken(recipient)
-        stands(worker)
+        job = dispatch_export(recipient)
+        wait_until_stopped(worker)
 
         assert reload(job).status == Status.RUNNING
-        assert [message.job_id for message in unsettled(empty_broker)] == [job.id]
+        assert [message.job_id for message in get_unacknowledged_messages(empty_broker)] == [job.id]
 
 
-def test_settling_right_after_the_confirmed_claim_empties_the_brokers_unsettled_set(
+def test_message_is_acknowledged_before_the_build_finishes(
     stack: Stack, spool: Path, recipient: Recipient, empty_broker: redis.Redis
 ) -> None:
     with running_worker(worker_environment(stack.broker.url(), spool), spool.parent / "worker.log"), lock_contacts():
-        job = woken(recipient)
+        job = dispatch_export(recipient)
         wait_until(lambda: reload(job).status == Status.RUNNING)
 
-        # The whole build and upload are still to come, and the broker already holds nothing.
-        wait_until(lambda: not held_by(empty_broker))
+        # The build is blocked by the lock on the contacts.
+        wait_until(lambda: not get_all_messages(empty_broker))
         assert reload(job).status == Status.RUNNING
 
 
-@pytest.mark.parametrize("point", ["claim.before", "claim.after", "acknowledge.before"])
-def test_the_message_of_a_worker_killed_before_settlement_comes_back(
+@pytest.mark.parametrize(
+    "point",
+    [
+        "claim.before",
+        pytest.param("claim.after", marks=pytest.mark.soak),
+        pytest.param("acknowledge.before", marks=pytest.mark.soak),
+    ],
+)
+def test_message_is_redelivered_if_worker_dies_before_acknowledging(
     point: str, stack: Stack, spool: Path, recipient: Recipient, empty_broker: redis.Redis
 ) -> None:
     environment = worker_environment(stack.broker.url(), spool, EXPORT_FAILPOINTS=f"{point}=kill")
     with running_worker(
         environment, spool.parent / "killed.log", app="tests.support.broker.short_visibility_app"
     ) as worker:
-        job = woken(recipient)
+        job = dispatch_export(recipient)
         assert worker.wait() == -signal.SIGKILL
-    assert [message.job_id for message in unsettled(empty_broker)] == [job.id]
+    assert [message.job_id for message in get_unacknowledged_messages(empty_broker)] == [job.id]
 
-    again = worker_environment(stack.broker.url(), spool)
-    # Delivered again it either claims the job, or finds it Running and does nothing: recovery's case.
+    next_environment = worker_environment(stack.broker.url(), spool)
+    # The second worker claims the export, or finds it Running and leaves it to recovery.
     expected = DELIVERED if point == "claim.before" else ["Claimed"]
-    with running_worker(again, spool.parent / "next.log", app="tests.support.broker.short_visibility_app"):
-        wait_until(lambda: not held_by(empty_broker) and get_transitions(job) == expected)
+    with running_worker(next_environment, spool.parent / "next.log", app="tests.support.broker.short_visibility_app"):
+        wait_until(lambda: not get_all_messages(empty_broker) and get_transitions(job) == expected)
     assert OutboxMessage.objects.filter(job_id=job.id).count() == 1
 
 
-def test_the_message_of_a_worker_killed_after_settlement_does_not_come_back(
+def test_message_is_not_redelivered_if_worker_dies_after_acknowledging(
     stack: Stack, spool: Path, recipient: Recipient, empty_broker: redis.Redis
 ) -> None:
     environment = worker_environment(stack.broker.url(), spool)
     with running_worker(environment, spool.parent / "killed.log") as worker, lock_contacts():
-        job = woken(recipient)
-        wait_until(lambda: reload(job).status == Status.RUNNING and not held_by(empty_broker))
+        job = dispatch_export(recipient)
+        wait_until(lambda: reload(job).status == Status.RUNNING and not get_all_messages(empty_broker))
         worker.send(signal.SIGKILL)
         assert worker.wait() == -signal.SIGKILL
 
-    assert held_by(empty_broker) == []
-    assert get_transitions(job) == ["Claimed"]  # the row carries it, and recovery finds it there
+    assert get_all_messages(empty_broker) == []
+    assert get_transitions(job) == ["Claimed"]  # Recovery needs only the row.
 
 
-def test_a_wake_up_that_cannot_be_settled_goes_back_and_is_delivered_again(
+def test_message_is_requeued_during_database_outage(
     stack: Stack, spool: Path, recipient: Recipient, empty_broker: redis.Redis, proxy: WireProxy
 ) -> None:
     environment = worker_environment(stack.broker.url(), spool)
@@ -115,33 +113,33 @@ def test_a_wake_up_that_cannot_be_settled_goes_back_and_is_delivered_again(
         proxy.set_accept_mode(AcceptMode.RESET)
         proxy.cut()
         tries = proxy.accepted
-        job = woken(recipient)
-        wait_until(lambda: proxy.accepted >= tries + 2)  # refused, gone back, delivered again, refused again
+        job = dispatch_export(recipient)
+        wait_until(lambda: proxy.accepted >= tries + 2)  # At least two failed connection attempts.
         assert reload(job).status == Status.QUEUED
-        assert [message.job_id for message in held_by(empty_broker)] == [job.id]
+        assert [message.job_id for message in get_all_messages(empty_broker)] == [job.id]
 
         proxy.set_accept_mode(AcceptMode.OPEN)
         wait_until(lambda: reload(job).status == Status.COMPLETED)
-    assert unsettled(empty_broker) == []
+    assert get_unacknowledged_messages(empty_broker) == []
     assert reload(job).attempt_count == 1
 
 
-def test_a_broker_blip_sends_no_settled_message_again_and_the_worker_goes_on_consuming(
+def test_worker_resumes_after_broker_outage_without_redelivery(
     stack: Stack, spool: Path, recipient: Recipient, empty_broker: redis.Redis
 ) -> None:
     with Relay("127.0.0.1", stack.broker.port) as relay:
         url = through_relay(relay, stack.broker.url())
         environment = worker_environment(url, spool, EXPORT_FAILPOINTS="build.after=stop")
         with running_worker(environment, spool.parent / "worker.log") as worker:
-            first = woken(recipient)
-            stands(worker)
+            first = dispatch_export(recipient)
+            wait_until_stopped(worker)
             relay.set_accept_mode(AcceptMode.CLOSED)
             relay.cut()
             worker.send(signal.SIGCONT)
             wait_until(lambda: reload(first).status == Status.COMPLETED)
             relay.set_accept_mode(AcceptMode.OPEN)
-            second = woken(recipient)
+            second = dispatch_export(recipient)
             wait_until(lambda: reload(second).status == Status.COMPLETED)
 
     assert reload(first).attempt_count == 1
-    assert unsettled(empty_broker) == []
+    assert get_unacknowledged_messages(empty_broker) == []

@@ -1,4 +1,4 @@
-"""Each part is missed when it stops working, though its process may live, and none is missed while it is full."""
+"""Heartbeats reveal a component that has stalled, but do not report one that is merely busy."""
 
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -91,7 +91,7 @@ def test_queue_stays_healthy_while_its_tasks_occupy_every_thread(recipient: Reci
 
 
 @pytest.mark.parametrize("alias", ["api", "worker", "dispatcher", "acknowledger"])
-def test_each_role_stamps_its_own_row(alias: str) -> None:
+def test_each_role_can_record_its_heartbeat(alias: str) -> None:
     for _ in range(2):
         run_as(alias, record_heartbeats, [get_process_name("kind")])
 
@@ -100,7 +100,7 @@ def test_each_role_stamps_its_own_row(alias: str) -> None:
     assert row.seen_at > row.started_at
 
 
-def test_a_process_that_was_not_seen_for_an_hour_is_forgotten() -> None:
+def test_heartbeats_are_deleted_after_an_hour() -> None:
     seen("worker:gone:1:aa", seconds_ago=3601)
     seen("worker:silent:2:bb", seconds_ago=3000)
 
@@ -108,6 +108,6 @@ def test_a_process_that_was_not_seen_for_an_hour_is_forgotten() -> None:
     assert [process.host for process in read_heartbeats()[1]] == ["silent"]
 
 
-def test_a_lost_consumer_is_noticed_within_a_minute_by_a_monitor_that_asks_every_ten_seconds() -> None:
+def test_age_limits_tolerate_delays_but_detect_outages_within_a_minute() -> None:
     assert 5 * get_settings().heartbeat_seconds < heartbeats.MAX_QUEUE_AGE_SECONDS < 50
     assert dispatcher.BACKOFF_SECONDS[1] + get_settings().heartbeat_seconds < heartbeats.MAX_PROCESS_AGE_SECONDS

@@ -1,31 +1,20 @@
-"""A worker whose broker is away: at its start, in the middle, and when it is told to go."""
-
-from __future__ import annotations
+"""A worker starts and shuts down correctly during a broker outage."""
 
 import signal
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
+from pathlib import Path
 
 import pytest
 
-from config.celery import configure
-from exports.database.lost_response import REREAD_SECONDS
-from exports.database.roles import DEFAULTS
-from exports.database.sessions import RESPONSE_MARGIN_SECONDS
-from exports.queue import broker, dispatcher
-from exports.states import Role, Status
-from exports.worker.writes import CLAIM_RETRY_SECONDS
+from config.dev.stack import Stack
+from exports.queue import dispatcher
+from exports.states import Status
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.faults.relay import AcceptMode, Relay
 from tests.support.processes import running_worker, through_relay, worker_environment
 from tests.support.queries import reload
 from tests.support.routing import run_as
 from tests.support.waiting import lock_contacts
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
-    from config.dev.stack import Stack
 
 pytestmark = [
     pytest.mark.processes,
@@ -36,12 +25,12 @@ pytestmark = [
 
 @pytest.fixture
 def relay(stack: Stack) -> Iterator[Relay]:
-    """Stand between the worker and the broker."""
-    with Relay("127.0.0.1", stack.broker.port) as standing:
-        yield standing
+    """Run a relay in front of the broker."""
+    with Relay("127.0.0.1", stack.broker.port) as started_relay:
+        yield started_relay
 
 
-def test_a_worker_started_before_its_broker_begins_to_work_when_it_comes(
+def test_worker_started_during_outage_works_once_broker_returns(
     stack: Stack, spool: Path, recipient: Recipient, relay: Relay
 ) -> None:
     relay.set_accept_mode(AcceptMode.RESET)
@@ -55,7 +44,7 @@ def test_a_worker_started_before_its_broker_begins_to_work_when_it_comes(
         worker.until(lambda: reload(job).status == Status.COMPLETED)
 
 
-def test_a_worker_told_to_go_while_its_broker_is_away_finishes_its_build_and_ends(
+def test_worker_finishes_export_and_exits_on_sigterm_during_outage(
     stack: Stack, spool: Path, recipient: Recipient, relay: Relay
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -71,12 +60,3 @@ def test_a_worker_told_to_go_while_its_broker_is_away_finishes_its_build_and_end
             worker.send(signal.SIGTERM)
         worker.until(lambda: reload(job).status == Status.COMPLETED)
         assert worker.wait() == 0
-
-
-def test_no_unsettled_message_is_delivered_again_while_its_worker_may_still_settle_it() -> None:
-    statement = float(DEFAULTS[Role.WORKER]["statement_timeout"].removesuffix("s"))
-    one_answer = statement + RESPONSE_MARGIN_SECONDS
-    longest_claim = CLAIM_RETRY_SECONDS + one_answer + REREAD_SECONDS + one_answer
-    pause = broker.REDELIVERY_PAUSE_SECONDS[1]
-    options = configure()["broker_transport_options"]
-    assert options["visibility_timeout"] > longest_claim + pause

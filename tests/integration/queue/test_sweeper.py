@@ -1,12 +1,11 @@
-"""The matrix row "The sweeper": a test a sentence, quoted in our own words."""
-
-from __future__ import annotations
+"""The sweeper wakes overdue exports, and warns about repeatedly lost wake-ups (I5)."""
 
 import json
 import logging
+from collections.abc import Iterator
 from dataclasses import replace
 from io import StringIO
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import psycopg
 import pytest
@@ -23,9 +22,6 @@ from tests.support.factories import DestinationFactory, ExportFactory
 from tests.support.queries import get_wake_up_ids, reload
 from tests.support.routing import run_as
 from tests.support.transitions import backdate_wake_up, claim_arguments
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
@@ -48,13 +44,13 @@ def sweep(batch: int = 500, *, seconds: float = 30.0) -> sweeper.SweepResult:
 
 
 def publish(job: ExportJob) -> None:
-    """Mark every wake-up of this export as its dispatcher does."""
+    """Mark the export's wake-ups as published, without sending them."""
     OutboxMessage.objects.db_manager("dispatcher").mark_published(message_ids=get_wake_up_ids(job))
 
 
-def test_a_job_woken_31_minutes_ago_is_republished_and_one_of_29_minutes_is_not(destination: Destination) -> None:
-    """The only message lost and woken_at 31 minutes old: republished; the control at 29 minutes is not."""
-    lost, control = ExportFactory.create(destination=destination), ExportFactory.create(destination=destination)
+def test_only_exports_woken_over_30_minutes_ago_are_swept(destination: Destination) -> None:
+    lost = ExportFactory.create(destination=destination)
+    control = ExportFactory.create(destination=destination)
     backdate_wake_up(lost, seconds=31 * MINUTE)
     backdate_wake_up(control, seconds=29 * MINUTE)
 
@@ -64,7 +60,7 @@ def test_a_job_woken_31_minutes_ago_is_republished_and_one_of_29_minutes_is_not(
     assert [reload(lost).sweep_count, reload(control).sweep_count] == [1, 0]
 
 
-def test_the_new_wake_up_has_an_id_of_its_own(destination: Destination) -> None:
+def test_new_wake_up_has_a_new_id(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     backdate_wake_up(job, seconds=31 * MINUTE)
     sweep()
@@ -74,8 +70,7 @@ def test_the_new_wake_up_has_an_id_of_its_own(destination: Destination) -> None:
     assert job.id not in {first, second}
 
 
-def test_a_job_that_leaves_queued_while_the_sweep_runs_gets_no_outbox_row(destination: Destination) -> None:
-    """A job leaving Queued during the sweep gets no wake-up."""
+def test_export_claimed_during_sweep_is_not_woken(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     backdate_wake_up(job, seconds=31 * MINUTE)
     with session("worker") as worker:
@@ -88,7 +83,7 @@ def test_a_job_that_leaves_queued_while_the_sweep_runs_gets_no_outbox_row(destin
     assert (reload(job).status, len(get_wake_up_ids(job))) == (Status.RUNNING, 1)
 
 
-def test_a_job_that_left_queued_just_before_the_statement_gets_no_outbox_row(destination: Destination) -> None:
+def test_export_claimed_just_before_sweep_is_not_woken(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     backdate_wake_up(job, seconds=31 * MINUTE)
 
@@ -102,9 +97,9 @@ def test_a_job_that_left_queued_just_before_the_statement_gets_no_outbox_row(des
     assert len(get_wake_up_ids(job)) == 1
 
 
-def test_a_row_locked_by_a_cancellation_is_skipped_and_taken_by_the_next_sweep(destination: Destination) -> None:
-    """A row that a cancellation holds is skipped, and picked up by the next sweep."""
-    held, free = ExportFactory.create(destination=destination), ExportFactory.create(destination=destination)
+def test_locked_export_is_left_to_the_next_sweep(destination: Destination) -> None:
+    held = ExportFactory.create(destination=destination)
+    free = ExportFactory.create(destination=destination)
     backdate_wake_up(held, free, seconds=31 * MINUTE)
     with session("api") as api, api.transaction():
         run(api, "lock_for_cancellation", tenant_id=held.tenant_id, job_id=held.id)
@@ -115,8 +110,7 @@ def test_a_row_locked_by_a_cancellation_is_skipped_and_taken_by_the_next_sweep(d
     assert len(get_wake_up_ids(held)) == 2
 
 
-def test_each_republication_raises_sweep_count(destination: Destination) -> None:
-    """Each republication increments sweep_count."""
+def test_each_sweep_increments_sweep_count(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     for republished in range(1, 4):
         backdate_wake_up(job, seconds=31 * MINUTE)
@@ -124,25 +118,22 @@ def test_each_republication_raises_sweep_count(destination: Destination) -> None
         assert reload(job).sweep_count == republished
 
 
-def test_a_count_that_keeps_rising_is_a_warning_that_names_the_job(
+def test_repeated_sweeps_log_a_warning_with_the_job_id(
     destination: Destination, caplog: pytest.LogCaptureFixture
 ) -> None:
     job = ExportFactory.create(destination=destination)
     with caplog.at_level(logging.WARNING, "exports.queue.sweeper"):
-        often = []
+        reports = []
         for _ in range(sweeper.MIN_SWEEPS_TO_WARN):
             publish(job)
             backdate_wake_up(job, seconds=31 * MINUTE)
-            often.append(sweep().swept_repeatedly)
+            reports.append(sweep().swept_repeatedly)
 
-    assert often == [0] * (sweeper.MIN_SWEEPS_TO_WARN - 1) + [1]
+    assert reports == [0] * (sweeper.MIN_SWEEPS_TO_WARN - 1) + [1]
     assert [record.__dict__["job_id"] for record in caplog.records] == [str(job.id)]
 
 
-def test_an_export_that_waits_in_the_outbox_all_the_while_has_lost_nothing_and_is_no_warning(
-    destination: Destination, caplog: pytest.LogCaptureFixture
-) -> None:
-    """A long backlog, or a dispatcher that is away: woken again for safety's sake, counted, and not called lost."""
+def test_outbox_backlog_is_not_reported_as_loss(destination: Destination, caplog: pytest.LogCaptureFixture) -> None:
     job = ExportFactory.create(destination=destination)
     with caplog.at_level(logging.WARNING, "exports.queue.sweeper"):
         for _ in range(sweeper.MIN_SWEEPS_TO_WARN + 1):
@@ -154,22 +145,22 @@ def test_an_export_that_waits_in_the_outbox_all_the_while_has_lost_nothing_and_i
         assert sweep().swept_repeatedly == 1
 
 
-class AtNight(policy.BuiltInPolicy):
-    """A company's own."""
+class HoldingPolicy(policy.BuiltInPolicy):
+    """A custom policy that holds every export."""
 
-    def evaluate(self, job: ExportJob) -> policy.Decision:  # noqa: ARG002 - what it is like
+    def evaluate(self, job: ExportJob) -> policy.Decision:  # noqa: ARG002 - inherited signature
         return policy.PolicyHold("Nothing goes out at night.")
 
 
-class Broken(policy.BuiltInPolicy):
-    """A company's own that no worker gets an answer from."""
+class FailingPolicy(policy.BuiltInPolicy):
+    """A custom policy that always raises an exception."""
 
     def evaluate(self, job: ExportJob) -> policy.Decision:
         raise KeyError(job.id)
 
 
-def swept_repeatedly(job: ExportJob) -> int:
-    """Lose each wake-up of an export until it has been swept often, and once more; return how often that was told."""
+def count_loss_reports(job: ExportJob) -> int:
+    """Lose the export's wake-up once more than the warning threshold, and return the number of warnings."""
     reports = 0
     for _ in range(sweeper.MIN_SWEEPS_TO_WARN + 1):
         publish(job)
@@ -178,38 +169,39 @@ def swept_repeatedly(job: ExportJob) -> int:
     return reports
 
 
-def test_what_policy_holds_is_woken_again_and_again_and_called_lost_only_once_it_may_go(
+def test_export_held_by_custom_policy_is_not_reported_as_lost(
     destination: Destination, settings: Any, caplog: pytest.LogCaptureFixture
 ) -> None:
-    """No hold is on record for that: workers look at it each time, and leave it."""
-    job, before = ExportFactory.create(destination=destination), settings.EXPORTS
-    settings.EXPORTS = replace(before, policy=f"{__name__}.{AtNight.__name__}")
+    job = ExportFactory.create(destination=destination)
+    before = settings.EXPORTS
+    settings.EXPORTS = replace(before, policy=f"{__name__}.{HoldingPolicy.__name__}")
     with caplog.at_level(logging.WARNING, "exports.queue.sweeper"):
-        assert swept_repeatedly(job) == 0
+        assert count_loss_reports(job) == 0
     assert caplog.records == []
 
     settings.EXPORTS = before
-    assert swept_repeatedly(job) == sweeper.MIN_SWEEPS_TO_WARN + 1
+    assert count_loss_reports(job) == sweeper.MIN_SWEEPS_TO_WARN + 1
 
 
-def test_what_waits_for_a_contract_is_not_called_lost(destination: Destination) -> None:
+def test_export_without_contract_is_not_reported_as_lost(destination: Destination) -> None:
     Destination.objects.filter(id=destination.id).update(active_contract=None)
 
-    assert swept_repeatedly(ExportFactory.create(destination=destination)) == 0
+    assert count_loss_reports(ExportFactory.create(destination=destination)) == 0
 
 
-def test_a_policy_that_fails_ends_no_sweep_and_what_it_leaves_is_told(destination: Destination, settings: Any) -> None:
-    settings.EXPORTS = replace(settings.EXPORTS, policy=f"{__name__}.{Broken.__name__}")
+def test_failing_policy_does_not_abort_sweep_or_hide_losses(destination: Destination, settings: Any) -> None:
+    settings.EXPORTS = replace(settings.EXPORTS, policy=f"{__name__}.{FailingPolicy.__name__}")
 
-    assert swept_repeatedly(ExportFactory.create(destination=destination)) == 2
+    assert count_loss_reports(ExportFactory.create(destination=destination)) == 2
 
 
-def test_policy_is_asked_about_so_many_of_a_batch_and_first_about_those_lost_lately(
+def test_policy_checks_are_limited_to_the_newest_losses(
     destination: Destination, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
 ) -> None:
     monkeypatch.setattr(sweeper, "MAX_POLICY_CHECKS", 1)
-    older, newer = ExportFactory.create(destination=destination), ExportFactory.create(destination=destination)
-    swept_repeatedly(older)
+    older = ExportFactory.create(destination=destination)
+    newer = ExportFactory.create(destination=destination)
+    count_loss_reports(older)
     for _ in range(sweeper.MIN_SWEEPS_TO_WARN):
         caplog.clear()
         publish(older)
@@ -220,7 +212,7 @@ def test_policy_is_asked_about_so_many_of_a_batch_and_first_about_those_lost_lat
     assert [record.__dict__["job_id"] for record in caplog.records] == [str(newer.id)]
 
 
-def test_a_sweep_goes_on_batch_after_batch_until_nothing_is_due(destination: Destination) -> None:
+def test_sweep_continues_until_nothing_is_due(destination: Destination) -> None:
     jobs = [ExportFactory.create(destination=destination) for _ in range(7)]
     backdate_wake_up(*jobs, seconds=31 * MINUTE)
 
@@ -228,7 +220,7 @@ def test_a_sweep_goes_on_batch_after_batch_until_nothing_is_due(destination: Des
     assert {len(get_wake_up_ids(job)) for job in jobs} == {2}
 
 
-def test_a_sweep_out_of_time_ends_after_the_batch_in_hand_and_says_so(destination: Destination) -> None:
+def test_sweep_stops_after_current_batch_when_time_runs_out(destination: Destination) -> None:
     jobs = [ExportFactory.create(destination=destination) for _ in range(5)]
     backdate_wake_up(*jobs, seconds=31 * MINUTE)
 
@@ -236,7 +228,7 @@ def test_a_sweep_out_of_time_ends_after_the_batch_in_hand_and_says_so(destinatio
     assert sweep(batch=2).woken == 3
 
 
-def test_two_sweeps_at_once_wake_each_job_once(destination: Destination) -> None:
+def test_concurrent_sweeps_wake_each_export_once(destination: Destination) -> None:
     jobs = [ExportFactory.create(destination=destination) for _ in range(40)]
     backdate_wake_up(*jobs, seconds=31 * MINUTE)
 
@@ -246,19 +238,17 @@ def test_two_sweeps_at_once_wake_each_job_once(destination: Destination) -> None
     assert {len(get_wake_up_ids(job)) for job in jobs} == {2}
 
 
-def test_a_lost_connection_ends_the_sweep_and_the_next_one_finishes_it(
-    destination: Destination, admin_url: str
-) -> None:
+def test_next_sweep_completes_the_work_after_a_lost_connection(destination: Destination, admin_url: str) -> None:
     jobs = [ExportFactory.create(destination=destination) for _ in range(4)]
     backdate_wake_up(*jobs, seconds=31 * MINUTE)
 
-    def lose() -> None:
+    def terminate_session() -> None:
         failpoints.disarm()
         pid = connections["worker"].connection.info.backend_pid
         with psycopg.connect(admin_url, autocommit=True) as admin:
             admin.execute("SELECT pg_terminate_backend(%s, 5000)", [pid])
 
-    failpoints.arm("sweep.after", lose)
+    failpoints.arm("sweep.after", terminate_session)
     first = sweep(batch=2)
     second = sweep(batch=2)
 
@@ -267,7 +257,7 @@ def test_a_lost_connection_ends_the_sweep_and_the_next_one_finishes_it(
     assert {len(get_wake_up_ids(job)) for job in jobs} == {2}
 
 
-def test_a_swept_job_is_still_claimed_only_once(destination: Destination) -> None:
+def test_swept_export_is_claimed_only_once(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     backdate_wake_up(job, seconds=31 * MINUTE)
     sweep()
@@ -277,7 +267,7 @@ def test_a_swept_job_is_still_claimed_only_once(destination: Destination) -> Non
     assert claims == [Claim.CLAIMED, Claim.LOST]
 
 
-def test_sweep_once_prints_its_counts(destination: Destination, settings: Any) -> None:
+def test_sweep_command_prints_counters(destination: Destination, settings: Any) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, sweep_after_seconds=60.0)
     backdate_wake_up(ExportFactory.create(destination=destination), seconds=61)
     out = StringIO()

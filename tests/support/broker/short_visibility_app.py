@@ -1,4 +1,4 @@
-"""The product's Celery application with a broker that takes messages back after two seconds instead of two minutes."""
+"""The Celery application with a visibility timeout of two seconds instead of two minutes."""
 
 from config.celery import app
 

@@ -1,0 +1,99 @@
+"""Claims are serialized per destination, so that the contract's concurrency limit holds (I5)."""
+
+import psycopg
+import pytest
+
+from exports.models import ExportJob
+from exports.sql import STATEMENTS
+from exports.states import Claim, Status
+from tests.support import transitions
+from tests.support.constants import ALIASES
+from tests.support.database.sessions import Background, session, wait_until_blocked_by
+from tests.support.factories import DestinationFactory, ExportFactory
+from tests.support.queries import get_event_kinds, reload
+from tests.support.transitions import claim_arguments
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
+
+CLAIM = STATEMENTS["claim"].text
+
+
+def claim_concurrently(text: str) -> list[str]:
+    """Claim two exports in overlapping transactions at a destination with one slot, and return both results."""
+    destination = DestinationFactory.create(approved=True)
+    first = ExportFactory.create(destination=destination)
+    second = ExportFactory.create(destination=destination)
+    with session("worker") as first_session, session("worker") as second_session:
+        first_session.execute("BEGIN")
+        results = first_session.execute(text.encode(), claim_arguments(first, destination, max_running=1)).fetchall()
+        waiting = Background(
+            lambda: second_session.execute(
+                text.encode(), claim_arguments(second, destination, max_running=1)
+            ).fetchall()
+        )
+        if "pg_advisory_xact_lock" in text:
+            wait_until_blocked_by(first_session)
+        else:
+            waiting.result()
+        first_session.execute("COMMIT")
+        return [result for (result,) in results + waiting.result()]
+
+
+def test_second_concurrent_claim_waits_and_finds_destination_full() -> None:
+    assert claim_concurrently(CLAIM) == [Claim.CLAIMED, Claim.FULL]
+
+
+@pytest.mark.parametrize(
+    ("guard", "replacement"),
+    [
+        ("pg_advisory_xact_lock", ""),
+        (
+            "exports_running_at(%(destination_id)s::uuid)",
+            "(SELECT count(*) FROM export_jobs WHERE destination_id = %(destination_id)s::uuid AND status = 'Running')",
+        ),
+    ],
+    ids=["advisory lock", "count with a fresh snapshot"],
+)
+def test_limit_is_exceeded_if_a_guard_is_removed(guard: str, replacement: str) -> None:
+    """Negative control: shows that each guard in the claim statement is necessary."""
+    assert guard in CLAIM
+    assert claim_concurrently(CLAIM.replace(guard, replacement)) == [Claim.CLAIMED, Claim.CLAIMED]
+
+
+def test_claim_respects_lock_timeout() -> None:
+    destination = DestinationFactory.create(approved=True)
+    with session("worker") as first_session, session("worker") as second_session:
+        first_session.execute("BEGIN")
+        first_session.execute(
+            CLAIM.encode(), claim_arguments(ExportFactory.create(destination=destination), destination)
+        )
+        second_session.execute("SET lock_timeout = '50ms'")
+        with pytest.raises(psycopg.errors.LockNotAvailable):
+            second_session.execute(
+                CLAIM.encode(), claim_arguments(ExportFactory.create(destination=destination), destination)
+            )
+
+
+def test_other_destinations_do_not_count_or_block() -> None:
+    destination = DestinationFactory.create(approved=True)
+    elsewhere = DestinationFactory.create(approved=True)
+    ExportFactory.create(destination=elsewhere, delivering=True)
+    job = ExportFactory.create(destination=destination)
+    with session("worker") as second_session:
+        second_session.execute("BEGIN")
+        second_session.execute(
+            CLAIM.encode(), claim_arguments(ExportFactory.create(destination=elsewhere), elsewhere, max_running=5)
+        )
+        claim = ExportJob.objects.db_manager("worker").claim(**claim_arguments(job, destination, max_running=1))
+    assert (claim, reload(job).status) == (Claim.CLAIMED, Status.RUNNING)
+
+
+def test_claim_at_full_destination_changes_nothing_and_succeeds_later() -> None:
+    destination = DestinationFactory.create(approved=True)
+    busy = ExportFactory.create(destination=destination, delivering=True)
+    job = ExportFactory.create(destination=destination)
+    jobs = ExportJob.objects.db_manager("worker")
+    assert jobs.claim(**claim_arguments(job, destination, max_running=1)) is Claim.FULL
+    assert (reload(job).attempt_count, get_event_kinds(job)) == (0, [])
+    transitions.finish(busy)
+    assert jobs.claim(**claim_arguments(job, destination, max_running=1)) is Claim.CLAIMED

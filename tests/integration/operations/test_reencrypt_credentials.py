@@ -1,0 +1,39 @@
+"""`manage.py reencrypt_credentials` moves stored credentials to the newest key."""
+
+import io
+from dataclasses import replace
+from typing import Any
+
+import pytest
+from django.core.management import CommandError, call_command
+
+from exports.credentials import Secret, decrypt, encrypt, new_key
+from exports.models import DestinationSecret, Subscription, SubscriptionSecret
+from tests.support.factories import DestinationFactory
+
+OLD = new_key()
+NEW = new_key()
+SECRET = Secret(password="correct horse", private_key="-----BEGIN", passphrase="sesame", certificate="ssh-cert")
+
+
+@pytest.mark.django_db
+def test_all_credentials_are_reencrypted_with_the_newest_key(settings: Any) -> None:
+    settings.EXPORTS = replace(settings.EXPORTS, credential_keys=(NEW, OLD))
+    destination = DestinationFactory.create()
+    rows: list[Any] = [
+        DestinationSecret.objects.create(destination=destination, ciphertext=encrypt(SECRET, [key]))
+        for key in (OLD, NEW)
+    ]
+    webhook = Subscription.objects.create(tenant=destination.tenant, channel="webhook", url="https://a.example")
+    rows.append(SubscriptionSecret.objects.create(subscription=webhook, ciphertext=encrypt(SECRET, [OLD])))
+    output = io.StringIO()
+    call_command("reencrypt_credentials", stdout=output)
+    for row in rows:
+        row.refresh_from_db()
+        assert decrypt(bytes(row.ciphertext), [NEW]) == SECRET
+    assert "3 credentials" in output.getvalue()
+    assert "You can remove the older keys" in output.getvalue()
+
+    DestinationSecret.objects.create(destination=destination, ciphertext=encrypt(SECRET, [new_key()]))
+    with pytest.raises(CommandError, match="Keep the older keys"):
+        call_command("reencrypt_credentials", stdout=output)

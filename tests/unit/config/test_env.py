@@ -1,0 +1,120 @@
+"""Validation of settings, derived secrets, and discovery of a local installation."""
+
+import os
+from collections.abc import Iterator
+from pathlib import Path
+from unittest import mock
+
+import pytest
+from django.core.exceptions import ImproperlyConfigured
+from django.core.management import call_command
+
+from config import local_installation
+from config.env import URL_VARIABLE, read_environment
+from config.processes import build_environment, resolve_variables
+from config.service_urls import parse_database_url
+
+REQUIRED = {
+    "DATABASE_URL": "postgresql://admin:hunter2@db/exports?sslmode=verify-full",
+    "BROKER_URL": "redis://broker/0",
+    "MASTER_SECRET": "m" * 32,
+    "PUBLIC_URL": "https://exports.example.org",
+}
+
+
+@pytest.fixture(autouse=True)
+def _empty_environment() -> Iterator[None]:
+    with mock.patch.dict(os.environ, {"PATH": os.environ["PATH"]}, clear=True):
+        yield
+
+
+@pytest.mark.parametrize(
+    ("name", "value"),
+    [
+        ("DATABASE_URL", "postgresql://admin:hunter2@db/exports?sslmod=require"),
+        ("DATABASE_URL", "mysql://admin:hunter2@db/exports"),
+        ("DATABASE_URL", "postgresql://admin:hunter2@db"),
+        ("BROKER_URL", "amqp://:hunter2@broker"),
+        ("BROKER_URL", "redis://:hunter2@broker?ssl_cert_reqs=required"),
+        ("BROKER_URL", "rediss://:hunter2@broker?ssl_cert_reqs=yes"),
+        ("BROKER_URL", "rediss://:hunter2@broker?ca=file"),
+        ("MAIL_URL", "smtp+starttls://user:hunter2@mail"),
+        ("MAIL_URL", "smtp://user:hunter2@mail"),
+        ("MAIL_URL", "smtp://mail?tls=true"),
+        ("MASTER_SECRET", "hunter2"),
+        ("MASTER_SECRET", ""),
+        ("MASTER_SECRET_FILE", "/etc/hostname"),
+        ("SECRET_KEY_FILE", "/missing"),
+        ("PUBLIC_URL", "http://exports.example.org"),
+        ("PUBLIC_URL", "https://example.org/exports"),
+        ("EXPORT_ALLOWED_NETWORKS", "10.0.0.0/8,intranet"),
+        ("EXPORT_OUTBOUND_PROXY", "ftp://user:hunter2@proxy:21"),
+        ("EXPORT_RENEW_SECONDS", "21"),
+        ("EXPORT_STOP_POLL_SECONDS", "60"),
+        ("EXPORT_SWEEP_AFTER_SECONDS", "70"),
+        ("EXPORT_RESOLVE_AFTER_SECONDS", "1"),
+        ("EXPORT_MAX_ATTEMPTS", "0"),
+        ("EXPORT_SPOOL_MIN_FREE_BYTES", "-1"),
+        ("EXPORT_IDLE_SECONDS", "28801"),
+        ("EXPORT_PROXY_COUNT", "-1"),
+        ("EXPORT_API_CANCELS_PER_MINUTE", "0"),
+    ],
+)
+def test_invalid_setting_is_named_without_its_password(name: str, value: str) -> None:
+    os.environ.update(REQUIRED | {name: value})
+    with pytest.raises(ImproperlyConfigured, match=name) as raised:
+        read_environment()
+    assert "hunter2" not in str(raised.value)
+
+
+def test_derived_secrets_are_distinct_and_stable() -> None:
+    os.environ.update(REQUIRED)
+    variables = resolve_variables()
+    passwords = {parse_database_url(variables[name])["password"] for name in URL_VARIABLE.values()}
+    assert len(passwords - {variables["CREDENTIAL_KEYS"]}) == len(URL_VARIABLE)
+    # Computed with OpenSSL. A different key would make the credentials of existing installations unreadable.
+    assert variables["CREDENTIAL_KEYS"] == "0H3DSxctedcrHoB7muIUO1KM_xHtuS-VJGftj_lWKP4="
+
+
+def test_shown_settings_suffice_for_that_process_only(tmp_path: Path) -> None:
+    (tmp_path / "key").write_text("first line\n\nit's the last\n")
+    with mock.patch.dict(os.environ, REQUIRED, PGP_SIGNING_KEY_FILE=str(tmp_path / "key")):
+        expected = build_environment("worker", resolve_variables())
+        with (tmp_path / "worker.env").open("w") as file:
+            call_command("show_settings", "worker", stdout=file)
+
+    os.environ.update(local_installation.read_env_file(tmp_path / "worker.env"))
+
+    assert build_environment("worker", resolve_variables()) == expected
+    assert expected["PGP_SIGNING_KEY"] == "first line\n\nit's the last"
+    with pytest.raises(ImproperlyConfigured, match="API_DATABASE_URL"):
+        build_environment("web", resolve_variables())
+
+
+@pytest.mark.parametrize(
+    ("existing", "variables", "expected"),
+    [
+        (["demo-data"], {}, "demo-data"),
+        (["demo-data", "run-data"], {}, "run-data"),
+        (["demo-data", "run-data"], {"DEMO_DIR": "demo-data"}, "demo-data"),
+        (["demo-data"], {"RUN_DIR": "missing"}, None),
+        (["run-data"], {"WORKER_DATABASE_URL_FILE": "elsewhere"}, None),
+    ],
+)
+def test_local_installation_precedence(
+    tmp_path: Path,
+    monkeypatch: pytest.MonkeyPatch,
+    existing: list[str],
+    variables: dict[str, str],
+    expected: str | None,
+) -> None:
+    monkeypatch.setattr(local_installation, "BASE_DIR", tmp_path)
+    monkeypatch.chdir(tmp_path)
+    for name in existing:
+        (tmp_path / name).mkdir()
+        (tmp_path / name / "env").write_text(f"MAIL_FROM={name}\n")
+    os.environ.update(variables)
+
+    local_installation.use_local_installation()
+
+    assert os.environ.get("MAIL_FROM") == expected
