@@ -34,7 +34,7 @@ def get_periodic_jobs(settings: ExportSettings) -> list[PeriodicJob]:
         # Each host has its own spool directory.
         PeriodicJob(
             "clean_up_spool",
-            "exports.worker.spool_clean_up.run_here",
+            "exports.worker.spool_clean_up.clean_local_spool",
             settings.clean_up_every_seconds,
             threads_in=("worker",),
         ),

@@ -410,7 +410,14 @@ class HoldManager(StatementManager[Model]):
     """Opens automatic holds."""
 
     def open_hold(
-        self, *, destination_id: UUID, cause: HoldCause, reason: str, created_by: str, for_seconds: float | None
+        self,
+        *,
+        destination_id: UUID,
+        cause: HoldCause,
+        reason: str,
+        created_by: str,
+        for_seconds: float | None,
+        has_new_host_key: bool,
     ) -> WriteResult:
         """Hold a destination's exports, or extend its open hold with the same cause.
 
@@ -423,6 +430,7 @@ class HoldManager(StatementManager[Model]):
             reason=reason,
             created_by=created_by,
             for_seconds=for_seconds,
+            has_new_host_key=has_new_host_key,
         )
 
 

@@ -15,7 +15,9 @@ from exports.worker.runner import run_wake_up
 def run_export(job_id: str) -> None:
     """Claim, build and deliver an export, if it is still queued and policy allows it."""
     worker = get_worker_process()
-    broker.acknowledge_or_redeliver(partial(run_wake_up, UUID(job_id), worker=worker), wait=worker.drain.wait_begun)
+    broker.acknowledge_or_redeliver(
+        partial(run_wake_up, UUID(job_id), worker=worker), wait=worker.drain.wait_until_begun
+    )
 
 
 @signals.worker_shutting_down.connect

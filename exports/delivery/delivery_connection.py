@@ -65,6 +65,9 @@ class DeliveryRecorder(Protocol):
     def hold(self, cause: HoldCause, message: str) -> None:
         """Hold the partner's other exports."""
 
+    def hold_unreachable(self, error: Exception) -> None:
+        """Hold the partner's other exports until the partner poll succeeds."""
+
     def end_hold(self) -> None:
         """End the partner's Refused hold after a successful delivery."""
 
@@ -121,7 +124,8 @@ class DeliveryConnection:
         """Record a failed step as evidence. If the server refused it, hold the partner's other exports."""
         self._recorder.append(Interrupted(step=error.step, text=error.text))
         if error.is_refusal:
-            self._hold(HoldCause.REFUSED, error.text)
+            self._recorder.hold(HoldCause.REFUSED, error.text)
+            self._is_held = True
 
     def back_off(self, error: RetryableError) -> None:
         """Pause before a retry, longer each time. Raises DeliveryAbortedError at the deadline or on shutdown."""
@@ -183,11 +187,7 @@ class DeliveryConnection:
         except ConnectError as error:
             if time.monotonic() - self._connected_at >= MAX_DISCONNECTED_SECONDS:
                 raise DeliveryAbortedError(NotPublishedReason.NO_CONNECTION, str(error)) from None
-            self._hold(HoldCause.UNREACHABLE, str(error))
+            self._recorder.hold_unreachable(error)
             raise RetryableError("connect", str(error)) from None
         self._session.set_deadline(self._deadline - time.monotonic())
         return self._session
-
-    def _hold(self, cause: HoldCause, message: str) -> None:
-        self._recorder.hold(cause, message)
-        self._is_held = self._is_held or cause is HoldCause.REFUSED

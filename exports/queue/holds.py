@@ -59,14 +59,17 @@ def is_destination_held(ignore: Iterable[HoldCause]) -> Func:
     return _is_held(Value(None), Value(None), "id", "tenant_id", ignore=ignore)
 
 
-def hold_destination(destination_id: UUID, cause: HoldCause, reason: str, created_by: str) -> None:
-    """Open a hold on a destination, or extend its open hold with the same cause."""
+def hold_destination(
+    destination_id: UUID, cause: HoldCause, reason: str, created_by: str, *, has_new_host_key: bool = False
+) -> None:
+    """Open a hold on a destination, or extend and update its open hold with the same cause."""
     Hold.objects.open_hold(
         destination_id=destination_id,
         cause=cause,
         reason=reason,
         created_by=created_by,
         for_seconds=HOLD_SECONDS.get(cause),
+        has_new_host_key=has_new_host_key,
     )
 
 
@@ -87,26 +90,32 @@ def hold_full(destination_id: UUID, created_by: str) -> None:
 
 def hold_for_review(job: ExportJob, findings: Sequence[Finding], created_by: str) -> None:
     """Hold this version of an export until a user releases the findings of its safety checks."""
-    Hold.objects.create(
+    Hold.objects.get_or_create(
         job_id=job.id,
         version=job.version,
         tenant_id=job.tenant_id,
         cause=HoldCause.GUARD.value,
-        reason="\n".join(finding.describe() for finding in findings),
-        findings=[finding.model_dump(mode="json") for finding in findings],
-        created_by=created_by,
+        ended_at=None,
+        defaults={
+            "reason": "\n".join(finding.describe() for finding in findings),
+            "findings": [finding.model_dump(mode="json") for finding in findings],
+            "created_by": created_by,
+        },
     )
 
 
 def hold_uncollected(job: ExportJob, name: str, created_by: str) -> None:
     """Hold this version of an export until the partner poll finds its reusable name free."""
-    Hold.objects.create(
+    Hold.objects.get_or_create(
         job_id=job.id,
         version=job.version,
         tenant_id=job.tenant_id,
         cause=HoldCause.UNCOLLECTED,
-        reason=f"The partner has not collected the previous {name}.",
-        created_by=created_by,
+        ended_at=None,
+        defaults={
+            "reason": f"The partner has not collected the previous {name}.",
+            "created_by": created_by,
+        },
     )
 
 

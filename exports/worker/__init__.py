@@ -1,4 +1,4 @@
-"""One attempt of an export, from the wake-up to its last write, and everything that watches over it meanwhile.
+"""Runs one attempt at an export, from the wake-up message to the recorded outcome.
 
-Nothing here is irreversible before cutoff 2; whatever ends an attempt, its local file goes with it.
+Nothing is irreversible before delivery authorization. The local file is deleted however the attempt ends.
 """

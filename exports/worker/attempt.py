@@ -1,4 +1,4 @@
-"""One attempt at an export: what it works with, and where it writes down what happens."""
+"""The state of one claimed attempt at an export."""
 
 import logging
 from collections.abc import Callable, Iterator
@@ -16,7 +16,8 @@ from exports.database.lost_response import retry_read
 from exports.delivery.verdicts.evidence import AboutToPublish, Evidence, Interrupted, encode
 from exports.files.names import find_file_time, reserve_name
 from exports.models import ExportJob, Selection
-from exports.queue.holds import end_refused_hold, hold_destination, record_connection_error, wake_next
+from exports.queue.holds import end_refused_hold, hold_destination, wake_next
+from exports.sftp.connection import ConnectError, ConnectFailure
 from exports.states import HoldCause
 from exports.stop_signal import StopReason, StopSignal
 from exports.worker.lease_renewer import HeldLease
@@ -30,7 +31,7 @@ T = TypeVar("T")
 
 
 class Attempt:
-    """A claimed attempt, judged from beginning to end by the contract it was claimed under (implements Records)."""
+    """A claimed attempt, bound to the contract version of its claim. Implements `DeliveryRecorder`."""
 
     lease: HeldLease
 
@@ -61,31 +62,33 @@ class Attempt:
     @cached_property
     def final_name(self) -> str:
         """The file's name at the partner. The first access reserves its sequence number."""
-        attempt_id = self.writes.attempt_id
-        return self.read(partial(reserve_name, self.job, attempt_id, self.contract, self.file_time))
+        return self.write(partial(reserve_name, self.job, self.writes.attempt_id, self.contract, self.file_time))
 
     @contextmanager
     def watch(self, claimed_at: float) -> Iterator[None]:
-        """Renew the lease, and look for stop requests and a shutdown, until the attempt's last write.
+        """Renew the lease, and watch for stop requests and shutdown, for the duration of the block.
 
-        `claimed_at` is monotonic, from before the claim was sent.
+        Args:
+            claimed_at: The monotonic time just before the claim was sent.
         """
-        job_id, attempt_id, worker = self.job.id, self.writes.attempt_id, self.worker
+        job_id = self.job.id
+        attempt_id = self.writes.attempt_id
+        worker = self.worker
         self.lease = worker.renewer.hold(job_id, attempt_id, partial(self.stop.set, StopReason.LEASE_LOST), claimed_at)
         self.writes.before_last_write = self.lease.expect_end
         worker.watcher.watch(
             job_id, attempt_id, partial(self.stop.set, StopReason.STOP_REQUESTED), self.progress_tracker
         )
-        forget_drain = worker.drain.on_drain_timeout(partial(self.stop.set, StopReason.DRAINING))
+        unregister_drain = worker.drain.on_drain_timeout(partial(self.stop.set, StopReason.DRAINING))
         try:
             yield
         finally:
-            forget_drain()
+            unregister_drain()
             worker.watcher.forget(attempt_id)
             self.lease.finish()
 
     def read(self, read: Callable[[], T]) -> T:
-        """Read from the database between the attempt's writes, for as long as the lease is certainly current."""
+        """Run a read-only query, retrying after a lost connection while the lease is valid."""
         return retry_read(read, give_up_at=self.lease.current_until)
 
     def write(self, statement: Callable[[], T]) -> T:
@@ -102,35 +105,39 @@ class Attempt:
         self.writes.append(encode(record))
 
     def announce(self, record: AboutToPublish) -> bool:
-        """Record that the files are about to be published; False when they must not be."""
+        """Record that the files are about to be published, and return whether publishing is allowed."""
         return self.writes.announce(encode(record), self.contract.deadline_seconds)
 
     def confirm_ownership(self) -> bool:
         """Renew the lease now, and return whether this attempt still owns the export."""
         return self.lease.renew_now()
 
-    def hold(self, cause: HoldCause, words: str) -> None:
-        """Let other exports to this partner wait, and say whom to ask there."""
-        reason = self.contract.add_contact(words)
-        logger.warning("destination_held", extra={"cause": cause, "words": words})
-        self._write_hold(lambda: hold_destination(self.job.destination_id, cause, reason, self.worker.worker_id))
+    def hold(self, cause: HoldCause, message: str, *, has_new_host_key: bool = False) -> None:
+        """Hold the partner's exports. The hold's reason is `message`, followed by the contact at the partner."""
+        reason = self.contract.add_contact(message)
+        logger.warning("destination_held", extra={"cause": cause, "detail": message})
+        self._write_hold(
+            lambda: hold_destination(
+                self.job.destination_id, cause, reason, self.worker.worker_id, has_new_host_key=has_new_host_key
+            )
+        )
 
     def hold_unreachable(self, error: Exception) -> None:
-        """Hold the partner's exports because of an error before delivery authorization."""
-        self.hold(HoldCause.UNREACHABLE, str(error))
-        self._write_hold(lambda: record_connection_error(self.job.destination_id, self.contract, error))
+        """Hold the partner's exports until the partner poll succeeds."""
+        has_new_host_key = isinstance(error, ConnectError) and error.kind is ConnectFailure.HOST_KEY
+        self.hold(HoldCause.UNREACHABLE, str(error), has_new_host_key=has_new_host_key)
 
     def end_hold(self) -> None:
-        """Let them go on, because this export is through."""
+        """End the partner's Refused hold after a successful delivery."""
         self._write_hold(lambda: end_refused_hold(self.job.destination_id, self.worker.worker_id))
 
     def wake_next(self) -> None:
-        """Let the next export begin that waits until fewer run at this partner."""
+        """Wake the next export that is waiting for the partner's concurrency limit."""
         self._write_hold(lambda: wake_next(self.job.destination_id))
 
     def _write_hold(self, write: Callable[[], object]) -> None:
-        """Write about the exports that wait. They find out for themselves too, so a lost database ends nothing here."""
+        """Write a hold or wake-up. Database errors are only logged, because later attempts and jobs repeat it."""
         try:
-            self.read(write)
+            self.write(write)
         except (DatabaseError, InterfaceError):
-            logger.exception("hold_not_written")
+            logger.exception("hold_write_failed")

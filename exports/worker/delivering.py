@@ -1,6 +1,6 @@
-"""Runs an attempt, and after cutoff 2 its delivery: records the evidence, then what is known (reference: The Worker).
+"""Runs an attempt through preparation and delivery, and records its outcome.
 
-Stop requests are recorded from there on, not obeyed. A lost lease ends a delivery only before it publishes.
+After authorization, stop requests have no effect, and a lost lease ends the delivery only if it has not yet published.
 """
 
 import logging
@@ -65,20 +65,21 @@ def _finish(attempt: Attempt, prepared: Prepared, verdict: Verdict) -> None:
 
 
 def _record(attempt: Attempt, verdict: Verdict, evidence: Evidence | None) -> None:
-    """Record the outcome and what shows it, unless a worker that stays can look again."""
+    """Record the outcome and its evidence. During shutdown, an unknown outcome is left for recovery to check."""
     if verdict.conclusion is Conclusion.OUTCOME_UNKNOWN and attempt.worker.drain.is_over:
         logger.info("delivery_left_to_recovery")
         if evidence is not None:
             attempt.append(evidence)
         return
     status, reason = get_status(verdict.conclusion)
-    detail, last = f"{status}: {verdict.reason}", None if evidence is None else encode(evidence)
+    detail = f"{status}: {verdict.reason}"
+    last = None if evidence is None else encode(evidence)
     written = attempt.writes.finish_delivery(status, reason, detail, last)
     logger.info("delivery_ended", extra={"outcome": status, "proof": verdict.proof, "written": written})
 
 
 def get_status(conclusion: Conclusion) -> tuple[Status, FailureReason | None]:
-    """Return the status, and the failure code, that records this conclusion."""
+    """Return the job status and failure code for a conclusion."""
     match conclusion:
         case Conclusion.COMPLETED:
             return Status.COMPLETED, None

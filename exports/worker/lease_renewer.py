@@ -1,18 +1,16 @@
-"""The lease renewer: one thread and one connection a process renew every attempt it runs (I3).
+"""Renews the leases of all attempts in a process, using one thread and one connection (I3).
 
-A renewal that throws is retried and stops nothing; one that changes no row means a takeover has ended the
-attempt's ownership, which stops its preparation but never an upload. One row's lock wait may not delay the
-others' renewal, so each renewal waits for a lock at most a small part of the interval.
+A renewal that raises is retried. A renewal that updates no row means that recovery took the attempt over, which stops
+its preparation but never an upload.
 """
-
-from __future__ import annotations
 
 import logging
 import math
 import threading
 import time
+from collections.abc import Callable
 from enum import StrEnum
-from typing import TYPE_CHECKING
+from uuid import UUID
 
 from django.db import DatabaseError, InterfaceError, close_old_connections, connection
 from structlog.contextvars import get_contextvars
@@ -22,61 +20,56 @@ from exports.conf import get_settings
 from exports.models import ExportJob
 from exports.states import WriteResult
 
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from uuid import UUID
-
 logger = logging.getLogger(__name__)
 
 LOCK_TIMEOUT_MS = 500
-"""A cancellation or a takeover holds a row for milliseconds; who holds it longer is tried again soon."""
-RETRY_PART = 4
-"""A renewal that got no answer is tried again after this part of the interval, well within the lease."""
-ON_DEMAND_TRIES = 4
-"""How often renewal on demand tries; with its pauses about two seconds, so that cutoff 2 is not kept waiting."""
+"""Keeps one locked row from delaying other renewals. Cancellations and takeovers lock a row for milliseconds."""
+RETRIES_PER_INTERVAL = 4
+"""How often a failing renewal is retried within one renewal interval."""
+MAX_ON_DEMAND_TRIES = 4
+"""With backoff, these tries delay an authorization by about two seconds."""
 
 
 class RenewalFailure(StrEnum):
-    """Why a renewal did not succeed, as it is counted and logged."""
+    """The cause of a failed renewal, for metrics and logs."""
 
     NO_RESPONSE = "no_response"
     ON_DEMAND = "on_demand"
-    """It got no answer either, and cutoff 2 waited for it."""
+    """A renewal that the attempt was waiting for got no response."""
     LOST = "lost"
-    """A takeover had ended the attempt, which still ran."""
+    """Recovery took over an attempt that was still running."""
 
 
-for _why in RenewalFailure:
-    metrics.renewals_failed.labels(_why)  # from zero: no rate sees the first of a series that begins higher
+for _failure in RenewalFailure:
+    metrics.renewals_failed.labels(_failure)  # Start at zero, or rate() would miss the first failure.
 
 
 class HeldLease:
-    """One attempt's lease, from the confirmed claim to its last write.
+    """An attempt's lease, from the claim to the final write.
 
-    `current_until` is this process's own judgement, by a monotonic clock read before the renewal was sent:
-    the database's expiry is never earlier.
+    `current_until` is a conservative expiry on the monotonic clock: the expiry in the database is never earlier.
     """
 
-    def __init__(self, job_id: UUID, attempt_id: UUID, lost: Callable[[], None], claimed_at: float) -> None:
+    def __init__(self, job_id: UUID, attempt_id: UUID, on_lost: Callable[[], None], claimed_at: float) -> None:
         self.job_id = job_id
         self.attempt_id = attempt_id
         self.current_until = claimed_at + get_settings().lease_seconds
         self.due_at = claimed_at + get_settings().renew_seconds
-        self._lost = lost
+        self._on_lost = on_lost
         self._end_expected = False
         self._finished = False
-        self._one_at_a_time = threading.Lock()
-        # Of the thread whose attempt it is; the renewer's has no context of its own.
-        self.ids = {"job_id": str(job_id), "attempt_id": str(attempt_id)} | get_contextvars()
+        self._lock = threading.Lock()
+        # Copied from the attempt's thread, because the renewer's thread has no log context.
+        self.log_context = {"job_id": str(job_id), "attempt_id": str(attempt_id)} | get_contextvars()
 
     @property
     def is_finished(self) -> bool:
-        """Whether the attempt's last write is behind it; a finished lease is never renewed or reported lost."""
+        """Whether renewals have ended."""
         return self._finished
 
     def renew(self) -> WriteResult | None:
-        """Renew once; None when it is finished. Renewals by timer and on demand take turns here."""
-        with self._one_at_a_time:
+        """Renew the lease once, or return None if it is finished. Concurrent calls are serialized."""
+        with self._lock:
             if self._finished:
                 return None
             sent_at = time.monotonic()
@@ -91,38 +84,39 @@ class HeldLease:
         return written
 
     def renew_now(self) -> bool:
-        """Renew on demand, trying a few times; False when a takeover has committed or no try got an answer."""
-        for turn in range(ON_DEMAND_TRIES):
+        """Renew the lease with a few retries. Return False if the lease is lost or the database is unreachable."""
+        for retry in range(MAX_ON_DEMAND_TRIES):
             try:
                 return self.renew() is WriteResult.APPLIED
             except (DatabaseError, InterfaceError) as error:
                 metrics.renewals_failed.labels(RenewalFailure.ON_DEMAND).inc()
                 logger.warning(
-                    "renewal_failed", extra=self.ids | {"why": RenewalFailure.ON_DEMAND, "error": type(error).__name__}
+                    "renewal_failed",
+                    extra=self.log_context | {"reason": RenewalFailure.ON_DEMAND, "error": type(error).__name__},
                 )
                 connection.close()
-                time.sleep(0.1 * 2**turn)
+                time.sleep(0.1 * 2**retry)
         return False
 
     def expect_end(self) -> None:
-        """Say that the attempt's last write is about to be sent: a renewal that finds no row is no loss any more."""
+        """Stop reporting refused renewals as a lost lease, because the final write is about to end the attempt."""
         self._end_expected = True
 
     def finish(self) -> None:
-        """End renewals: wait for one in flight, then never renew or report a loss again. Never throws."""
+        """Wait for any renewal in progress, then stop renewing. This method never raises."""
         self._end_expected = True
-        with self._one_at_a_time:
+        with self._lock:
             self._finished = True
 
     def _report_lost(self) -> None:
         if not self._end_expected:
             metrics.renewals_failed.labels(RenewalFailure.LOST).inc()
-            logger.warning("lease_lost", extra=self.ids)
-            self._lost()
+            logger.warning("lease_lost", extra=self.log_context)
+            self._on_lost()
 
 
 class LeaseRenewer:
-    """Renews all leases of this process from one thread; started with the first lease, it idles without any."""
+    """Renews all leases of a process from one thread, which starts with the first lease."""
 
     def __init__(self) -> None:
         self._leases: set[HeldLease] = set()
@@ -130,9 +124,16 @@ class LeaseRenewer:
         self._wakes_at = math.inf
         self._thread: threading.Thread | None = None
 
-    def hold(self, job_id: UUID, attempt_id: UUID, lost: Callable[[], None], claimed_at: float) -> HeldLease:
-        """Keep a claimed attempt's lease renewed; `lost` is called (once) when a takeover has ended it."""
-        lease = HeldLease(job_id, attempt_id, lost, claimed_at)
+    def hold(self, job_id: UUID, attempt_id: UUID, on_lost: Callable[[], None], claimed_at: float) -> HeldLease:
+        """Start renewing an attempt's lease.
+
+        Args:
+            job_id: The claimed export.
+            attempt_id: The attempt that owns the export.
+            on_lost: Called if a renewal finds that recovery took the attempt over.
+            claimed_at: The monotonic time just before the claim was sent.
+        """
+        lease = HeldLease(job_id, attempt_id, on_lost, claimed_at)
         with self._changed:
             self._leases.add(lease)
             self._ensure_thread()
@@ -151,18 +152,18 @@ class LeaseRenewer:
                 self._renew(lease)
 
     def _wait_for_due(self) -> list[HeldLease]:
-        """Wait until the next lease is due. One that was finished meanwhile is found then: most exports take less."""
+        """Wait until a renewal is due, and return the due leases, earliest first."""
         with self._changed:
-            self._wakes_at = min((lease.due_at for lease in self._live()), default=math.inf)
+            self._wakes_at = min((lease.due_at for lease in self._prune()), default=math.inf)
             if self._wakes_at == math.inf:
-                connection.close()  # an idle renewer holds no session
+                connection.close()  # Release the connection while idle.
                 self._changed.wait()
             else:
                 self._changed.wait(max(0.0, self._wakes_at - time.monotonic()))
             now = time.monotonic()
-            return sorted((x for x in self._live() if x.due_at <= now), key=lambda lease: lease.due_at)
+            return sorted((lease for lease in self._prune() if lease.due_at <= now), key=lambda lease: lease.due_at)
 
-    def _live(self) -> set[HeldLease]:
+    def _prune(self) -> set[HeldLease]:
         self._leases = {lease for lease in self._leases if not lease.is_finished}
         return self._leases
 
@@ -171,12 +172,13 @@ class LeaseRenewer:
             self._open()
             if lease.renew() is WriteResult.REFUSED:
                 lease.finish()
-        except Exception as error:  # noqa: BLE001 - the one thread that keeps every lease must outlive anything
+        except Exception as error:  # noqa: BLE001 - all leases depend on this thread
             metrics.renewals_failed.labels(RenewalFailure.NO_RESPONSE).inc()
             logger.warning(
-                "renewal_failed", extra=lease.ids | {"why": RenewalFailure.NO_RESPONSE, "error": type(error).__name__}
+                "renewal_failed",
+                extra=lease.log_context | {"reason": RenewalFailure.NO_RESPONSE, "error": type(error).__name__},
             )
-            lease.due_at = time.monotonic() + get_settings().renew_seconds / RETRY_PART
+            lease.due_at = time.monotonic() + get_settings().renew_seconds / RETRIES_PER_INTERVAL
             self._drop_broken()
 
     def _open(self) -> None:

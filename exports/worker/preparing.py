@@ -1,7 +1,7 @@
-"""Everything before cutoff 2: build the file, connect, look, authorize; or record why not.
+"""The steps up to delivery authorization: build the file, run the safety checks, connect and authorize.
 
-Nothing of a contact has left the process, so whatever ends it here is recorded by one conditional write. An attempt
-that has lost its lease writes nothing to the row.
+No contact data has been sent yet, so one conditional write records any failure. An attempt that has lost its lease
+does not write to the job row.
 """
 
 import logging
@@ -14,8 +14,8 @@ from exports.delivery.connections import Partner
 from exports.delivery.preflight import PartnerRefusedError
 from exports.delivery.publishing import PartnerDelivery
 from exports.delivery.reused_names import stat_final_names
+from exports.delivery.verdicts.context import ExpectedFile
 from exports.delivery.verdicts.evidence import Found
-from exports.delivery.verdicts.facts import ExpectedFile
 from exports.errors import BuildInterruptedError, BuildStoppedError, ExportBuildError
 from exports.failpoints import failpoint
 from exports.files.builder import build
@@ -38,14 +38,14 @@ logger = logging.getLogger(__name__)
 
 @dataclass(frozen=True, slots=True)
 class Prepared:
-    """What cutoff 2 let pass: the local file, and its delivery with an open connection."""
+    """An authorized local file and its connected delivery."""
 
     file: ExportFile
     delivery: PartnerDelivery
 
 
 def prepare(attempt: Attempt) -> Prepared | None:
-    """Return the prepared delivery only if cutoff 2 is confirmed; otherwise record why not, where that is allowed."""
+    """Prepare and authorize a delivery. On failure, record the cause if the lease allows it, and return None."""
     file: ExportFile | None = None
     delivery: PartnerDelivery | None = None
     is_authorized = False
@@ -53,20 +53,20 @@ def prepare(attempt: Attempt) -> Prepared | None:
         if _hold_if_name_taken(attempt):
             return None
         file = _build(attempt)
-        failpoint("build.after")  # not sooner: until the file is known here nobody would delete it
-        if not _hold_doubtful_file(attempt, file):
+        failpoint("build.after")  # After the assignment, so that `finally` deletes the file.
+        if not _hold_if_unsafe(attempt, file):
             delivery = _plan_delivery(attempt, file)
-            is_authorized = _find_name_free(attempt, delivery) and _authorize(attempt, file)
+            is_authorized = _run_preflight(attempt, delivery) and _authorize(attempt, file)
     except BuildStoppedError:
         _end_stopped(attempt)
     except BuildInterruptedError as error:
-        logger.warning("build_interrupted", extra={"words": str(error)})
-        _give_back(attempt)
+        logger.warning("build_interrupted", extra={"detail": str(error)})
+        _release(attempt)
     except ExportBuildError as error:
         attempt.writes.finish_failed(FailureReason.BUILD_FAILED, str(error))
     except (ConnectError, PartnerRefusedError) as error:
         attempt.hold_unreachable(error)
-        _give_back(attempt)
+        _release(attempt)
     finally:
         if not is_authorized:
             attempt.lease.finish()
@@ -81,7 +81,8 @@ def _hold_if_name_taken(attempt: Attempt) -> bool:
     """Check a reusable name early, so that an export that must wait builds nothing and fences no earlier delivery."""
     if not attempt.contract.waits_for_collection:
         return False
-    name, partner = attempt.final_name, Partner(attempt.contract_id, attempt.contract)
+    name = attempt.final_name
+    partner = Partner(attempt.contract_id, attempt.contract)
     try:
         session = partner.open(attempt.stop)
     except ConnectError:
@@ -97,8 +98,8 @@ def _hold_if_name_taken(attempt: Attempt) -> bool:
 
 def _wait_for_collection(attempt: Attempt) -> None:
     worker = attempt.worker
-    attempt.read(partial(hold_uncollected, attempt.job, attempt.final_name, worker.worker_id))
-    _give_back(attempt)
+    attempt.write(partial(hold_uncollected, attempt.job, attempt.final_name, worker.worker_id))
+    _release(attempt)
 
 
 def _build(attempt: Attempt) -> ExportFile:
@@ -123,13 +124,13 @@ def _build(attempt: Attempt) -> ExportFile:
     return file
 
 
-def _hold_doubtful_file(attempt: Attempt, file: ExportFile) -> bool:
+def _hold_if_unsafe(attempt: Attempt, file: ExportFile) -> bool:
     """Hold the export if a safety check fails, and return whether it was held."""
     findings = attempt.read(lambda: find_unreleased(attempt.job, attempt.contract, file))
     if not findings:
         return False
-    attempt.read(lambda: hold_for_review(attempt.job, findings, attempt.worker.worker_id))
-    _give_back(attempt)
+    attempt.write(lambda: hold_for_review(attempt.job, findings, attempt.worker.worker_id))
+    _release(attempt)
     return True
 
 
@@ -148,8 +149,8 @@ def _plan_delivery(attempt: Attempt, file: ExportFile) -> PartnerDelivery:
     )
 
 
-def _find_name_free(attempt: Attempt, delivery: PartnerDelivery) -> bool:
-    """Look at the partner, and end an attempt whose final name is taken while a stop request can still win."""
+def _run_preflight(attempt: Attempt, delivery: PartnerDelivery) -> bool:
+    """Check the partner's folder, and return whether to proceed. If the name is taken, hold or fail the export."""
     verdict = delivery.prepare(attempt.stop, begin_fencing(attempt))
     if verdict is None:
         return True
@@ -161,11 +162,11 @@ def _find_name_free(attempt: Attempt, delivery: PartnerDelivery) -> bool:
 
 
 def _authorize(attempt: Attempt, file: ExportFile) -> bool:
-    """Cutoff 2, with one renewal and one retry for a lease that only lapsed."""
-    word = _authorize_once(attempt, file)
-    if word is Authorization.LEASE_LAPSED and attempt.lease.renew_now():
-        word = _authorize_once(attempt, file)
-    match word:
+    """Authorize the delivery, and return whether that succeeded. A lapsed lease is renewed for one retry."""
+    result = _authorize_once(attempt, file)
+    if result is Authorization.LEASE_LAPSED and attempt.lease.renew_now():
+        result = _authorize_once(attempt, file)
+    match result:
         case Authorization.AUTHORIZED:
             logger.info("delivery_authorized", extra={"rows": file.rows, "bytes": file.bytes})
             return True
@@ -174,43 +175,44 @@ def _authorize(attempt: Attempt, file: ExportFile) -> bool:
         case Authorization.ORIGINAL_COMPLETED:
             attempt.writes.finish_failed(FailureReason.ORIGINAL_DELIVERED, None)
         case Authorization.FROZEN | Authorization.CONTRACT_CHANGED | Authorization.NAME_NOT_RESERVED:
-            _give_back(attempt)
+            _release(attempt)
         case Authorization.CONTACT_SUPPRESSED:
-            logger.info("contact_suppressed_during_build")  # the next file leaves them out
-            _give_back(attempt)
+            logger.info("contact_suppressed_during_build")  # The next build omits the contact.
+            _release(attempt)
         case Authorization.LEASE_LAPSED | Authorization.NOT_OWNER | Authorization.UNKNOWN:
-            # The row says which side of cutoff 2 this attempt is on, and recovery reads it.
-            logger.warning("delivery_not_authorized", extra={"word": word})
+            # Recovery reads from the row whether the attempt was authorized.
+            logger.warning("delivery_not_authorized", extra={"result": result})
         case never:
             assert_never(never)
     return False
 
 
 def _authorize_once(attempt: Attempt, file: ExportFile) -> Authorization:
-    """Record whom the file holds, and with the last of them the authorization."""
-    ids = attempt.job.tenant_id, attempt.writes.attempt_id
+    """Store the file's disclosure record, writing its last piece in the authorization statement."""
     *earlier, last = split(file.contacts)
     for piece in earlier:
-        if attempt.read(partial(record_recipients, *ids, file.revision, piece)):
+        if attempt.write(
+            partial(record_recipients, attempt.job.tenant_id, attempt.writes.attempt_id, file.revision, piece)
+        ):
             return Authorization.CONTACT_SUPPRESSED
     return attempt.writes.authorize(file, attempt.final_name, last, lease_until=attempt.lease.current_until)
 
 
 def _end_stopped(attempt: Attempt) -> None:
-    """Record the end that the signal's reason allows; a lost lease allows none."""
+    """End an interrupted attempt according to its stop reason."""
     match attempt.stop.reason:
         case StopReason.STOP_REQUESTED:
             attempt.writes.finish_stopped("while preparing")
         case StopReason.DRAINING:
-            _give_back(attempt)
+            _release(attempt)
         case StopReason.LEASE_LOST | None:
-            logger.info("attempt_stopped_without_write", extra={"why": attempt.stop.reason})
+            logger.info("attempt_stopped_without_write", extra={"reason": attempt.stop.reason})
         case never:
             assert_never(never)
 
 
-def _give_back(attempt: Attempt) -> None:
-    """Give the attempt back, so that recovery requeues it without counting it; with a stop request it is stopped."""
+def _release(attempt: Attempt) -> None:
+    """Release the lease without counting the attempt, or record Stopped if a stop was requested."""
     attempt.lease.finish()
     if attempt.writes.finish_stopped("before delivery") is not FinalWrite.APPLIED:
         attempt.writes.return_lease()

@@ -1,4 +1,4 @@
-"""What the attempts of one worker process share, and its way out when it is told to stop (DESIGN, correction 6)."""
+"""The state that the attempts of a worker process share, and its graceful shutdown."""
 
 import threading
 import time
@@ -13,38 +13,38 @@ from exports.worker.stop_watcher import StopWatcher
 
 
 class Drain:
-    """What SIGTERM means to a worker: a deploy must not burn attempts.
+    """The graceful shutdown of a worker after SIGTERM, which uses up no attempts.
 
-    Claims stop at once; builds and uploads go on for EXPORT_DRAIN_SECONDS. Then every attempt still building is
-    stopped and given back, and an upload that has not sent its publish request ends with that evidence.
+    Claims stop immediately. Builds and uploads continue for EXPORT_DRAIN_SECONDS. After that, unauthorized attempts
+    are released, and uploads that have not begun publishing end as not delivered.
     """
 
     def __init__(self) -> None:
         self._began_at: float | None = None
         self._begun = threading.Event()
-        self._at_the_bound: dict[int, Callable[[], None]] = {}
+        self._timeout_actions: dict[int, Callable[[], None]] = {}
         self._lock = threading.Lock()
 
     @property
     def has_begun(self) -> bool:
-        """Whether this process may no longer claim."""
+        """Whether the shutdown has begun, after which no export may be claimed."""
         return self._began_at is not None
 
     @property
     def is_over(self) -> bool:
-        """Whether the bound has passed, so that nothing new may be sent to a partner."""
+        """Whether the drain timeout has passed."""
         return self._began_at is not None and time.monotonic() >= self.ends_at
 
     @property
     def ends_at(self) -> float:
-        """Monotonic seconds until which work may go on; far from now while the process is not shutting down."""
+        """The monotonic time of the drain timeout. Before a shutdown, this is a full drain period from now."""
         start = time.monotonic() if self._began_at is None else self._began_at
         return start + get_settings().drain_seconds
 
     def begin(self) -> None:
-        """Stop claiming and set the bound; beginning twice changes nothing.
+        """Start the drain timeout. This is idempotent and safe in a signal handler.
 
-        Called from a signal handler, and the thread it interrupted may hold the event's lock: another thread sets it.
+        A new thread sets the event, because the interrupted thread may hold the event's lock.
         """
         if self._began_at is None:
             self._began_at = time.monotonic()
@@ -54,30 +54,30 @@ class Drain:
         self._begun.set()
         time.sleep(get_settings().drain_seconds)
         with self._lock:
-            actions = list(self._at_the_bound.values())
+            actions = list(self._timeout_actions.values())
         for action in actions:
             action()
 
-    def wait_begun(self, seconds: float) -> bool:
-        """Wait up to so many seconds for the shutdown to begin; whether it has."""
+    def wait_until_begun(self, seconds: float) -> bool:
+        """Wait up to `seconds` for the shutdown to begin, and return whether it has begun."""
         return self._begun.wait(seconds)
 
     def on_drain_timeout(self, action: Callable[[], None]) -> Callable[[], None]:
-        """Register what an attempt does when the bound is reached; return how to take it back."""
+        """Call `action` at the drain timeout, or now if that has passed. Return a function that unregisters it."""
         key = id(action)
         with self._lock:
-            self._at_the_bound[key] = action
+            self._timeout_actions[key] = action
         if self.is_over:
             action()
-        return lambda: self._forget(key)
+        return lambda: self._unregister(key)
 
-    def _forget(self, key: int) -> None:
+    def _unregister(self, key: int) -> None:
         with self._lock:
-            self._at_the_bound.pop(key, None)
+            self._timeout_actions.pop(key, None)
 
 
 class WorkerProcess:
-    """One process of role exports_worker. `worker_id` is what claimed_by and observed_by record."""
+    """The shared services of a worker process. `worker_id` is stored in `claimed_by` and `observed_by`."""
 
     def __init__(self, max_retry_threads: int = 0) -> None:
         self.worker_id = get_process_name("worker")
@@ -89,5 +89,5 @@ class WorkerProcess:
 
 @cache
 def get_worker_process() -> WorkerProcess:
-    """Return the one worker that this process is."""
+    """Return the `WorkerProcess` of the current process."""
     return WorkerProcess(max_retry_threads=MAX_RETRY_THREADS)

@@ -1,17 +1,16 @@
-"""How far an attempt is, by its worker's own counting: for whoever watches, never a status, and worth no wait.
+"""Best-effort progress of running attempts, for display only.
 
-The thread that works only counts. The stop watcher, which has a session of its own and looks about once a second,
-tells the database what has moved since; an attempt that is over sooner is never written down.
+The attempt's thread updates counters in memory. The stop watcher saves them about once a second, so short attempts
+write nothing.
 """
 
-from __future__ import annotations
-
 import time
+from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 from datetime import timedelta
 from enum import StrEnum
 from pathlib import Path
-from typing import TYPE_CHECKING
+from uuid import UUID
 
 from django.db import connection
 
@@ -19,18 +18,14 @@ from exports.models import AttemptProgress
 from exports.models.base import ClockTimestamp
 from exports.sql import strip_header
 
-if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping
-    from uuid import UUID
+MAX_AGE = timedelta(days=1)
+"""How long the progress of a killed worker is kept."""
 
-KEPT = timedelta(days=1)
-"""How long the count of a worker that was killed stays: its attempt has long been taken over."""
-
-_NOTE = strip_header(Path(__file__).with_name("note_progress.sql").read_text(encoding="utf-8"))
+_SAVE = strip_header(Path(__file__).with_name("save_progress.sql").read_text(encoding="utf-8"))
 
 
 class Phase(StrEnum):
-    """What the worker counts."""
+    """The phase of an attempt whose progress is tracked."""
 
     BUILDING = "building"
     UPLOADING = "uploading"
@@ -38,7 +33,7 @@ class Phase(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class ProgressSnapshot:
-    """So far: contacts and bytes, of how many bytes where that is known, after how long by the worker's clock."""
+    """The rows, bytes and elapsed seconds of the current phase. `total` is the expected size in bytes, if known."""
 
     phase: Phase
     rows: int | None
@@ -48,61 +43,60 @@ class ProgressSnapshot:
 
 
 class ProgressTracker:
-    """One attempt's counters: kept by the thread that works, read by the watcher's."""
+    """The progress of one attempt. The attempt's thread writes it and the stop watcher reads it."""
 
     def __init__(self) -> None:
         self.latest: ProgressSnapshot | None = None
         self._phase = Phase.BUILDING
         self._total: int | None = None
-        self._began = time.monotonic()
+        self._started_at = time.monotonic()
 
     def begin(self, phase: Phase, total: int | None = None) -> None:
-        """Say which phase begins, and of how many bytes it is."""
-        self._phase, self._total, self._began = phase, total, time.monotonic()
-        self._note(None, 0)
+        """Start a phase of `total` bytes."""
+        self._phase = phase
+        self._total = total
+        self._started_at = time.monotonic()
+        self._update(None, 0)
 
     def built(self, rows: int, size: int) -> None:
-        """Count what stands in the local file."""
-        self._note(rows, size)
+        """Set the number of rows and bytes written to the local file."""
+        self._update(rows, size)
 
     def uploaded(self, size: int) -> None:
-        """Count what the partner has confirmed."""
-        self._note(None, size)
+        """Set the number of bytes that the server has confirmed."""
+        self._update(None, size)
 
-    def _note(self, rows: int | None, size: int) -> None:
-        # One assignment: whoever reads meanwhile sees the last count or this one, never half of each.
-        self.latest = ProgressSnapshot(self._phase, rows, size, self._total, time.monotonic() - self._began)
+    def _update(self, rows: int | None, size: int) -> None:
+        # A single assignment is atomic, so readers need no lock.
+        self.latest = ProgressSnapshot(self._phase, rows, size, self._total, time.monotonic() - self._started_at)
 
 
-def note(counts: Mapping[tuple[UUID, UUID], ProgressSnapshot]) -> None:
-    """Write down the counts, by job and attempt, of attempts that still own their jobs. Database errors pass through.
-
-    One statement outside of any transaction: it holds nothing that the attempt's own writes could wait for.
-    """
-    reported = list(counts.values())
+def save_progress(snapshots: Mapping[tuple[UUID, UUID], ProgressSnapshot]) -> None:
+    """Save snapshots, keyed by job ID and attempt ID. Attempts that no longer own their job are skipped."""
+    reported = list(snapshots.values())
     with connection.cursor() as cursor:
         cursor.execute(
-            _NOTE,
+            _SAVE,
             {
-                "jobs": [job_id for job_id, _ in counts],
-                "attempts": [attempt_id for _, attempt_id in counts],
-                "phases": [count.phase.value for count in reported],
-                "rows": [count.rows for count in reported],
-                "sizes": [count.size for count in reported],
-                "totals": [count.total for count in reported],
-                "seconds": [count.seconds for count in reported],
+                "jobs": [job_id for job_id, _ in snapshots],
+                "attempts": [attempt_id for _, attempt_id in snapshots],
+                "phases": [snapshot.phase.value for snapshot in reported],
+                "rows": [snapshot.rows for snapshot in reported],
+                "sizes": [snapshot.size for snapshot in reported],
+                "totals": [snapshot.total for snapshot in reported],
+                "seconds": [snapshot.seconds for snapshot in reported],
             },
         )
 
 
-def forget(attempt_ids: Collection[UUID]) -> None:
-    """Remove the counts of attempts that are over. Database errors pass through."""
+def delete_progress(attempt_ids: Collection[UUID]) -> None:
+    """Delete the progress of attempts that have ended."""
     with connection.cursor() as cursor:
         cursor.execute("DELETE FROM attempt_progress WHERE attempt_id = ANY(%s)", [list(attempt_ids)])
 
 
-def forget_old() -> int:
-    """Remove counts that nobody has moved for a day; return how many. Database errors pass through."""
-    old = AttemptProgress.objects.filter(updated_at__lt=ClockTimestamp() - KEPT)
+def delete_stale_progress() -> int:
+    """Delete progress that is older than MAX_AGE, and return the number of deleted rows."""
+    old = AttemptProgress.objects.filter(updated_at__lt=ClockTimestamp() - MAX_AGE)
     removed, _ = old.delete()
     return removed

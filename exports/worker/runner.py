@@ -1,4 +1,4 @@
-"""One wake-up, from its message to the claim and the attempt that follows (reference: The Worker)."""
+"""Handles a wake-up message: evaluates the policy, claims the export and runs the attempt."""
 
 import logging
 import time
@@ -8,7 +8,6 @@ from functools import partial
 from typing import assert_never
 from uuid import UUID
 
-from django.db import connection
 from structlog.contextvars import bound_contextvars
 
 from exports import metrics
@@ -28,21 +27,21 @@ logger = logging.getLogger(__name__)
 
 
 def run_wake_up(job_id: UUID, acknowledge: Callable[[], None], worker: WorkerProcess) -> None:
-    """Take a wake-up as far as it goes; a message that is not acknowledged by then is delivered again.
+    """Process one wake-up. The message is only a hint; the job row determines what happens.
 
-    The message is only a hint: everything starts from the row. It is acknowledged as soon as the row carries the
-    work, or shows that there is none.
+    Args:
+        job_id: The export named in the message.
+        acknowledge: Called once the export is claimed or needs no work. Otherwise the broker redelivers the message.
+        worker: The current worker process.
     """
     if worker.drain.has_begun:
         return
-    # Whether the session still answers shows at this read, which is tried again.
-    connection.health_check_done = True  # type: ignore[attr-defined] # the types lack it
     find = partial(ExportJob.objects.find_for_policy, job_id)
     job = retry_read(find, give_up_at=time.monotonic() + CLAIM_RETRY_SECONDS)
     if job is None or job.status != Status.QUEUED:
         _acknowledge(acknowledge)
         return
-    # Every line about this export carries the web request that created it, if one did.
+    # Link the export's log entries to the web request that created it.
     request = {} if job.web_request_id is None else {"request_id": job.web_request_id}
     with bound_contextvars(job_id=str(job_id), tenant_id=str(job.tenant_id), **request):
         selection = Selection.objects.get(id=job.selection_id) if job.selection_id else None
@@ -65,13 +64,14 @@ def run_wake_up(job_id: UUID, acknowledge: Callable[[], None], worker: WorkerPro
 def _claim_and_run(
     job: ExportJob, selection: Selection | None, allowed: Allow, acknowledge: Callable[[], None], worker: WorkerProcess
 ) -> None:
-    """Claim the export and run the attempt; a claim that could not be confirmed leaves the message as it is."""
-    attempt_id, sent_at = uuid.uuid4(), time.monotonic()
+    """Claim the export and run the attempt. If the claim's result is unknown, the message is not acknowledged."""
+    attempt_id = uuid.uuid4()
+    sent_at = time.monotonic()
     writes = AttemptWrites(job.id, attempt_id, worker.worker_id, lambda: worker.drain.ends_at)
     claim = writes.claim(job, allowed.contract_id, allowed.contract.concurrency_limit)
     if claim is Claim.FULL:
         hold_full(job.destination_id, worker.worker_id)
-        # An attempt that ended before this was on record woke nobody: there may be room now.
+        # Retry, because an attempt that ended before the hold existed has woken no export.
         claim = writes.claim(job, allowed.contract_id, allowed.contract.concurrency_limit)
     if claim is Claim.UNKNOWN:
         return
@@ -84,24 +84,23 @@ def _claim_and_run(
             )
 
 
-def _reject(job: ExportJob, refused: Reject) -> None:
-    """Record policy's refusal of this version of the export."""
+def _reject(job: ExportJob, rejection: Reject) -> None:
+    """Record that the policy rejected this version of the export."""
     failpoint("reject.before")
-    jobs = ExportJob.objects
-    jobs.reject(job_id=job.id, checked_version=job.version, reasons=refused.reasons)
+    ExportJob.objects.reject(job_id=job.id, checked_version=job.version, reasons=rejection.reasons)
     failpoint("reject.after")
-    for reason in refused.reasons:
+    for reason in rejection.reasons:
         metrics.rejections.labels(REJECTION_LABELS.get(reason, "own_policy")).inc()
-    logger.info("export_rejected", extra={"reasons": refused.reasons})
+    logger.info("export_rejected", extra={"reasons": rejection.reasons})
 
 
 def _has_spool_space() -> bool:
-    """Whether this worker can keep a file: one that cannot would claim and fail export after export."""
+    """Return whether the spool is usable. Without this check, a full disk would fail one export after another."""
     try:
         require_space()
     except SpoolError as error:
         metrics.spool_unavailable.inc()
-        logger.warning("spool_unavailable", extra={"why": str(error)})
+        logger.warning("spool_unavailable", extra={"reason": str(error)})
         return False
     return True
 

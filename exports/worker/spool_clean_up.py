@@ -1,7 +1,6 @@
-"""Removes contact data that attempts have left in the spool: a killed worker leaves its file, a broken disk too.
+"""Removes spool files that were left behind by killed workers or disk errors.
 
-Each host cleans its own spool. A file goes once its attempt is over and nobody has written to it for a while; nothing
-but files named by an attempt is touched, and no link is followed.
+Each host cleans its own spool. Only old regular files that are named after an ended attempt are removed.
 """
 
 import logging
@@ -22,82 +21,79 @@ from exports.files.spool import open_spool, parse_file_name, remove_file
 from exports.models import ExportJob
 from exports.queue.heartbeats import delete_old_heartbeats
 from exports.states import Status
-from exports.worker.progress import forget_old
+from exports.worker.progress import delete_stale_progress
 
 logger = logging.getLogger(__name__)
 
-AGE_IN_LEASES: Final = 2
-"""An attempt that lost its job notices within one lease, and may by then have begun to open its file for upload."""
-MOST_REMOVED: Final = 1_000
-"""Files that one run removes; what is left is removed by the next ones."""
-MOST_ENTRIES: Final = 10_000
-"""Entries that one run looks at. A live worker has a file for each attempt; so many are left ones."""
+MIN_AGE_IN_LEASES: Final = 2
+"""An attempt can take a whole lease period to detect a takeover, and may use its file until then."""
+MAX_REMOVALS: Final = 1_000
+"""The number of files that one run removes."""
+MAX_ENTRIES: Final = 10_000
+"""The number of directory entries that one run scans."""
 
 
 @dataclass(frozen=True, slots=True)
-class CleanUp:
-    """Files that one run removed, could not remove, and left to attempts that may still need them."""
+class CleanUpResult:
+    """The number of files that a clean-up removed, failed to remove, and kept."""
 
     removed: int = 0
     failed: int = 0
     kept: int = 0
 
 
-def run() -> CleanUp:
-    """Clean this host's spool, and forget in the database which processes and counts are gone."""
+def run() -> CleanUpResult:
+    """Delete stale heartbeats and progress, and clean this host's spool."""
     delete_old_heartbeats()
-    forget_old()
-    return run_here()
+    delete_stale_progress()
+    return clean_local_spool()
 
 
-def run_here() -> CleanUp:
-    """Clean this host's spool and log what was done; without the database nothing is removed."""
+def clean_local_spool() -> CleanUpResult:
+    """Clean this host's spool and log the result. Nothing is removed while the database is unreachable."""
     try:
-        done = run_once(MOST_REMOVED)
+        done = run_once(MAX_REMOVALS)
     except (DatabaseError, InterfaceError) as error:
-        logger.warning("spool_not_cleaned", extra={"error": type(error).__name__})
-        return CleanUp()
+        logger.warning("spool_clean_up_failed", extra={"error": type(error).__name__})
+        return CleanUpResult()
     if done.removed or done.failed:
         logger.info("spool_cleaned", extra=asdict(done))
     return done
 
 
-def run_once(limit: int) -> CleanUp:
-    """Remove up to `limit` files of attempts that are over.
-
-    SpoolError when the directory is not one a worker would write to; database errors pass through.
-    """
+def run_once(limit: int) -> CleanUpResult:
+    """Remove up to `limit` files of ended attempts. Spool and database errors propagate."""
     removed = failed = kept = 0
     with open_spool() as directory:
-        left = _find_old_files(directory)
-        live = _find_live_attempts([job_id for job_id, _ in left.values()])
-        for name, (job_id, attempt_id) in left.items():
+        candidates = _find_old_files(directory)
+        live = _find_live_attempts([job_id for job_id, _ in candidates.values()])
+        for name, (job_id, attempt_id) in candidates.items():
             if attempt_id in live or removed == limit:
                 kept += 1
             elif remove_file(name, directory):
                 removed += 1
                 metrics.removed_files.inc()
-                facts = {"job_id": str(job_id), "attempt_id": str(attempt_id)}
-                logger.warning("spool_leftover_removed", extra=facts)
+                context = {"job_id": str(job_id), "attempt_id": str(attempt_id)}
+                logger.warning("spool_leftover_removed", extra=context)
             else:
                 failed += 1
-    return CleanUp(removed, failed, kept)
+    return CleanUpResult(removed, failed, kept)
 
 
 def _find_old_files(directory: int) -> dict[str, tuple[UUID, UUID]]:
-    """Return job and attempt of each file that nobody has written to lately, by its name."""
-    written_before = time.time() - AGE_IN_LEASES * get_settings().lease_seconds
+    """Return the job ID and attempt ID of each spool file that was not modified recently, by file name."""
+    written_before = time.time() - MIN_AGE_IN_LEASES * get_settings().lease_seconds
     found = {}
     with os.scandir(directory) as entries:
-        for entry in islice(entries, MOST_ENTRIES):
+        for entry in islice(entries, MAX_ENTRIES):
             owner = parse_file_name(entry.name)
-            with suppress(FileNotFoundError):  # its worker has just removed it
+            with suppress(FileNotFoundError):  # The worker may remove the file concurrently.
                 if owner and entry.is_file(follow_symlinks=False) and entry.stat().st_mtime < written_before:
                     found[entry.name] = owner
     return found
 
 
 def _find_live_attempts(job_ids: Iterable[UUID]) -> set[UUID | None]:
-    """Return the current attempts of those jobs that are under way: they still need their files."""
-    under_way = ExportJob.objects.filter(status__in=(Status.RUNNING, Status.DELIVERING))
-    return set(under_way.filter(id__in=job_ids).values_list("attempt_id", flat=True))
+    """Return the current attempt IDs of the jobs that are Running or Delivering."""
+    active = ExportJob.objects.filter(status__in=(Status.RUNNING, Status.DELIVERING))
+    return set(active.filter(id__in=job_ids).values_list("attempt_id", flat=True))

@@ -1,16 +1,15 @@
-"""The stop watcher: one thread and one connection a process look for stop requests of running attempts.
+"""Polls for stop requests and saves the progress of running attempts, using one thread and connection per process.
 
-It is for speed, not for correctness: cutoff 2 refuses a stopped export whether or not the watcher saw it. While it
-is there, it also tells how far the attempts are.
+Polling only makes a stop faster: authorization refuses a stopped export in any case.
 """
-
-from __future__ import annotations
 
 import logging
 import threading
 import time
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Final
+from typing import Final
+from uuid import UUID
 
 from django.db import close_old_connections, connection
 
@@ -18,14 +17,10 @@ from exports.conf import get_settings
 from exports.models import ExportJob
 from exports.worker import progress
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-    from uuid import UUID
-
 logger = logging.getLogger(__name__)
 
-TELL_SECONDS: Final = 1.0
-"""Progress is told no more often than this, however often stop requests are looked for: a person reads it."""
+REPORT_SECONDS: Final = 1.0
+"""The minimum interval between progress writes."""
 
 
 @dataclass(slots=True)
@@ -36,20 +31,16 @@ class _Watched:
     reported: progress.ProgressSnapshot | None = None
 
 
-_Attempts = dict[Any, _Watched]
+_Attempts = dict[UUID, _Watched]
 
 
 class StopWatcher:
-    """Polls all watched attempts in one query; started with the first of them, it idles without any.
+    """Polls all watched attempts with one query, from a thread that starts with the first attempt."""
 
-    `when_idle` is called when there are none, and must not raise: for what is kept only while there are attempts.
-    """
-
-    def __init__(self, when_idle: Callable[[], None] = lambda: None) -> None:
-        self._when_idle = when_idle
+    def __init__(self) -> None:
         self._watched: _Attempts = {}
-        self._over: set[UUID] = set()
-        self._tell_at = time.monotonic()
+        self._ended: set[UUID] = set()
+        self._report_at = time.monotonic()
         self._changed = threading.Condition()
         self._thread: threading.Thread | None = None
 
@@ -60,18 +51,18 @@ class StopWatcher:
         stop: Callable[[], None],
         progress_tracker: progress.ProgressTracker | None = None,
     ) -> None:
-        """Call `stop` once when a stop request for this attempt's job is seen; tell what `progress_tracker` counts."""
+        """Call `stop` once if a stop is requested for the attempt, and save the attempt's progress periodically."""
         with self._changed:
             self._watched[attempt_id] = _Watched(job_id, stop, progress_tracker or progress.ProgressTracker())
             self._ensure_thread()
             self._changed.notify()
 
     def forget(self, attempt_id: UUID) -> None:
-        """Stop watching an attempt; harmless when it is not watched."""
+        """Stop watching an attempt. Unknown attempts are ignored."""
         with self._changed:
-            gone = self._watched.pop(attempt_id, None)
-            if gone is not None and gone.reported is not None:
-                self._over.add(attempt_id)
+            removed = self._watched.pop(attempt_id, None)
+            if removed is not None and removed.reported is not None:
+                self._ended.add(attempt_id)
 
     def _ensure_thread(self) -> None:
         if self._thread is None or not self._thread.is_alive():
@@ -79,64 +70,64 @@ class StopWatcher:
             self._thread.start()
 
     def _run(self) -> None:
-        pause = threading.Event()
         while True:
             self._wait_for_work()
-            pause.wait(get_settings().stop_poll_seconds)
+            time.sleep(get_settings().stop_poll_seconds)
             with self._changed:
                 watched = dict(self._watched)
-            self._outliving("seeing stop requests", self._look, watched)
-            self._outliving("telling progress", self._tell, watched)
+            self._run_step("poll_stop_requests", self._poll_stop_requests, watched)
+            self._run_step("report_progress", self._report_progress, watched)
 
-    def _outliving(self, doing: str, work: Callable[[_Attempts], None], watched: _Attempts) -> None:
-        """Do one thing of a round; the one thread that watches must outlive anything."""
+    def _run_step(self, step: str, work: Callable[[_Attempts], None], watched: _Attempts) -> None:
+        """Run one step of the polling loop, logging any error."""
         try:
             work(watched)
-        except Exception as error:  # noqa: BLE001 - as said
-            logger.warning("watching_failed", extra={"doing": doing, "error": type(error).__name__})
+        except Exception as error:  # noqa: BLE001 - all attempts depend on this thread
+            logger.warning("stop_watcher_failed", extra={"step": step, "error": type(error).__name__})
             connection.close()
 
     def _wait_for_work(self) -> None:
         with self._changed:
-            if not self._watched and not self._over:
-                connection.close()  # an idle watcher keeps no session
-                self._when_idle()
-                self._changed.wait()  # for any beginning: what it used has to go even if its attempt is over by now
+            if not self._watched and not self._ended:
+                connection.close()  # Release the connection while idle.
+                self._changed.wait()
 
-    def _look(self, watched: _Attempts) -> None:
+    def _poll_stop_requests(self, watched: _Attempts) -> None:
         close_old_connections()
-        asked = ExportJob.objects.filter(
-            attempt_id__in=list(watched), id__in=[each.job_id for each in watched.values()]
-        )
-        for attempt_id in asked.exclude(stop_request_id=None).values_list("attempt_id", flat=True):
-            self.forget(attempt_id)
-            watched[attempt_id].stop()
+        jobs = ExportJob.objects.filter(attempt_id__in=list(watched), id__in=[each.job_id for each in watched.values()])
+        for attempt_id in jobs.exclude(stop_request_id=None).values_list("attempt_id", flat=True):
+            if attempt_id is not None:
+                self.forget(attempt_id)
+                watched[attempt_id].stop()
 
-    def _tell(self, watched: _Attempts) -> None:
-        """Remove what is over, and write down what has moved since the last time.
+    def _report_progress(self, watched: _Attempts) -> None:
+        """Delete the progress of ended attempts, and save changed progress.
 
-        Removing is tried once: what stays is the clean-up's, and an idle process asks the database nothing.
+        A failed deletion is left to the periodic clean-up, so that an idle process sends no queries.
         """
         with self._changed:
-            over, self._over = self._over, set()
-        if over:
-            progress.forget(over)
-        if time.monotonic() < self._tell_at:
+            ended = self._ended
+            self._ended = set()
+        if ended:
+            progress.delete_progress(ended)
+        if time.monotonic() < self._report_at:
             return
-        self._tell_at = time.monotonic() + TELL_SECONDS
-        latest = (
-            (each.job_id, attempt_id, each.reported, each.progress_tracker.latest)
-            for attempt_id, each in watched.items()
-        )
-        counts = {(job_id, attempt_id): now for job_id, attempt_id, reported, now in latest if now and now != reported}
-        if counts:
-            progress.note(counts)
-            self._remember(watched, counts)
+        self._report_at = time.monotonic() + REPORT_SECONDS
+        snapshots = {}
+        for attempt_id, attempt in watched.items():
+            latest = attempt.progress_tracker.latest
+            if latest is not None and latest != attempt.reported:
+                snapshots[attempt.job_id, attempt_id] = latest
+        if snapshots:
+            progress.save_progress(snapshots)
+            self._mark_reported(watched, snapshots)
 
-    def _remember(self, watched: _Attempts, counts: Mapping[tuple[UUID, UUID], progress.ProgressSnapshot]) -> None:
-        """Remember what was written; of an attempt that was forgotten meanwhile it has to go again."""
+    def _mark_reported(
+        self, watched: _Attempts, snapshots: Mapping[tuple[UUID, UUID], progress.ProgressSnapshot]
+    ) -> None:
+        """Remember the saved snapshots, and queue a deletion for attempts that ended during the save."""
         with self._changed:
-            for (_, attempt_id), count in counts.items():
-                watched[attempt_id].reported = count
+            for (_, attempt_id), snapshot in snapshots.items():
+                watched[attempt_id].reported = snapshot
                 if attempt_id not in self._watched:
-                    self._over.add(attempt_id)
+                    self._ended.add(attempt_id)

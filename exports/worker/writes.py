@@ -1,6 +1,6 @@
-"""One attempt's conditional writes, each with an answer that is known even when the database's was lost (I1, I6).
+"""The conditional writes of one attempt. After a lost response, each re-reads the row to find its result (I1, I6).
 
-An attempt that no longer owns its job writes nothing to the row. Evidence of what it did is still appended.
+An attempt that no longer owns its job cannot change the row, but can still append evidence.
 """
 
 import logging
@@ -8,7 +8,7 @@ import time
 from collections.abc import Callable
 from enum import StrEnum
 from functools import partial
-from typing import Any, TypeVar
+from typing import TypeVar
 from uuid import UUID
 
 from exports import conf, metrics
@@ -21,14 +21,14 @@ from exports.worker.recipients import Recipients
 
 logger = logging.getLogger(__name__)
 
-Answer = TypeVar("Answer")
+Result = TypeVar("Result")
 
 CLAIM_RETRY_SECONDS = 10.0
-"""How long a claim is tried again after a definite refusal; the message stays unacknowledged and comes back."""
+"""How long a claim is retried after transient errors. After that, the broker redelivers the message."""
 
 
 class FinalWrite(StrEnum):
-    """What an attempt's last write came to; NOT_YET: not applied, and the attempt still owns the row."""
+    """The result of an attempt's final write. NOT_YET means not applied, with the attempt still owning the row."""
 
     APPLIED = "Applied"
     REFUSED = "Refused"
@@ -36,31 +36,30 @@ class FinalWrite(StrEnum):
     UNKNOWN = "Unknown"
 
 
-metrics.terminal_writes.labels(Status.FAILED, FailureReason.BUILD_FAILED, FinalWrite.APPLIED)  # a rate needs its zero
+# Start at zero, or rate() would miss the first failed build.
+metrics.terminal_writes.labels(Status.FAILED, FailureReason.BUILD_FAILED, FinalWrite.APPLIED)
 
 
 class AttemptWrites:
-    """The writes of one attempt of one job. `patience` says until when (monotonic) its last writes are tried."""
+    """The writes of one attempt. `get_deadline` returns the monotonic time until which a write is retried."""
 
-    def __init__(self, job_id: UUID, attempt_id: UUID, worker_id: str, patience: Callable[[], float]) -> None:
+    def __init__(self, job_id: UUID, attempt_id: UUID, worker_id: str, get_deadline: Callable[[], float]) -> None:
         self.job_id = job_id
         self.attempt_id = attempt_id
         self.worker_id = worker_id
-        self._patience = patience
-        self._jobs = ExportJob.objects
-        self._events = ExportAttemptEvent.objects
+        self._get_deadline = get_deadline
         self.before_last_write: Callable[[], None] = lambda: None
-        """Told that the attempt's last write is about to be sent; from there on no renewal may report a loss."""
+        """Called before the final write, after which a refused renewal does not mean a lost lease."""
 
     def claim(self, job: ExportJob, contract_id: UUID, max_running: int) -> Claim:
-        """Cutoff 1. UNKNOWN leaves the message unacknowledged.
+        """Claim the export for this attempt.
 
-        A row found still Queued counts as UNKNOWN too: nobody has the job, and this message is its wake-up (I5).
+        If the row is still Queued after a lost response, the result is UNKNOWN, and the message is redelivered (I5).
         """
 
         def write() -> Claim:
             failpoint("claim.before")
-            claim = self._jobs.claim(
+            claim = ExportJob.objects.claim(
                 job_id=self.job_id,
                 checked_version=job.version,
                 attempt_id=self.attempt_id,
@@ -74,25 +73,32 @@ class AttemptWrites:
             return claim
 
         def reread() -> Claim:
-            row = self._row()
-            if row is not None and row["status"] == Status.QUEUED:
+            row = self._read_job()
+            if row is not None and row.status == Status.QUEUED:
                 return Claim.UNKNOWN
-            own = row is not None and (row["status"], row["attempt_id"]) == (Status.RUNNING, self.attempt_id)
+            own = row is not None and (row.status, row.attempt_id) == (Status.RUNNING, self.attempt_id)
             return Claim.CLAIMED if own else Claim.LOST
 
         give_up_at = time.monotonic() + CLAIM_RETRY_SECONDS
-        answer = write_or_reread(write, reread, unknown=Claim.UNKNOWN, give_up_at=give_up_at)
-        metrics.claims.labels(answer).inc()
-        return answer
+        result = write_or_reread(write, reread, unknown=Claim.UNKNOWN, give_up_at=give_up_at)
+        metrics.claims.labels(result).inc()
+        return result
 
     def authorize(
         self, file: ExportFile, final_name: str, recipients: Recipients, *, lease_until: float
     ) -> Authorization:
-        """Cutoff 2: the export can no longer be stopped. Tried again after a definite refusal within the lease."""
+        """Authorize the delivery, after which the export cannot be stopped.
+
+        Args:
+            file: The built file.
+            final_name: The file's name at the partner.
+            recipients: The last piece of the file's disclosure record.
+            lease_until: The monotonic time until which transient errors are retried.
+        """
 
         def write() -> Authorization:
             failpoint("authorize.before")
-            word = self._jobs.authorize_delivery(
+            result = ExportJob.objects.authorize_delivery(
                 job_id=self.job_id,
                 attempt_id=self.attempt_id,
                 final_name=final_name,
@@ -105,53 +111,50 @@ class AttemptWrites:
                 members=recipients.members,
             )
             failpoint("authorize.after")
-            return word
+            return result
 
-        word = write_or_reread(write, self._authorization_now, unknown=Authorization.UNKNOWN, give_up_at=lease_until)
-        metrics.authorizations.labels(word).inc()
-        return word
+        result = write_or_reread(
+            write, self._reread_authorization, unknown=Authorization.UNKNOWN, give_up_at=lease_until
+        )
+        metrics.authorizations.labels(result).inc()
+        return result
 
-    def _authorization_now(self) -> Authorization:
-        """Say from the row which side of cutoff 2 this attempt is on, and if before it, what refuses it.
+    def _reread_authorization(self) -> Authorization:
+        """Derive the result of an authorization from the job row.
 
-        Not atomic with the refusal: a row that nothing refuses any more counts as LeaseLapsed, with its one
-        renewal and retry.
+        If the row shows no reason for a refusal, the result is LEASE_LAPSED, so that the caller renews and retries.
         """
-        row = self._row()
-        if row is None or row["attempt_id"] != self.attempt_id:
+        row = self._read_job()
+        if row is None or row.attempt_id != self.attempt_id:
             return Authorization.NOT_OWNER
-        if row["status"] == Status.DELIVERING:
+        if row.status == Status.DELIVERING:
             return Authorization.AUTHORIZED
-        if row["status"] != Status.RUNNING:
+        if row.status != Status.RUNNING:
             return Authorization.NOT_OWNER
-        if row["stop_request_id"] is not None:
+        if row.stop_request_id is not None:
             return Authorization.STOP_RECORDED
-        return self._original_or_lease(row)
-
-    def _original_or_lease(self, row: dict[str, Any]) -> Authorization:
-        original = self._jobs.filter(id=row["replaces_job_id"], tenant_id=row["tenant_id"])
-        if row["replaces_job_id"] and original.filter(status=Status.COMPLETED).exists():
+        if row.replaces_job_id and ExportJob.objects.filter(id=row.replaces_job_id, status=Status.COMPLETED).exists():
             return Authorization.ORIGINAL_COMPLETED
         return Authorization.LEASE_LAPSED
 
     def finish_stopped(self, stop_point: str) -> FinalWrite:
-        """Move Running → Stopped, where a stop request is recorded."""
-        return self._terminal(
+        """Move the export from Running to Stopped, if a stop was requested."""
+        return self._write_final(
             "stopped",
             Status.RUNNING,
             Status.STOPPED,
-            lambda: self._jobs.finish_stopped(
+            lambda: ExportJob.objects.finish_stopped(
                 job_id=self.job_id, attempt_id=self.attempt_id, worker_id=self.worker_id, stop_point=stop_point
             ),
         )
 
     def finish_failed(self, reason: FailureReason, detail: str | None) -> FinalWrite:
-        """Move Running → Failed with its code; nothing has left the process."""
-        return self._terminal(
+        """Move the export from Running to Failed."""
+        return self._write_final(
             "failed",
             Status.RUNNING,
             Status.FAILED,
-            lambda: self._jobs.finish_failed(
+            lambda: ExportJob.objects.finish_failed(
                 job_id=self.job_id, attempt_id=self.attempt_id, worker_id=self.worker_id, reason=reason, detail=detail
             ),
             reason,
@@ -160,11 +163,11 @@ class AttemptWrites:
     def finish_delivery(
         self, outcome: Status, reason: FailureReason | None, detail: str, evidence: str | None = None
     ) -> FinalWrite:
-        """Move Delivering → Completed, Failed with its code, or OutcomeUnknown; the evidence is recorded either way."""
-        answers: list[WriteResult] = []
+        """Move the export from Delivering to `outcome`. The evidence is stored even if the transition is refused."""
+        results: list[WriteResult] = []
 
         def finish() -> WriteResult:
-            written = self._jobs.finish_delivery(
+            written = ExportJob.objects.finish_delivery(
                 job_id=self.job_id,
                 attempt_id=self.attempt_id,
                 worker_id=self.worker_id,
@@ -173,43 +176,46 @@ class AttemptWrites:
                 detail=detail,
                 evidence=evidence,
             )
-            answers.append(written)
+            results.append(written)
             return written
 
         try:
-            return self._terminal("finished", Status.DELIVERING, outcome, finish, reason)
+            return self._write_final("finished", Status.DELIVERING, outcome, finish, reason)
         finally:
-            if evidence is not None and WriteResult.APPLIED not in answers:
-                self.append(evidence, may_be_there=True)
+            if evidence is not None and WriteResult.APPLIED not in results:
+                self.append(evidence, may_exist=True)
 
     def return_lease(self) -> FinalWrite:
-        """Give a Running attempt back to recovery, unburnt."""
-        return self._terminal(
+        """Release the lease without counting the attempt."""
+        return self._write_final(
             "returned",
             Status.RUNNING,
             Status.RUNNING,
-            lambda: self._jobs.return_lease(job_id=self.job_id, attempt_id=self.attempt_id),
+            lambda: ExportJob.objects.return_lease(job_id=self.job_id, attempt_id=self.attempt_id),
         )
 
-    def append(self, detail: str, *, may_be_there: bool = False) -> bool:
-        """Append evidence of this attempt, whoever owns the job now; whether it is certainly recorded."""
+    def append(self, detail: str, *, may_exist: bool = False) -> bool:
+        """Append evidence, even after a takeover, and return whether it is known to be stored.
+
+        If `may_exist` is true, an identical record is not stored again.
+        """
         return self._append(
             detail,
             lambda: (
-                self._events.append_evidence(
+                ExportAttemptEvent.objects.append_evidence(
                     job_id=self.job_id, attempt_id=self.attempt_id, observed_by=self.worker_id, detail=detail
                 )
                 is WriteResult.APPLIED
             ),
-            may_be_there=may_be_there,
+            may_exist=may_exist,
         )
 
     def announce(self, detail: str, deadline_seconds: int) -> bool:
-        """Record that files are about to be published; False when they must not be, or it is not certainly recorded."""
+        """Record "about to publish", and return whether the record is known to be stored."""
         return self._append(
             detail,
             lambda: (
-                self._events.record_publishing(
+                ExportAttemptEvent.objects.record_publishing(
                     job_id=self.job_id,
                     attempt_id=self.attempt_id,
                     observed_by=self.worker_id,
@@ -220,9 +226,9 @@ class AttemptWrites:
             ),
         )
 
-    def _append(self, detail: str, statement: Callable[[], bool], *, may_be_there: bool = False) -> bool:
+    def _append(self, detail: str, statement: Callable[[], bool], *, may_exist: bool = False) -> bool:
         def write() -> bool | None:
-            if may_be_there and reread():
+            if may_exist and reread():
                 return True
             failpoint("evidence.before")
             is_written = statement()
@@ -230,15 +236,15 @@ class AttemptWrites:
             return is_written
 
         def reread() -> bool | None:
-            recorded = self._events.filter(
+            recorded = ExportAttemptEvent.objects.filter(
                 job_id=self.job_id, attempt_id=self.attempt_id, kind=EventKind.DELIVERY_EVIDENCE, detail=detail
             )
             return recorded.exists() or None
 
         unknown: bool | None = None
-        return bool(self._persist(write, reread, unknown=unknown, open_ends={unknown}))
+        return bool(self._persist(write, reread, unknown=unknown, indefinite={unknown}))
 
-    def _terminal(
+    def _write_final(
         self,
         point: str,
         before: Status,
@@ -246,7 +252,7 @@ class AttemptWrites:
         statement: Callable[[], WriteResult],
         reason: FailureReason | None = None,
     ) -> FinalWrite:
-        """Write the attempt's last word; while it is certainly not applied and still ours, try again."""
+        """Run the attempt's final write, retrying while it is not applied and the attempt owns the row."""
 
         def write() -> FinalWrite:
             failpoint(f"{point}.before")
@@ -255,39 +261,37 @@ class AttemptWrites:
             return FinalWrite.APPLIED if written is WriteResult.APPLIED else FinalWrite.REFUSED
 
         def reread() -> FinalWrite:
-            if before != after and self._stands(after):
+            if before != after and self._is_owned_in(after):
                 return FinalWrite.APPLIED
-            return FinalWrite.NOT_YET if self._stands(before) else FinalWrite.REFUSED
+            return FinalWrite.NOT_YET if self._is_owned_in(before) else FinalWrite.REFUSED
 
         self.before_last_write()
-        open_ends = {FinalWrite.NOT_YET, FinalWrite.UNKNOWN}
-        end = self._persist(write, reread, unknown=FinalWrite.UNKNOWN, open_ends=open_ends)
-        metrics.terminal_writes.labels(after, reason or "", end).inc()
-        if before is Status.RUNNING and after is not before:  # the end of a delivery has a line that says more
-            logger.info("attempt_ended", extra={"status": after, "reason": reason, "answer": end})
-        return end
+        indefinite = {FinalWrite.NOT_YET, FinalWrite.UNKNOWN}
+        result = self._persist(write, reread, unknown=FinalWrite.UNKNOWN, indefinite=indefinite)
+        metrics.terminal_writes.labels(after, reason or "", result).inc()
+        if before is Status.RUNNING and after is not before:  # Deliveries log their own, more detailed entry.
+            logger.info("attempt_ended", extra={"status": after, "reason": reason, "result": result})
+        return result
 
     def _persist(
-        self, write: Callable[[], Answer], reread: Callable[[], Answer], *, unknown: Answer, open_ends: set[Answer]
-    ) -> Answer:
-        """Write until an end is not open any more, or patience is over; before each further try the row is asked.
+        self, write: Callable[[], Result], reread: Callable[[], Result], *, unknown: Result, indefinite: set[Result]
+    ) -> Result:
+        """Retry a write until its result is definite or the deadline passes.
 
-        What got no answer may have been applied: written again it would be refused, or recorded a second time.
+        The row is re-read before each retry, because a write without a response may have been applied.
         """
-        give_up_at = self._patience()
+        give_up_at = self._get_deadline()
         run = partial(write_or_reread, unknown=unknown, give_up_at=give_up_at)
-        end = run(write, reread)
-        while end in open_ends and time.monotonic() < give_up_at:
-            end = run(reread, reread)
-            if end in open_ends:
-                end = run(write, reread)
-        return end
+        result = run(write, reread)
+        while result in indefinite and time.monotonic() < give_up_at:
+            result = run(reread, reread)
+            if result in indefinite:
+                result = run(write, reread)
+        return result
 
-    def _stands(self, status: Status) -> bool:
-        """Read state and ownership together."""
-        return bool(self._jobs.filter(id=self.job_id, attempt_id=self.attempt_id, status=status).exists())
+    def _is_owned_in(self, status: Status) -> bool:
+        """Return whether the job has `status` and belongs to this attempt."""
+        return bool(ExportJob.objects.filter(id=self.job_id, attempt_id=self.attempt_id, status=status).exists())
 
-    def _row(self) -> dict[str, Any] | None:
-        fields = ("tenant_id", "status", "attempt_id", "stop_request_id", "replaces_job_id")
-        row: dict[str, Any] | None = self._jobs.filter(id=self.job_id).values(*fields).first()
-        return row
+    def _read_job(self) -> ExportJob | None:
+        return ExportJob.objects.filter(id=self.job_id).first()

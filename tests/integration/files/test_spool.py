@@ -31,7 +31,7 @@ from exports.files.spool import (
 )
 from exports.models import ExportJob
 from exports.worker import spool_clean_up
-from exports.worker.spool_clean_up import CleanUp
+from exports.worker.spool_clean_up import CleanUpResult
 from tests.support import transitions
 from tests.support.factories import ExportFactory
 from tests.support.routing import run_as
@@ -188,7 +188,7 @@ def set_age(file: Path, seconds: float) -> None:
     os.utime(file, (then, then), follow_symlinks=False)
 
 
-def clean_up(limit: int = 100) -> CleanUp:
+def clean_up(limit: int = 100) -> CleanUpResult:
     return run_as("worker", spool_clean_up.run_once, limit)
 
 
@@ -200,7 +200,7 @@ def test_cleanup_removes_only_files_of_finished_attempts(spool: Path, caplog: py
     ended = transitions.finish(ExportFactory.create(delivering=True))
     gone = [create_leftover(spool), create_leftover(spool, ended)]
 
-    assert clean_up() == CleanUp(removed=2, kept=2)
+    assert clean_up() == CleanUpResult(removed=2, kept=2)
 
     assert [file.exists() for file in (*kept, *gone)] == [True, True, False, False]
     assert [each.message for each in caplog.records] == ["spool_leftover_removed"] * 2
@@ -211,7 +211,7 @@ def test_cleanup_removes_only_files_of_finished_attempts(spool: Path, caplog: py
 def test_cleanup_keeps_files_younger_than_two_leases(spool: Path, leases: float, removed: int) -> None:
     create_leftover(spool, age_seconds=leases * get_settings().lease_seconds)
 
-    assert clean_up() == CleanUp(removed=removed)
+    assert clean_up() == CleanUpResult(removed=removed)
 
 
 @in_database
@@ -225,7 +225,7 @@ def test_cleanup_ignores_unrelated_directory_entries(spool: Path, tmp_path: Path
     for each in (outside, *spool.iterdir()):
         set_age(each, OLD_SECONDS)
 
-    assert clean_up() == CleanUp()
+    assert clean_up() == CleanUpResult()
     assert len(list(spool.iterdir())) == 3
     assert outside.exists()
 
@@ -244,7 +244,7 @@ def test_cleanup_removes_nothing_while_the_database_is_down(spool: Path, monkeyp
     connections["default"].close()
     monkeypatch.setitem(connections["default"].settings_dict, "PORT", 1)
 
-    assert spool_clean_up.run_here() == CleanUp()
+    assert spool_clean_up.clean_local_spool() == CleanUpResult()
     assert file.exists()
 
 
@@ -308,8 +308,8 @@ def test_killed_workers_file_is_removed_after_recovery(spool: Path, admin_url: s
 
     [file] = spool.iterdir()
     set_age(file, OLD_SECONDS)
-    assert clean_up() == CleanUp(kept=1)
+    assert clean_up() == CleanUpResult(kept=1)
     with connections["default"].cursor() as owner:
         owner.execute("UPDATE export_jobs SET status = 'Queued', attempt_id = NULL WHERE id = %s", [job.id])
-    assert clean_up() == CleanUp(removed=1)
+    assert clean_up() == CleanUpResult(removed=1)
     assert not file.exists()

@@ -207,7 +207,7 @@ def test_beginning_takes_no_lock_that_the_interrupted_thread_may_hold() -> None:
 
     threading.Thread(target=handler_interrupts_a_wait, daemon=True).start()
     assert done.wait(5)
-    assert drain.wait_begun(5)
+    assert drain.wait_until_begun(5)
 
 
 def test_beginning_twice_keeps_the_first_bound() -> None:

@@ -180,7 +180,7 @@ def test_a_renewal_on_demand_tries_a_few_times_and_gives_up(
     lease = HeldLease(job.id, job.attempt_id, lambda: None, time.monotonic())  # type: ignore[arg-type] # claimed
     proxy.set_accept_mode(AcceptMode.RESET)
     assert run_as(lossy, lease.renew_now) is False
-    assert proxy.accepted == keeping.ON_DEMAND_TRIES
+    assert proxy.accepted == keeping.MAX_ON_DEMAND_TRIES
 
     proxy.set_accept_mode(AcceptMode.OPEN)
     assert run_as(lossy, lease.renew) is WriteResult.APPLIED

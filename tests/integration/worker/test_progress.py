@@ -15,7 +15,7 @@ from exports.contacts.store import save_contacts
 from exports.models import AttemptProgress
 from exports.states import Status
 from exports.worker import spool_clean_up
-from exports.worker.progress import Phase, ProgressSnapshot, ProgressTracker, forget_old, note
+from exports.worker.progress import Phase, ProgressSnapshot, ProgressTracker, delete_stale_progress, save_progress
 from exports.worker.stop_watcher import StopWatcher
 from tests.support.builds import build_file
 from tests.support.factories import ExportFactory, Recipient, UserFactory
@@ -133,7 +133,7 @@ def test_only_the_attempt_that_owns_its_export_is_told_of(recipient: Recipient) 
     assert ended.attempt_id is not None
     run_as(
         "worker",
-        note,
+        save_progress,
         {
             (job.id, job.attempt_id): a_count(3),
             (job.id, overtaken): a_count(9),
@@ -177,7 +177,7 @@ def test_counts_of_killed_workers_go_after_a_day(recipient: Recipient, spool: Pa
     )
     for job in (old, young):
         assert job.attempt_id is not None
-        run_as("worker", note, {(job.id, job.attempt_id): a_count(1)})
+        run_as("worker", save_progress, {(job.id, job.attempt_id): a_count(1)})
     with connections["default"].cursor() as cursor:
         cursor.execute(
             "UPDATE attempt_progress SET updated_at = updated_at - interval '25 hours' WHERE job_id = %s", [old.id]
@@ -186,4 +186,4 @@ def test_counts_of_killed_workers_go_after_a_day(recipient: Recipient, spool: Pa
     spool_clean_up.run()
 
     assert list(AttemptProgress.objects.values_list("job_id", flat=True)) == [young.id]
-    assert run_as("worker", forget_old) == 0
+    assert run_as("worker", delete_stale_progress) == 0

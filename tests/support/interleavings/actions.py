@@ -75,6 +75,7 @@ def _values(call: Call) -> dict[str, Any]:
         "failure_reason": call.reason and call.reason.value,
         "allow_same_person": call.allow_same_person,
         "for_seconds": None,
+        "has_new_host_key": False,
         "deadline_seconds": call.deadline_seconds,
         "woken_before": WOKEN_BEFORE,
         "file_rows": 1,

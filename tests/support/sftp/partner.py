@@ -110,6 +110,9 @@ class DeliveryRecorder:
         self.holds.append((cause, message))
         self.on_hold()
 
+    def hold_unreachable(self, error: Exception) -> None:
+        self.hold(HoldCause.UNREACHABLE, str(error))
+
     def end_hold(self) -> None:
         """Count an end."""
         self.ended_holds += 1

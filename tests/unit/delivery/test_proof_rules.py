@@ -72,7 +72,7 @@ def test_every_combination_of_facts_has_the_outcome_that_its_facts_prove() -> No
     assert [each for each in EVERY_COMBINATION if apply_rules(each).conclusion is not expect(each)] == []
 
 
-@pytest.mark.parametrize("row", proof_rules.RULES, ids=lambda rule: rule.name)
+@pytest.mark.parametrize("rule", proof_rules.RULES, ids=lambda rule: rule.name)
 def test_no_row_can_be_left_out(rule: proof_rules.Rule, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(proof_rules, "ROWS", tuple(each for each in proof_rules.RULES if each is not rule))
 

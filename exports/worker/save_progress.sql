@@ -1,5 +1,5 @@
--- Notes how far attempts are, each only while it owns its job: a worker that was overtaken writes nothing.
-INSERT INTO attempt_progress AS noted
+-- Saves the progress of attempts that still own their jobs. It takes no lock that an attempt could wait for.
+INSERT INTO attempt_progress
     (attempt_id, job_id, phase, rows_done, bytes_done, bytes_total, phase_seconds, updated_at)
 SELECT j.attempt_id, j.id, t.phase, t.rows_done, t.bytes_done, t.bytes_total, t.phase_seconds, clock_timestamp()
 FROM unnest(%(jobs)s::uuid[], %(attempts)s::uuid[], %(phases)s::text[], %(rows)s::bigint[], %(sizes)s::bigint[],
