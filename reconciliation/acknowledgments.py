@@ -67,7 +67,7 @@ def find_unacknowledged(destination_id: UUID) -> list[ExportJob]:
     awaited = Q(status=Status.OUTCOME_UNKNOWN)
     for (hours, may_reject), ids in version_ids.items():
         # A partner can acknowledge receipt and reject the content later.
-        has_final_response = _has_response('"accepted":false' if may_reject else "")
+        has_final_response = _has_response(accepted=False) if may_reject else _has_response()
         is_recent = Q(status=Status.COMPLETED, delivery_authorized_at__gt=ClockTimestamp() - timedelta(hours=hours))
         awaited |= is_recent & Exists(claims.filter(detail__in=ids)) & ~has_final_response
     return list(ExportJob.objects.filter(awaited, destination_id=destination_id).order_by("?")[:MAX_EXPORTS_PER_POLL])
