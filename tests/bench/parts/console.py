@@ -25,8 +25,8 @@ from exports.sql import strip_header
 from tests.bench import datasets
 from tests.bench.bench import Bench
 from tests.bench.results import Figure, percentile
-from tests.support.console.crawler import Page, arrive, pages_of
-from tests.support.console.query_plans import Question, questions, read_whole
+from tests.support.console.crawler import Page, list_pages, resolve_url
+from tests.support.console.query_plans import CapturedQuery, capture_queries, find_full_scans
 from tests.support.contracts import make_contract
 from tests.support.factories import CallerFactory, ContactFactory, UserFactory
 from tests.support.routing import RoleClient, role, run_as
@@ -50,7 +50,7 @@ class Opened:
 
     page: Page
     status: int
-    queries: list[Question]
+    queries: list[CapturedQuery]
     milliseconds: list[float] = field(default_factory=list)
 
 
@@ -64,7 +64,7 @@ def run(bench: Bench) -> Iterator[Figure]:
         routed = override_settings(ALLOWED_HOSTS=["testserver"])
         with _lead_reconciliation_to(bench, database), routed:
             opened = [(who, each) for who, slug in PEOPLE.items() for each in _open_pages(alias, slug)]
-            whole = read_whole([question for _, each in opened for question in each.queries])
+            whole = find_full_scans([question for _, each in opened for question in each.queries])
         connections[alias].close()
     yield from _compare(opened)
     for question in sorted(whole):
@@ -101,7 +101,7 @@ def _open_pages(alias: str, slug: str | None) -> list[Opened]:
         destination = Destination.objects.filter(tenant=tenant).order_by("name")[0]
         values: dict[str, Any] = {"expected_version": 1, "reason": "agreed by mail", "proposed_by": "user:ann"}
         run_as(alias, propose_contract, destination, make_contract(folder="/new"), **values)
-        pages = pages_of(tenant)
+        pages = list_pages(tenant)
         browser.force_login(person)
     startup.freeze_gc()  # as the web process does
     return list(_walk(browser, pages, TIMES))
@@ -113,13 +113,13 @@ def _walk(browser: RoleClient, pages: list[Page], times: int) -> Iterator[Opened
     Of a page behind a form, the slower of the two requests counts.
     """
     for page in pages:
-        path = arrive(browser, page)
-        with questions(browser.alias) as asked:
+        path = resolve_url(browser, page)
+        with capture_queries(browser.alias) as asked:
             answer = browser.get(path)
         opened = Opened(page, answer.status_code, asked)
         for _ in range(times if answer.status_code < CLOSED else 1):
             began = time.perf_counter()
-            path = arrive(browser, page)
+            path = resolve_url(browser, page)
             arrived = time.perf_counter()
             browser.get(path)
             opened.milliseconds.append(max(arrived - began, time.perf_counter() - arrived) * 1000)

@@ -11,7 +11,7 @@ from playwright.sync_api import sync_playwright
 from config.dev.processes import PROJECT
 from tests.support.browser.live_server import address
 from tests.support.browser.screenshots import find_chromium
-from tests.support.browser.window import Visitor
+from tests.support.browser.visitor import Visitor
 from tests.support.factories import UserFactory
 
 if TYPE_CHECKING:
@@ -56,7 +56,7 @@ def visit(chromium: Browser, address: str) -> Iterator[Callable[..., Visitor]]:
     """
     visitors: list[Visitor] = []
 
-    def enter(person: Any | None, **context: Any) -> Visitor:
+    def enter(user: Any | None, **context: Any) -> Visitor:
         context.setdefault("viewport", {"width": 1280, "height": 900})
         known = {
             "has_scripts": context.get("java_script_enabled", True),
@@ -64,8 +64,8 @@ def visit(chromium: Browser, address: str) -> Iterator[Callable[..., Visitor]]:
         }
         visitor = Visitor(chromium.new_context(base_url=address, **context), SHOTS, **known)
         visitors.append(visitor)
-        if person is not None:
-            visitor.sign_in(person.username)
+        if user is not None:
+            visitor.sign_in(user.username)
         return visitor
 
     yield enter

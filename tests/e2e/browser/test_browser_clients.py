@@ -1,11 +1,11 @@
-"""API clients get their tokens in a real browser."""
+"""Issuing and revoking API tokens in a browser."""
 
 from collections.abc import Callable
 
 import pytest
 
 from exports.models import Tenant
-from tests.support.browser.window import Visitor
+from tests.support.browser.visitor import Visitor
 from tests.support.constants import ALIASES
 from tests.support.factories import UserFactory
 
@@ -14,7 +14,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 ADMINISTRATORS = "Export administrators"
 
 
-def test_a_client_gets_a_token_that_is_shown_once(visit: Callable[..., Visitor], tenant: Tenant) -> None:
+def test_client_token_is_shown_once_and_can_be_revoked(visit: Callable[..., Visitor], tenant: Tenant) -> None:
     ann = visit(UserFactory.create(tenants=[tenant], role=ADMINISTRATORS, username="ann"))
     page = ann.open("/admin/exports/client/")
     page.get_by_role("link", name="Add an API client").click()

@@ -10,7 +10,7 @@ from django.urls import reverse
 from exports.actions import bulk_action
 from exports.models import Client, Destination, ExportJob, Hold, Tenant
 from exports.states import Status
-from tests.support.browser.window import Visitor
+from tests.support.browser.visitor import Visitor
 from tests.support.constants import ALIASES
 from tests.support.contracts import propose
 from tests.support.factories import CallerFactory, ExportFactory, ScheduleFactory, UserFactory
@@ -29,28 +29,29 @@ VERBS = {
 """The pages that are looked at in each status: where they act, and where they say why they do not."""
 
 
-def furnish(there: Destination) -> None:
+def furnish(destination: Destination) -> None:
     """Let there be an export in each status, and something in every list."""
-    (
-        ExportFactory.create(destination=there),
-        ExportFactory.create(destination=there, delivering=True),
-        ExportFactory.create(destination=there, completed=True),
-        ExportFactory.create(destination=there, rejected=True, rejection_reason="The tenant is not active."),
-    )
-    (
-        ExportFactory.create(destination=there, publish_timed_out=True),
-        ExportFactory.create(destination=there, failed=True),
-        ExportFactory.create(destination=there, running=True),
-    )
-    cancel(ExportFactory.create(destination=there)), cancel(ExportFactory.create(destination=there, running=True))
-    propose(there), CallerFactory.create(tenants=[there.tenant]), ScheduleFactory.create(destination=there)
-    Hold.objects.create(destination=there, reason="The partner moves.", created_by="user:ann")
+    ExportFactory.create(destination=destination)
+    ExportFactory.create(destination=destination, delivering=True)
+    ExportFactory.create(destination=destination, completed=True)
+    ExportFactory.create(destination=destination, rejected=True, rejection_reason="The tenant is not active.")
+    ExportFactory.create(destination=destination, publish_timed_out=True)
+    ExportFactory.create(destination=destination, failed=True)
+    ExportFactory.create(destination=destination, running=True)
+    cancel(ExportFactory.create(destination=destination))
+    cancel(ExportFactory.create(destination=destination, running=True))
+    propose(destination)
+    CallerFactory.create(tenants=[destination.tenant])
+    ScheduleFactory.create(destination=destination)
+    Hold.objects.create(destination=destination, reason="The partner moves.", created_by="user:ann")
 
 
 def partners() -> list[str]:
     """Return the forms about partners and clients."""
-    destination, client = Destination.objects.get(), Client.objects.get()
-    destinations, clients = "/admin/exports/destination/", "/admin/exports/client/"
+    destination = Destination.objects.get()
+    client = Client.objects.get()
+    destinations = "/admin/exports/destination/"
+    clients = "/admin/exports/client/"
     return [
         f"{destinations}add-partner/",
         f"{destinations}{destination.id}/contract/",
@@ -66,7 +67,8 @@ def lists() -> list[str]:
     """Return every list that the console has, whatever is added to it later, and one record of each."""
     found = []
     for model in admin.site._registry:
-        name, row = f"admin:{model._meta.app_label}_{model._meta.model_name}", model._default_manager.first()
+        name = f"admin:{model._meta.app_label}_{model._meta.model_name}"
+        row = model._default_manager.first()
         found.append(reverse(f"{name}_changelist"))
         if row is not None and model is not ExportJob:
             found.append(reverse(f"{name}_change", args=[row.pk]))
@@ -82,8 +84,9 @@ def exports() -> list[str]:
 
 def others() -> list[str]:
     """Return the pages that are about no single table, and what is shown where nothing is."""
-    user, jobs = User.objects.get(username="root"), list(ExportJob.objects.values_list("id", flat=True))
-    planned, asked, done = (
+    user = User.objects.get(username="root")
+    jobs = list(ExportJob.objects.values_list("id", flat=True))
+    planned, queries, done = (
         bulk_action.plan(verb, user, jobs, requested_by="user:root", chosen_by=None)
         for verb in ("cancel", "replace", "cancel")
     )
@@ -102,7 +105,7 @@ def others() -> list[str]:
         f"{EXPORTS}?attention=yes",
         f"{EXPORTS}?q=nothing",
         f"{EXPORTS}nothing/change/",
-        *(f"{EXPORTS}many/{action.id}/" for action in (planned, asked, done)),
+        *(f"{EXPORTS}many/{action.id}/" for action in (planned, queries, done)),
     ]
 
 
@@ -125,7 +128,7 @@ def test_every_page_can_be_read_by_everybody_and_loads_nothing_it_may_not(
     assert too_wide == {}
 
 
-def test_a_rule_that_is_broken_and_a_script_that_is_refused_are_seen(operator: Visitor) -> None:
+def test_browser_checks_detect_axe_and_csp_violations(operator: Visitor) -> None:
     page = operator.open(EXPORTS)
     page.locator("main").evaluate("each => each.insertAdjacentHTML('beforeend', '<input><img src=\"/x.png\">')")
     page.evaluate("document.body.append(Object.assign(document.createElement('script'), { text: '1' }))")

@@ -1,4 +1,4 @@
-"""Exports in a real browser: the pages follow them, nothing that somebody does is lost, and no script is needed."""
+"""The export pages in a browser: live updates, keyboard use, and operation without JavaScript."""
 
 from collections.abc import Callable
 
@@ -9,7 +9,7 @@ from playwright.sync_api import expect
 from exports.models import CancellationRequest, Destination, ExportJob, Tenant
 from exports.states import Status
 from tests.support import transitions
-from tests.support.browser.window import Visitor
+from tests.support.browser.visitor import Visitor
 from tests.support.constants import ALIASES
 from tests.support.factories import DestinationFactory, ExportFactory, Recipient, UserFactory
 from tests.support.transitions import cancel, claim
@@ -20,30 +20,28 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 LIST = "/admin/exports/exportjob/"
 
 
-def page_of(job: ExportJob, verb: str = "change") -> str:
-    return f"{LIST}{job.id}/{verb}/"
+def get_url(job: ExportJob, action: str = "change") -> str:
+    return f"{LIST}{job.id}/{action}/"
 
 
-def test_a_double_click_is_one_request_and_going_back_shows_its_answer(
-    operator: Visitor, destination: Destination
-) -> None:
+def test_double_click_and_back_button_record_one_cancellation(operator: Visitor, destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
-    page = operator.open(page_of(job, "cancel"))
+    page = operator.open(get_url(job, "cancel"))
     page.get_by_role("button", name="Cancel this export").dblclick()
     page.wait_for_url("**/cancel/*-*/")
-    answered = page.url
+    outcome_url = page.url
     assert "Cancelled. It had not started; nothing was sent." in operator.text()
 
     page.go_back()
     page.locator("#action-form button[type=submit]").click()
 
     page.wait_for_url("**/cancel/*-*/")
-    assert page.url == answered
+    assert page.url == outcome_url
     assert CancellationRequest.objects.count() == 1
 
 
-def test_the_whole_way_is_open_without_a_mouse(operator: Visitor, destination: Destination) -> None:
-    page = operator.open(page_of(ExportFactory.create(destination=destination)))
+def test_export_can_be_cancelled_with_keyboard_only(operator: Visitor, destination: Destination) -> None:
+    page = operator.open(get_url(ExportFactory.create(destination=destination)))
 
     for text in ("Cancel", "Cancel this export"):
         for _ in range(60):
@@ -57,8 +55,8 @@ def test_the_whole_way_is_open_without_a_mouse(operator: Visitor, destination: D
     page.get_by_text("Cancelled. It had not started; nothing was sent.").wait_for()
 
 
-def test_a_form_that_is_wrong_puts_the_focus_on_what_is_wrong(operator: Visitor, destination: Destination) -> None:
-    page = operator.open(page_of(ExportFactory.create(destination=destination), "cancel"))
+def test_invalid_form_focuses_error_summary(operator: Visitor, destination: Destination) -> None:
+    page = operator.open(get_url(ExportFactory.create(destination=destination), "cancel"))
     page.locator("#id_reason").evaluate("each => each.removeAttribute('maxlength')")
     page.locator("#id_reason").fill("x" * 2_001)
     page.get_by_role("button", name="Cancel this export").click()
@@ -69,30 +67,30 @@ def test_a_form_that_is_wrong_puts_the_focus_on_what_is_wrong(operator: Visitor,
     assert page.evaluate("document.activeElement.id") == "id_reason"
 
 
-def test_a_page_follows_its_export_and_what_is_marked_stays_marked(operator: Visitor, destination: Destination) -> None:
+def test_live_update_preserves_text_selection(operator: Visitor, destination: Destination) -> None:
     export = ExportFactory.create(destination=destination, running=True)
-    page = operator.open(page_of(export))
+    page = operator.open(get_url(export))
     page.get_by_text("Technical details").click()
-    page.locator("dl.facts .id").last.click()  # one click marks the whole id
-    marked = page.evaluate("document.getSelection().toString()")
-    assert len(marked) > 20
+    page.locator("dl.facts .id").last.click()  # one click selects the whole ID
+    selected_text = page.evaluate("document.getSelection().toString()")
+    assert len(selected_text) > 20
 
     transitions.cancel(export)
 
     page.locator("#state", has_text="Stopping, requested by ann").wait_for()
     page.get_by_text("Cancellation request: Stop requested").wait_for()
-    assert page.evaluate("document.getSelection().toString()") == marked
+    assert page.evaluate("document.getSelection().toString()") == selected_text
 
 
-def test_a_list_in_which_something_is_ticked_stays_as_it_is(operator: Visitor, destination: Destination) -> None:
-    ticked = ExportFactory.create(destination=destination)
+def test_live_update_skips_list_with_selected_rows(operator: Visitor, destination: Destination) -> None:
+    selected = ExportFactory.create(destination=destination)
     page = operator.open(f"{LIST}?status=Queued")
-    box = page.get_by_label(f"Select {ticked.id}")
+    box = page.get_by_label(f"Select {selected.id}")
     box.check()
 
     arrived = ExportFactory.create(destination=destination)
-    claim(ticked, destination)
-    page.wait_for_timeout(6_000)
+    claim(selected, destination)
+    page.get_by_role("link", name="In progress 2").wait_for()
 
     assert box.is_checked()
     box.uncheck()
@@ -112,7 +110,7 @@ def test_list_shows_fourteen_exports_without_scrolling(operator: Visitor, destin
     assert last_row.evaluate("row => row.getBoundingClientRect().bottom") <= 800
 
 
-def test_a_page_whose_session_has_ended_says_so(operator: Visitor, destination: Destination) -> None:
+def test_live_update_reports_expired_session(operator: Visitor, destination: Destination) -> None:
     ExportFactory.create(destination=destination)
     page = operator.open(LIST)
 
@@ -121,7 +119,7 @@ def test_a_page_whose_session_has_ended_says_so(operator: Visitor, destination: 
     page.get_by_text("Signed out: reload the page").wait_for()
 
 
-def test_all_of_it_works_without_a_script(
+def test_filtering_and_cancelling_work_without_javascript(
     visit: Callable[..., Visitor], tenant: Tenant, destination: Destination
 ) -> None:
     olga = visit(UserFactory.create(tenants=[tenant], role="Export operators"), java_script_enabled=False)
@@ -137,14 +135,14 @@ def test_all_of_it_works_without_a_script(
     page.locator("#action-form button[type=submit]").click()
     assert "1 of 1 exports are still to do." in olga.text()
 
-    page = olga.open(page_of(job, "cancel"))
+    page = olga.open(get_url(job, "cancel"))
     page.get_by_role("button", name="Cancel this export").click()
 
     assert "Cancelled. It had not started; nothing was sent." in olga.text()
 
 
 @pytest.mark.parametrize("has_scripts", [True, False])
-def test_an_export_is_started_and_run_again(
+def test_export_can_be_started_and_run_again(
     visit: Callable[..., Visitor], tenant: Tenant, *, has_scripts: bool
 ) -> None:
     destination = DestinationFactory.create(approved=True, tenant=tenant)
@@ -170,14 +168,14 @@ def test_an_export_is_started_and_run_again(
     job = ExportJob.objects.get()
 
     cancel(job)
-    olga.open(page_of(job)).get_by_role("link", name="Run again").click()
+    olga.open(get_url(job)).get_by_role("link", name="Run again").click()
 
     assert page.get_by_label("Partner").input_value() == str(destination.id)
     assert page.get_by_label("Value").input_value() == "Berlin"
 
 
 @pytest.mark.parametrize("has_scripts", [True, False])
-def test_a_schedule_is_set_and_shows_its_next_runs(
+def test_new_schedule_shows_next_runs(
     visit: Callable[..., Visitor], destination: Destination, tenant: Tenant, *, has_scripts: bool
 ) -> None:
     ann = visit(UserFactory.create(tenants=[tenant], role="Export administrators"), java_script_enabled=has_scripts)
@@ -196,38 +194,36 @@ def test_a_schedule_is_set_and_shows_its_next_runs(
     ann.inspect("schedule")
 
 
-def click(person: Visitor, job: ExportJob) -> str:
-    """Open the cancel page and click whatever its button says; return what comes back."""
-    page = person.open(page_of(job, "cancel"))
+def submit_cancellation(visitor: Visitor, job: ExportJob) -> str:
+    """Submit an export's cancel form, and return the text of the outcome page."""
+    page = visitor.open(get_url(job, "cancel"))
     page.locator("#action-form button[type=submit]").click()
     page.wait_for_url("**/cancel/*-*/")
-    return person.text()
+    return visitor.text()
 
 
 @pytest.mark.parametrize(
-    ("point", "answer", "end", "status"),
+    ("point", "outcome", "end", "status"),
     [
         ("build.before", "Stop requested in time.", "Stopped before delivery. Nothing was sent.", Status.STOPPED),
         ("authorize.after", "Too late to stop: it was released for sending at", "Delivered.", Status.COMPLETED),
     ],
 )
-def test_the_answer_of_a_cancel_follows_a_real_worker_to_the_end(  # noqa: PLR0917 - the case is a row
+def test_cancel_outcome_page_updates_until_export_ends(  # noqa: PLR0917 - fixtures and parameters
     visit: Callable[..., Visitor],
     recipient: Recipient,
     local_worker: LocalWorker,
     point: str,
-    answer: str,
+    outcome: str,
     end: str,
     status: Status,
 ) -> None:
-    olga, job = (
-        visit(UserFactory.create(tenants=[recipient.tenant], role="Export operators", username="olga")),
-        ExportFactory.create(destination=recipient.destination),
-    )
+    olga = visit(UserFactory.create(tenants=[recipient.tenant], role="Export operators", username="olga"))
+    job = ExportFactory.create(destination=recipient.destination)
     with paused_at(point) as standing:
         worker = local_worker.start(job)
         standing.wait()
-        assert answer in click(olga, job)
+        assert outcome in submit_cancellation(olga, job)
         standing.resume()
         worker.result()
 

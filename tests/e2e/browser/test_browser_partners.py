@@ -1,4 +1,4 @@
-"""A new partner on one guided way in a real browser: from an empty console to the first delivered export."""
+"""Setting up a partner in a browser, from an empty console to the first delivery."""
 
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
@@ -18,7 +18,7 @@ from exports.worker.process import WorkerProcess
 from exports.worker.runner import run_wake_up
 from reconciliation.polling import poll_destination
 from tests.support.browser.contract_editor import set_up_partner
-from tests.support.browser.window import Visitor
+from tests.support.browser.visitor import Visitor
 from tests.support.constants import ALIASES
 from tests.support.factories import ContactFactory, ContactFieldFactory, UserFactory
 from tests.support.routing import run_as
@@ -34,8 +34,8 @@ def _set_up(settings: Any, tmp_path: Path) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, credential_keys=(new_key(),), spool_dir=tmp_path / "spool")
 
 
-def work(task: Callable[[], object]) -> None:
-    """Do what another process does, in a thread of its own: the browser's loop runs in this one."""
+def run_in_thread(task: Callable[[], object]) -> None:
+    """Run a background task in another thread, because Playwright's event loop occupies this one."""
 
     def run() -> None:
         try:
@@ -47,7 +47,7 @@ def work(task: Callable[[], object]) -> None:
         process.submit(run).result(timeout=60)
 
 
-def test_two_people_come_from_an_empty_console_to_the_first_delivered_export(
+def test_new_partner_is_set_up_approved_and_receives_an_export(
     visit: Callable[..., Visitor], tenant: Tenant, partner: PartnerAccount
 ) -> None:
     ContactFieldFactory.create(tenant=tenant, key="consent", label="Postal consent", type="boolean")
@@ -79,13 +79,13 @@ def test_two_people_come_from_an_empty_console_to_the_first_delivered_export(
     page.get_by_text("The connection is being tested.").wait_for()
     ann.shoot("partner-testing")
     destination = Destination.objects.get()
-    work(partial(run_as, "acknowledger", poll_destination, destination.id))
+    run_in_thread(partial(run_as, "acknowledger", poll_destination, destination.id))
     page.get_by_text("Ask a second person to approve this version.").wait_for()
     ann.inspect("partner-tested")
 
-    person = UserFactory.create(tenants=[tenant], role=ADMINISTRATORS, username="bob")
-    person.groups.add(Group.objects.get(name="Export operators"))
-    bob = visit(person)
+    user = UserFactory.create(tenants=[tenant], role=ADMINISTRATORS, username="bob")
+    user.groups.add(Group.objects.get(name="Export operators"))
+    bob = visit(user)
     page = bob.open(f"{PARTNERS}{destination.id}/change/")
     page.get_by_role("link", name="Review version 1").click()
     bob.inspect("partner-approve")
@@ -103,7 +103,7 @@ def test_two_people_come_from_an_empty_console_to_the_first_delivered_export(
     page.get_by_role("button", name="Send now").click()
     page.get_by_text("It starts as soon as a worker is free.").wait_for()
     job = ExportJob.objects.get()
-    work(lambda: run_as("worker", run_wake_up, job.id, lambda: None, WorkerProcess()))
+    run_in_thread(lambda: run_as("worker", run_wake_up, job.id, lambda: None, WorkerProcess()))
     page.get_by_text("Delivered.").first.wait_for()
     (file,) = partner.directory.iterdir()
     assert file.name == f"contacts-{job.delivery_key}.csv"

@@ -5,7 +5,7 @@ from collections.abc import Callable
 import pytest
 
 from exports.models import Destination, ExportedContacts, ExportJob, Tenant
-from tests.support.browser.window import Visitor
+from tests.support.browser.visitor import Visitor
 from tests.support.constants import ALIASES
 from tests.support.factories import ContactFactory, ExportFactory, UserFactory
 from tests.support.privacy import process_requests

@@ -8,7 +8,7 @@ from django.urls import reverse
 from playwright.sync_api import Page
 
 from exports.actions.team import make_setup_token
-from tests.support.browser.window import Visitor
+from tests.support.browser.visitor import Visitor
 from tests.support.constants import ALIASES, PASSWORD
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)

@@ -9,7 +9,7 @@ from django.utils import timezone
 
 from config.dev.demo.receivers import MailServer
 from exports.models import AuditEntry, Invitation, Tenant
-from tests.support.console.pages import one_of, signed_in, text_of
+from tests.support.console.pages import sign_in_as, signed_in, text_of
 from tests.support.constants import PASSWORD
 from tests.support.factories import TenantFactory
 from tests.support.routing import RoleClient
@@ -95,7 +95,7 @@ def test_link_stops_working(administrator: User, tenant: Tenant, cause: str) -> 
 
 def test_only_the_inviter_sees_the_link(owner: User, administrator: User, tenant: Tenant) -> None:
     path = invite(owner, tenant, is_owner="on").wsgi_request.path
-    outsider = one_of("Export administrators", TenantFactory.create())
+    outsider = sign_in_as("Export administrators", TenantFactory.create())
 
     page = signed_in(administrator).get(path)
 

@@ -9,7 +9,7 @@ from django.core.exceptions import PermissionDenied
 from exports.access import GROUPS
 from exports.actions.team import Access, change_access
 from exports.models import AuditEntry, Destination, Tenant
-from tests.support.console.pages import fill, one_of, signed_in, text_of
+from tests.support.console.pages import fill, sign_in_as, signed_in, text_of
 from tests.support.factories import ExportFactory, TenantFactory, UserFactory
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
@@ -100,7 +100,7 @@ def test_team_pages_hide_other_tenants(administrator: User, tenant: Tenant) -> N
 
 @pytest.mark.parametrize("role", GROUPS)
 def test_pages_require_their_permission(role: str, tenant: Tenant) -> None:
-    browser, member = one_of(role, tenant), f"/admin/team/{UserFactory.create(tenants=[tenant]).id}/"
+    browser, member = sign_in_as(role, tenant), f"/admin/team/{UserFactory.create(tenants=[tenant]).id}/"
     tenants = "/admin/exports/tenant/"
     forbidden = [f"{member}email/", f"{member}recover/", f"{tenants}new/", f"{tenants}{tenant.id}/edit/"]
     if role != ADMINISTRATORS:

@@ -1,4 +1,4 @@
-"""The console is opened under the web process's own database role."""
+"""Signed-in clients for the console tests."""
 
 from __future__ import annotations
 
@@ -8,8 +8,7 @@ import pytest
 
 from exports.models import ProcessHeartbeat
 from exports.queue.heartbeats import MAX_AGE_SECONDS
-from tests.support.console.pages import one_of
-from tests.support.factories import UserFactory
+from tests.support.console.pages import sign_in_as
 from tests.support.routing import RoleClient
 
 if TYPE_CHECKING:
@@ -19,20 +18,18 @@ if TYPE_CHECKING:
 @pytest.fixture
 def viewer(tenant: Tenant) -> RoleClient:
     """Return the browser of a signed-in export viewer of the tenant."""
-    signed_in = RoleClient()
-    signed_in.force_login(UserFactory.create(tenants=[tenant], role="Export viewers"))
-    return signed_in
+    return sign_in_as("Export viewers", tenant)
 
 
 @pytest.fixture
 def operator(tenant: Tenant) -> RoleClient:
     """Return the browser of a signed-in export operator of the tenant, whose name is olga."""
-    return one_of("Export operators", tenant, username="olga")
+    return sign_in_as("Export operators", tenant, username="olga")
 
 
 @pytest.fixture
 def staff(tenant: Tenant) -> RoleClient:
-    return one_of("Reconciliation staff", tenant, username="rita")
+    return sign_in_as("Reconciliation staff", tenant, username="rita")
 
 
 @pytest.fixture

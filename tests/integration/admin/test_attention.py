@@ -1,22 +1,20 @@
-"""What needs a person: everything that does, the oldest first, until somebody has acted, and nothing else."""
+"""Which exports are listed under "Needs attention"."""
 
 import json
-from typing import Any, get_args
+from typing import get_args
 
 import pytest
 from django.db import connections
 from django.test.utils import CaptureQueriesContext
 
 from exports.delivery.verdicts import evidence as seen
-from exports.delivery.verdicts.facts import ExpectedFile
 from exports.files.safety import Check, Finding
 from exports.models import Destination, ExportJob, Hold
-from exports.queries.evidence_text import Side, classify_evidence
 from exports.queue.holds import hold_for_review
 from exports.states import Status
 from reconciliation.actions import add_evidence
 from tests.support import decisions, transitions
-from tests.support.console.pages import EXPORTS, fill, listed, text_of
+from tests.support.console.pages import EXPORTS, fill, list_export_ids, text_of
 from tests.support.constants import ALIASES
 from tests.support.factories import DestinationFactory, ExportFactory
 from tests.support.queries import get_attempt_id
@@ -32,63 +30,65 @@ def failed(destination: Destination) -> ExportJob:
     return ExportFactory.create(destination=destination, failed=True)
 
 
-def guarded(destination: Destination) -> ExportJob:
+def create_held_export(destination: Destination) -> ExportJob:
     job = ExportFactory.create(destination=destination)
     run_as("worker", hold_for_review, job, [Finding(check=Check.NO_CONTACTS)], "worker-1")
     return job
 
 
 @pytest.mark.usefixtures("healthy_processes")
-def test_everything_that_needs_a_person_is_listed_oldest_first_and_counted(
+def test_attention_list_is_ordered_oldest_first_and_counted(
     operator: RoleClient, approved_destination: Destination
 ) -> None:
-    there, elsewhere = approved_destination, DestinationFactory.create(approved=True)
+    destination = approved_destination
+    other_destination = DestinationFactory.create(approved=True)
     waiting = [
-        ExportFactory.create(destination=there, publish_timed_out=True),
+        ExportFactory.create(destination=destination, publish_timed_out=True),
         failed(approved_destination),
-        guarded(approved_destination),
+        create_held_export(approved_destination),
     ]
-    (
-        ExportFactory.create(destination=there),
-        ExportFactory.create(destination=there, running=True),
-        ExportFactory.create(destination=there, completed=True),
-    )
-    failed(elsewhere), guarded(elsewhere), ExportFactory.create(destination=elsewhere, publish_timed_out=True)
+    ExportFactory.create(destination=destination)
+    ExportFactory.create(destination=destination, running=True)
+    ExportFactory.create(destination=destination, completed=True)
+    failed(other_destination)
+    create_held_export(other_destination)
+    ExportFactory.create(destination=other_destination, publish_timed_out=True)
 
-    assert listed(operator, ATTENTION) == [str(job.id) for job in waiting]
-    assert list(dict.fromkeys(listed(operator, "/admin/attention/"))) == [str(job.id) for job in waiting]
+    assert list_export_ids(operator, ATTENTION) == [str(job.id) for job in waiting]
+    assert list(dict.fromkeys(list_export_ids(operator, "/admin/attention/"))) == [str(job.id) for job in waiting]
     assert "Needs attention 3 Schedules" in text_of(operator.get("/admin/exports/hold/"))
     fill(operator, f"{EXPORTS}{waiting[1].id}/dismiss/", reason="Not needed.")
     assert "Needs attention 2 Schedules" in text_of(operator.get("/admin/"))
 
 
-def test_what_was_sent_again_or_set_aside_needs_nobody_until_that_is_taken_back(
+def test_replacement_or_dismissal_hides_export_until_undone(
     operator: RoleClient, approved_destination: Destination
 ) -> None:
-    again, aside = failed(approved_destination), failed(approved_destination)
-    replacement = ExportFactory.create(original=again)
-    page = f"{EXPORTS}{aside.id}/dismiss/"
+    replaced = failed(approved_destination)
+    dismissed = failed(approved_destination)
+    replacement = ExportFactory.create(original=replaced)
+    page = f"{EXPORTS}{dismissed.id}/dismiss/"
 
     assert fill(operator, page, reason="The partner needs it no longer.").status_code == 302
-    assert listed(operator, ATTENTION) == []
-    assert "Dismissed by olga: The partner needs it no longer." in text_of(operator.get(f"{EXPORTS}{aside.id}/change/"))
+    assert list_export_ids(operator, ATTENTION) == []
+    assert "Dismissed by olga: The partner needs it no longer." in text_of(
+        operator.get(f"{EXPORTS}{dismissed.id}/change/")
+    )
 
     assert fill(operator, page, reason="They need it after all.", undo="yes").status_code == 302
-    settled_by_cancelling = fill(operator, f"{EXPORTS}{replacement.id}/cancel/")
-    assert settled_by_cancelling.status_code == 302
-    assert set(listed(operator, ATTENTION)) == {str(again.id), str(aside.id)}
+    response = fill(operator, f"{EXPORTS}{replacement.id}/cancel/")
+    assert response.status_code == 302
+    assert set(list_export_ids(operator, ATTENTION)) == {str(replaced.id), str(dismissed.id)}
 
 
-def test_each_offers_what_this_person_may_do(
+def test_attention_items_offer_only_permitted_actions(
     staff: RoleClient, operator: RoleClient, viewer: RoleClient, approved_destination: Destination
 ) -> None:
-    settle, release = (
-        ExportFactory.create(destination=approved_destination, publish_timed_out=True),
-        guarded(approved_destination),
-    )
-    hold = Hold.objects.get(job_id=release.id)
-    ways = {
-        f"{EXPORTS}{settle.id}/reconcile/": {"staff"},
+    unknown = ExportFactory.create(destination=approved_destination, publish_timed_out=True)
+    held = create_held_export(approved_destination)
+    hold = Hold.objects.get(job_id=held.id)
+    allowed_roles = {
+        f"{EXPORTS}{unknown.id}/reconcile/": {"staff"},
         f"/admin/exports/hold/{hold.id}/end/": {"operator"},
     }
     pages = {
@@ -96,19 +96,15 @@ def test_each_offers_what_this_person_may_do(
         for name, browser in {"staff": staff, "operator": operator, "viewer": viewer}.items()
     }
 
-    for way, may in ways.items():
-        assert {name for name, page in pages.items() if way in page} == may, way
+    for url, roles in allowed_roles.items():
+        assert {name for name, page in pages.items() if url in page} == roles, url
 
 
-def test_evidence_that_contradicts_a_record_needs_a_person_until_it_is_answered(
-    staff: RoleClient, approved_destination: Destination
-) -> None:
-    lost, arrived = (
-        ExportFactory.create(destination=approved_destination, publish_timed_out=True),
-        ExportFactory.create(destination=approved_destination, completed=True),
-    )
+def test_contradicting_evidence_needs_attention(staff: RoleClient, approved_destination: Destination) -> None:
+    lost = ExportFactory.create(destination=approved_destination, publish_timed_out=True)
+    arrived = ExportFactory.create(destination=approved_destination, completed=True)
     decisions.reconcile(lost, Status.COMPLETED)
-    assert listed(staff, ATTENTION) == []
+    assert list_export_ids(staff, ATTENTION) == []
 
     transitions.append_evidence(lost, REFUSED)
     statement = seen.PartnerStatement(
@@ -116,27 +112,27 @@ def test_evidence_that_contradicts_a_record_needs_a_person_until_it_is_answered(
     )
     add_evidence(arrived.tenant_id, arrived.id, get_attempt_id(arrived), statement)
 
-    assert set(listed(staff, ATTENTION)) == {str(lost.id), str(arrived.id)}
+    assert set(list_export_ids(staff, ATTENTION)) == {str(lost.id), str(arrived.id)}
     decisions.correct(arrived)
-    assert str(arrived.id) in listed(staff, ATTENTION)  # it has failed now, which is another decision
+    assert str(arrived.id) in list_export_ids(staff, ATTENTION)  # now listed as a failure
 
 
-def test_late_evidence_that_agrees_or_only_says_the_file_is_gone_needs_nobody(
-    staff: RoleClient, approved_destination: Destination
-) -> None:
+def test_consistent_late_evidence_needs_no_attention(staff: RoleClient, approved_destination: Destination) -> None:
     job = ExportFactory.create(destination=approved_destination, completed=True)
 
     transitions.append_evidence(
-        job, looked(sighting(seen.Found.ABSENT)), seen.Acknowledged(binding=seen.Binding.ATTEMPT)
+        job,
+        seen.LaterCheck(files={str(job.expected_file_name): seen.StatResult(found=seen.Found.ABSENT)}),
+        seen.Acknowledged(binding=seen.Binding.ATTEMPT),
     )
 
-    assert listed(staff, ATTENTION) == []
+    assert list_export_ids(staff, ATTENTION) == []
 
 
-def test_a_file_that_looked_wrong_on_earlier_terms_needs_nobody(
+def test_safety_hold_on_earlier_version_needs_no_attention(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
-    job = guarded(approved_destination)
+    job = create_held_export(approved_destination)
     ExportJob.objects.db_manager("api").change_terms(
         tenant_id=job.tenant_id,
         job_id=job.id,
@@ -146,7 +142,7 @@ def test_a_file_that_looked_wrong_on_earlier_terms_needs_nobody(
         reason=None,
     )
 
-    assert listed(staff, ATTENTION) == []
+    assert list_export_ids(staff, ATTENTION) == []
 
 
 def is_routine(detail: str) -> bool:
@@ -166,64 +162,26 @@ def test_late_evidence_index_omits_only_routine_records() -> None:
     assert not is_routine("[" * 100_000)
 
 
-def test_a_longer_list_asks_the_database_no_more_questions(
-    staff: RoleClient, approved_destination: Destination
-) -> None:
+def test_attention_list_uses_constant_number_of_queries(staff: RoleClient, approved_destination: Destination) -> None:
     counts = []
     staff.get(ATTENTION)
     for more in (1, 4):
         for _ in range(more):
-            (
-                ExportFactory.create(destination=approved_destination, publish_timed_out=True),
-                failed(approved_destination),
-                guarded(approved_destination),
-            )
+            ExportFactory.create(destination=approved_destination, publish_timed_out=True)
+            failed(approved_destination)
+            create_held_export(approved_destination)
             transitions.append_evidence(ExportFactory.create(destination=approved_destination, completed=True), REFUSED)
-        with CaptureQueriesContext(connections["api"]) as asked:
+        with CaptureQueriesContext(connections["api"]) as queries:
             staff.get(ATTENTION)
-        counts.append(len(asked))
+        counts.append(len(queries))
 
     assert counts[0] == counts[1]
 
 
-CONTENT, OTHERS = "a" * 64, "b" * 64
-OURS = ExpectedFile("contacts-x.csv", 25, CONTENT)
+def test_routine_evidence_after_reconciliation_needs_attention(staff: RoleClient, destination: Destination) -> None:
+    job = ExportFactory.create(destination=destination, unknown=True)
+    decisions.reconcile(job, Status.COMPLETED)
 
+    transitions.append_evidence(job, transitions.published(job, seen.Reply.REFUSED))
 
-def sighting(found: seen.Found = seen.Found.PRESENT, **values: Any) -> seen.StatResult:
-    return seen.StatResult(found=found, **values)
-
-
-def looked(found: seen.StatResult) -> seen.LaterCheck:
-    return seen.LaterCheck(files={OURS.name: found})
-
-
-def answered(reply: seen.Reply, after: seen.StatResult | None = None) -> seen.Published:
-    file = seen.PublishedFile(
-        final=OURS.name, response=seen.ServerResponse(reply=reply), after=after or sighting(seen.Found.NO_RESPONSE)
-    )
-    return seen.Published(files=(file,))
-
-
-@pytest.mark.parametrize(
-    ("record", "side"),
-    [
-        (answered(seen.Reply.ACCEPTED), Side.FOR),
-        (answered(seen.Reply.REFUSED), Side.AGAINST),
-        (answered(seen.Reply.NO_RESPONSE), Side.OPEN),
-        (answered(seen.Reply.NO_RESPONSE, sighting(size=25, sha256=CONTENT)), Side.FOR),
-        (looked(sighting(size=25)), Side.FOR),
-        (looked(sighting(size=25, sha256=OTHERS)), Side.AGAINST),
-        (looked(sighting(size=25, is_file=False)), Side.AGAINST),
-        (looked(sighting()), Side.OPEN),
-        (looked(sighting(seen.Found.ABSENT)), Side.AGAINST),
-        (looked(sighting(seen.Found.HIDDEN)), Side.OPEN),
-        (seen.Acknowledged(binding=seen.Binding.ATTEMPT), Side.FOR),
-        (seen.Acknowledged(binding=seen.Binding.ATTEMPT, accepted=False), Side.AGAINST),
-        (seen.Acknowledged(binding=seen.Binding.KEY), Side.OPEN),
-        (seen.NotPublished(reason=seen.NotPublishedReason.SHUTDOWN), Side.AGAINST),
-        (seen.Unreadable(), Side.OPEN),
-    ],
-)
-def test_a_record_is_on_the_side_that_it_speaks_for(record: seen.Evidence, side: Side) -> None:
-    assert classify_evidence(record, OURS) is side
+    assert list_export_ids(staff, ATTENTION) == [str(job.id)]

@@ -7,7 +7,7 @@ import pytest
 from exports.models import AuditEntry, Destination, Hold, Tenant
 from exports.states import Status
 from tests.support import decisions
-from tests.support.console.pages import EXPORTS, fill, one_of, signed_in, text_of
+from tests.support.console.pages import EXPORTS, fill, sign_in_as, signed_in, text_of
 from tests.support.constants import ALIASES
 from tests.support.contracts import confirm, propose
 from tests.support.factories import DestinationFactory, ExportFactory, ScheduleFactory, TenantFactory, UserFactory
@@ -27,7 +27,7 @@ def list_actions(browser: RoleClient, **query: Any) -> list[str]:
 def test_audit_log_lists_actions_of_own_tenants_newest_first(
     approved_destination: Destination, operator: RoleClient
 ) -> None:
-    admin = one_of("Export administrators", approved_destination.tenant, username="ada")
+    admin = sign_in_as("Export administrators", approved_destination.tenant, username="ada")
     confirm(propose(DestinationFactory.create(tenant=approved_destination.tenant)))
     cancel(
         ExportFactory.create(destination=approved_destination, created_by="user:olga"), "client:crm", "wrong campaign"
@@ -48,12 +48,12 @@ def test_audit_log_lists_actions_of_own_tenants_newest_first(
     assert list_actions(admin, actor="olga") == ["Dismissed export", "Started export"]
     assert list_actions(admin, category="holds") == ["Ended hold", "Paused exports"]
     assert list_actions(admin, end="2020-01-01") == []
-    assert list_actions(one_of("Export administrators", TenantFactory.create())) == []
+    assert list_actions(sign_in_as("Export administrators", TenantFactory.create())) == []
     assert operator.get(LOG).status_code == 403
 
 
 def test_entries_without_a_tenant_require_access_to_all_tenants(tenant: Tenant) -> None:
-    admin = one_of("Export administrators", tenant)
+    admin = sign_in_as("Export administrators", tenant)
     AuditEntry.objects.record("user:root", "Deactivated user", UserFactory.create())
     assert list_actions(admin) == ["Deactivated user"]
 
@@ -65,7 +65,7 @@ def test_entries_without_a_tenant_require_access_to_all_tenants(tenant: Tenant) 
 
 def test_pages_contain_each_line_once(tenant: Tenant, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("exports.admin.system.audit_log.PAGE_SIZE", 2)
-    admin = one_of("Export administrators", tenant)
+    admin = sign_in_as("Export administrators", tenant)
     for action in "abc":
         AuditEntry.objects.record("user:ada", action, tenant)
 
@@ -74,7 +74,7 @@ def test_pages_contain_each_line_once(tenant: Tenant, monkeypatch: pytest.Monkey
 
 
 def test_audit_log_includes_exports_of_schedules_and_api_clients(destination: Destination) -> None:
-    admin = one_of("Export administrators", destination.tenant)
+    admin = sign_in_as("Export administrators", destination.tenant)
     ExportFactory.create(destination=destination, created_by=ScheduleFactory.create(destination=destination).actor)
     ExportFactory.create(destination=destination, created_by="client:crm")
 

@@ -12,7 +12,7 @@ from exports.credentials import Secret, decrypt
 from exports.models import ConnectionTest, ContractDraft, Destination, DestinationContract, DestinationSecret, Tenant
 from exports.sftp.connection import ConnectError, ConnectFailure
 from exports.sftp.keys import get_public_key
-from tests.support.console.pages import fields_of, fill, one_of, signed_in, text_of
+from tests.support.console.pages import fields_of, fill, sign_in_as, signed_in, text_of
 from tests.support.constants import UNUSED_HOST_KEY
 from tests.support.contacts import builds_blocked
 from tests.support.contracts import CID, confirm, decline, finish_test, in_force, make_contract, propose
@@ -38,12 +38,12 @@ def _host_keys(monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.fixture
 def ann(tenant: Tenant) -> RoleClient:
-    return one_of("Export administrators", tenant, username="ann")
+    return sign_in_as("Export administrators", tenant, username="ann")
 
 
 @pytest.fixture
 def bob(tenant: Tenant) -> RoleClient:
-    return one_of("Export administrators", tenant, username="bob")
+    return sign_in_as("Export administrators", tenant, username="bob")
 
 
 def url(destination: Destination, step: str = "") -> str:

@@ -1,4 +1,4 @@
-"""The list of exports: found by whatever is pasted, filtered, paged, and never counted."""
+"""The export list: search, filters, pagination and CSV download."""
 
 import csv
 import re
@@ -11,7 +11,7 @@ from structlog.contextvars import bound_contextvars
 
 from exports.models import Destination, ExportJob, Membership, OutboxMessage, Tenant
 from tests.support import transitions
-from tests.support.console.pages import EXPORTS, fields_of, listed, offered, text_of
+from tests.support.console.pages import EXPORTS, fields_of, get_choices, list_export_ids, text_of
 from tests.support.constants import ALIASES, SHA256
 from tests.support.factories import DestinationFactory, ExportFactory, TenantFactory
 from tests.support.routing import RoleClient
@@ -25,92 +25,79 @@ def follow(browser: RoleClient, path: str, rel: str) -> str | None:
     return EXPORTS + link.group(1).replace("&amp;", "&") if link else None
 
 
-def test_pages_lead_from_the_newest_to_the_oldest_and_back(
+def test_pagination_works_in_both_directions(
     viewer: RoleClient, destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("exports.admin.exports.changelist.PAGE_SIZE", 2)
-    made = [
-        str(
-            (
-                ExportFactory.create(destination=destination, running=True)
-                if number % 2
-                else ExportFactory.create(destination=destination)
-            ).id
-        )
-        for number in range(5)
-    ]
+    created = [str(ExportFactory.create(destination=destination, running=number % 2 == 1).id) for number in range(5)]
     ExportFactory.create(destination=destination, completed=True)
 
     path: str | None = f"{EXPORTS}?status=in_progress"
-    found, visited = [], []
+    found = []
+    visited = []
     while path:
-        found += listed(viewer, path)
+        found += list_export_ids(viewer, path)
         visited.append(path)
         path = follow(viewer, path, "next")
 
-    assert found == made[::-1]
+    assert found == created[::-1]
     back = follow(viewer, visited[-1], "prev")
     assert back is not None
-    assert listed(viewer, back) == listed(viewer, visited[1])
-    # Another choice begins at the first page again.
+    assert list_export_ids(viewer, back) == list_export_ids(viewer, visited[1])
+    # Changing a filter returns to the first page.
     assert "at" not in fields_of(viewer.get(visited[-1]), "filters")
     assert viewer.get(f"{EXPORTS}?at=nonsense", follow=True).status_code == 400
 
 
-def test_whatever_is_pasted_finds_its_export_and_only_that(
+def test_search_finds_export_by_id_key_or_file_name(
     viewer: RoleClient, destination: Destination, tenant: Tenant
 ) -> None:
     ExportFactory.create(destination=destination)
-    asked = uuid.uuid4()
-    with bound_contextvars(request_id=str(asked)):
+    request_id = uuid.uuid4()
+    with bound_contextvars(request_id=str(request_id)):
         export = ExportFactory.create(destination=destination, completed=True)
-    request, message = transitions.cancel(export), OutboxMessage.objects.get(job_id=export.id)
+    request = transitions.cancel(export)
+    message = OutboxMessage.objects.get(job_id=export.id)
     named = [
         str(export.id),
         export.delivery_key,
         str(export.expected_file_name),
         str(request.id),
         str(message.message_id),
-        str(asked),
+        str(request_id),
     ]
-    inside = [f"  {export.id} ", f"/in/{tenant.slug}/{export.expected_file_name!s}", f'"request_id": "{asked}"']
+    inside = [f"  {export.id} ", f"/in/{tenant.slug}/{export.expected_file_name!s}", f'"request_id": "{request_id}"']
 
     for text in (*named, *map(str.upper, named[:3]), *inside):
-        assert listed(viewer, q=text) == [str(export.id)], text
-    assert listed(viewer, q="nothing of the kind") == []
+        assert list_export_ids(viewer, q=text) == [str(export.id)], text
+    assert list_export_ids(viewer, q="nothing of the kind") == []
 
 
-def test_a_key_that_is_no_uuid_and_a_replacement_are_found_too(
-    viewer: RoleClient, destination: Destination, tenant: Tenant
-) -> None:
-    named = uuid.uuid4()
-    create = ExportJob.objects.db_manager("api").create_export
-    create(
-        job_id=named,
-        tenant_id=tenant.id,
-        destination_id=destination.id,
-        delivery_key="spring-2030",
-        created_by="client:crm",
-    )
+def test_search_finds_custom_delivery_keys_and_replacements(viewer: RoleClient, destination: Destination) -> None:
+    named = ExportFactory.create(destination=destination, delivery_key="spring-2030").id
     original = ExportFactory.create(destination=destination, failed=True)
 
-    assert listed(viewer, q="contacts-spring-2030.csv") == listed(viewer, q="spring-2030") == [str(named)]
+    assert (
+        list_export_ids(viewer, q="contacts-spring-2030.csv")
+        == list_export_ids(viewer, q="spring-2030")
+        == [str(named)]
+    )
     replacement = ExportFactory.create(original=original)
-    assert listed(viewer, q=original.delivery_key) == [str(replacement.id), str(original.id)]
+    assert list_export_ids(viewer, q=original.delivery_key) == [str(replacement.id), str(original.id)]
 
 
-def test_an_export_is_found_by_a_name_with_a_date(viewer: RoleClient, destination: Destination) -> None:
+def test_search_finds_file_name_without_delivery_key(viewer: RoleClient, destination: Destination) -> None:
     jobs = [ExportFactory.create(destination=destination, completed=True) for _ in range(2)]
     for number, job in enumerate(jobs):
         ExportJob.objects.filter(id=job.id).update(expected_file_name=f"acme_20260131_{number}.csv")
 
-    assert listed(viewer, q=" /in/acme_20260131_1.csv") == [str(jobs[1].id)]
+    assert list_export_ids(viewer, q=" /in/acme_20260131_1.csv") == [str(jobs[1].id)]
 
 
-def test_filters_keep_what_they_name(viewer: RoleClient, destination: Destination, tenant: Tenant) -> None:
-    waiting, started = (
-        ExportFactory.create(destination=destination),
-        ExportFactory.create(destination=DestinationFactory.create(tenant=tenant), running=True, created_by="user:ann"),
+def test_filters_return_only_matching_exports(viewer: RoleClient, destination: Destination, tenant: Tenant) -> None:
+    waiting = ExportFactory.create(destination=destination)
+    started = ExportFactory.create(
+        destination=DestinationFactory.create(tenant=tenant), running=True, created_by="user:ann"
     )
     kept: dict[str, list[tuple[str, str]]] = {
         str(waiting.id): [
@@ -125,23 +112,24 @@ def test_filters_keep_what_they_name(viewer: RoleClient, destination: Destinatio
 
     for job_id, filters in kept.items():
         for name, value in filters:
-            assert listed(viewer, **{name: value}) == ([job_id] if job_id else []), (name, value)
-    assert len(listed(viewer, status="", created_by="", age="", attention="", q="")) == 2
+            assert list_export_ids(viewer, **{name: value}) == ([job_id] if job_id else []), (name, value)
+    assert len(list_export_ids(viewer, status="", created_by="", age="", attention="", q="")) == 2
     page = viewer.get(EXPORTS, {"status": "Failed"})
     assert "Nothing matches." in text_of(page)
     assert fields_of(page, "filters")["status"] == "Failed"
-    assert offered(page, "destination", "filters").count(str(destination.id)) == 1
+    assert get_choices(page, "destination", "filters").count(str(destination.id)) == 1
 
 
 def test_date_range_is_inclusive_in_the_users_time_zone(viewer: RoleClient, destination: Destination) -> None:
-    old, new = ExportFactory.create(destination=destination), ExportFactory.create(destination=destination)
+    old = ExportFactory.create(destination=destination)
+    new = ExportFactory.create(destination=destination)
     ExportJob.objects.filter(id=old.id).update(created_at="2020-01-31T23:30Z")
 
-    assert listed(viewer, age="day") == [str(new.id)]
-    assert listed(viewer, start="2020-01-31", end="2020-01-31") == [str(old.id)]
+    assert list_export_ids(viewer, age="day") == [str(new.id)]
+    assert list_export_ids(viewer, start="2020-01-31", end="2020-01-31") == [str(old.id)]
     viewer.cookies["timezone"] = "Europe/Berlin"
-    assert listed(viewer, end="2020-01-31") == []
-    assert listed(viewer, start="2020-02-01", end="2020-02-01") == [str(old.id)]
+    assert list_export_ids(viewer, end="2020-01-31") == []
+    assert list_export_ids(viewer, start="2020-02-01", end="2020-02-01") == [str(old.id)]
     assert "before the start date" in text_of(viewer.get(EXPORTS, {"start": "2020-02-02", "end": "2020-02-01"}))
 
 
@@ -151,10 +139,8 @@ def test_download_has_all_matching_exports_or_is_refused(
     monkeypatch.setattr("exports.admin.exports.changelist.MAX_DOWNLOAD_ROWS", 1)
     partner = DestinationFactory.create(tenant=tenant, name="=1+1")
     job = ExportFactory.create(destination=partner, completed=True)
-    (
-        ExportFactory.create(destination=partner),
-        ExportFactory.create(destination=DestinationFactory.create(), completed=True),
-    )
+    ExportFactory.create(destination=partner)
+    ExportFactory.create(destination=DestinationFactory.create(), completed=True)
 
     (row,) = csv.DictReader(viewer.get(f"{EXPORTS}download/?status=Completed").getvalue().decode().splitlines())
 
@@ -162,23 +148,24 @@ def test_download_has_all_matching_exports_or_is_refused(
     assert "Choose a shorter date range." in text_of(viewer.get(f"{EXPORTS}download/", follow=True))
 
 
-@pytest.mark.parametrize("whose", ["destination", "tenant"])
-def test_the_exports_of_what_no_filter_offers_are_listed_from_its_own_page(
-    viewer: RoleClient, destination: Destination, monkeypatch: pytest.MonkeyPatch, whose: str
+@pytest.mark.parametrize("model_name", ["destination", "tenant"])
+def test_filter_links_work_beyond_the_choice_limit(
+    viewer: RoleClient, destination: Destination, monkeypatch: pytest.MonkeyPatch, model_name: str
 ) -> None:
-    job, first = ExportFactory.create(destination=destination), TenantFactory.create(slug="a-first")
+    job = ExportFactory.create(destination=destination)
+    first = TenantFactory.create(slug="a-first")
     Membership.objects.create(user=Membership.objects.get().user, tenant=first)
     ExportFactory.create(destination=DestinationFactory.create(tenant=first, name="a first"))
     monkeypatch.setattr("exports.admin.exports.filter_form.MAX_CHOICES", 1)
-    key = destination.id if whose == "destination" else destination.tenant_id
+    key = destination.id if model_name == "destination" else destination.tenant_id
 
-    page = viewer.get(f"/admin/exports/{whose}/{key}/change/").content.decode()
-    link = re.search(rf'href="({EXPORTS}\?{whose}=[^"]+)"', page)
+    page = viewer.get(f"/admin/exports/{model_name}/{key}/change/").content.decode()
+    link = re.search(rf'href="({EXPORTS}\?{model_name}=[^"]+)"', page)
 
     assert link is not None
-    assert listed(viewer, link.group(1)) == [str(job.id)]
-    chosen = fields_of(viewer.get(link.group(1)), "filters")[whose]
-    assert chosen == (str(key) if whose == "destination" else destination.tenant.slug)
+    assert list_export_ids(viewer, link.group(1)) == [str(job.id)]
+    chosen = fields_of(viewer.get(link.group(1)), "filters")[model_name]
+    assert chosen == (str(key) if model_name == "destination" else destination.tenant.slug)
 
 
 def test_rows_show_a_badge_and_the_file_or_reason(viewer: RoleClient, destination: Destination) -> None:
@@ -195,7 +182,7 @@ def test_rows_show_a_badge_and_the_file_or_reason(viewer: RoleClient, destinatio
 
 
 @pytest.mark.parametrize("path", [EXPORTS, "/admin/exports/exportattemptevent/", "/admin/exports/outboxmessage/"])
-def test_a_list_counts_nothing_and_asks_no_more_for_more_rows(
+def test_list_uses_constant_number_of_queries_and_no_count(
     viewer: RoleClient, destination: Destination, path: str
 ) -> None:
     counts = []
@@ -203,9 +190,9 @@ def test_a_list_counts_nothing_and_asks_no_more_for_more_rows(
     for more in (1, 9):
         for _ in range(more):
             cancel(ExportFactory.create(destination=destination, running=True))
-        with CaptureQueriesContext(connections["api"]) as asked:
+        with CaptureQueriesContext(connections["api"]) as queries:
             viewer.get(path)
-        counts.append(len(asked))
-        assert not [query["sql"] for query in asked if "COUNT(" in query["sql"]]
+        counts.append(len(queries))
+        assert not [query["sql"] for query in queries if "COUNT(" in query["sql"]]
 
     assert counts[0] == counts[1]

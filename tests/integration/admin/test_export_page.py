@@ -1,4 +1,4 @@
-"""The page of one export: one sentence for its state, what happens next, and its whole life in order."""
+"""The export page: status message, next step, stages and timeline."""
 
 import re
 from collections.abc import Callable, Mapping
@@ -12,7 +12,6 @@ from django.db import connections
 from django.test.utils import CaptureQueriesContext
 from django.utils.html import strip_tags
 
-from exports.admin.status_text import HOLD_CAUSES
 from exports.delivery.verdicts import evidence as seen
 from exports.models import Destination, ExportJob, Hold
 from exports.queries.evidence_text import failure_detail
@@ -24,7 +23,6 @@ from tests.support.factories import DestinationFactory, ExportFactory
 from tests.support.queries import reload
 from tests.support.recovery import recover
 from tests.support.routing import RoleClient
-from tests.support.transitions import cancel
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
@@ -33,13 +31,13 @@ IMAGE = "<img src=x onerror=alert(1)>\\u202e"
 
 
 def page(browser: RoleClient, job: ExportJob) -> str:
-    answer = browser.get(f"{LIST}{job.id}/change/")
-    assert answer.status_code == 200
-    return str(answer.content.decode())
+    response = browser.get(f"{LIST}{job.id}/change/")
+    assert response.status_code == 200
+    return str(response.content.decode())
 
 
 def state(browser: RoleClient, job: ExportJob) -> str:
-    """Return the sentences on top of the page: the state, and what happens next."""
+    """Return the page's status message, with all times replaced by 03:00."""
     notice = page(browser, job).partition('id="state"')[2].partition("<p>")[2].partition("</p>")[0]
     return re.sub(r"\d\d:\d\d", "03:00", unescape(strip_tags(notice)).strip())
 
@@ -50,39 +48,35 @@ def titles(browser: RoleClient, job: ExportJob) -> list[str]:
     return [unescape(each) for each in re.findall(r"<div><p>(.*?)(?: <span.*?)?</p>", timeline)][::-1]
 
 
-def _held(there: Destination) -> ExportJob:
-    Hold.objects.create(destination=there, reason="The partner moves.", created_by="user:ann")
-    return ExportFactory.create(destination=there)
+def _held(destination: Destination) -> ExportJob:
+    Hold.objects.create(destination=destination, reason="The partner moves.", created_by="user:ann")
+    return ExportFactory.create(destination=destination)
 
 
-def _stopping(there: Destination) -> ExportJob:
-    export = ExportFactory.create(destination=there, running=True)
+def _stopping(destination: Destination) -> ExportJob:
+    export = ExportFactory.create(destination=destination, running=True)
     transitions.cancel(export, "user:ann")
     return export
 
 
-def _stopped(there: Destination) -> ExportJob:
-    export = ExportFactory.create(destination=there, running=True)
-    transitions.cancel(export)
-    return transitions.stop(export)
+def _stopped(destination: Destination) -> ExportJob:
+    return ExportFactory.create(destination=destination, stopped=True)
 
 
-def _canceled(there: Destination) -> ExportJob:
-    job = ExportFactory.create(destination=there)
-    cancel(job)
-    return job
+def _canceled(destination: Destination) -> ExportJob:
+    return ExportFactory.create(destination=destination, canceled=True)
 
 
-def _refused(there: Destination) -> ExportJob:
-    export = ExportFactory.create(destination=there, delivering=True)
+def _refused(destination: Destination) -> ExportJob:
+    export = ExportFactory.create(destination=destination, delivering=True)
     text = "The server does not let us write to /in: Permission denied. Ask the partner to allow it."
     transitions.append_evidence(export, seen.NotPublished(reason=seen.NotPublishedReason.SERVER_REFUSED, text=text))
     return transitions.finish(export, Status.FAILED, FailureReason.NOT_DELIVERED, evidence=[])
 
 
-WHO = "Ask the partner to allow it. The partner did not get the file. It will not be resent automatically."
-ASK = "Ask the partner whether contacts-{}.csv arrived. It will not be resent automatically."
-SAYS: Mapping[str, tuple[Callable[[Destination], ExportJob], str]] = {
+FAILED_ADVICE = "Ask the partner to allow it. The partner did not get the file. It will not be resent automatically."
+UNKNOWN_ADVICE = "Ask the partner whether contacts-{}.csv arrived. It will not be resent automatically."
+STATUS_MESSAGES: Mapping[str, tuple[Callable[[Destination], ExportJob], str]] = {
     "Queued": (
         lambda destination: ExportFactory.create(destination=destination),
         "Waiting. Nothing has been sent. It starts as soon as a worker is free.",
@@ -110,8 +104,8 @@ SAYS: Mapping[str, tuple[Callable[[Destination], ExportJob], str]] = {
     "Canceled": (_canceled, "Cancelled before it started. Nothing was sent."),
     "Stopped": (_stopped, "Stopped before delivery. Nothing was sent."),
     "Rejected": (
-        lambda there: ExportFactory.create(
-            destination=there, rejected=True, rejection_reason="The partner is disabled."
+        lambda destination: ExportFactory.create(
+            destination=destination, rejected=True, rejection_reason="The partner is disabled."
         ),
         "Not allowed: The partner is disabled. Nothing was sent.",
     ),
@@ -126,18 +120,18 @@ SAYS: Mapping[str, tuple[Callable[[Destination], ExportJob], str]] = {
 }
 
 
-@pytest.mark.parametrize("status", SAYS)
-def test_a_state_is_one_sentence_that_says_whether_anything_was_sent(
+@pytest.mark.parametrize("status", STATUS_MESSAGES)
+def test_status_message_states_whether_anything_was_sent(
     status: str, viewer: RoleClient, approved_destination: Destination
 ) -> None:
-    bring, says = SAYS[status]
-    job = bring(approved_destination)
+    create_export, message = STATUS_MESSAGES[status]
+    job = create_export(approved_destination)
 
-    assert state(viewer, job).startswith(says.format(who=WHO, ask=ASK.format(job.delivery_key)))
+    assert state(viewer, job).startswith(message.format(who=FAILED_ADVICE, ask=UNKNOWN_ADVICE.format(job.delivery_key)))
 
 
 @pytest.mark.parametrize(
-    ("reason", "says"),
+    ("reason", "message"),
     [
         (FailureReason.BUILD_FAILED, "The file could not be built. Nothing was sent."),
         (FailureReason.ATTEMPTS_EXHAUSTED, "Our worker was lost once while preparing the file. Nothing was sent."),
@@ -145,14 +139,16 @@ def test_a_state_is_one_sentence_that_says_whether_anything_was_sent(
         (FailureReason.ORIGINAL_DELIVERED, "The original export had arrived after all, so nothing was sent again."),
     ],
 )
-def test_a_failure_says_its_cause_first(reason: FailureReason, says: str, destination: Destination) -> None:
+def test_failure_message_starts_with_the_cause(reason: FailureReason, message: str, destination: Destination) -> None:
     job = ExportFactory.create(destination=destination, running=True)
-    job.status, job.failure_reason, job.attempt_count = Status.FAILED, reason, 1
+    job.status = Status.FAILED
+    job.failure_reason = reason
+    job.attempt_count = 1
 
-    assert failure_detail(job).startswith(says)
+    assert failure_detail(job).startswith(message)
 
 
-def test_what_came_later_and_says_otherwise_is_added(viewer: RoleClient, destination: Destination) -> None:
+def test_status_message_includes_contradicting_evidence(viewer: RoleClient, destination: Destination) -> None:
     export = ExportFactory.create(destination=destination, completed=True)
 
     transitions.append_evidence(
@@ -162,17 +158,15 @@ def test_what_came_later_and_says_otherwise_is_added(viewer: RoleClient, destina
     assert "But later: The partner rejected the file: “wrong columns”." in state(viewer, export)
 
 
-def test_a_life_is_told_from_its_creation_to_its_end(viewer: RoleClient, approved_destination: Destination) -> None:
-    job, elsewhere = (
-        ExportFactory.create(
-            destination=DestinationFactory.create(tenant=approved_destination.tenant, name="the old one")
-        ),
-        approved_destination,
+def test_timeline_lists_events_in_order(viewer: RoleClient, approved_destination: Destination) -> None:
+    job = ExportFactory.create(
+        destination=DestinationFactory.create(tenant=approved_destination.tenant, name="the old one")
     )
+    other_destination = approved_destination
     ExportJob.objects.db_manager("api").change_terms(
         tenant_id=job.tenant_id,
         job_id=job.id,
-        destination_id=elsewhere.id,
+        destination_id=other_destination.id,
         expected_version=1,
         changed_by="user:ann",
         reason="another partner",
@@ -185,7 +179,7 @@ def test_a_life_is_told_from_its_creation_to_its_end(viewer: RoleClient, approve
 
     assert titles(viewer, export) == [
         "Created",
-        f"Partner changed from the old one to {elsewhere.name}",
+        f"Partner changed from the old one to {other_destination.name}",
         "Attempt 1 started",
         "Delivery authorized",
         f"The upload is complete. Publishing {export.expected_file_name!s}.",
@@ -193,7 +187,7 @@ def test_a_life_is_told_from_its_creation_to_its_end(viewer: RoleClient, approve
     ]
 
 
-def test_what_engineers_ask_for_is_under_details(viewer: RoleClient, destination: Destination) -> None:
+def test_technical_details_contain_hash_and_raw_records(viewer: RoleClient, destination: Destination) -> None:
     export = ExportFactory.create(destination=destination, completed=True)
 
     known, details = page(viewer, export).split("<details", 1)
@@ -204,9 +198,7 @@ def test_what_engineers_ask_for_is_under_details(viewer: RoleClient, destination
     assert "export_attempt_events" in details
 
 
-def test_what_strangers_wrote_is_shown_as_text_with_its_tricks_visible(
-    viewer: RoleClient, destination: Destination
-) -> None:
+def test_untrusted_text_is_escaped(viewer: RoleClient, destination: Destination) -> None:
     export = ExportFactory.create(destination=destination, delivering=True)
     transitions.append_evidence(export, "<script>alert(1)</script>\x1b[31m\u202egnp.exe")
     transitions.append_evidence(export, '{"v": 99, "kind": "hologram", "angle": 7}')
@@ -215,60 +207,63 @@ def test_what_strangers_wrote_is_shown_as_text_with_its_tricks_visible(
 
     text = page(viewer, export)
 
-    assert not [trick for trick in ("<script>alert", "<img src=x", "\x1b", "\u202e") if trick in text]
+    assert not [payload for payload in ("<script>alert", "<img src=x", "\x1b", "\u202e") if payload in text]
     assert "hologram" in text
 
 
-def test_a_long_life_asks_the_database_no_more_questions_and_is_cut_with_a_word(
+def test_long_timeline_is_truncated_without_extra_queries(
     viewer: RoleClient, destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     for module in ("queries.history", "admin.exports.detail"):
         monkeypatch.setattr(f"exports.{module}.MAX_HISTORY_ROWS", 20)
-    export, counts = ExportFactory.create(destination=destination, delivering=True), []
+    export = ExportFactory.create(destination=destination, delivering=True)
+    counts = []
     page(viewer, export)
     for more in (1, 20):
         for _ in range(more):
             transitions.append_evidence(export, seen.Interrupted(step="write"))
         transitions.cancel(export)
-        with CaptureQueriesContext(connections["api"]) as asked:
+        with CaptureQueriesContext(connections["api"]) as queries:
             text = page(viewer, export)
-        counts.append(len(asked))
+        counts.append(len(queries))
 
     assert counts[1] <= counts[0]
     assert "Only the newest 20 events are shown." in text
 
 
-class OnSundays(policy.BuiltInPolicy):
-    """A company's own."""
+class SundayPolicy(policy.BuiltInPolicy):
+    """A custom policy that holds every export."""
 
-    def evaluate(self, job: ExportJob) -> policy.Decision:  # noqa: ARG002 - what it is like
+    def evaluate(self, job: ExportJob) -> policy.Decision:  # noqa: ARG002 - the base class's signature
         return policy.PolicyHold("Nothing goes out on a Sunday.", datetime(2999, 1, 7, tzinfo=UTC))
 
 
-class Unable(policy.BuiltInPolicy):
-    """A company's own that needs something only its workers have."""
+class FailingPolicy(policy.BuiltInPolicy):
+    """A custom policy that raises an exception in the web process."""
 
     def evaluate(self, job: ExportJob) -> policy.Decision:
         raise KeyError(job.id)
 
 
 @pytest.mark.parametrize(
-    ("own", "says"),
-    [(OnSundays, "On hold: Nothing goes out on a Sunday. Nothing has been sent."), (Unable, "Waiting.")],
+    ("policy_class", "message"),
+    [(SundayPolicy, "On hold: Nothing goes out on a Sunday. Nothing has been sent."), (FailingPolicy, "Waiting.")],
 )
-def test_what_a_policy_of_ones_own_holds_is_told(
-    own: type[policy.Policy], says: str, viewer: RoleClient, approved_destination: Destination, settings: Any
+def test_status_shows_custom_policy_hold_and_survives_policy_error(
+    policy_class: type[policy.Policy],
+    message: str,
+    viewer: RoleClient,
+    approved_destination: Destination,
+    settings: Any,
 ) -> None:
-    settings.EXPORTS = replace(settings.EXPORTS, policy=f"{__name__}.{own.__name__}")
+    settings.EXPORTS = replace(settings.EXPORTS, policy=f"{__name__}.{policy_class.__name__}")
 
-    assert state(viewer, ExportFactory.create(destination=approved_destination)).startswith(says)
+    assert state(viewer, ExportFactory.create(destination=approved_destination)).startswith(message)
 
 
-def test_what_waits_says_for_what(viewer: RoleClient, approved_destination: Destination) -> None:
-    job, without = (
-        ExportFactory.create(destination=approved_destination),
-        ExportFactory.create(destination=DestinationFactory.create(tenant=approved_destination.tenant)),
-    )
+def test_queued_export_shows_why_it_is_waiting(viewer: RoleClient, approved_destination: Destination) -> None:
+    job = ExportFactory.create(destination=approved_destination)
+    without = ExportFactory.create(destination=DestinationFactory.create(tenant=approved_destination.tenant))
     assert state(viewer, without).startswith("On hold: The contract is not approved yet. Nothing has been sent.")
 
     Hold.objects.create(destination=approved_destination, cause=HoldCause.FULL, reason="Full.", created_by="worker-1")
@@ -276,10 +271,6 @@ def test_what_waits_says_for_what(viewer: RoleClient, approved_destination: Dest
 
     Destination.objects.filter(id=approved_destination.id).update(is_enabled=False)
     assert state(viewer, job).endswith("It will not be allowed: The partner is disabled.")
-
-
-def test_every_hold_cause_has_a_label() -> None:
-    assert HOLD_CAUSES.keys() == set(HoldCause)
 
 
 def test_stages_show_where_an_export_ended(viewer: RoleClient, destination: Destination) -> None:

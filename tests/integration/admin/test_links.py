@@ -1,4 +1,4 @@
-"""Every link of the console, followed as each group: none leads to where one may not go."""
+"""The console shows each role only links that it may open."""
 
 import re
 from html import unescape
@@ -6,13 +6,11 @@ from urllib.parse import parse_qs, urldefrag, urljoin, urlsplit
 
 import pytest
 
-from exports.access import GROUPS
-from exports.models import Hold, Tenant
-from tests.support.console.pages import signed_in
+from tests.support.console.page_data import PageData
+from tests.support.console.pages import list_roles, signed_in
 from tests.support.constants import ALIASES
-from tests.support.factories import CallerFactory, DestinationFactory, ExportFactory, UserFactory
+from tests.support.factories import UserFactory
 from tests.support.routing import RoleClient
-from tests.support.transitions import cancel
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
@@ -21,56 +19,45 @@ IDS = re.compile(r"[0-9a-f]{8}-[0-9a-f-]{27}|\d+")
 EXPORT = "/admin/exports/exportjob/*/change/"
 
 
-def furnish(tenant: Tenant) -> None:
-    """Let a tenant have something in every state."""
-    there = DestinationFactory.create(approved=True, tenant=tenant)
-    (
-        ExportFactory.create(destination=there, publish_timed_out=True),
-        ExportFactory.create(destination=there, rejected=True, rejection_reason="no"),
-        ExportFactory.create(destination=there, running=True),
-        ExportFactory.create(destination=there),
-        DestinationFactory.create(tenant=tenant),
-        CallerFactory.create(tenants=[tenant]),
-    )
-    ExportFactory.create(destination=there, failed=True)
-    cancel(ExportFactory.create(destination=there, completed=True))
-    Hold.objects.create(destination=there, reason="A pause.", created_by="user:ann")
+def classify_url(url: str) -> set[tuple[str, str]]:
+    """Return a URL's pattern paired with each of its parameters, to avoid opening equivalent pages.
 
-
-def kinds_of(address: str) -> set[tuple[str, str]]:
-    """Return what is new about an address to whoever has not seen it: its page, with each parameter by itself.
-
-    Every export is a page of its own, because it has other links in each status.
+    Export pages are never equivalent, because their links depend on the status.
     """
-    parts = urlsplit(address)
+    parts = urlsplit(url)
     page = IDS.sub("*", parts.path)
     return {(parts.path if page == EXPORT else page, name) for name in ("", *parse_qs(parts.query))}
 
 
 def follow_all(browser: RoleClient) -> dict[str, tuple[int, str]]:
-    """Open a page of every kind that links lead to, from the overview on; return the wrong answers with where from."""
-    left, seen, failed = [("/admin/", "")], set[tuple[str, str]](), dict[str, tuple[int, str]]()
-    while left:
-        address, found_on = left.pop()
-        answer = browser.get(address, follow=True)
-        if answer.status_code != 200:
-            failed[address] = answer.status_code, found_on
-        elif "text/html" in answer["Content-Type"]:
-            for link in LINK.findall(answer.content.decode()):
-                found = urldefrag(urljoin(address, unescape(link))).url
-                if found.startswith("/admin/") and (kinds := kinds_of(found)) - seen:
+    """Crawl the console from the overview, and return the status and referrer of each broken link."""
+    pending = [("/admin/", "")]
+    seen = set[tuple[str, str]]()
+    failed = dict[str, tuple[int, str]]()
+    while pending:
+        url, found_on = pending.pop()
+        response = browser.get(url, follow=True)
+        if response.status_code != 200:
+            failed[url] = response.status_code, found_on
+        elif "text/html" in response["Content-Type"]:
+            for link in LINK.findall(response.content.decode()):
+                found = urldefrag(urljoin(url, unescape(link))).url
+                if found.startswith("/admin/") and (kinds := classify_url(found)) - seen:
                     seen |= kinds
-                    left.append((found, address))
+                    pending.append((found, url))
     return failed
 
 
-@pytest.mark.parametrize("group", [*GROUPS, "superuser"])
-def test_no_link_leads_to_where_one_may_not_go(group: str, tenant: Tenant) -> None:
-    furnish(tenant)
-    person = (
+@pytest.mark.parametrize(
+    "group", [*list_roles("Export viewers", "Export administrators"), pytest.param("superuser", marks=pytest.mark.soak)]
+)
+def test_every_visible_link_opens_for_the_role(group: str) -> None:
+    data = PageData()
+    data.grow(1)
+    user = (
         UserFactory.create(is_superuser=True)
         if group == "superuser"
-        else UserFactory.create(tenants=[tenant], role=group)
+        else UserFactory.create(tenants=[data.tenant], role=group)
     )
 
-    assert follow_all(signed_in(person)) == {}
+    assert follow_all(signed_in(user)) == {}

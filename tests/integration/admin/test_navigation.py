@@ -4,7 +4,7 @@ import pytest
 
 from exports.admin.access import current_tenant
 from exports.models import Destination, Hold, Membership
-from tests.support.console.pages import EXPORTS, fields_of, listed, one_of, text_of
+from tests.support.console.pages import EXPORTS, fields_of, list_export_ids, sign_in_as, text_of
 from tests.support.constants import ALIASES
 from tests.support.contracts import propose
 from tests.support.factories import DestinationFactory, ExportFactory, TenantFactory
@@ -17,21 +17,22 @@ SWITCH = "/admin/tenant/"
 
 def test_switcher_narrows_lists_but_not_access(destination: Destination) -> None:
     other = DestinationFactory.create()
-    first, second = ExportFactory.create(destination=destination), ExportFactory.create(destination=other)
+    first = ExportFactory.create(destination=destination)
+    second = ExportFactory.create(destination=other)
     Hold.objects.create(destination=destination, reason="Server move", created_by="user:ann")
-    browser = one_of("Export viewers", destination.tenant, other.tenant)
+    browser = sign_in_as("Export viewers", destination.tenant, other.tenant)
 
     response = browser.post(f"{SWITCH}?next={EXPORTS}", {"_tenant": other.tenant_id})
 
     assert response["Location"] == EXPORTS
-    assert listed(browser) == [str(second.id)]
+    assert list_export_ids(browser) == [str(second.id)]
     assert destination.name not in text_of(browser.get("/admin/"))
     assert "Server move" not in text_of(browser.get("/admin/exports/hold/"))
-    assert listed(browser, destination=destination.id) == [str(first.id)]
+    assert list_export_ids(browser, destination=destination.id) == [str(first.id)]
     assert browser.get(f"{EXPORTS}{first.id}/change/").status_code == 200
 
     Membership.objects.filter(tenant=other.tenant).delete()
-    assert listed(browser) == [str(first.id)]
+    assert list_export_ids(browser) == [str(first.id)]
 
 
 def test_switcher_rejects_other_tenants_and_external_redirects(viewer: RoleClient) -> None:
@@ -47,8 +48,10 @@ def test_sidebar_omits_forbidden_entries_and_a_switcher_with_one_tenant(viewer: 
 
 
 def test_open_form_keeps_its_tenant_after_a_switch_in_another_tab() -> None:
-    first, second = TenantFactory.create(), TenantFactory.create()
-    browser, url = one_of("Export administrators", first, second), "/admin/exports/hold/freeze/"
+    first = TenantFactory.create()
+    second = TenantFactory.create()
+    browser = sign_in_as("Export administrators", first, second)
+    url = "/admin/exports/hold/freeze/"
     browser.post(SWITCH, {"_tenant": first.id})
     form = fields_of(browser.get(url))
 

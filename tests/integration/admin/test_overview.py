@@ -1,4 +1,4 @@
-"""The overview: what needs a person first, all is well only when it is, and the day in numbers."""
+"""The overview: attention items, key numbers and the setup checklist."""
 
 import re
 from datetime import timedelta
@@ -11,7 +11,7 @@ from django.utils import timezone
 
 from exports.models import AttemptProgress, Destination, DestinationContract, ExportJob, Hold, ProcessHeartbeat, Tenant
 from exports.states import HoldCause
-from tests.support.console.pages import listed, make_older, signed_in, text_of
+from tests.support.console.pages import backdate_creation, list_export_ids, signed_in, text_of
 from tests.support.constants import ALIASES
 from tests.support.contracts import confirm, propose
 from tests.support.factories import ContactFactory, DestinationFactory, ExportFactory, UserFactory
@@ -24,29 +24,29 @@ pytestmark = [
     pytest.mark.usefixtures("healthy_processes"),
 ]
 
-WELL = "Nothing needs attention."
+ALL_CLEAR = "Nothing needs attention."
 
 
 def overview(browser: RoleClient) -> str:
     return text_of(browser.get("/admin/")).partition("Times in UTC")[2]
 
 
-def test_all_is_well_only_when_nothing_needs_a_person(viewer: RoleClient, approved_destination: Destination) -> None:
-    (
-        ExportFactory.create(destination=approved_destination, completed=True),
-        ExportFactory.create(destination=approved_destination, delivering=True),
-        ExportFactory.create(destination=approved_destination),
-    )
-    assert WELL in overview(viewer)
+def test_overview_reports_failure_but_not_healthy_exports(
+    viewer: RoleClient, approved_destination: Destination
+) -> None:
+    ExportFactory.create(destination=approved_destination, completed=True)
+    ExportFactory.create(destination=approved_destination, delivering=True)
+    ExportFactory.create(destination=approved_destination)
+    assert ALL_CLEAR in overview(viewer)
 
     ExportFactory.create(destination=approved_destination, failed=True)
 
-    assert WELL not in overview(viewer)
+    assert ALL_CLEAR not in overview(viewer)
     assert f"Failed {approved_destination.name} The file could not be built." in overview(viewer)
 
 
 @pytest.mark.parametrize(
-    ("held", "says"),
+    ("held", "message"),
     [
         ({"reason": "The partner moves."}, "The partner moves. 2 h ago Open partner"),
         ({"cause": HoldCause.UNREACHABLE, "reason": "No route to host."}, "No route to host. 2 h ago Open partner"),
@@ -54,25 +54,25 @@ def test_all_is_well_only_when_nothing_needs_a_person(viewer: RoleClient, approv
         (None, "The workers are busy or unavailable. 2 h ago Check health"),
     ],
 )
-def test_exports_that_wait_say_for_whom_since_when_and_why(
-    held: dict[str, Any] | None, says: str, viewer: RoleClient, approved_destination: Destination
+def test_delayed_exports_are_listed_with_partner_age_and_reason(
+    held: dict[str, Any] | None, message: str, viewer: RoleClient, approved_destination: Destination
 ) -> None:
     if held:
         Hold.objects.create(destination=approved_destination, created_by="user:ann", **held)
     for seconds in (600, 7_200):
-        make_older(ExportFactory.create(destination=approved_destination), seconds=seconds)
+        backdate_creation(ExportFactory.create(destination=approved_destination), seconds=seconds)
 
     text = overview(viewer)
 
-    assert f"{approved_destination.name} 2 exports are waiting. {says}" in text
-    assert WELL not in text
+    assert f"{approved_destination.name} 2 exports are waiting. {message}" in text
+    assert ALL_CLEAR not in text
 
 
-def test_exports_without_a_contract_in_force_are_no_silence(
+def test_exports_without_approved_contract_need_attention(
     viewer: RoleClient, approved_destination: Destination
 ) -> None:
     without = DestinationFactory.create(tenant=approved_destination.tenant)
-    make_older(ExportFactory.create(destination=without), seconds=60)
+    backdate_creation(ExportFactory.create(destination=without), seconds=60)
 
     page = viewer.get("/admin/")
 
@@ -82,7 +82,7 @@ def test_exports_without_a_contract_in_force_are_no_silence(
 
 
 @pytest.mark.parametrize(
-    ("missing", "says"),
+    ("missing", "message"),
     [
         (["worker"], "No worker is running. Exports do not start."),
         (["dispatcher"], "The dispatcher is not running. Exports do not start."),
@@ -90,34 +90,30 @@ def test_exports_without_a_contract_in_force_are_no_silence(
         (["exports"], "No worker consumes the export queue. Check the message broker."),
     ],
 )
-def test_a_part_that_is_missing_is_named_with_what_it_means(missing: list[str], says: str, viewer: RoleClient) -> None:
+def test_component_outage_is_shown_with_its_impact(missing: list[str], message: str, viewer: RoleClient) -> None:
     ProcessHeartbeat.objects.filter(process_id__in=missing).delete()
 
     text = overview(viewer)
 
-    assert says in text
+    assert message in text
     assert text.count("Check health") == 1
-    assert says in text_of(viewer.get("/admin/health/"))
+    assert message in text_of(viewer.get("/admin/health/"))
 
 
-def test_the_numbers_lead_to_as_many_exports_of_ones_own_tenants(
-    viewer: RoleClient, approved_destination: Destination
-) -> None:
-    for there in (approved_destination, DestinationFactory.create()):
-        (
-            ExportFactory.create(destination=there),
-            ExportFactory.create(destination=there),
-            ExportFactory.create(destination=there, running=True),
-            ExportFactory.create(destination=there, completed=True),
-            cancel(ExportFactory.create(destination=there)),
-        )
+def test_key_numbers_match_their_linked_lists(viewer: RoleClient, approved_destination: Destination) -> None:
+    for destination in (approved_destination, DestinationFactory.create()):
+        ExportFactory.create(destination=destination)
+        ExportFactory.create(destination=destination)
+        ExportFactory.create(destination=destination, running=True)
+        ExportFactory.create(destination=destination, completed=True)
+        cancel(ExportFactory.create(destination=destination))
 
     page = viewer.get("/admin/").content.decode()
     numbers = re.findall(r'class="card stat" href="([^"]+)">.*?<strong>(\d+)', page, flags=re.DOTALL)
 
     assert [count for _url, count in numbers] == ["1", "3"]
     for url, count in numbers:
-        assert len(listed(viewer, url.replace("&amp;", "&"))) == int(count)
+        assert len(list_export_ids(viewer, url.replace("&amp;", "&"))) == int(count)
     assert 'aria-label="Waiting: 2, Cancelled: 1, Delivered: 1, Preparing: 1"' in page
 
 
@@ -135,7 +131,7 @@ def test_checklist_tracks_setup_until_the_first_delivery(viewer: RoleClient, ten
 
 def test_proposed_contract_is_listed_until_it_is_approved(viewer: RoleClient, destination: Destination) -> None:
     version = propose(destination)
-    make_older(ExportFactory.create(destination=destination), seconds=60)
+    backdate_creation(ExportFactory.create(destination=destination), seconds=60)
     assert "Contract version 1 needs approval. 1 export is waiting." in overview(viewer)
 
     confirm(version)
@@ -154,41 +150,39 @@ def test_old_upload_is_stuck_only_without_progress(viewer: RoleClient, approved_
     assert "64% of 100 bytes" in text_of(viewer.get("/admin/exports/exportjob/"))
 
 
-def test_a_pgp_key_that_expires_within_30_days_is_announced(
-    viewer: RoleClient, approved_destination: Destination
-) -> None:
+def test_pgp_key_expiring_within_30_days_needs_attention(viewer: RoleClient, approved_destination: Destination) -> None:
     with run_gnupg() as partner:
-        keys = [partner.make_key(f"{lasts}@partner.example", lasts) for lasts in ("31d", "29d")]
+        keys = [partner.make_key(f"{lifetime}@partner.example", lifetime) for lifetime in ("31d", "29d")]
     version = DestinationContract.objects.get(destination=approved_destination)
     for key, is_announced in zip(keys, (False, True), strict=True):
         DestinationContract.objects.filter(id=version.id).update(terms=version.terms | {"pgp_keys": key})
         assert ("Ask the partner for a new key. Open partner" in overview(viewer)) is is_announced
 
 
-def test_everybody_reads_that_all_exports_are_stopped(viewer: RoleClient) -> None:
+def test_viewer_sees_freeze_banner(viewer: RoleClient) -> None:
     Hold.objects.create(cause=HoldCause.FROZEN, reason="an incident", created_by="user:otto")
 
     for path in ("/admin/", "/admin/exports/exportjob/"):
         assert "an incident" in text_of(viewer.get(path)), path
 
 
-def test_whoever_may_see_nothing_is_told_whom_to_ask(destination: Destination) -> None:
+def test_overview_explains_missing_role(destination: Destination) -> None:
     text = text_of(signed_in(UserFactory.create(tenants=[destination.tenant])).get("/admin/"))
 
     assert "You have no role yet." in text
 
 
-def test_it_asks_no_more_for_more_rows(viewer: RoleClient, approved_destination: Destination) -> None:
-    asked = []
+def test_overview_uses_constant_number_of_queries(viewer: RoleClient, approved_destination: Destination) -> None:
+    counts = []
     viewer.get("/admin/")
     for more in (1, 4):
         for _ in range(more):
-            elsewhere = DestinationFactory.create(tenant=approved_destination.tenant)
-            Hold.objects.create(destination=elsewhere, reason="a pause", created_by="user:ann")
-            make_older(ExportFactory.create(destination=elsewhere), seconds=600)
+            other_destination = DestinationFactory.create(tenant=approved_destination.tenant)
+            Hold.objects.create(destination=other_destination, reason="a pause", created_by="user:ann")
+            backdate_creation(ExportFactory.create(destination=other_destination), seconds=600)
             ExportFactory.create(destination=approved_destination, failed=True)
         with CaptureQueriesContext(connections["api"]) as queries:
             viewer.get("/admin/")
-        asked.append(len(queries))
+        counts.append(len(queries))
 
-    assert asked[0] == asked[1]
+    assert counts[0] == counts[1]

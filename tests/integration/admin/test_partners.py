@@ -4,7 +4,7 @@ import pytest
 
 from exports.contracts.contract import Contract
 from exports.models import ConnectionTest, Destination, DestinationContract, Tenant
-from tests.support.console.pages import confirm, fill, one_of, text_of
+from tests.support.console.pages import confirm, fill, sign_in_as, text_of
 from tests.support.contracts import confirm as confirm_contract
 from tests.support.contracts import finish_test, in_force, propose, try_to_propose
 from tests.support.factories import DestinationFactory, ExportFactory
@@ -19,12 +19,12 @@ OTHER_KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJDbUOXyb0lPTjZBnsfRXL9B6nFLKIb
 
 @pytest.fixture
 def ann(tenant: Tenant) -> RoleClient:
-    return one_of(ADMINISTRATORS, tenant, username="ann")
+    return sign_in_as(ADMINISTRATORS, tenant, username="ann")
 
 
 @pytest.fixture
 def bob(tenant: Tenant) -> RoleClient:
-    return one_of(ADMINISTRATORS, tenant, username="bob")
+    return sign_in_as(ADMINISTRATORS, tenant, username="bob")
 
 
 def contract_url(destination: Destination) -> str:
@@ -42,7 +42,7 @@ def read_contract(version: DestinationContract) -> Contract:
 # The connection test and the second person
 
 
-def test_a_version_is_approved_by_a_second_person_after_its_test(
+def test_contract_approval_requires_connection_test_and_second_user(
     ann: RoleClient, bob: RoleClient, destination: Destination
 ) -> None:
     version = propose(destination, "user:ann", is_tested=False)
@@ -54,13 +54,13 @@ def test_a_version_is_approved_by_a_second_person_after_its_test(
     assert "Ask a second person to approve this version." in text_of(ann.get(version_url(version)))
 
     for browser, status in ((ann, 409), (bob, 302)):
-        answer = browser.post(version_url(version), {"do": "approve", "reason": "as in their letter"})
-        assert answer.status_code == status
+        response = browser.post(version_url(version), {"do": "approve", "reason": "as in their letter"})
+        assert response.status_code == status
     assert in_force(destination) == version.id
     assert "bob approved this version. as in their letter" in text_of(ann.get(version_url(version)))
 
 
-def test_a_decision_needs_a_reason_and_can_be_against(bob: RoleClient, destination: Destination) -> None:
+def test_declining_a_contract_requires_a_reason(bob: RoleClient, destination: Destination) -> None:
     version = propose(destination)
 
     assert bob.post(version_url(version), {"do": "decline", "reason": ""}).status_code == 400
@@ -68,7 +68,7 @@ def test_a_decision_needs_a_reason_and_can_be_against(bob: RoleClient, destinati
     assert in_force(destination) is None
 
 
-def test_a_failed_test_keeps_a_version_from_approval_and_offers_the_new_key(
+def test_failed_connection_test_blocks_approval_and_offers_new_host_key(
     ann: RoleClient, bob: RoleClient, destination: Destination
 ) -> None:
     version = propose(destination, is_tested=False)
@@ -84,43 +84,41 @@ def test_a_failed_test_keeps_a_version_from_approval_and_offers_the_new_key(
     assert ConnectionTest.objects.filter(finished_at=None).count() == 1
 
 
-def test_what_the_test_found_is_taken_over_with_one_click(ann: RoleClient, destination: Destination) -> None:
+def test_suggested_settings_create_a_new_version(ann: RoleClient, destination: Destination) -> None:
     version = propose(destination, is_tested=False)
     found = {"publishing": "rename", "existence_check": "list", "may_read": True, "may_remove": True}
     ConnectionTest.objects.update(finished_at=version.created_at, report={"findings": found})
     assert "Checking for files Check each name List the folder" in text_of(ann.get(version_url(version)))
 
-    answer = ann.post(version_url(version), {"do": "adapt"})
+    response = ann.post(version_url(version), {"do": "adapt"})
 
     adapted = DestinationContract.objects.get(version=2)
-    assert answer["Location"] == version_url(adapted)
+    assert response["Location"] == version_url(adapted)
     contract = read_contract(adapted)
     assert (contract.existence_check, contract.may_read) == ("list", False)
 
 
-def test_what_the_test_found_may_need_a_person_to_change_more(ann: RoleClient, destination: Destination) -> None:
+def test_invalid_suggested_settings_are_rejected(ann: RoleClient, destination: Destination) -> None:
     version = propose(destination, is_tested=False)
     ConnectionTest.objects.update(
         finished_at=version.created_at, report={"findings": {"existence_check": "not_allowed", "may_read": False}}
     )
 
-    answer = ann.post(version_url(version), {"do": "adapt"})
+    response = ann.post(version_url(version), {"do": "adapt"})
 
-    assert answer.status_code == 409
-    assert "Nothing could prove a delivery." in text_of(answer)
+    assert response.status_code == 409
+    assert "Nothing could prove a delivery." in text_of(response)
 
 
 # Settings and lists
 
 
-def test_closing_a_partner_is_confirmed_with_how_many_exports_it_rejects(
-    ann: RoleClient, destination: Destination
-) -> None:
+def test_closing_a_partner_requires_confirmation(ann: RoleClient, destination: Destination) -> None:
     ExportFactory.create(destination=destination)
     settings = f"{PARTNERS}{destination.id}/settings/"
 
-    checked = fill(ann, settings, state="closed", reason="they went out of business")
-    assert "Queued exports are rejected permanently (currently 1)." in text_of(checked)
+    review_page = fill(ann, settings, state="closed", reason="they went out of business")
+    assert "Queued exports are rejected permanently (currently 1)." in text_of(review_page)
     assert Destination.objects.get().is_enabled
     confirm(ann, settings, state="closed", reason="they went out of business")
     assert not Destination.objects.get().is_enabled
@@ -130,7 +128,7 @@ def test_closing_a_partner_is_confirmed_with_how_many_exports_it_rejects(
     assert "Post AG, open: they are back" in page
 
 
-def test_lists_and_pages_say_where_a_partner_stands(ann: RoleClient, destination: Destination) -> None:
+def test_partner_pages_show_contract_state(ann: RoleClient, destination: Destination) -> None:
     assert "No approved contract" in text_of(ann.get(PARTNERS))
     version = propose(destination)
     assert "Review version 1" in text_of(ann.get(f"{PARTNERS}{destination.id}/change/"))
@@ -144,8 +142,9 @@ def test_lists_and_pages_say_where_a_partner_stands(ann: RoleClient, destination
 
 
 @pytest.mark.parametrize("group", ["Export viewers", "Export operators", "Reconciliation staff"])
-def test_others_read_contracts_and_change_nothing(tenant: Tenant, destination: Destination, group: str) -> None:
-    version, browser = propose(destination), one_of(group, tenant)
+def test_contracts_are_read_only_for_non_administrators(tenant: Tenant, destination: Destination, group: str) -> None:
+    version = propose(destination)
+    browser = sign_in_as(group, tenant)
 
     assert browser.get(version_url(version)).status_code == 200
     for path in (f"{PARTNERS}add-partner/", contract_url(destination), f"{PARTNERS}{destination.id}/settings/"):
@@ -154,7 +153,7 @@ def test_others_read_contracts_and_change_nothing(tenant: Tenant, destination: D
         assert browser.post(version_url(version), {"do": verb, "reason": "x"}).status_code == 403
 
 
-def test_another_tenant_s_partner_is_missing(ann: RoleClient) -> None:
+def test_partner_of_another_tenant_returns_404(ann: RoleClient) -> None:
     other = DestinationFactory.create()
     version = try_to_propose(other)
     assert version is not None

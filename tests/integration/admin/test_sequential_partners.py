@@ -1,4 +1,4 @@
-"""Console actions for sequential partners, judged by the next file that the partner receives."""
+"""Console actions for sequential partners, verified by the next file that the partner receives."""
 
 from typing import Any
 
@@ -9,7 +9,7 @@ from exports.admin.partners.base import destination_url, version_url
 from exports.contracts.contract import Contract
 from exports.models import AuditEntry
 from exports.states import BaselineChoice
-from tests.support.console.pages import EXPORTS, offered, one_of, text_of
+from tests.support.console.pages import EXPORTS, get_choices, sign_in_as, text_of
 from tests.support.constants import ALIASES
 from tests.support.contracts import in_force, propose
 from tests.support.factories import TenantFactory
@@ -40,7 +40,8 @@ def propose_change(series: Series, **changes: Any) -> str:
 )
 def test_approver_chooses_baseline_for_new_folder(series: Series, choice: BaselineChoice, marker: str) -> None:
     (live := series.recipient.inbox / "live").mkdir()
-    approver, url = one_of("Export administrators", series.recipient.tenant), propose_change(series, folder="/live")
+    approver = sign_in_as("Export administrators", series.recipient.tenant)
+    url = propose_change(series, folder="/live")
     assert approver.post(url, APPROVE).status_code == 400
     assert in_force(series.recipient.destination) == series.recipient.contract.id
 
@@ -51,16 +52,18 @@ def test_approver_chooses_baseline_for_new_folder(series: Series, choice: Baseli
 
 
 def test_new_key_offers_only_new_list_and_can_be_declined_without_it(series: Series) -> None:
-    approver, url = one_of("Export administrators", series.recipient.tenant), propose_change(series, key_column="email")
+    approver = sign_in_as("Export administrators", series.recipient.tenant)
+    url = propose_change(series, key_column="email")
 
-    assert offered(approver.get(url), "baseline") == [BaselineChoice.NEW_LIST]
+    assert get_choices(approver.get(url), "baseline") == [BaselineChoice.NEW_LIST]
     assert approver.post(url, APPROVE | {"baseline": BaselineChoice.SAME_LIST}).status_code == 400
     assert approver.post(url, APPROVE | {"do": "decline"}).status_code == 302
     assert series.path(series.deliver()).read_text() == ""
 
 
 def test_approval_page_warns_if_order_is_not_guaranteed(series: Series) -> None:
-    approver, warning = one_of("Export administrators", series.recipient.tenant), "order of files is not guaranteed"
+    approver = sign_in_as("Export administrators", series.recipient.tenant)
+    warning = "order of files is not guaranteed"
 
     assert warning not in text_of(approver.get(propose_change(series, header=True)))
     assert warning in text_of(approver.get(propose_change(series, may_remove=False)))
@@ -68,11 +71,13 @@ def test_approval_page_warns_if_order_is_not_guaranteed(series: Series) -> None:
 
 
 def test_operator_resends_all_contacts(series: Series) -> None:
-    tenant, destination = series.recipient.tenant, series.recipient.destination
-    operator, url = one_of("Export operators", tenant), destination_url(destination, "resend")
+    tenant = series.recipient.tenant
+    destination = series.recipient.destination
+    operator = sign_in_as("Export operators", tenant)
+    url = destination_url(destination, "resend")
     data = {"reason": "The partner lost its list."}
-    assert one_of("Export viewers", tenant).post(url, data).status_code == 403
-    assert one_of("Export operators", TenantFactory.create()).post(url, data).status_code == 404
+    assert sign_in_as("Export viewers", tenant).post(url, data).status_code == 403
+    assert sign_in_as("Export operators", TenantFactory.create()).post(url, data).status_code == 404
     assert url in operator.get(destination_url(destination)).text
 
     assert operator.post(url, data).status_code == 302
@@ -82,7 +87,8 @@ def test_operator_resends_all_contacts(series: Series) -> None:
 
 
 def test_export_page_offers_new_export_instead_of_replacement(series: Series) -> None:
-    user, job = one_of("Export operators", series.recipient.tenant, is_superuser=True), series.lose()
+    user = sign_in_as("Export operators", series.recipient.tenant, is_superuser=True)
+    job = series.lose()
 
     page = user.get(f"{EXPORTS}{job.id}/change/")
 
@@ -97,6 +103,6 @@ def test_export_page_shows_wait_for_collection(series: Series) -> None:
     job = series.run()
     recover()
 
-    page = one_of("Export viewers", series.recipient.tenant).get(f"{EXPORTS}{job.id}/change/")
+    page = sign_in_as("Export viewers", series.recipient.tenant).get(f"{EXPORTS}{job.id}/change/")
 
     assert "The partner has not collected the previous people.csv" in text_of(page)

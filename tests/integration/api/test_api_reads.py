@@ -16,7 +16,7 @@ from exports.api.pagination import Pagination
 from exports.models import ClientToken, DestinationContract, ExportAttemptEvent, ExportJob, Hold
 from exports.states import Claim, FailureReason
 from tests.support import transitions
-from tests.support.console.query_plans import questions, read_whole
+from tests.support.console.query_plans import capture_queries, find_full_scans
 from tests.support.factories import Caller, CallerFactory, DestinationFactory, ExportFactory, TenantFactory
 from tests.support.routing import run_as
 from tests.support.transitions import cancel
@@ -298,7 +298,7 @@ def test_a_key_names_each_delivery_under_it(caller: Caller, destination: Destina
     original = ExportFactory.create(destination=destination, failed=True)
     replacement = ExportFactory.create(original=original)
 
-    with questions("api") as asked:
+    with capture_queries("api") as asked:
         found = ids(caller.get(delivery_key=original.delivery_key))
 
     assert found == [str(replacement.id), str(original.id)]
@@ -325,12 +325,12 @@ def test_an_index_answers_every_read(caller: Caller, destination: Destination) -
         {"status": "Running", "destination": str(destination.id), "since": job.created_at.isoformat()},
     )
 
-    with questions("api") as asked:
+    with capture_queries("api") as asked:
         for path, queries in reads.items():
             for query in (*queries, *(more if not path else ())):
                 assert caller.get(path, **query).status_code == 200
 
-    assert read_whole(asked) == set()
+    assert find_full_scans(asked) == set()
 
 
 def test_a_client_without_the_verb_to_look_sees_nothing(tenant: Tenant, destination: Destination) -> None:

@@ -3,11 +3,11 @@
 import pytest
 
 from exports.models import Tenant
-from tests.support.console.pages import one_of
+from tests.support.console.pages import sign_in_as
 from tests.support.routing import RoleClient
 
 
 @pytest.fixture
 def manager(tenant: Tenant) -> RoleClient:
     """Return the browser of a signed-in contact manager."""
-    return one_of("Contact managers", tenant, username="ann")
+    return sign_in_as("Contact managers", tenant, username="ann")

@@ -5,7 +5,7 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 
 from exports.contacts.fields import get_fields
 from exports.models import Contact, ContactImport, ContactImportChunk, Tenant
-from tests.support.console.pages import fields_of, fill, one_of, text_of
+from tests.support.console.pages import fields_of, fill, sign_in_as, text_of
 from tests.support.contacts import delete, import_text, preview_and_confirm, read_values, run_imports
 from tests.support.contracts import make_contract
 from tests.support.factories import ContactFactory, ContractFactory, ImportFactory, SyncFactory, TenantFactory
@@ -200,7 +200,7 @@ def test_viewing_contacts_is_logged_without_their_values(
 
 def test_pages_check_permission_and_tenant(manager: RoleClient) -> None:
     other = TenantFactory.create()
-    administrator = one_of("Export administrators", other)
+    administrator = sign_in_as("Export administrators", other)
     record = ImportFactory.create(tenant=other, name="theirs")
     sync = SyncFactory.create(tenant=other, name="theirs")
     contact_url = f"/admin/contacts/{ContactFactory.create(tenant=other).id}/"

@@ -6,7 +6,7 @@ from django.core.management import CommandError
 from config.dev.partner import PartnerAccount
 from exports.models import Contact, ContactImport, ContactImportChunk
 from exports.privacy.disclosures import find_disclosures
-from tests.support.console.pages import one_of, text_of
+from tests.support.console.pages import sign_in_as, text_of
 from tests.support.constants import ALIASES
 from tests.support.contacts import import_text
 from tests.support.factories import ContractFactory, Recipient, RecipientFactory
@@ -59,7 +59,7 @@ def test_messy_report_arrives_filtered_and_formatted(partner: PartnerAccount, lo
 
     import_text(recipient.tenant, "id,Salary\n1,100\n", "--add-fields")
     assert export(recipient, local_worker) == expected
-    manager = one_of("Contact managers", recipient.tenant)
+    manager = sign_in_as("Contact managers", recipient.tenant)
     sent, suppressed = (
         text_of(manager.get(f"/admin/contacts/{Contact.objects.get(external_id=each).id}/")) for each in "14"
     )

@@ -10,7 +10,7 @@ from standardwebhooks import Webhook
 from config.dev.demo.receivers import WebhookReceiver
 from exports.models import FeedEvent, Interval, Subscription
 from exports.states import FeedKind
-from tests.support.console.pages import fields_of, offered, one_of, text_of
+from tests.support.console.pages import fields_of, get_choices, sign_in_as, text_of
 from tests.support.factories import DestinationFactory, ExportFactory, SubscriptionFactory, TenantFactory, UserFactory
 from tests.support.subscriptions import send_all
 from tests.support.transitions import cancel
@@ -25,12 +25,12 @@ PAGES = "/admin/exports/subscription/"
 
 @pytest.fixture
 def vera(tenant: Tenant) -> RoleClient:
-    return one_of("Export viewers", tenant, username="vera", email="vera@example.org")
+    return sign_in_as("Export viewers", tenant, username="vera", email="vera@example.org")
 
 
 @pytest.fixture
 def ada(tenant: Tenant) -> RoleClient:
-    return one_of("Export administrators", tenant, username="ada", email="ada@example.org")
+    return sign_in_as("Export administrators", tenant, username="ada", email="ada@example.org")
 
 
 def send(browser: RoleClient, path: str, **filled: Any) -> Any:
@@ -41,7 +41,7 @@ def test_a_viewer_subscribes_to_mails_about_trouble_and_changes_what_they_tell_o
     vera: RoleClient, tenant: Tenant, destination: Destination
 ) -> None:
     opened = vera.get(f"{PAGES}add/")
-    assert offered(opened, "channel") == ["mail"], "what other systems get, administrators decide"
+    assert get_choices(opened, "channel") == ["mail"], "what other systems get, administrators decide"
     wanted = [FeedKind.FAILED, FeedKind.UNREACHABLE]
     answer = send(vera, f"{PAGES}add/", tenant=str(tenant.id), kinds=wanted)
     assert answer.status_code == 302, text_of(answer)
@@ -97,7 +97,7 @@ def test_what_cannot_work_is_refused_with_a_sentence(ada: RoleClient, tenant: Te
 
 
 def test_without_an_address_on_record_nobody_can_be_mailed(tenant: Tenant) -> None:
-    nobody = one_of("Export viewers", tenant)
+    nobody = sign_in_as("Export viewers", tenant)
     answer = send(nobody, f"{PAGES}add/", tenant=str(tenant.id), kinds=[FeedKind.FAILED])
     assert "Your account has no email address." in text_of(answer)
 

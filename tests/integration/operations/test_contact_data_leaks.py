@@ -11,7 +11,7 @@ from config.dev.partner import PartnerAccount
 from exports.contacts.store import save_contacts
 from exports.models import ExportJob, Hold
 from exports.states import FailureReason, Status
-from tests.support.console.pages import one_of
+from tests.support.console.pages import sign_in_as
 from tests.support.factories import ExportFactory, Recipient, RecipientFactory
 from tests.support.queries import reload
 from tests.support.routing import RoleClient
@@ -48,7 +48,7 @@ def dump_other_tables() -> str:
 
 def collect_traces(job: ExportJob, caplog: pytest.LogCaptureFixture) -> dict[str, str]:
     """Return the text of each output into which contact data could leak."""
-    viewer = one_of("Export operators", job.tenant)
+    viewer = sign_in_as("Export operators", job.tenant)
     return {
         "rows": dump_other_tables(),
         "log lines": "\n".join(f"{record.getMessage()} {record.__dict__}" for record in caplog.records),

@@ -16,7 +16,7 @@ from exports.models import ExportAttemptEvent, ExportJob, Hold, OutboxMessage
 from exports.queue import broker_loss, dispatcher, holds
 from exports.states import HoldCause, Status
 from tests.support import transitions
-from tests.support.console.pages import one_of, text_of
+from tests.support.console.pages import sign_in_as, text_of
 from tests.support.factories import CallerFactory, ExportFactory, Recipient, RecipientFactory
 from tests.support.queries import reload
 from tests.support.routing import role, run_as
@@ -83,7 +83,7 @@ def test_full_disk_is_reported_and_does_not_block_other_partners(
     crm = CallerFactory.create(tenants=[full_disk.recipient.tenant])
     assert NO_SPACE in crm.get(f"{stalled[0].id}/").json()["held"]["reason"]
     assert [NO_SPACE in row["held"]["reason"] for row in crm.get().json()["results"]] == [True] * 4
-    assert NO_SPACE in text_of(one_of("Export viewers", full_disk.recipient.tenant).get("/admin/"))
+    assert NO_SPACE in text_of(sign_in_as("Export viewers", full_disk.recipient.tenant).get("/admin/"))
 
     # A shutdown waits for the deliveries outside the pool, too.
     worker.send(signal.SIGTERM)

@@ -14,7 +14,7 @@ from exports.queries.rewinds import find_open_rewind
 from exports.states import FailureReason, Status, derive_delivery_key
 from reconciliation.polling import poll_due_destinations
 from tests.support import contracts
-from tests.support.console.pages import fields_of, one_of, signed_in, text_of
+from tests.support.console.pages import fields_of, sign_in_as, signed_in, text_of
 from tests.support.constants import ALIASES, CONTACT_COUNT
 from tests.support.factories import (
     CallerFactory,
@@ -318,17 +318,17 @@ def test_second_rewind_discards_decisions_and_open_forms(administrator: RoleClie
 def test_review_requires_an_administrator_of_all_tenants() -> None:
     tenants = TenantFactory.create_batch(2)
     form = {"rewind": rewind_database().pk, "step": "finish"}
-    for user in (one_of("Export operators", *tenants), one_of("Export administrators", tenants[0])):
+    for user in (sign_in_as("Export operators", *tenants), sign_in_as("Export administrators", tenants[0])):
         assert user.get(REVIEW_URL).status_code == 403
         assert user.post(REVIEW_URL, form).status_code == 403
         assert "may have lost recent changes" in text_of(user.get("/admin/"))
 
-    assert finish(one_of("Export administrators", *tenants)).status_code == 302
+    assert finish(sign_in_as("Export administrators", *tenants)).status_code == 302
     assert find_open_rewind() is None
 
 
 def test_review_does_not_expose_an_inactive_tenant() -> None:
-    administrator = one_of("Export administrators", TenantFactory.create())
+    administrator = sign_in_as("Export administrators", TenantFactory.create())
     TenantFactory.create(is_active=False)
     rewind_database()
 

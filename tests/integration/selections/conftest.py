@@ -3,7 +3,7 @@
 import pytest
 
 from config.dev.partner import PartnerAccount
-from tests.support.console.pages import one_of
+from tests.support.console.pages import sign_in_as
 from tests.support.routing import RoleClient
 from tests.support.terms import GermanList
 from tests.support.worker import LocalWorker
@@ -16,4 +16,4 @@ def german(partner: PartnerAccount, local_worker: LocalWorker) -> GermanList:
 
 @pytest.fixture
 def operator(german: GermanList) -> RoleClient:
-    return one_of("Export operators", german.tenant, username="olga")
+    return sign_in_as("Export operators", german.tenant, username="olga")

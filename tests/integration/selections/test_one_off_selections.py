@@ -16,7 +16,7 @@ from exports.files.selections import ERASED, MAX_LISTED_CONTACTS, SEQUENTIAL
 from exports.models import ExportJob, ExportRejection, Schedule, Selection
 from exports.states import Status
 from tests.support import decisions
-from tests.support.console.pages import EXPORTS, fields_of, fill, one_of, text_of
+from tests.support.console.pages import EXPORTS, fields_of, fill, sign_in_as, text_of
 from tests.support.constants import ALIASES
 from tests.support.contacts import delete
 from tests.support.docs.pages import blocks
@@ -144,12 +144,12 @@ def test_run_again_keeps_the_selection(german: GermanList, operator: RoleClient)
     fill(operator, url, confirmed="yes")
 
     assert german.receive(ExportJob.objects.exclude(id=first.id).get()) == ["ann"]
-    assert one_of("Export operators", TenantFactory.create()).get(url).status_code == 404
+    assert sign_in_as("Export operators", TenantFactory.create()).get(url).status_code == 404
     assert operator.get(START, {"selection": str(uuid.uuid4())}).status_code == 404
 
 
 def test_schedule_edit_applies_to_later_runs_only(german: GermanList) -> None:
-    browser = one_of("Export administrators", german.tenant)
+    browser = sign_in_as("Export administrators", german.tenant)
     assert "Unknown IDs (1): typo" in text_of(fill(browser, ADD_SCHEDULE, at="06:00", external_ids="ann\ntypo"))
     page = fill(browser, ADD_SCHEDULE, at="06:00", external_ids="ann")["Location"]
     first = run_schedule()
@@ -164,7 +164,7 @@ def test_schedule_edit_applies_to_later_runs_only(german: GermanList) -> None:
 
 def test_saving_a_schedule_whose_contacts_are_gone_does_not_widen_it(german: GermanList) -> None:
     german.change_contract(send_empty=True)
-    browser = one_of("Export administrators", german.tenant)
+    browser = sign_in_as("Export administrators", german.tenant)
     page = fill(browser, ADD_SCHEDULE, at="06:00", external_ids="ann")["Location"]
     delete(german.tenant, "ann")
 

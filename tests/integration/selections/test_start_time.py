@@ -19,7 +19,7 @@ from exports.queries.attention import find_waiting
 from exports.queue.holds import run_once
 from exports.queue.policy import Decision, evaluate_contract
 from exports.states import HoldCause, Status
-from tests.support.console.pages import EXPORTS, fields_of, fill, make_older, text_of
+from tests.support.console.pages import EXPORTS, backdate_creation, fields_of, fill, text_of
 from tests.support.constants import ALIASES
 from tests.support.factories import ContractFactory, DestinationFactory, ScheduleFactory
 from tests.support.routing import RoleClient, run_as
@@ -172,7 +172,7 @@ def test_console_reads_the_start_time_in_the_users_zone(operator: RoleClient) ->
 
 def test_waiting_for_the_start_time_is_not_reported_as_late(german: GermanList) -> None:
     job = german.create(not_before=TOMORROW.isoformat())
-    make_older(job, 86_400)
+    backdate_creation(job, 86_400)
 
     assert find_waiting(TenantScope(None)) == []
     (oldest,) = (gauge for gauge in Gauges().collect() if gauge.name == "exports_oldest_age_seconds")

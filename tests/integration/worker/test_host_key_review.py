@@ -9,7 +9,7 @@ from config.dev.partner import PartnerAccount
 from exports.models import Hold
 from exports.queue.holds import hold_destination
 from exports.states import HoldCause, Status
-from tests.support.console.pages import one_of, text_of
+from tests.support.console.pages import sign_in_as, text_of
 from tests.support.constants import ALIASES
 from tests.support.recovery import recover
 from tests.support.routing import run_as
@@ -31,7 +31,7 @@ def test_export_is_delivered_after_the_new_key_is_approved(
     monkeypatch.setattr("exports.queries.attention.MIN_WAIT", timedelta(0))
     job = series.run()
     recover()
-    author, approver = (one_of("Export administrators", series.recipient.tenant) for _ in range(2))
+    author, approver = (sign_in_as("Export administrators", series.recipient.tenant) for _ in range(2))
     url = f"/admin/exports/destination/{job.destination_id}/host-key/"
     for page in ("", f"exports/exportjob/{job.id}/change/", f"exports/destination/{job.destination_id}/change/"):
         assert url in author.get(f"/admin/{page}").content.decode(), page

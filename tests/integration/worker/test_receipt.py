@@ -9,7 +9,7 @@ import pytest
 from config.dev.partner import PartnerAccount
 from exports.contacts.store import save_contacts
 from exports.models import AuditEntry, ContractDecision
-from tests.support.console.pages import EXPORTS, one_of, signed_in, text_of
+from tests.support.console.pages import EXPORTS, sign_in_as, signed_in, text_of
 from tests.support.constants import UNUSED_HOST_KEY
 from tests.support.factories import CallerFactory, ContractFactory, ExportFactory, Recipient, TenantFactory, UserFactory
 from tests.support.recovery import recover
@@ -40,7 +40,7 @@ def test_receipt_describes_the_delivered_file_after_a_contract_change(
     job, caller, viewer = (
         ExportFactory.create(destination=recipient.destination),
         CallerFactory.create(tenants=[recipient.tenant]),
-        one_of("Export viewers", recipient.tenant),
+        sign_in_as("Export viewers", recipient.tenant),
     )
     assert caller.get(f"{job.id}/receipt/").json()["code"] == "NoReceipt"
     local_worker.start(job).result()
@@ -76,7 +76,7 @@ def test_receipt_describes_the_delivered_file_after_a_contract_change(
     assert AuditEntry.objects.about(job).count() == 2
     assert viewer.get(contacts_url).status_code == 403
 
-    outsider = one_of("Export viewers", TenantFactory.create())
+    outsider = sign_in_as("Export viewers", TenantFactory.create())
     assert CallerFactory.create(tenants=[TenantFactory.create()]).get(f"{job.id}/receipt/").status_code == 404
     assert {outsider.get(f"{EXPORTS}{job.id}/{page}/").status_code for page in ("receipt", "contacts")} == {404}
 
@@ -92,5 +92,5 @@ def test_changed_host_key_is_named_as_the_cause(
     local_worker.start(job).result()
     recover()
 
-    page = one_of("Export viewers", recipient.tenant).get(f"{EXPORTS}{job.id}/change/")
+    page = sign_in_as("Export viewers", recipient.tenant).get(f"{EXPORTS}{job.id}/change/")
     assert "On hold: Host key changed" in text_of(page)

@@ -1,4 +1,4 @@
-"""The web process in a thread, under its own database role, for a real browser to talk to."""
+"""Serves the application to a real browser, from a thread that uses the web process's database role."""
 
 from __future__ import annotations
 
@@ -27,8 +27,8 @@ class AsWebProcess:
             return self.get_response(request)
 
 
-class Quietly(WSGIRequestHandler):
-    """Writes no line for each request."""
+class QuietRequestHandler(WSGIRequestHandler):
+    """A request handler that does not log requests."""
 
     def log_message(self, *_: Any) -> None:
         pass
@@ -36,13 +36,13 @@ class Quietly(WSGIRequestHandler):
 
 @contextmanager
 def serving() -> Iterator[str]:
-    """Serve on a free port of loopback; the address ends without a slash."""
-    server = ThreadedWSGIServer(("127.0.0.1", 0), Quietly)
+    """Serve on a free loopback port, and yield the base URL without a trailing slash."""
+    server = ThreadedWSGIServer(("127.0.0.1", 0), QuietRequestHandler)
     server.set_app(WSGIHandler())
     thread = threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.05}, daemon=True)
     thread.start()
     try:
-        yield f"http://localhost:{server.server_port}"  # passkeys belong to a name, not to an address
+        yield f"http://localhost:{server.server_port}"  # WebAuthn requires a host name
     finally:
         server.shutdown()
         server.server_close()

@@ -1,10 +1,11 @@
-"""Every page of the console: each list, filter and search, and the pages behind them."""
+"""Enumerates the console's pages, filters and searches for tests and benchmarks."""
 
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
 
+from django.apps import apps
 from django.contrib import admin
 from django.contrib.auth.models import User
 from django.db.models import Max
@@ -35,7 +36,7 @@ from exports.states import EventKind, Status
 from tests.support.routing import RoleClient
 
 LIST = "/admin/exports/exportjob/"
-OF_AN_EXPORT = {
+EXPORT_PAGES = {
     "terms": Status.QUEUED,
     "send_now": Status.QUEUED,
     "again": Status.FAILED,
@@ -48,8 +49,8 @@ OF_AN_EXPORT = {
     "receipt": Status.COMPLETED,
     "contacts": Status.COMPLETED,
 }
-"""The pages of a verb, and the status of an export that each is about."""
-OF_A_RECORD = {
+"""The subpages of an export, with a status in which each applies."""
+RECORD_PAGES = {
     "destination": (
         "contract",
         "contract_selection",
@@ -64,7 +65,7 @@ OF_A_RECORD = {
     "hold": ("end",),
     "subscription": ("secret",),
 }
-PLAIN = (
+SITE_PAGES = (
     "index",
     "attention",
     "attention_count",
@@ -80,22 +81,28 @@ PLAIN = (
     "jsi18n",
     "autocomplete",
 )
-ONCE = ("exportjob_download", "exportjob_start", "destination_new", "hold_freeze", "cancellationrequest_changelist")
+MODEL_PAGES = (
+    "exportjob_download",
+    "exportjob_start",
+    "destination_new",
+    "hold_freeze",
+    "cancellationrequest_changelist",
+)
 
 
 @dataclass(frozen=True, slots=True)
 class Page:
-    """One page to open; with `form`, what is sent to it first, whose answer leads to the page."""
+    """A console page. If `form` is set, posting it to `path` redirects to the page."""
 
     name: str
     path: str
     form: dict[str, Any] | None = None
-    below: str = ""
-    """What is added to the address that a form's answer leads to."""
+    suffix: str = ""
+    """Appended to the URL that the form redirects to."""
 
 
-def pages_of(tenant: Tenant) -> list[Page]:
-    """Return the pages, about this tenant's newest things where they are about some."""
+def list_pages(tenant: Tenant) -> list[Page]:
+    """Return all console pages, using the tenant's records for detail pages."""
     many = f"{LIST}many/?kind=cancel&matching=yes"
     return [
         *(Page(f"list {query}", f"{LIST}?{query}") for query in _queries(tenant)),
@@ -115,7 +122,7 @@ def pages_of(tenant: Tenant) -> list[Page]:
 
 
 def _queries(tenant: Tenant) -> Iterator[str]:
-    """Yield what exports can be filtered by, and what finds them."""
+    """Yield a query string for each filter and search of the export list."""
     destination = Destination.objects.filter(tenant=tenant).order_by("name")[0]
     job = ExportJob.objects.filter(tenant=tenant).order_by("created_at").first()
     request = CancellationRequest.objects.order_by("recorded_at").first()
@@ -136,20 +143,28 @@ def _exports(tenant: Tenant) -> Iterator[tuple[str, str]]:
     }
     for status, job in newest.items():
         if job is not None:
-            verbs = ["change", "cancel", *(verb for verb, its in OF_AN_EXPORT.items() if its is status)]
-            for verb in verbs:
-                query = "?kind=statement" if verb == "evidence" else ""
-                yield f"{verb}: {status}", reverse(f"admin:exports_exportjob_{verb}", args=[job.id]) + query
+            actions = [
+                "change",
+                "cancel",
+                *(action for action, required_status in EXPORT_PAGES.items() if required_status is status),
+            ]
+            for action in actions:
+                query = "?kind=statement" if action == "evidence" else ""
+                yield f"{action}: {status}", reverse(f"admin:exports_exportjob_{action}", args=[job.id]) + query
     request = CancellationRequest.objects.filter(tenant=tenant).order_by("-recorded_at", "-id").first()
     if request is not None:
-        yield "cancel's answer", reverse("admin:exports_exportjob_cancel_outcome", args=[request.job_id, request.id])
+        yield (
+            "cancellation outcome",
+            reverse("admin:exports_exportjob_cancel_outcome", args=[request.job_id, request.id]),
+        )
 
 
 def _records(tenant: Tenant) -> Iterator[tuple[str, str]]:
-    """Yield every list, and every page of one record of each."""
+    """Yield each model's list, and the pages of one of its records."""
     keys = _keys(tenant)
-    for model in admin.site._registry:
-        app, name = model._meta.app_label, str(model._meta.model_name)
+    for model in filter(admin.site.is_registered, apps.get_models()):
+        app = model._meta.app_label
+        name = str(model._meta.model_name)
         yield f"all of {name}", reverse(f"admin:{app}_{name}_changelist")
         if name == "exportjob" or keys[name] is None:
             continue
@@ -157,7 +172,7 @@ def _records(tenant: Tenant) -> Iterator[tuple[str, str]]:
             yield f"{name} add", reverse(f"admin:{app}_{name}_add")
             for page in ("history", "delete"):
                 yield f"{name} {page}", reverse(f"admin:{app}_{name}_{page}", args=[keys[name]])
-        for page in ("change", *OF_A_RECORD.get(name, ())):
+        for page in ("change", *RECORD_PAGES.get(name, ())):
             yield f"{name} {page}", reverse(f"admin:{app}_{name}_{page}", args=[keys[name]])
     if keys["subscription"] is not None:
         number = FeedEvent.objects.filter(tenant=tenant).aggregate(latest=Max("number"))["latest"] or 1
@@ -168,9 +183,9 @@ def _records(tenant: Tenant) -> Iterator[tuple[str, str]]:
 
 
 def _keys(tenant: Tenant) -> dict[str, Any]:
-    """Return the key of one thing of each table that has a page, None where there is none."""
-    begun = ExportJob.objects.filter(tenant=tenant, attempt_id__isnull=False).order_by("-created_at", "-id").first()
-    of_job = {"job_id": begun.id if begun else None}
+    """Return the primary key of one record per model, or None if the model has no record."""
+    claimed = ExportJob.objects.filter(tenant=tenant, attempt_id__isnull=False).order_by("-created_at", "-id").first()
+    of_job = {"job_id": claimed.id if claimed else None}
     rows: dict[str, Any] = {
         "exportattemptevent": ExportAttemptEvent.objects.filter(**of_job).order_by("-id"),
         "outboxmessage": OutboxMessage.objects.filter(**of_job),
@@ -209,9 +224,10 @@ def _contacts(tenant: Tenant) -> Iterator[tuple[str, str]]:
 
 
 def _others(tenant: Tenant) -> Iterator[tuple[str, str]]:
-    yield from ((name, reverse(f"admin:{name}")) for name in PLAIN)
-    yield from ((name, reverse(f"admin:exports_{name}")) for name in ONCE)
-    events, event = reverse("admin:exports_exportattemptevent_changelist"), ExportAttemptEvent.objects.latest("id")
+    yield from ((name, reverse(f"admin:{name}")) for name in SITE_PAGES)
+    yield from ((name, reverse(f"admin:exports_{name}")) for name in MODEL_PAGES)
+    events = reverse("admin:exports_exportattemptevent_changelist")
+    event = ExportAttemptEvent.objects.latest("id")
     for kind in (EventKind.DELIVERY_EVIDENCE, EventKind.FAILED, EventKind.CORRECTED):
         yield f"events: {kind}", f"{events}?kind={kind}"
     yield "events of an export", f"{events}?q={event.job_id}"
@@ -229,9 +245,18 @@ def _others(tenant: Tenant) -> Iterator[tuple[str, str]]:
         yield name, reverse(f"admin:{name}", args=[User.objects.latest("id").id])
 
 
-def arrive(browser: RoleClient, page: Page) -> str:
-    """Return the page's address; of one behind a form, after the form was sent."""
+def resolve_url(browser: RoleClient, page: Page) -> str:
+    """Return a page's URL, first submitting its form if it has one."""
     if page.form is None:
         return page.path
     sent = browser.post(page.path, page.form)
-    return str(sent.headers.get("Location", page.path)) + page.below
+    return str(sent.headers.get("Location", page.path)) + page.suffix
+
+
+def list_custom_urls(model: str) -> set[str]:
+    """Return the names of a model's custom admin URLs."""
+    prefix = f"exports_{model}_"
+    framework = {"changelist", "change", "add", "history", "delete"}
+    patterns: Any = [each for group in admin.site.urls[0] for each in getattr(group, "url_patterns", [])]
+    names = {str(each.name).removeprefix(prefix) for each in patterns if str(each.name).startswith(prefix)}
+    return names - framework

@@ -1,4 +1,4 @@
-"""What a page of the console says, and the forms on it, as a person without a script has them."""
+"""Helpers that read console pages and submit their forms without JavaScript."""
 
 from __future__ import annotations
 
@@ -7,29 +7,43 @@ from html import unescape
 from html.parser import HTMLParser
 from typing import Any
 
+import pytest
 from django.db import connections
 
+from exports.access import GROUPS
+from exports.actions import bulk_action
 from exports.models import ExportJob
 from tests.support.factories import UserFactory
-from tests.support.routing import RoleClient
+from tests.support.routing import RoleClient, run_as
 
 EXPORTS = "/admin/exports/exportjob/"
+REPLACEMENT_ANSWERS = {
+    "reason": "the partner lost it",
+    "may_still_upload": "no",
+    "may_still_upload_source": "its access was revoked, ticket 7",
+    "was_tried": "yes",
+    "was_tried_source": "ticket 8",
+    "deduplicates": "yes",
+    "deduplicates_source": "contract, section 4",
+}
+"""Replacement form data that indicates no risk of a duplicate."""
 
 
 def signed_in(user: Any) -> RoleClient:
+    """Return a test client that is signed in as `user`."""
     browser = RoleClient()
     browser.force_login(user)
     return browser
 
 
-def one_of(group: str, *tenants: Any, **values: Any) -> RoleClient:
-    """Return the browser of a new person of this group."""
+def sign_in_as(group: str, *tenants: Any, **values: Any) -> RoleClient:
+    """Create a user with a role in the given tenants, and return a signed-in test client."""
     return signed_in(UserFactory.create(tenants=tenants, role=group, **values))
 
 
-def text_of(answer: Any) -> str:
-    """Return what is to be read on a page, spaces as one."""
-    page = re.sub(r"<(script|style|svg)\b.*?</\1>", " ", answer.content.decode(), flags=re.DOTALL)
+def text_of(response: Any) -> str:
+    """Return a response's visible text with normalized whitespace."""
+    page = re.sub(r"<(script|style|svg)\b.*?</\1>", " ", response.content.decode(), flags=re.DOTALL)
     page = re.sub(r'<span class="exact">.*?</span>', "", page)
     return (
         " ".join(unescape(re.sub(r"<[^>]+>", " ", page)).split())
@@ -39,98 +53,112 @@ def text_of(answer: Any) -> str:
     )
 
 
-def listed(browser: RoleClient, path: str = EXPORTS, **query: Any) -> list[str]:
-    """Return the ids of the exports that a list names, in its order."""
-    answer = browser.get(path, query)
-    assert answer.status_code == 200, answer.status_code
-    return re.findall(r'href="/admin/exports/exportjob/([0-9a-f-]{36})/change/"', answer.content.decode())
+def list_export_ids(browser: RoleClient, path: str = EXPORTS, **query: Any) -> list[str]:
+    """Return the IDs of the exports that a page links to, in order."""
+    response = browser.get(path, query)
+    assert response.status_code == 200, response.status_code
+    return re.findall(r'href="/admin/exports/exportjob/([0-9a-f-]{36})/change/"', response.content.decode())
 
 
-class _Fields(HTMLParser):
-    """Collects what the form with the given id would send as it stands."""
+class _FormParser(HTMLParser):
+    """Collects the initial values and choices of the form with the given ID."""
 
     def __init__(self, form_id: str) -> None:
         super().__init__()
-        self.form_id, self.inside, self.area = form_id, False, ""
+        self.form_id = form_id
+        self.inside = False
+        self.textarea = ""
         self.values: dict[str, str] = {}
         self.options: dict[str, list[str]] = {}
         self.select = ""
 
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
-        names = dict(attrs)
+        attributes = dict(attrs)
         if tag == "form":
-            self.inside = names.get("id") == self.form_id
+            self.inside = attributes.get("id") == self.form_id
         if self.inside:
-            getattr(self, f"_{tag}", lambda _: None)(names)
+            getattr(self, f"_{tag}", lambda _: None)(attributes)
 
-    def _input(self, names: dict[str, str | None]) -> None:
-        name, kind = str(names.get("name")), names.get("type")
+    def _input(self, attributes: dict[str, str | None]) -> None:
+        name = str(attributes.get("name"))
+        kind = attributes.get("type")
         if kind in {"radio", "checkbox"}:
-            self.options.setdefault(name, []).append(str(names.get("value")))
-        if kind not in {"radio", "checkbox"} or "checked" in names:
-            self.values[name] = str(names.get("value") or ("on" if kind == "checkbox" else ""))
+            self.options.setdefault(name, []).append(str(attributes.get("value")))
+        if kind not in {"radio", "checkbox"} or "checked" in attributes:
+            self.values[name] = str(attributes.get("value") or ("on" if kind == "checkbox" else ""))
 
-    def _textarea(self, names: dict[str, str | None]) -> None:
-        self.area = str(names.get("name"))
-        self.values[self.area] = ""
+    def _textarea(self, attributes: dict[str, str | None]) -> None:
+        self.textarea = str(attributes.get("name"))
+        self.values[self.textarea] = ""
 
-    def _select(self, names: dict[str, str | None]) -> None:
-        self.select = str(names.get("name"))
+    def _select(self, attributes: dict[str, str | None]) -> None:
+        self.select = str(attributes.get("name"))
 
-    def _option(self, names: dict[str, str | None]) -> None:
+    def _option(self, attributes: dict[str, str | None]) -> None:
         if not self.select:
             return  # an option of a datalist
-        self.options.setdefault(self.select, []).append(str(names.get("value")))
-        if "selected" in names or self.select not in self.values:
-            self.values[self.select] = str(names.get("value") or "")
+        self.options.setdefault(self.select, []).append(str(attributes.get("value")))
+        if "selected" in attributes or self.select not in self.values:
+            self.values[self.select] = str(attributes.get("value") or "")
 
     def handle_endtag(self, tag: str) -> None:
         self.inside = self.inside and tag != "form"
         self.select = "" if tag == "select" else self.select
-        self.area = "" if tag == "textarea" else self.area
+        self.textarea = "" if tag == "textarea" else self.textarea
 
     def handle_data(self, data: str) -> None:
-        if self.inside and self.area:
-            self.values[self.area] = (self.values[self.area] + data).strip()
+        if self.inside and self.textarea:
+            self.values[self.textarea] = (self.values[self.textarea] + data).strip()
 
 
-def _read(answer: Any, form_id: str) -> _Fields:
-    fields = _Fields(form_id)
-    fields.feed(answer.content.decode())
+def _parse_form(response: Any, form_id: str) -> _FormParser:
+    fields = _FormParser(form_id)
+    fields.feed(response.content.decode())
     return fields
 
 
-def fields_of(answer: Any, form_id: str = "action-form") -> dict[str, str]:
-    """Return the form's fields with what stands in them."""
-    values = _read(answer, form_id).values
+def fields_of(response: Any, form_id: str = "action-form") -> dict[str, str]:
+    """Return the data that a page's form would submit unchanged."""
+    values = _parse_form(response, form_id).values
     values.pop("csrfmiddlewaretoken", None)
     return values
 
 
-def offered(answer: Any, name: str, form_id: str = "action-form") -> list[str]:
-    """Return what a list or a row of buttons offers to choose from."""
-    return _read(answer, form_id).options.get(name, [])
+def get_choices(response: Any, name: str, form_id: str = "action-form") -> list[str]:
+    """Return the values of a select box, radio group or checkbox group."""
+    return _parse_form(response, form_id).options.get(name, [])
 
 
-def fill(browser: RoleClient, path: str, **filled: str) -> Any:
-    """Open a page, fill its form in and send it; the answer is what comes back, redirects not followed."""
+def fill(browser: RoleClient, path: str, **values: object) -> Any:
+    """Open a page and submit its form with the given values. Redirects are not followed."""
     opened = browser.get(path)
     assert opened.status_code == 200, opened.status_code
-    return browser.post(path, {**fields_of(opened), **filled})
+    return browser.post(path, {**fields_of(opened), **values})
 
 
-def confirm(browser: RoleClient, path: str, **filled: str) -> Any:
-    """Fill a form in, and confirm its answers on the page that shows them once more."""
-    checked = fill(browser, path, **filled)
-    assert checked.status_code == 200, checked.status_code
-    assert "Check your answers" in text_of(checked), text_of(checked)
-    return browser.post(path, {**fields_of(checked), "confirmed": "yes"})
+def confirm(browser: RoleClient, path: str, **values: object) -> Any:
+    """Submit a form and then its confirmation page."""
+    review_page = fill(browser, path, **values)
+    assert review_page.status_code == 200, review_page.status_code
+    assert "Check your answers" in text_of(review_page), text_of(review_page)
+    return browser.post(path, {**fields_of(review_page), "confirmed": "yes"})
 
 
-def make_older(job: ExportJob, seconds: float) -> None:
-    """Let it have been created so long ago; only the owner can move a row's clock."""
+def backdate_creation(job: ExportJob, seconds: float) -> None:
+    """Set an export's creation time to `seconds` ago."""
     with connections["default"].cursor() as cursor:
         cursor.execute(
             "UPDATE export_jobs SET created_at = clock_timestamp() - make_interval(secs => %s) WHERE id = %s",
             [seconds, job.id],
         )
+
+
+def run_bulk_actions() -> None:
+    """Process all confirmed bulk actions, as the bulk worker does."""
+    while run_as("api", bulk_action.run_batch):
+        pass
+
+
+def list_roles(*in_ci: str) -> list[Any]:
+    """Return every role as a pytest parameter. Roles other than `in_ci` run only in the soak suite."""
+    return [name if name in in_ci else pytest.param(name, marks=pytest.mark.soak) for name in GROUPS]

@@ -1,4 +1,4 @@
-"""What a page asks the database, and by which plans: a large table read whole is found whatever its size is here."""
+"""Captures queries and detects full scans in their plans, independently of the table size."""
 
 from __future__ import annotations
 
@@ -36,18 +36,18 @@ GROWS_WITH_EXPORTS = frozenset(
         "terms_changes",
     }
 )
-"""Tables with a row and more for each export, contact or session; the others have as many as there are partners."""
+"""Tables that grow with the number of exports, contacts or sessions."""
 
-ASKING = ("SELECT", "WITH", "INSERT", "UPDATE", "DELETE", "(")
-NEEDS_ALL = frozenset({"Sort", "Aggregate", "Hash", "Materialize", "SetOp", "Unique", "WindowAgg"})
-"""Steps that take in everything before they give anything: a limit above them bounds nothing below."""
-WHOLE_READERS = ("enable_seqscan", "enable_hashjoin", "enable_mergejoin")
-WHOLE = "SELECT indexrelid::regclass::text FROM pg_index WHERE indpred IS NULL"
+EXPLAINABLE = ("SELECT", "WITH", "INSERT", "UPDATE", "DELETE", "(")
+BLOCKING_NODES = frozenset({"Sort", "Aggregate", "Hash", "Materialize", "SetOp", "Unique", "WindowAgg"})
+"""Plan nodes that consume all their input, so that a LIMIT above them does not bound a scan."""
+FULL_SCAN_SETTINGS = ("enable_seqscan", "enable_hashjoin", "enable_mergejoin")
+FULL_INDEXES = "SELECT indexrelid::regclass::text FROM pg_index WHERE indpred IS NULL"
 
 
 @dataclass(frozen=True, slots=True)
-class Question:
-    """One statement, as it was sent."""
+class CapturedQuery:
+    """An executed SQL statement with its parameters and database alias."""
 
     alias: str
     text: str
@@ -55,76 +55,75 @@ class Question:
 
 
 @contextmanager
-def questions(*aliases: str) -> Iterator[list[Question]]:
-    """Collect what is asked over these connections."""
-    found: list[Question] = []
+def capture_queries(*aliases: str) -> Iterator[list[CapturedQuery]]:
+    """Capture the queries that run on the given database aliases."""
+    found: list[CapturedQuery] = []
     with ExitStack() as stack:
         for alias in aliases:
-            stack.enter_context(connections[alias].execute_wrapper(_keeping(found, alias)))
+            stack.enter_context(connections[alias].execute_wrapper(_make_recorder(found, alias)))
         yield found
 
 
-def _keeping(found: list[Question], alias: str) -> Any:
-    def keep(execute: Any, sql: str, parameters: Any, many: bool, context: Any) -> Any:  # noqa: FBT001 - the framework's signature
-        found.append(Question(alias, sql, parameters))
+def _make_recorder(found: list[CapturedQuery], alias: str) -> Any:
+    def record(execute: Any, sql: str, parameters: Any, many: bool, context: Any) -> Any:  # noqa: FBT001 - the framework's signature
+        found.append(CapturedQuery(alias, sql, parameters))
         return execute(sql, parameters, many, context)
 
-    return keep
+    return record
 
 
-def read_whole(asked: list[Question], tables: frozenset[str] = GROWS_WITH_EXPORTS) -> set[str]:
-    """Return each question that no index answers, with the table it would read from end to end.
+def find_full_scans(queries: list[CapturedQuery], tables: frozenset[str] = GROWS_WITH_EXPORTS) -> set[str]:
+    """Describe each query that needs a full scan of one of `tables`.
 
-    Reading a table whole is made so dear that only a question that has no other way does it. Questions of one text are
-    judged by the first of them.
+    Sequential scans are disabled, so the planner uses one only if no index applies. Each SQL text is checked once.
     """
-    whole = _whole_indexes()
-    different = {(question.alias, question.text): question for question in reversed(asked)}
+    full_indexes = _list_full_indexes()
+    distinct = {(query.alias, query.text): query for query in reversed(queries)}
     return {
-        f"{found}: {question.text}"
-        for question in different.values()
-        if question.text.lstrip().upper().startswith(ASKING)
-        for found in _read_by(_plan(question), whole, tables)
+        f"{found}: {query.text}"
+        for query in distinct.values()
+        if query.text.lstrip().upper().startswith(EXPLAINABLE)
+        for found in _find_scans(_plan(query), full_indexes, tables)
     }
 
 
-def _plan(question: Question) -> dict[str, Any]:
-    with connections[question.alias].cursor() as cursor:
-        cursor.execute(f"SET {' = off; SET '.join(WHOLE_READERS)} = off")
+def _plan(query: CapturedQuery) -> dict[str, Any]:
+    with connections[query.alias].cursor() as cursor:
+        cursor.execute(f"SET {' = off; SET '.join(FULL_SCAN_SETTINGS)} = off")
         try:
-            cursor.execute(f"EXPLAIN (FORMAT JSON) {question.text}", question.parameters)
+            cursor.execute(f"EXPLAIN (FORMAT JSON) {query.text}", query.parameters)
             explained = cursor.fetchone()[0]
         finally:
-            cursor.execute(f"RESET {'; RESET '.join(WHOLE_READERS)}")
+            cursor.execute(f"RESET {'; RESET '.join(FULL_SCAN_SETTINGS)}")
     plan: dict[str, Any] = (json.loads(explained) if isinstance(explained, str) else explained)[0]["Plan"]
     return plan
 
 
-def _whole_indexes() -> frozenset[str]:
-    """Return the indexes that hold every row of their table; a partial one is as small as what it is for."""
+def _list_full_indexes() -> frozenset[str]:
+    """Return the names of all non-partial indexes."""
     with connections["default"].cursor() as cursor:
-        cursor.execute(WHOLE)
+        cursor.execute(FULL_INDEXES)
         return frozenset(name for (name,) in cursor.fetchall())
 
 
-def _read_by(
-    node: dict[str, Any], whole: frozenset[str], tables: frozenset[str], *, is_bounded: bool = False
+def _find_scans(
+    node: dict[str, Any], full_indexes: frozenset[str], tables: frozenset[str], *, is_bounded: bool = False
 ) -> Iterator[str]:
     kind = node["Node Type"]
-    if node.get("Relation Name") in tables and _is_whole(node, whole, is_bounded=is_bounded):
+    if node.get("Relation Name") in tables and _is_full_scan(node, full_indexes, is_bounded=is_bounded):
         yield f"{kind} on {node['Relation Name']}"
-    below = kind == "Limit" or (is_bounded and kind not in NEEDS_ALL)
+    below = kind == "Limit" or (is_bounded and kind not in BLOCKING_NODES)
     for child in node.get("Plans", ()):
-        yield from _read_by(child, whole, tables, is_bounded=below)
+        yield from _find_scans(child, full_indexes, tables, is_bounded=below)
 
 
-def _is_whole(node: dict[str, Any], whole: frozenset[str], *, is_bounded: bool) -> bool:
+def _is_full_scan(node: dict[str, Any], full_indexes: frozenset[str], *, is_bounded: bool) -> bool:
     match node["Node Type"]:
         case "Seq Scan":
             return True
         case "Index Scan" | "Index Only Scan" | "Bitmap Index Scan":
-            return "Index Cond" not in node and node["Index Name"] in whole and not is_bounded
+            return "Index Cond" not in node and node["Index Name"] in full_indexes and not is_bounded
         case "Bitmap Heap Scan":
-            return any(_is_whole(child, whole, is_bounded=False) for child in node["Plans"])
+            return any(_is_full_scan(child, full_indexes, is_bounded=False) for child in node["Plans"])
         case _:
             return False

@@ -1,4 +1,4 @@
-"""Notifications and settling many in a real browser, with and without scripts."""
+"""Notifications and bulk reconciliation in a browser, with and without JavaScript."""
 
 from collections.abc import Callable
 from pathlib import Path
@@ -8,7 +8,7 @@ import pytest
 from exports.actions import bulk_action
 from exports.models import Destination, ExportJob, Subscription, Tenant
 from exports.states import Status
-from tests.support.browser.window import Visitor
+from tests.support.browser.visitor import Visitor
 from tests.support.constants import ALIASES
 from tests.support.factories import DestinationFactory, ExportFactory, UserFactory
 from tests.support.routing import run_as
@@ -17,7 +17,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
 @pytest.mark.parametrize("has_scripts", [True, False])
-def test_somebody_subscribes_to_mails_and_ends_them_with_the_link_in_each(
+def test_user_can_subscribe_and_unsubscribe(
     visit: Callable[..., Visitor], tenant: Tenant, destination: Destination, *, has_scripts: bool
 ) -> None:
     vera = visit(
@@ -32,10 +32,10 @@ def test_somebody_subscribes_to_mails_and_ends_them_with_the_link_in_each(
     vera.inspect("subscribe")
     page.get_by_role("button", name="Save", exact=True).click()
     page.get_by_role("link", name="Mail", exact=True).last.wait_for()
-    made = Subscription.objects.get()
-    assert "export.Completed" in made.kinds
+    created = Subscription.objects.get()
+    assert "export.Completed" in created.kinds
 
-    vera.open(f"/unsubscribe/{made.unsubscribe_key}/")
+    vera.open(f"/unsubscribe/{created.unsubscribe_key}/")
     vera.inspect("unsubscribe")
     page.get_by_role("button", name="Unsubscribe").click()
     page.get_by_text("You are unsubscribed.").wait_for()
@@ -44,7 +44,7 @@ def test_somebody_subscribes_to_mails_and_ends_them_with_the_link_in_each(
 
 
 @pytest.mark.parametrize("has_scripts", [True, False])
-def test_unknown_outcomes_are_settled_with_the_partners_list(
+def test_unknown_outcomes_are_reconciled_from_uploaded_list(
     visit: Callable[..., Visitor], tenant: Tenant, tmp_path: Path, *, has_scripts: bool
 ) -> None:
     destination = DestinationFactory.create(approved=True, tenant=tenant)
@@ -58,10 +58,10 @@ def test_unknown_outcomes_are_settled_with_the_partners_list(
     (tmp_path / "list.csv").write_text("\n".join(lines))
     page.get_by_label("Or the list as a file").set_input_files(tmp_path / "list.csv")
     page.get_by_label("How do you know?").fill("ticket 7")
-    rita.inspect("settle-many")
+    rita.inspect("bulk-reconciliation")
     page.get_by_role("button", name="See what that proves").click()
     page.get_by_text("Not named by the partner: 1").wait_for()
-    rita.inspect("settle-many-proved")
+    rita.inspect("bulk-reconciliation-proved")
     page.get_by_label("Reason").fill("the outage of Monday")
     page.get_by_label("that the partner names as delivered").check()
     page.get_by_role("button", name="Record it").click()

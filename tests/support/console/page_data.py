@@ -1,0 +1,95 @@
+"""Test data that fills every console page."""
+
+import uuid
+
+from django.db import connections
+
+from exports.actions import run_schedules
+from exports.files.safety import Check, Finding
+from exports.models import ExportJob, FeedEvent, Hold, Subscription
+from exports.notifications.feed import number_events
+from exports.notifications.subscribe import redeliver
+from exports.queue.holds import hold_for_review
+from exports.states import FailureReason, Status
+from tests.support import transitions
+from tests.support.console.pages import backdate_creation
+from tests.support.contracts import propose
+from tests.support.factories import (
+    CallerFactory,
+    ContactFactory,
+    DestinationFactory,
+    ExportFactory,
+    ImportFactory,
+    ScheduleFactory,
+    SubscriptionFactory,
+    SyncFactory,
+    TenantFactory,
+    UserFactory,
+    issue_token,
+)
+from tests.support.privacy import suppress
+from tests.support.routing import run_as
+from tests.support.transitions import cancel
+
+
+class PageData:
+    """A tenant with records for every console page."""
+
+    def __init__(self) -> None:
+        self.tenant = TenantFactory.create()
+        self.destination = DestinationFactory.create(tenant=self.tenant, name="a partner")
+        self.caller = CallerFactory.create(tenants=[self.tenant])
+
+    def grow(self, count: int) -> None:
+        """Add `count` records of each kind, and `count` events to the newest finished exports."""
+        for number in range(count):
+            self._add_partner()
+            self._add_exports(number)
+        newest = [ExportJob.objects.filter(status=status).order_by("-created_at").first() for status in Status]
+        for job in [job for job in newest if job is not None] * count:
+            if job.status in {Status.COMPLETED, Status.FAILED, Status.OUTCOME_UNKNOWN}:
+                cancel(job)
+                transitions.append_evidence(job, transitions.INCONCLUSIVE_EVIDENCE)
+        run_as("worker", number_events)
+        for event in FeedEvent.objects.filter(tenant=self.tenant):
+            run_as("api", redeliver, Subscription.objects.earliest("id"), event)
+        with connections["default"].cursor() as cursor:
+            cursor.execute("ANALYZE")
+
+    def _add_partner(self) -> None:
+        propose(self.destination)
+        Hold.objects.create(
+            destination=DestinationFactory.create(tenant=self.tenant), reason="A pause.", created_by="user:ann"
+        )
+        CallerFactory.create(tenants=[self.tenant])
+        issue_token(self.caller.client)
+        UserFactory.create(tenants=[self.tenant])
+        TenantFactory.create()
+        ScheduleFactory.create(destination=self.destination)
+        run_as("api", run_schedules.run)
+        ContactFactory.create(tenant=self.tenant, external_id=uuid.uuid4().hex)
+        suppress(self.tenant, external_id=uuid.uuid4().hex)
+        ImportFactory.create(tenant=self.tenant, sync=SyncFactory.create(tenant=self.tenant))
+        SubscriptionFactory.create(tenant=self.tenant, url="https://127.0.0.1/")
+
+    def _add_exports(self, number: int) -> None:
+        destination = self.destination
+        ExportFactory.create(destination=destination, running=True)
+        ExportFactory.create(destination=destination, completed=True)
+        ExportFactory.create(destination=destination, publish_timed_out=True)
+        ExportFactory.create(destination=destination, rejected=True, rejection_reason="no")
+        ExportFactory.create(
+            destination=destination,
+            failed=True,
+            failure_reason=FailureReason.FINAL_NAME_OCCUPIED if number % 2 else FailureReason.BUILD_FAILED,
+        )
+        cancel(ExportFactory.create(destination=destination))
+        transitions.cancel(ExportFactory.create(destination=destination, running=True))
+        run_as(
+            "worker",
+            hold_for_review,
+            ExportFactory.create(destination=destination),
+            [Finding(check=Check.NO_CONTACTS)],
+            "worker-1",
+        )
+        backdate_creation(ExportFactory.create(destination=destination), seconds=600)

@@ -1,0 +1,8 @@
+"""Labels of the console."""
+
+from exports.admin.status_text import HOLD_CAUSES
+from exports.states import HoldCause
+
+
+def test_every_hold_cause_has_a_label() -> None:
+    assert HOLD_CAUSES.keys() == set(HoldCause)
