@@ -49,9 +49,9 @@ def is_running(job: ExportJob) -> bool:
 
 def test_build_finishes_despite_repeated_sigterm(stack: Stack, spool: Path, recipient: Recipient) -> None:
     job = ExportFactory.create(destination=recipient.destination)
-    dispatch()
     with running_worker(worker_environment(stack.broker.url(), spool), spool.parent / "worker.log") as worker:
         with lock_contacts():
+            dispatch()
             wait_until(lambda: is_running(job))
             worker.send(signal.SIGTERM)
             worker.send(signal.SIGTERM)

@@ -69,7 +69,7 @@ def test_blocked_session_is_terminated_before_the_reread(
 
 @pytest.fixture
 def _without_termination(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Take the guard away: every old session counts as gone."""
+    """Disable the termination of orphaned sessions."""
     monkeypatch.setattr("exports.database.lost_response.end_session", lambda _old, _using: True)
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -14,9 +15,11 @@ if TYPE_CHECKING:
 PACKAGES = ("exports", "reconciliation")
 
 
-def all_points() -> set[str]:
+@cache
+def all_points() -> frozenset[str]:
     """Return the name of every failpoint."""
-    return {name for path in _sources() for name in _points_of(ast.parse(path.read_text()))}
+    sources = (path.read_text() for path in _sources())
+    return frozenset(name for source in sources if "failpoint" in source for name in _points_of(ast.parse(source)))
 
 
 def _sources() -> Iterator[Path]:

@@ -5,6 +5,7 @@ Children are forked from a server process that has already loaded Django, so the
 
 from __future__ import annotations
 
+import gc
 import multiprocessing
 import os
 import signal
@@ -16,8 +17,6 @@ import django
 from django.apps import apps
 from django.conf import settings
 
-from tests.support.waiting import wait_until
-
 if not apps.ready:  # True in the fork server.
     django.setup()
 
@@ -27,6 +26,7 @@ from exports import failpoints
 from exports.conf import ExportSettings, get_settings
 from tests.support.faults.scenarios import BY_NAME
 from tests.support.processes import is_stopped
+from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
     import uuid
@@ -88,6 +88,7 @@ def run_in_child(scenario: str, job_id: uuid.UUID, points: str) -> Iterator[Chil
 def _run_child(
     points: str, database: str, export_settings: ExportSettings, work: Callable[..., object], *arguments: Any
 ) -> None:
+    gc.freeze()  # A collection would touch, and therefore copy, every page inherited from the fork server.
     for alias in connections:
         connections.databases[alias]["NAME"] = database
     settings.EXPORTS = export_settings

@@ -46,7 +46,7 @@ class Fault(Enum):
 
 
 def _no_op() -> None:
-    """The default callback, which does nothing."""
+    """Do nothing."""
 
 
 @dataclass
