@@ -1,4 +1,4 @@
-"""Who may see which tenant, and what the groups may do."""
+"""Tenant scopes and the permissions of the built-in roles."""
 
 import pytest
 from django.apps import apps
@@ -11,17 +11,19 @@ from tests.support.factories import DestinationFactory, TenantFactory, UserFacto
 pytestmark = pytest.mark.django_db
 
 
-def test_a_member_sees_the_tenants_of_their_memberships_and_no_other() -> None:
-    mine, theirs = TenantFactory.create(), TenantFactory.create()
-    destination, _ = DestinationFactory.create(tenant=mine), DestinationFactory.create(tenant=theirs)
-    scope = find_tenant_scope(UserFactory.create(tenants=[mine]))
+def test_member_scope_covers_only_their_tenants() -> None:
+    tenant = TenantFactory.create()
+    other_tenant = TenantFactory.create()
+    destination = DestinationFactory.create(tenant=tenant)
+    _ = DestinationFactory.create(tenant=other_tenant)
+    scope = find_tenant_scope(UserFactory.create(tenants=[tenant]))
 
-    assert scope.covers(mine.id)
-    assert not scope.covers(theirs.id)
+    assert scope.covers(tenant.id)
+    assert not scope.covers(other_tenant.id)
     assert list(scope.narrow(Destination.objects.all())) == [destination]
 
 
-def test_a_superuser_sees_every_tenant() -> None:
+def test_owner_scope_covers_all_tenants() -> None:
     destination = DestinationFactory.create()
     scope = find_tenant_scope(UserFactory.create(is_superuser=True))
 
@@ -30,7 +32,7 @@ def test_a_superuser_sees_every_tenant() -> None:
 
 
 @pytest.mark.parametrize("is_superuser", [False, True])
-def test_a_deactivated_person_sees_nothing(*, is_superuser: bool) -> None:
+def test_inactive_user_has_empty_scope(*, is_superuser: bool) -> None:
     tenant = TenantFactory.create()
     DestinationFactory.create(tenant=tenant)
     scope = find_tenant_scope(UserFactory.create(tenants=[tenant], is_active=False, is_superuser=is_superuser))
@@ -39,7 +41,7 @@ def test_a_deactivated_person_sees_nothing(*, is_superuser: bool) -> None:
     assert not scope.narrow(Destination.objects.all()).exists()
 
 
-def test_nobody_sees_nothing() -> None:
+def test_anonymous_user_has_empty_scope() -> None:
     DestinationFactory.create()
 
     assert not find_tenant_scope(AnonymousUser()).narrow(Destination.objects.all()).exists()
@@ -87,22 +89,22 @@ def test_migrations_create_every_group() -> None:
 
 
 @pytest.mark.parametrize("group", EXPECTED)
-def test_a_group_may_look_and_beyond_that_exactly_its_own(group: str) -> None:
-    seeing = permissions("Export viewers")
+def test_role_has_viewer_permissions_plus_exactly_its_own(group: str) -> None:
+    viewer_permissions = permissions("Export viewers")
 
-    assert permissions(group) - seeing == EXPECTED[group]
-    assert seeing <= permissions(group)
-
-
-def test_looking_means_viewing_and_contacts_are_not_in_it() -> None:
-    seeing = permissions("Export viewers")
-
-    assert all(codename.startswith("view_") for codename in seeing)
-    assert "view_exportjob" in seeing
-    assert "view_contact" not in seeing
+    assert permissions(group) - viewer_permissions == EXPECTED[group]
+    assert viewer_permissions <= permissions(group)
 
 
-def test_no_group_may_change_or_delete_a_record_of_history() -> None:
+def test_viewer_role_is_read_only_and_excludes_contacts() -> None:
+    viewer_permissions = permissions("Export viewers")
+
+    assert all(codename.startswith("view_") for codename in viewer_permissions)
+    assert "view_exportjob" in viewer_permissions
+    assert "view_contact" not in viewer_permissions
+
+
+def test_no_role_can_change_or_delete_history() -> None:
     tables = (
         "exportjob",
         "exportattemptevent",
@@ -111,12 +113,12 @@ def test_no_group_may_change_or_delete_a_record_of_history() -> None:
         "outboxmessage",
         "destinationcontract",
     )
-    forbidden = {f"{verb}_{table}" for verb in ("change", "delete") for table in tables}
+    forbidden = {f"{action}_{table}" for action in ("change", "delete") for table in tables}
 
     assert not any(permissions(group) & forbidden for group in EXPECTED)
 
 
-def test_made_again_the_groups_are_the_same_and_a_permission_slipped_in_is_gone() -> None:
+def test_create_groups_removes_manually_added_permissions() -> None:
     before = {group: permissions(group) for group in EXPECTED}
     viewers = Group.objects.get(name="Export viewers")
     viewers.permissions.add(Permission.objects.get(codename="view_contact"))

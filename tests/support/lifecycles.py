@@ -1,4 +1,4 @@
-"""What each process of a deployment does, again and again: exports begin, are cancelled, run, and are told of."""
+"""Simplified web, worker and notification processes for crash tests."""
 
 from __future__ import annotations
 
@@ -25,28 +25,30 @@ from tests.support.routing import run_as
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
-CLICKED_EVERY = 3
-"""Every third export is cancelled, wherever it is by then."""
+CANCEL_EVERY = 3
+"""Every third export is cancelled, regardless of its status."""
 
 
-def begin(ids: list[uuid.UUID], places: list[uuid.UUID]) -> None:
-    """Create the exports that do not exist yet, and click on cancel, as the web process does."""
-    jobs, clicks = ExportJob.objects.using("api"), CancellationRequest.objects.using("api")
-    created, clicked = set(jobs.values_list("id", flat=True)), set(clicks.values_list("job_id", flat=True))
-    destinations = Destination.objects.using("api").in_bulk(places)
+def run_web(ids: list[uuid.UUID], destination_ids: list[uuid.UUID]) -> None:
+    """Create the given exports and cancel some of them. Safe to run again after a crash."""
+    jobs = ExportJob.objects.using("api")
+    cancellations = CancellationRequest.objects.using("api")
+    created = set(jobs.values_list("id", flat=True))
+    cancelled = set(cancellations.values_list("job_id", flat=True))
+    destinations = Destination.objects.using("api").in_bulk(destination_ids)
     for number, job_id in enumerate(ids):
-        place = destinations[places[number % len(places)]]
+        destination = destinations[destination_ids[number % len(destination_ids)]]
         if job_id not in created:
-            run_as("api", create_export, place, ACTOR, job_id)
-        if number % CLICKED_EVERY == 0 and job_id not in clicked:
-            click = CancellationInput(
-                tenant_id=place.tenant_id, job_id=job_id, request_id=uuid.uuid5(job_id, ""), requested_by=ACTOR
+            run_as("api", create_export, destination, ACTOR, job_id)
+        if number % CANCEL_EVERY == 0 and job_id not in cancelled:
+            request = CancellationInput(
+                tenant_id=destination.tenant_id, job_id=job_id, request_id=uuid.uuid5(job_id, ""), requested_by=ACTOR
             )
-            run_as("api", request_cancellation, click)
+            run_as("api", request_cancellation, request)
 
 
-def work() -> None:
-    """Take what is queued as far as it goes, and recover what earlier workers left, as a worker does."""
+def run_worker() -> None:
+    """Process queued exports and run recovery until the process is killed."""
     while True:
         queued = ExportJob.objects.using("worker").filter(status=Status.QUEUED).order_by("?")
         for job_id in queued.values_list("id", flat=True)[:50]:
@@ -56,9 +58,9 @@ def work() -> None:
         time.sleep(0.05)
 
 
-def tell(mail: Mapping[str, Any]) -> None:
-    """Send what is due, as the worker's thread for it does; a killed one's lease is over soon."""
-    sending.LEASE = timedelta(seconds=0.5)  # a receiver of this test answers at once
+def run_sender(mail: Mapping[str, Any]) -> None:
+    """Send notifications until the process is killed."""
+    sending.LEASE = timedelta(seconds=0.5)  # lets the next process take over quickly after a crash
     for name, value in mail.items():
         setattr(settings, name, value)
     while True:
@@ -66,13 +68,16 @@ def tell(mail: Mapping[str, Any]) -> None:
         time.sleep(0.05)
 
 
-OF_WEB, OF_SENDER = ("create.", "cancel."), ("feed.", "notification.")
+WEB_PREFIXES = ("create.", "cancel.")
+SENDER_PREFIXES = ("feed.", "notification.")
 
 
 @cache
-def points_of(role: Callable[..., None]) -> list[str]:
-    """Return the failpoints that a process passes."""
-    if role is work:
-        others = (*OF_WEB, *OF_SENDER, "dispatch.", "sweep.", "bulk.")
+def list_failpoints(role: Callable[..., None]) -> list[str]:
+    """Return the failpoints that one of this module's process functions can reach."""
+    if role is run_worker:
+        others = (*WEB_PREFIXES, *SENDER_PREFIXES, "dispatch.", "sweep.", "bulk.")
         return sorted(point for point in all_points() if not point.startswith(others))
-    return sorted(point for point in all_points() if point.startswith(OF_WEB if role is begin else OF_SENDER))
+    return sorted(
+        point for point in all_points() if point.startswith(WEB_PREFIXES if role is run_web else SENDER_PREFIXES)
+    )

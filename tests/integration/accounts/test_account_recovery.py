@@ -76,7 +76,8 @@ def test_owner_recovers_an_account_without_mail(administrator: User, owner: User
 
 
 def test_owner_changes_an_address_to_an_unused_one(administrator: User, owner: User) -> None:
-    browser, path = signed_in(owner), f"/admin/team/{administrator.id}/email/"
+    browser = signed_in(owner)
+    path = f"/admin/team/{administrator.id}/email/"
 
     assert fill(browser, path, email=owner.email).status_code == 400
     assert fill(browser, path, email="new@example.com").status_code == 302

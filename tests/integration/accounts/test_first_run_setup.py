@@ -43,7 +43,8 @@ def test_setup_creates_a_signed_in_owner_and_a_tenant(browser: RoleClient) -> No
 
     assert browser.post(link, FORM)["Location"] == "/admin/"
 
-    user, tenant = User.objects.get(), Tenant.objects.get()
+    user = User.objects.get()
+    tenant = Tenant.objects.get()
     assert (user.is_superuser, user.email, user.memberships.get().tenant) == (True, "owen@example.com", tenant)
     assert {group.name for group in user.groups.all()} == set(GROUPS)
     assert (tenant.slug, tenant.allows_self_approval) == ("muller-sohne", False)
@@ -88,7 +89,8 @@ def test_weak_password_creates_nothing(browser: RoleClient) -> None:
 
 
 def test_concurrent_setups_create_one_owner() -> None:
-    link, barrier = setup_link(), Barrier(2, timeout=10)
+    link = setup_link()
+    barrier = Barrier(2, timeout=10)
 
     def submit(name: str) -> int:
         barrier.wait()
@@ -104,7 +106,8 @@ def test_concurrent_setups_create_one_owner() -> None:
 
 def test_logs_omit_the_token(browser: RoleClient, caplog: pytest.LogCaptureFixture) -> None:
     options = logging_config(as_json=True)["formatters"]["structured"]
-    formatter, link = options.pop("()")(**options), setup_link()
+    formatter = options.pop("()")(**options)
+    link = setup_link()
 
     with caplog.at_level(logging.INFO):
         browser.post(link, {})

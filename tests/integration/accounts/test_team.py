@@ -14,7 +14,9 @@ from tests.support.factories import ExportFactory, TenantFactory, UserFactory
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
 
-VIEWERS, OPERATORS, ADMINISTRATORS = "Export viewers", "Export operators", "Export administrators"
+VIEWERS = "Export viewers"
+OPERATORS = "Export operators"
+ADMINISTRATORS = "Export administrators"
 
 
 def save(user: User, member: User, role: str, *tenants: Tenant, **fields: Any) -> int:
@@ -23,10 +25,8 @@ def save(user: User, member: User, role: str, *tenants: Tenant, **fields: Any) -
 
 
 def test_changed_access_applies_to_the_next_request(owner: User, tenant: Tenant, destination: Destination) -> None:
-    page, other = (
-        f"/admin/exports/exportjob/{ExportFactory.create(destination=destination).id}/cancel/",
-        TenantFactory.create(),
-    )
+    page = f"/admin/exports/exportjob/{ExportFactory.create(destination=destination).id}/cancel/"
+    other = TenantFactory.create()
     vera = UserFactory.create(tenants=[other], role=VIEWERS)
     browser = signed_in(vera)
     assert browser.get(page).status_code == 404
@@ -74,7 +74,7 @@ def test_administrator_removes_a_user_only_from_their_tenants(administrator: Use
     assert olga.memberships.get().tenant == other
 
 
-def test_an_active_owner_always_remains(owner: User, tenant: Tenant) -> None:
+def test_active_owner_always_remains(owner: User, tenant: Tenant) -> None:
     save(owner, owner, VIEWERS, tenant, is_active="", is_owner="")
     rival = UserFactory.create(is_superuser=True)
     save(owner, rival, VIEWERS, tenant)
@@ -86,8 +86,10 @@ def test_an_active_owner_always_remains(owner: User, tenant: Tenant) -> None:
 
 
 def test_team_pages_hide_other_tenants(administrator: User, tenant: Tenant) -> None:
-    other, browser = TenantFactory.create(), signed_in(administrator)
-    stranger, shared = UserFactory.create(tenants=[other]), UserFactory.create(tenants=[tenant, other])
+    other = TenantFactory.create()
+    browser = signed_in(administrator)
+    stranger = UserFactory.create(tenants=[other])
+    shared = UserFactory.create(tenants=[tenant, other])
 
     text = text_of(browser.get("/admin/team/")) + text_of(browser.get(f"/admin/team/{shared.id}/"))
 
@@ -100,7 +102,8 @@ def test_team_pages_hide_other_tenants(administrator: User, tenant: Tenant) -> N
 
 @pytest.mark.parametrize("role", GROUPS)
 def test_pages_require_their_permission(role: str, tenant: Tenant) -> None:
-    browser, member = sign_in_as(role, tenant), f"/admin/team/{UserFactory.create(tenants=[tenant]).id}/"
+    browser = sign_in_as(role, tenant)
+    member = f"/admin/team/{UserFactory.create(tenants=[tenant]).id}/"
     tenants = "/admin/exports/tenant/"
     forbidden = [f"{member}email/", f"{member}recover/", f"{tenants}new/", f"{tenants}{tenant.id}/edit/"]
     if role != ADMINISTRATORS:

@@ -1,4 +1,4 @@
-"""The matrix row "Mapping checks", for Django: what the locking read returns is what the model maps."""
+"""The cancellation statements return exactly the columns of their models."""
 
 from __future__ import annotations
 
@@ -19,26 +19,25 @@ def mapped_columns(model: type[ExportJob | CancellationRequest]) -> list[str]:
     return [str(field.column) for field in model._meta.concrete_fields]
 
 
-def test_the_locking_reads_columns_are_the_models_fields_in_their_order() -> None:
-    """A new mapped column fails here, and not the cancel button."""
+def test_locking_read_selects_model_fields_in_order() -> None:
     columns = re.search(r"SELECT(.*?)FROM", STATEMENTS["lock_for_cancellation"].text, re.DOTALL)
     assert columns is not None
     assert [name.strip() for name in columns[1].split(",")] == mapped_columns(ExportJob)
 
 
-def test_the_record_returns_the_models_fields_in_their_order() -> None:
+def test_record_statement_returns_model_fields_in_order() -> None:
     columns = re.search(r"RETURNING(.*)", STATEMENTS["record_cancellation"].text, re.DOTALL)
     assert columns is not None
     assert [name.strip() for name in columns[1].split(",")] == mapped_columns(CancellationRequest)
 
 
-def test_the_model_maps_every_column_that_the_table_has() -> None:
+def test_export_model_maps_every_table_column() -> None:
     with connections["default"].cursor() as cursor:
         described = connections["default"].introspection.get_table_description(cursor, "export_jobs")
     assert {column.name for column in described} == set(mapped_columns(ExportJob))
 
 
-def test_the_locked_row_equals_the_row_as_the_model_reads_it() -> None:
+def test_locking_read_matches_orm_read() -> None:
     for job in (ExportFactory.create(), ExportFactory.create(running=True)):
         with transaction.atomic("api"):
             locked = ExportJob.objects.db_manager("api").lock_for_cancellation(tenant_id=job.tenant_id, job_id=job.id)

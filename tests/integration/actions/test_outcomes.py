@@ -1,4 +1,4 @@
-"""What a click finds, does and is told, over every status an export can have (I9)."""
+"""The effect and recorded outcome of a cancellation request in each export status (I9)."""
 
 from __future__ import annotations
 
@@ -27,20 +27,21 @@ def columns_of(job: ExportJob) -> dict[str, object]:
     return {field.attname: getattr(reload(job), field.attname) for field in type(job)._meta.concrete_fields}
 
 
-def test_a_queued_export_is_cancelled_in_the_name_of_the_click() -> None:
+def test_queued_export_is_cancelled_and_references_request() -> None:
     job = ExportFactory.create()
-    click = build_cancellation(job)
+    cancellation = build_cancellation(job)
 
-    request = recorded(submit(click))
+    request = recorded(submit(cancellation))
 
     assert (request.outcome, request.found_status) == ("CanceledWhileQueued", "Queued")
-    assert (reload(job).status, reload(job).cancellation_request_id) == ("Canceled", click.request_id)
+    assert (reload(job).status, reload(job).cancellation_request_id) == ("Canceled", cancellation.request_id)
     assert get_event_kinds(job) == []
 
 
-def test_a_running_export_keeps_running_with_the_first_stop_request_recorded() -> None:
+def test_running_export_keeps_first_stop_request() -> None:
     job = ExportFactory.create(running=True)
-    first, second = build_cancellation(job), build_cancellation(job, requested_by="user:bob")
+    first = build_cancellation(job)
+    second = build_cancellation(job, requested_by="user:bob")
 
     assert recorded(submit(first)).outcome == CancellationOutcome.STOP_REQUESTED
     assert recorded(submit(second)).outcome == CancellationOutcome.STOP_ALREADY_REQUESTED
@@ -48,7 +49,7 @@ def test_a_running_export_keeps_running_with_the_first_stop_request_recorded() -
 
 
 @pytest.mark.parametrize("outcome", [None, Status.COMPLETED, Status.OUTCOME_UNKNOWN])
-def test_after_cutoff_2_a_click_is_too_late_and_changes_nothing(outcome: Status | None) -> None:
+def test_cancellation_after_authorization_is_too_late(outcome: Status | None) -> None:
     job = ExportFactory.create(delivering=True)
     job = finish(job, outcome) if outcome else job
     before = columns_of(job)
@@ -60,7 +61,7 @@ def test_after_cutoff_2_a_click_is_too_late_and_changes_nothing(outcome: Status 
     assert columns_of(job) == before
 
 
-def test_a_second_click_on_a_cancelled_export_is_told_so_and_recorded_beside_the_first() -> None:
+def test_second_cancellation_is_recorded_as_already_canceled() -> None:
     job = ExportFactory.create()
     first = build_cancellation(job)
     submit(first)
@@ -72,7 +73,7 @@ def test_a_second_click_on_a_cancelled_export_is_told_so_and_recorded_beside_the
     assert CancellationRequest.objects.filter(job_id=job.id).count() == 2
 
 
-def test_a_click_records_which_attempt_it_found() -> None:
+def test_cancellation_records_current_attempt() -> None:
     job = ExportFactory.create(running=True)
 
     request = recorded(submit(build_cancellation(job)))
@@ -81,13 +82,13 @@ def test_a_click_records_which_attempt_it_found() -> None:
     assert request.found_delivery_authorized_at is None
 
 
-def test_the_same_click_again_gets_the_recorded_answer_whatever_happened_since() -> None:
+def test_replay_returns_recorded_outcome() -> None:
     destination = DestinationFactory.create(approved=True)
     job = ExportFactory.create(destination=destination, running=True)
-    click = build_cancellation(job)
-    first = submit(click)
+    cancellation = build_cancellation(job)
+    first = submit(cancellation)
 
-    again = submit(click)
+    again = submit(cancellation)
 
     assert isinstance(again, Recorded)
     assert again.repeated
@@ -95,70 +96,71 @@ def test_the_same_click_again_gets_the_recorded_answer_whatever_happened_since()
     assert authorize(job, destination) == "StopRecorded"
 
 
-def test_a_retry_with_another_reason_is_the_same_click_and_the_first_reason_stands() -> None:
+def test_replay_keeps_first_reason() -> None:
     job = ExportFactory.create()
-    click = build_cancellation(job, reason="first")
-    submit(click)
+    cancellation = build_cancellation(job, reason="first")
+    submit(cancellation)
 
-    again = recorded(submit(build_cancellation(job, request_id=click.request_id, reason="second")))
+    again = recorded(submit(build_cancellation(job, request_id=cancellation.request_id, reason="second")))
 
     assert again.reason == "first"
     assert CancellationRequest.objects.get().reason == "first"
 
 
-def test_a_request_id_used_for_another_job_is_refused_and_does_nothing() -> None:
+def test_request_id_of_another_export_is_rejected() -> None:
     destination = DestinationFactory.create(approved=True)
-    job, other = ExportFactory.create(destination=destination), ExportFactory.create(destination=destination)
-    click = build_cancellation(job)
-    submit(click)
+    job = ExportFactory.create(destination=destination)
+    other = ExportFactory.create(destination=destination)
+    cancellation = build_cancellation(job)
+    submit(cancellation)
 
-    answer = submit(build_cancellation(other, request_id=click.request_id))
+    result = submit(build_cancellation(other, request_id=cancellation.request_id))
 
-    assert answer == RequestIdReused(click.request_id)
+    assert result == RequestIdReused(cancellation.request_id)
     assert reload(other).status == Status.QUEUED
     assert CancellationRequest.objects.count() == 1
 
 
-def test_a_request_id_used_by_another_person_is_refused() -> None:
+def test_request_id_of_another_user_is_rejected() -> None:
     job = ExportFactory.create()
-    click = build_cancellation(job)
-    submit(click)
+    cancellation = build_cancellation(job)
+    submit(cancellation)
 
-    answer = submit(build_cancellation(job, request_id=click.request_id, requested_by="user:bob"))
+    result = submit(build_cancellation(job, request_id=cancellation.request_id, requested_by="user:bob"))
 
-    assert answer == RequestIdReused(click.request_id)
+    assert result == RequestIdReused(cancellation.request_id)
 
 
-def test_the_same_id_in_another_tenant_is_simply_a_different_request() -> None:
-    job, elsewhere = ExportFactory.create(), ExportFactory.create()
-    click = build_cancellation(job)
-    submit(click)
+def test_request_ids_are_independent_across_tenants() -> None:
+    job = ExportFactory.create()
+    other_job = ExportFactory.create()
+    cancellation = build_cancellation(job)
+    submit(cancellation)
 
-    request = recorded(submit(build_cancellation(elsewhere, request_id=click.request_id)))
+    request = recorded(submit(build_cancellation(other_job, request_id=cancellation.request_id)))
 
     assert request.outcome == CancellationOutcome.CANCELED_WHILE_QUEUED
-    assert reload(elsewhere).status == Status.CANCELED
+    assert reload(other_job).status == Status.CANCELED
 
 
-@pytest.mark.parametrize("whose", ["nobody's", "another tenant's"])
-def test_an_export_outside_the_tenant_is_not_found_logged_and_not_recorded(
-    whose: str, caplog: pytest.LogCaptureFixture
-) -> None:
-    job, foreign = ExportFactory.create(), ExportFactory.create()
-    asked_for = uuid.uuid4() if whose == "nobody's" else foreign.id
-    click = build_cancellation(job, job_id=asked_for)
+@pytest.mark.parametrize("whose", ["missing", "another tenant's"])
+def test_inaccessible_export_is_logged_and_not_found(case: str, caplog: pytest.LogCaptureFixture) -> None:
+    job = ExportFactory.create()
+    inaccessible = ExportFactory.create()
+    requested_id = uuid.uuid4() if case == "missing" else inaccessible.id
+    cancellation = build_cancellation(job, job_id=requested_id)
 
     with caplog.at_level(logging.INFO, "exports.access"):
-        answer = submit(click)
+        result = submit(cancellation)
 
-    assert answer == NotFound(click.request_id)
+    assert result == NotFound(cancellation.request_id)
     assert CancellationRequest.objects.count() == 0
-    assert reload(foreign).status == Status.QUEUED
+    assert reload(inaccessible).status == Status.QUEUED
     (logged,) = (record for record in caplog.records if record.name == "exports.access")
-    assert (logged.getMessage(), logged.__dict__["job_id"]) == ("export_to_cancel_not_found", str(asked_for))
+    assert (logged.getMessage(), logged.__dict__["job_id"]) == ("export_to_cancel_not_found", str(requested_id))
 
 
-def test_a_job_that_was_requeued_is_cancelled_with_the_attempts_it_had() -> None:
+def test_cancellation_records_attempt_count() -> None:
     destination = DestinationFactory.create(approved=True)
     job = ExportFactory.create(destination=destination)
     claim(job, destination)

@@ -1,7 +1,4 @@
-"""The race itself: two writers contending for one row, before and after each cutoff.
-
-The first schedule is the incident that the whole design answers: a cancel between a worker's read and its claim.
-"""
+"""Races between a cancellation and a worker's claim or delivery authorization."""
 
 from __future__ import annotations
 
@@ -35,7 +32,7 @@ def destination() -> Destination:
 
 @pytest.fixture
 def worker() -> Iterator[psycopg.Connection[Any]]:
-    """Give a worker's session, in a transaction that the test ends."""
+    """Yield a `worker` connection whose transaction the test commits or rolls back."""
     with session("worker") as connection:
         connection.autocommit = False
         yield connection
@@ -57,7 +54,7 @@ def authorize_params(job: ExportJob, attempt_id: UUID, destination: Destination)
     }
 
 
-def test_a_cancel_between_a_workers_read_and_its_claim_wins_and_the_claim_builds_nothing(
+def test_cancellation_between_read_and_claim_prevents_claim(
     destination: Destination,
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -72,7 +69,7 @@ def test_a_cancel_between_a_workers_read_and_its_claim_wins_and_the_claim_builds
     assert (reload(job).status, get_event_kinds(job)) == (Status.CANCELED, [])
 
 
-def test_a_claim_that_trusts_its_earlier_read_would_run_a_cancelled_export(destination: Destination) -> None:
+def test_unconditional_claim_would_run_cancelled_export(destination: Destination) -> None:
     """Negative control: the claim without its condition on the status."""
     job = ExportFactory.create(destination=destination)
     submit(build_cancellation(job))
@@ -83,48 +80,48 @@ def test_a_claim_that_trusts_its_earlier_read_would_run_a_cancelled_export(desti
     assert len(ran) == 1
 
 
-def test_of_a_claim_and_a_cancel_at_once_the_claim_that_commits_first_leaves_a_stop_request(
+def test_cancellation_becomes_stop_request_if_claim_commits_first(
     destination: Destination, worker: psycopg.Connection[Any]
 ) -> None:
     job = ExportFactory.create(destination=destination)
     run(worker, "claim", **claim_arguments(job, destination))
 
-    clicking = Background(lambda: submit(build_cancellation(job)))
+    cancelling = Background(lambda: submit(build_cancellation(job)))
     wait_until_blocked_by(worker)
     worker.commit()
-    request = recorded(clicking.result())
+    request = recorded(cancelling.result())
 
     assert (request.outcome, request.found_status) == ("StopRequested", "Running")
     assert (reload(job).status, reload(job).stop_request_id) == (Status.RUNNING, request.id)
 
 
-def test_of_a_claim_and_a_cancel_at_once_a_claim_that_rolls_back_leaves_a_cancelled_export(
+def test_cancellation_succeeds_if_concurrent_claim_rolls_back(
     destination: Destination, worker: psycopg.Connection[Any]
 ) -> None:
     job = ExportFactory.create(destination=destination)
     run(worker, "claim", **claim_arguments(job, destination))
 
-    clicking = Background(lambda: submit(build_cancellation(job)))
+    cancelling = Background(lambda: submit(build_cancellation(job)))
     wait_until_blocked_by(worker)
     worker.rollback()
 
-    assert recorded(clicking.result()).outcome == CancellationOutcome.CANCELED_WHILE_QUEUED
+    assert recorded(cancelling.result()).outcome == CancellationOutcome.CANCELED_WHILE_QUEUED
     assert (reload(job).status, get_event_kinds(job)) == (Status.CANCELED, [])
 
 
-def test_of_a_cancel_and_a_claim_at_once_the_cancel_that_commits_first_leaves_nothing_to_claim(
+def test_claim_fails_if_cancellation_commits_first(
     destination: Destination,
 ) -> None:
     job = ExportFactory.create(destination=destination)
-    click = build_cancellation(job)
+    cancellation = build_cancellation(job)
     with session("api") as api:
         with api.transaction():
             run(api, "lock_for_cancellation", tenant_id=job.tenant_id, job_id=job.id)
-            run(api, "cancel_queued", tenant_id=job.tenant_id, job_id=job.id, request_id=click.request_id)
+            run(api, "cancel_queued", tenant_id=job.tenant_id, job_id=job.id, request_id=cancellation.request_id)
             run(
                 api,
                 "record_cancellation",
-                **get_record_parameters(click, CancellationOutcome.CANCELED_WHILE_QUEUED, job),
+                **get_record_parameters(cancellation, CancellationOutcome.CANCELED_WHILE_QUEUED, job),
             )
             claiming = Background(lambda: _claimed(job, destination))
             wait_until_blocked_by(api)
@@ -139,46 +136,50 @@ def _claimed(job: ExportJob, destination: Destination) -> list[tuple[Any, ...]]:
         return run(connection, "claim", **claim_arguments(job, destination))
 
 
-def test_a_stop_request_before_cutoff_2_keeps_the_export_from_being_delivered(destination: Destination) -> None:
+def test_stop_request_prevents_delivery_authorization(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination, running=True)
 
     request = recorded(submit(build_cancellation(job)))
-    word = authorize(job, destination)
+    result = authorize(job, destination)
 
     assert request.outcome == CancellationOutcome.STOP_REQUESTED
-    assert word is Authorization.STOP_RECORDED
+    assert result is Authorization.STOP_RECORDED
     assert (reload(job).status, reload(job).delivery_authorized_at) == (Status.RUNNING, None)
 
 
-def test_a_stop_request_that_commits_while_cutoff_2_waits_for_the_row_still_refuses_it(
+def test_authorization_fails_if_stop_request_commits_first(
     destination: Destination,
 ) -> None:
     job = ExportFactory.create(destination=destination, running=True)
-    click = build_cancellation(job)
+    cancellation = build_cancellation(job)
     with session("api") as api:
         with api.transaction():
             run(api, "lock_for_cancellation", tenant_id=job.tenant_id, job_id=job.id)
-            run(api, "request_stop", tenant_id=job.tenant_id, job_id=job.id, request_id=click.request_id)
-            run(api, "record_cancellation", **get_record_parameters(click, CancellationOutcome.STOP_REQUESTED, job))
+            run(api, "request_stop", tenant_id=job.tenant_id, job_id=job.id, request_id=cancellation.request_id)
+            run(
+                api,
+                "record_cancellation",
+                **get_record_parameters(cancellation, CancellationOutcome.STOP_REQUESTED, job),
+            )
             authorizing = Background(lambda: authorize(job, destination))
             wait_until_blocked_by(api)
-        word = authorizing.result()
+        result = authorizing.result()
 
-    assert word is Authorization.STOP_RECORDED
+    assert result is Authorization.STOP_RECORDED
     assert get_event_kinds(job) == ["Claimed"]
 
 
-def test_a_cancellation_after_cutoff_2_is_told_that_it_is_too_late(
+def test_cancellation_is_too_late_if_authorization_commits_first(
     destination: Destination, worker: psycopg.Connection[Any]
 ) -> None:
     job = ExportFactory.create(destination=destination)
     attempt_id = claim(job, destination)
     assert run(worker, "authorize_delivery", **authorize_params(job, attempt_id, destination)) == [("Authorized",)]
 
-    clicking = Background(lambda: submit(build_cancellation(job)))
+    cancelling = Background(lambda: submit(build_cancellation(job)))
     wait_until_blocked_by(worker)
     worker.commit()
-    request = recorded(clicking.result())
+    request = recorded(cancelling.result())
 
     assert (request.outcome, request.found_status) == ("TooLate", "Delivering")
     assert request.found_delivery_authorized_at == reload(job).delivery_authorized_at

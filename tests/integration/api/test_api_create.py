@@ -1,4 +1,4 @@
-"""POST exports/: one export a request, whatever is sent twice."""
+"""Idempotent creation of exports with `POST exports/`."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
 
 
-def asked(destination: Destination, request_id: uuid.UUID | None = None) -> dict[str, str]:
+def build_body(destination: Destination, request_id: uuid.UUID | None = None) -> dict[str, str]:
     return {"destination_id": str(destination.id)} | ({"id": str(request_id)} if request_id else {})
 
 
@@ -30,12 +30,12 @@ def nothing_was_written() -> bool:
     return not any(table.objects.exists() for table in tables)
 
 
-def test_a_new_export_is_queued_with_its_key_its_request_and_its_first_wake_up(caller: Caller, tenant: Tenant) -> None:
-    answer = caller.post(asked(DestinationFactory.create(approved=True, tenant=tenant)))
+def test_creation_writes_export_delivery_request_and_outbox_message(caller: Caller, tenant: Tenant) -> None:
+    response = caller.post(build_body(DestinationFactory.create(approved=True, tenant=tenant)))
 
-    body = answer.json()
-    assert answer.status_code == 201
-    assert answer["Location"].endswith(f"/api/v1/exports/{body['id']}/")
+    body = response.json()
+    assert response.status_code == 201
+    assert response["Location"].endswith(f"/api/v1/exports/{body['id']}/")
     assert (body["status"], body["version"], body["created_by"]) == ("Queued", 1, f"client:{caller.name}")
     assert (body["cancellable"], body["held"]) == ("CanceledWhileQueued", None)
     assert Delivery.objects.get().delivery_key == body["delivery_key"]
@@ -43,52 +43,49 @@ def test_a_new_export_is_queued_with_its_key_its_request_and_its_first_wake_up(c
     assert OutboxMessage.objects.get().job_id == uuid.UUID(body["id"])
 
 
-def test_the_clients_request_id_becomes_the_exports_id_and_the_key_is_another(
-    caller: Caller, destination: Destination
-) -> None:
+def test_request_id_becomes_export_id_but_not_delivery_key(caller: Caller, destination: Destination) -> None:
     request_id = uuid.uuid4()
 
-    body = caller.post(asked(destination, request_id)).json()
+    body = caller.post(build_body(destination, request_id)).json()
 
     assert body["id"] == str(request_id)
     assert re.fullmatch("[A-Za-z0-9-]+", body["delivery_key"])
     assert request_id.hex not in body["delivery_key"].replace("-", "")
 
 
-def test_the_web_requests_own_id_is_kept_with_what_it_created_whatever_the_client_calls_it(
+def test_creation_stores_server_generated_web_request_id(
     caller: Caller, destination: Destination, caplog: pytest.LogCaptureFixture
 ) -> None:
     headers = caller.headers | {"x-request-id": "mine"}
 
     with caplog.at_level(logging.INFO, "django_structlog"):
-        RoleClient().post(EXPORTS_URL, asked(destination), content_type="application/json", headers=headers)
+        RoleClient().post(EXPORTS_URL, build_body(destination), content_type="application/json", headers=headers)
 
-    kept = CreationRequest.objects.get().web_request_id
-    assert kept is not None
-    assert uuid.UUID(kept)
-    assert {line.msg["request_id"] for line in caplog.records if isinstance(line.msg, dict)} == {kept}
+    stored = CreationRequest.objects.get().web_request_id
+    assert stored is not None
+    assert uuid.UUID(stored)
+    assert {line.msg["request_id"] for line in caplog.records if isinstance(line.msg, dict)} == {stored}
 
 
-def test_the_same_request_again_is_the_same_export(caller: Caller, destination: Destination) -> None:
-    request = asked(destination, uuid.uuid4())
+def test_replay_returns_same_export(caller: Caller, destination: Destination) -> None:
+    request = build_body(destination, uuid.uuid4())
 
-    first, second = caller.post(request), caller.post(request)
+    first = caller.post(request)
+    second = caller.post(request)
 
     assert (first.status_code, second.status_code) == (201, 200)
     assert second.json() == first.json()
     assert ExportJob.objects.count() == OutboxMessage.objects.count() == 1
 
 
-def test_an_honest_retry_after_an_edit_of_the_terms_gets_the_same_export(
-    caller: Caller, destination: Destination, tenant: Tenant
-) -> None:
-    request = asked(destination, uuid.uuid4())
+def test_replay_after_edit_returns_edited_export(caller: Caller, destination: Destination, tenant: Tenant) -> None:
+    request = build_body(destination, uuid.uuid4())
     created = caller.post(request).json()
-    elsewhere = DestinationFactory.create(tenant=tenant)
+    other = DestinationFactory.create(tenant=tenant)
     moved = ExportJob.objects.db_manager("api").change_terms(
         tenant_id=tenant.id,
         job_id=created["id"],
-        destination_id=elsewhere.id,
+        destination_id=other.id,
         expected_version=1,
         changed_by="user:ann",
         reason=None,
@@ -98,86 +95,85 @@ def test_an_honest_retry_after_an_edit_of_the_terms_gets_the_same_export(
 
     assert moved == 2
     assert again.status_code == 200
-    assert again.json()["destination_id"] == str(elsewhere.id)
+    assert again.json()["destination_id"] == str(other.id)
     assert TermsChange.objects.count() == 1
 
 
-def test_terms_that_an_edit_made_since_are_not_the_terms_first_asked_for(
-    caller: Caller, destination: Destination, tenant: Tenant
-) -> None:
-    request_id, elsewhere = uuid.uuid4(), DestinationFactory.create(tenant=tenant)
-    caller.post(asked(destination, request_id))
+def test_replay_with_edited_terms_returns_409(caller: Caller, destination: Destination, tenant: Tenant) -> None:
+    request_id = uuid.uuid4()
+    other = DestinationFactory.create(tenant=tenant)
+    caller.post(build_body(destination, request_id))
     ExportJob.objects.db_manager("api").change_terms(
         tenant_id=tenant.id,
         job_id=request_id,
-        destination_id=elsewhere.id,
+        destination_id=other.id,
         expected_version=1,
         changed_by="user:ann",
         reason=None,
     )
 
-    assert caller.post(asked(elsewhere, request_id)).status_code == 409
+    assert caller.post(build_body(other, request_id)).status_code == 409
 
 
-def test_an_honest_retry_after_a_cancellation_shows_it(
+def test_replay_after_cancellation_returns_cancelled_export(
     caller: Caller, destination: Destination, tenant: Tenant
 ) -> None:
     request_id = uuid.uuid4()
-    caller.post(asked(destination, request_id))
+    caller.post(build_body(destination, request_id))
     run_as(
         "api",
         request_cancellation,
         CancellationInput(tenant_id=tenant.id, job_id=request_id, request_id=uuid.uuid4(), requested_by="user:ann"),
     )
 
-    again = caller.post(asked(destination, request_id))
+    again = caller.post(build_body(destination, request_id))
 
     assert (again.status_code, again.json()["status"]) == (200, "Canceled")
     assert again.json()["cancellable"] == "AlreadyCanceled"
 
 
-def test_an_id_used_for_other_terms_by_another_client_or_in_another_tenant_is_refused_alike(
-    caller: Caller, destination: Destination, tenant: Tenant
-) -> None:
-    request_id, elsewhere = uuid.uuid4(), TenantFactory.create()
-    caller.post(asked(destination, request_id))
+def test_all_id_conflicts_return_identical_409(caller: Caller, destination: Destination, tenant: Tenant) -> None:
+    request_id = uuid.uuid4()
+    other = TenantFactory.create()
+    caller.post(build_body(destination, request_id))
 
-    answers = [
-        caller.post(asked(DestinationFactory.create(tenant=tenant), request_id)),
-        CallerFactory.create(tenants=[tenant]).post(asked(destination, request_id)),
-        CallerFactory.create(tenants=[elsewhere]).post(asked(DestinationFactory.create(tenant=elsewhere), request_id)),
+    responses = [
+        caller.post(build_body(DestinationFactory.create(tenant=tenant), request_id)),
+        CallerFactory.create(tenants=[tenant]).post(build_body(destination, request_id)),
+        CallerFactory.create(tenants=[other]).post(build_body(DestinationFactory.create(tenant=other), request_id)),
     ]
 
-    assert {answer.status_code for answer in answers} == {409}
-    assert len({answer.content for answer in answers}) == 1
-    assert answers[0].json()["code"] == "IdReused"
+    assert {response.status_code for response in responses} == {409}
+    assert len({response.content for response in responses}) == 1
+    assert responses[0].json()["code"] == "IdReused"
     assert ExportJob.objects.count() == 1
 
 
-def test_an_unknown_and_another_tenants_destination_get_the_same_answer_and_write_nothing(
+def test_other_tenants_destination_is_treated_as_unknown(
     caller: Caller,
 ) -> None:
-    foreign = DestinationFactory.create()
+    inaccessible = DestinationFactory.create()
 
-    answers = [caller.post({"destination_id": str(uuid.uuid4())}), caller.post(asked(foreign))]
+    responses = [caller.post({"destination_id": str(uuid.uuid4())}), caller.post(build_body(inaccessible))]
 
-    assert {answer.status_code for answer in answers} == {404}
-    assert answers[0].content == answers[1].content
-    assert answers[0].json()["code"] == "NotFound"
+    assert {response.status_code for response in responses} == {404}
+    assert responses[0].content == responses[1].content
+    assert responses[0].json()["code"] == "NotFound"
     assert nothing_was_written()
 
 
-def test_for_a_client_of_several_tenants_the_destination_decides() -> None:
-    here, there = TenantFactory.create(), TenantFactory.create()
-    caller = CallerFactory.create(tenants=[here, there])
+def test_destination_determines_tenant() -> None:
+    first = TenantFactory.create()
+    second = TenantFactory.create()
+    caller = CallerFactory.create(tenants=[first, second])
 
-    bodies = [caller.post(asked(DestinationFactory.create(tenant=tenant))).json() for tenant in (here, there)]
+    bodies = [caller.post(build_body(DestinationFactory.create(tenant=tenant))).json() for tenant in (first, second)]
 
-    assert [body["tenant"] for body in bodies] == [here.slug, there.slug]
+    assert [body["tenant"] for body in bodies] == [first.slug, second.slug]
 
 
-def test_a_client_that_may_only_look_creates_nothing(tenant: Tenant, destination: Destination) -> None:
-    answer = CallerFactory.create(tenants=[tenant], scopes=("view",)).post(asked(destination))
+def test_creation_requires_create_scope(tenant: Tenant, destination: Destination) -> None:
+    response = CallerFactory.create(tenants=[tenant], scopes=("view",)).post(build_body(destination))
 
-    assert (answer.status_code, answer.json()["code"]) == (403, "Forbidden")
+    assert (response.status_code, response.json()["code"]) == (403, "Forbidden")
     assert nothing_was_written()

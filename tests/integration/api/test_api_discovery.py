@@ -1,4 +1,4 @@
-"""What a client needs to find its way: destinations, export summaries and the reference page."""
+"""The destination list, export summaries and the API reference page."""
 
 import re
 from datetime import datetime
@@ -19,9 +19,11 @@ def list_destinations(caller: Caller, **query: str) -> Any:
     return RoleClient().get("/api/v1/destinations/", query, headers=caller.headers)
 
 
-def test_destinations_are_those_of_the_clients_tenants(tenant: Tenant) -> None:
-    second, hidden = TenantFactory.create(), DestinationFactory.create()
-    approved, draft = DestinationFactory.create(approved=True, tenant=tenant), DestinationFactory.create(tenant=second)
+def test_destination_list_is_limited_to_client_tenants(tenant: Tenant) -> None:
+    second = TenantFactory.create()
+    hidden = DestinationFactory.create()
+    approved = DestinationFactory.create(approved=True, tenant=tenant)
+    draft = DestinationFactory.create(tenant=second)
     caller = CallerFactory.create(tenants=[tenant, second])
 
     versions = {each["name"]: each["contract_version"] for each in list_destinations(caller).json()["results"]}
@@ -33,11 +35,9 @@ def test_destinations_are_those_of_the_clients_tenants(tenant: Tenant) -> None:
 
 
 def test_exports_have_partner_name_contact_count_and_end_time(caller: Caller, destination: Destination) -> None:
-    done, canceled, rejected = (
-        ExportFactory.create(destination=destination, completed=True),
-        ExportFactory.create(destination=destination),
-        ExportFactory.create(destination=destination),
-    )
+    done = ExportFactory.create(destination=destination, completed=True)
+    canceled = ExportFactory.create(destination=destination)
+    rejected = ExportFactory.create(destination=destination)
     ExportJob.objects.db_manager("worker").reject(job_id=rejected.id, checked_version=1, reasons=["No."])
     expected = {
         done: (AuthorizedFile.objects.get().rows, ExportAttemptEvent.objects.get(kind="Finished").recorded_at),
@@ -55,8 +55,10 @@ def test_exports_have_partner_name_contact_count_and_end_time(caller: Caller, de
 
 
 def test_reference_covers_every_operation_and_loads_nothing_remote(browser: RoleClient) -> None:
-    page, document = browser.get("/api/v1/docs/"), browser.get("/api/v1/schema/?format=json").json()
-    html, text = page.content.decode(), text_of(page)
+    page = browser.get("/api/v1/docs/")
+    document = browser.get("/api/v1/schema/?format=json").json()
+    html = page.content.decode()
+    text = text_of(page)
 
     for path, methods in document["paths"].items():
         assert all(f"{method.upper()} {path}" in text for method in methods)

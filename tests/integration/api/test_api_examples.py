@@ -1,4 +1,4 @@
-"""The examples of the OpenAPI document and of the guide, sent as they stand there."""
+"""The examples in the OpenAPI document and the integration guide work unchanged."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 
-SHELL_SECONDS = 60  # two requests on loopback, on a machine that may be busy
+SHELL_SECONDS = 60
 
 
 @pytest.fixture
@@ -40,8 +40,8 @@ def destination(tenant: Tenant) -> Destination:
     return DestinationFactory.create(tenant=tenant, id=DESTINATION_ID)
 
 
-def shown(browser: RoleClient, path: str) -> dict[str, Any]:
-    """Return the one example that the document shows for a POST there."""
+def get_example(browser: RoleClient, path: str) -> dict[str, Any]:
+    """Return the OpenAPI document's example body for a POST to `path`."""
     served = browser.get("/api/v1/schema/", headers={"accept": "application/json"}).json()
     body = served["paths"][f"/api/v1/exports/{path}"]["post"]["requestBody"]["content"]["application/json"]
     (example,) = body["examples"].values()
@@ -49,45 +49,43 @@ def shown(browser: RoleClient, path: str) -> dict[str, Any]:
     return value
 
 
-def test_the_example_of_a_creation_creates(browser: RoleClient, caller: Caller, destination: Destination) -> None:
-    made = caller.post(shown(browser, ""))
+def test_creation_example_creates_export(browser: RoleClient, caller: Caller, destination: Destination) -> None:
+    response = caller.post(get_example(browser, ""))
 
-    assert (made.status_code, made.json()["destination_id"]) == (201, str(destination.id))
-    assert made["Location"].endswith(f"/api/v1/exports/{EXPORT_ID}/")
+    assert (response.status_code, response.json()["destination_id"]) == (201, str(destination.id))
+    assert response["Location"].endswith(f"/api/v1/exports/{EXPORT_ID}/")
 
 
-def test_the_example_of_a_cancellation_cancels(browser: RoleClient, caller: Caller, destination: Destination) -> None:
+def test_cancellation_example_cancels_export(browser: RoleClient, caller: Caller, destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
 
-    answer = caller.post(shown(browser, "{job_id}/cancellation-requests/"), f"{job.id}/cancellation-requests/")
+    response = caller.post(get_example(browser, "{job_id}/cancellation-requests/"), f"{job.id}/cancellation-requests/")
 
-    assert (answer.status_code, answer.json()["outcome"]) == (201, "CanceledWhileQueued")
+    assert (response.status_code, response.json()["outcome"]) == (201, "CanceledWhileQueued")
 
 
-def test_the_example_of_new_terms_changes_them(
+def test_terms_example_changes_destination(
     browser: RoleClient, caller: Caller, destination: Destination, tenant: Tenant
 ) -> None:
-    example = shown(browser, "{job_id}/terms/")
+    example = get_example(browser, "{job_id}/terms/")
     DestinationFactory.create(tenant=tenant, id=example["destination_id"])
     job = ExportFactory.create(destination=destination)
 
-    answer = caller.post(example, f"{job.id}/terms/")
+    response = caller.post(example, f"{job.id}/terms/")
 
-    assert (answer.status_code, answer.json()["version"]) == (200, 2)
-    assert answer.json()["destination_id"] == example["destination_id"]
+    assert (response.status_code, response.json()["version"]) == (200, 2)
+    assert response.json()["destination_id"] == example["destination_id"]
 
 
-def test_the_example_of_a_replacement_replaces(browser: RoleClient, caller: Caller, destination: Destination) -> None:
+def test_replacement_example_creates_replacement(browser: RoleClient, caller: Caller, destination: Destination) -> None:
     job = ExportFactory.create(destination=destination, failed=True)
 
-    made = caller.post(shown(browser, "{job_id}/replacements/"), f"{job.id}/replacements/")
+    response = caller.post(get_example(browser, "{job_id}/replacements/"), f"{job.id}/replacements/")
 
-    assert (made.status_code, made.json()["replaces_job_id"]) == (201, str(job.id))
+    assert (response.status_code, response.json()["replaces_job_id"]) == (201, str(job.id))
 
 
-def test_the_guides_lines_for_a_shell_create_and_read_an_export(
-    caller: Caller, destination: Destination, settings: Any
-) -> None:
+def test_guide_shell_example_creates_and_reads_export(caller: Caller, destination: Destination, settings: Any) -> None:
     if shutil.which("curl") is None:
         pytest.skip("no curl is installed here")
     settings.MIDDLEWARE = ["tests.support.browser.live_server.AsWebProcess", *settings.MIDDLEWARE]

@@ -1,4 +1,4 @@
-"""Paths that lead nowhere; no question is put to the database for them."""
+"""Unknown API paths return a JSON 404 without querying the database."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ if TYPE_CHECKING:
 
 @pytest.mark.parametrize("path", ["nonsense/", "exports", "exports//", "exports/x", "exports/x/y/z/"])
 @pytest.mark.parametrize("method", ["GET", "POST", "DELETE"])
-def test_any_other_path_is_answered_in_json(browser: RoleClient, path: str, method: str) -> None:
-    answer = browser.generic(method, f"/api/v1/{path}")
+def test_unknown_path_returns_json_404(browser: RoleClient, path: str, method: str) -> None:
+    response = browser.generic(method, f"/api/v1/{path}")
 
-    assert (answer.status_code, answer.json()["code"]) == (404, "NotFound")
+    assert (response.status_code, response.json()["code"]) == (404, "NotFound")

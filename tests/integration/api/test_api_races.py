@@ -1,4 +1,4 @@
-"""Two creations with one id, and a creation whose answer is lost."""
+"""Export creation with concurrent requests and lost database responses."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ def post_in_its_own_thread(caller: Caller, body: dict[str, str], ready: Barrier 
 
 
 @pytest.mark.parametrize("_round", range(5))
-def test_two_simultaneous_requests_with_one_id_create_one_export(
+def test_concurrent_requests_with_same_id_create_one_export(
     caller: Caller, destination: Destination, _round: int
 ) -> None:
     body = {"id": str(uuid.uuid4()), "destination_id": str(destination.id)}
@@ -53,24 +53,22 @@ def test_two_simultaneous_requests_with_one_id_create_one_export(
 
     with ThreadPoolExecutor(2) as threads:
         sent = [threads.submit(post_in_its_own_thread, caller, body, ready) for _ in range(2)]
-        answers = [each.result(timeout=60) for each in sent]
+        responses = [each.result(timeout=60) for each in sent]
 
-    assert sorted(answer.status_code for answer in answers) == [200, 201]
-    assert answers[0].json() == answers[1].json()
+    assert sorted(response.status_code for response in responses) == [200, 201]
+    assert responses[0].json() == responses[1].json()
     assert ExportJob.objects.count() == OutboxMessage.objects.count() == 1
 
 
-def test_an_export_that_is_moved_before_its_creation_is_answered_is_shown_where_it_goes(
-    caller: Caller, destination: Destination
-) -> None:
-    elsewhere = DestinationFactory.create(tenant=destination.tenant)
+def test_creation_response_reflects_concurrent_edit(caller: Caller, destination: Destination) -> None:
+    other_destination = DestinationFactory.create(tenant=destination.tenant)
     body = {"id": str(uuid.uuid4()), "destination_id": str(destination.id)}
 
     def move() -> None:
         ExportJob.objects.db_manager("api").change_terms(
             job_id=uuid.UUID(body["id"]),
             tenant_id=destination.tenant_id,
-            destination_id=elsewhere.id,
+            destination_id=other_destination.id,
             expected_version=1,
             changed_by="user:ann",
             reason="wrong partner",
@@ -78,14 +76,14 @@ def test_an_export_that_is_moved_before_its_creation_is_answered_is_shown_where_
 
     failpoints.arm("create.after", move)
     try:
-        answer = caller.post(body).json()
+        response = caller.post(body).json()
     finally:
         failpoints.disarm("create.after")
-    assert (answer["version"], answer["destination_id"]) == (2, str(elsewhere.id))
+    assert (response["version"], response["destination_id"]) == (2, str(other_destination.id))
 
 
-def uncommitted(caller: Caller, destination: Destination, request_id: uuid.UUID) -> int:
-    """Create an export in this thread's open transaction; return its session."""
+def create_uncommitted(caller: Caller, destination: Destination, request_id: uuid.UUID) -> int:
+    """Create an export in this thread's open transaction, and return the backend's process ID."""
     ExportJob.objects.db_manager("api").create_export(
         job_id=request_id,
         tenant_id=destination.tenant_id,
@@ -99,7 +97,7 @@ def uncommitted(caller: Caller, destination: Destination, request_id: uuid.UUID)
 
 
 @pytest.mark.parametrize(("first_commits", "status"), [(True, 200), (False, 201)])
-def test_the_second_waits_for_the_first_and_answers_by_what_became_of_it(
+def test_duplicate_request_waits_for_first_transaction(
     caller: Caller, destination: Destination, *, first_commits: bool, status: int
 ) -> None:
     request_id = uuid.uuid4()
@@ -107,30 +105,28 @@ def test_the_second_waits_for_the_first_and_answers_by_what_became_of_it(
 
     with ThreadPoolExecutor(1) as thread:
         with transaction.atomic(using="api"):
-            holder = uncommitted(caller, destination, request_id)
+            holder = create_uncommitted(caller, destination, request_id)
             sent = thread.submit(post_in_its_own_thread, caller, body)
             wait_for_blocked_session(holder)
             transaction.set_rollback(not first_commits, using="api")
-        answer = sent.result(timeout=60)
+        response = sent.result(timeout=60)
 
-    assert answer.status_code == status
+    assert response.status_code == status
     assert ExportJob.objects.count() == 1
 
 
-def test_an_answer_lost_after_the_commit_is_read_back_from_the_row(
+def test_committed_creation_succeeds_despite_lost_response(
     caller: Caller, destination: Destination, proxy: WireProxy
 ) -> None:
     proxy.inject("create_export", Fault.CUT_REPLY)
 
-    answer = caller.post({"destination_id": str(destination.id)}, alias=LOSSY)
+    response = caller.post({"destination_id": str(destination.id)}, alias=LOSSY)
 
-    assert answer.status_code == 201
-    assert answer.json()["id"] == str(ExportJob.objects.get().id)
+    assert response.status_code == 201
+    assert response.json()["id"] == str(ExportJob.objects.get().id)
 
 
-def test_a_request_lost_before_the_server_saw_it_is_unsettled_and_its_id_makes_the_retry_safe(
-    caller: Caller, destination: Destination, proxy: WireProxy
-) -> None:
+def test_lost_write_returns_503_with_id_for_retry(caller: Caller, destination: Destination, proxy: WireProxy) -> None:
     proxy.inject("create_export", Fault.DROP_REQUEST)
 
     lost = caller.post({"destination_id": str(destination.id)}, alias=LOSSY)
@@ -139,12 +135,10 @@ def test_a_request_lost_before_the_server_saw_it_is_unsettled_and_its_id_makes_t
     assert int(lost["Retry-After"]) > 0
     assert not ExportJob.objects.exists()
     again = [caller.post({"destination_id": str(destination.id), "id": lost.json()["id"]}) for _ in range(2)]
-    assert [answer.status_code for answer in again] == [201, 200]
+    assert [response.status_code for response in again] == [201, 200]
 
 
-def test_a_lost_answer_of_a_repeat_is_still_a_repeat(
-    caller: Caller, destination: Destination, proxy: WireProxy
-) -> None:
+def test_replay_returns_200_despite_lost_response(caller: Caller, destination: Destination, proxy: WireProxy) -> None:
     body = {"id": str(uuid.uuid4()), "destination_id": str(destination.id)}
     caller.post(body)
     proxy.inject("create_export", Fault.CUT_REPLY)
@@ -152,7 +146,7 @@ def test_a_lost_answer_of_a_repeat_is_still_a_repeat(
     assert caller.post(body, alias=LOSSY).status_code == 200
 
 
-def test_the_routing_of_these_tests_reaches_the_database_as_the_web_process_does() -> None:
+def test_api_alias_connects_as_api_role() -> None:
     with role("api"), connections["api"].cursor() as cursor:
         cursor.execute("SELECT current_user")
 

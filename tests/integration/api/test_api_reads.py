@@ -1,4 +1,4 @@
-"""Reading: one export, pages of many, and the history of one."""
+"""Reading, listing and filtering exports and their history."""
 
 from __future__ import annotations
 
@@ -32,12 +32,12 @@ def _short_pages(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(Pagination, "page_size", 2)
 
 
-def ids(answer: Any) -> list[str]:
-    assert answer.status_code == 200, answer.content
-    return [row["id"] for row in answer.json()["results"]]
+def ids(response: Any) -> list[str]:
+    assert response.status_code == 200, response.content
+    return [row["id"] for row in response.json()["results"]]
 
 
-def claimed(job: ExportJob) -> uuid.UUID:
+def claim_export(job: ExportJob) -> uuid.UUID:
     attempt_id = uuid.uuid4()
     contract = DestinationContract.objects.create(
         destination_id=job.destination_id, version=1, terms={}, reason="first", created_by="user:ann"
@@ -57,18 +57,17 @@ def claimed(job: ExportJob) -> uuid.UUID:
 
 
 def test_exports_are_listed_newest_first(caller: Caller, destination: Destination) -> None:
-    made = [str(ExportFactory.create(destination=destination).id) for _ in range(3)]
+    created = [str(ExportFactory.create(destination=destination).id) for _ in range(3)]
 
-    assert ids(caller.get()) == made[::-1]
+    assert ids(caller.get()) == created[::-1]
 
 
 @pytest.mark.usefixtures("_short_pages")
-def test_pages_together_hold_every_export_once_though_others_arrive_meanwhile(
-    caller: Caller, destination: Destination
-) -> None:
-    made = [str(ExportFactory.create(destination=destination).id) for _ in range(7)]
+def test_pagination_is_stable_while_exports_are_created(caller: Caller, destination: Destination) -> None:
+    created = [str(ExportFactory.create(destination=destination).id) for _ in range(7)]
 
-    seen, page = [], caller.get()
+    seen = []
+    page = caller.get()
     while True:
         seen += ids(page)
         ExportFactory.create(destination=destination)
@@ -76,11 +75,11 @@ def test_pages_together_hold_every_export_once_though_others_arrive_meanwhile(
             break
         page = caller.get("?" + page.json()["next"].partition("?")[2])
 
-    assert seen == made[::-1]
+    assert seen == created[::-1]
 
 
 @pytest.mark.usefixtures("_short_pages")
-def test_the_previous_page_is_the_one_that_was_left(caller: Caller, destination: Destination) -> None:
+def test_previous_link_returns_preceding_page(caller: Caller, destination: Destination) -> None:
     for _ in range(5):
         ExportFactory.create(destination=destination)
     first = caller.get()
@@ -93,20 +92,20 @@ def test_the_previous_page_is_the_one_that_was_left(caller: Caller, destination:
 
 
 @pytest.mark.usefixtures("_short_pages")
-def test_exports_of_one_instant_are_parted_by_id(caller: Caller, destination: Destination) -> None:
-    made = [ExportFactory.create(destination=destination) for _ in range(4)]
-    ExportJob.objects.update(created_at=made[0].created_at)
+def test_equal_timestamps_are_ordered_by_id(caller: Caller, destination: Destination) -> None:
+    created = [ExportFactory.create(destination=destination) for _ in range(4)]
+    ExportJob.objects.update(created_at=created[0].created_at)
 
     first = caller.get()
     second = caller.get("?" + first.json()["next"].partition("?")[2])
 
-    assert ids(first) + ids(second) == sorted((str(job.id) for job in made), reverse=True)
+    assert ids(first) + ids(second) == sorted((str(job.id) for job in created), reverse=True)
 
 
-def test_each_filter_keeps_what_it_names(caller: Caller, destination: Destination, tenant: Tenant) -> None:
+def test_filters_return_only_matching_exports(caller: Caller, destination: Destination, tenant: Tenant) -> None:
     mine = ExportFactory.create(destination=destination, created_by="client:crm")
     other = ExportFactory.create(destination=DestinationFactory.create(tenant=tenant), created_by="client:erp")
-    claimed(other)
+    claim_export(other)
 
     assert ids(caller.get(status="Queued")) == [str(mine.id)]
     assert ids(caller.get(destination=str(other.destination_id))) == [str(other.id)]
@@ -129,20 +128,20 @@ def test_each_filter_keeps_what_it_names(caller: Caller, destination: Destinatio
         ({"cursor": "cD14"}, "cursor"),
     ],
 )
-def test_a_wrong_filter_is_named(caller: Caller, query: dict[str, str], field: str) -> None:
-    answer = caller.get(**query)
+def test_invalid_filter_returns_400(caller: Caller, query: dict[str, str], field: str) -> None:
+    response = caller.get(**query)
 
-    assert (answer.status_code, answer.json()["code"]) == (400, "Invalid")
-    assert list(answer.json()["fields"]) == [field]
+    assert (response.status_code, response.json()["code"]) == (400, "Invalid")
+    assert list(response.json()["fields"]) == [field]
 
 
-def test_nobody_sees_another_tenants_exports(caller: Caller) -> None:
+def test_list_excludes_other_tenants_exports(caller: Caller) -> None:
     ExportFactory.create(destination=DestinationFactory.create())
 
     assert ids(caller.get()) == []
 
 
-def test_one_export_shows_every_column_of_its_row(caller: Caller, destination: Destination) -> None:
+def test_export_response_includes_every_column(caller: Caller, destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
 
     body = caller.get(f"{job.id}/").json()
@@ -151,18 +150,16 @@ def test_one_export_shows_every_column_of_its_row(caller: Caller, destination: D
     assert columns - set(body) == set()
 
 
-def test_an_id_in_capitals_is_the_same_id(caller: Caller, destination: Destination) -> None:
+def test_export_id_is_case_insensitive(caller: Caller, destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
 
     assert caller.get(f"{str(job.id).upper()}/").json()["id"] == str(job.id)
 
 
-def test_what_a_cancel_would_most_likely_find_follows_the_state(
-    caller: Caller, destination: Destination, tenant: Tenant
-) -> None:
+def test_cancellable_field_follows_export_state(caller: Caller, destination: Destination, tenant: Tenant) -> None:
     job = ExportFactory.create(destination=destination)
     before = caller.get(f"{job.id}/").json()["cancellable"]
-    claimed(job)
+    claim_export(job)
     running = caller.get(f"{job.id}/").json()["cancellable"]
     run_as(
         "api",
@@ -170,12 +167,12 @@ def test_what_a_cancel_would_most_likely_find_follows_the_state(
         CancellationInput(tenant_id=tenant.id, job_id=job.id, request_id=uuid.uuid4(), requested_by="user:ann"),
     )
 
-    asked = caller.get(f"{job.id}/").json()["cancellable"]
+    stopping = caller.get(f"{job.id}/").json()["cancellable"]
 
-    assert (before, running, asked) == ("CanceledWhileQueued", "StopRequested", "StopAlreadyRequested")
+    assert (before, running, stopping) == ("CanceledWhileQueued", "StopRequested", "StopAlreadyRequested")
 
 
-def test_a_held_export_says_why_until_the_hold_ends(caller: Caller, tenant: Tenant) -> None:
+def test_held_field_shows_reason_until_hold_ends(caller: Caller, tenant: Tenant) -> None:
     destination = DestinationFactory.create(approved=True, tenant=tenant)
     job = ExportFactory.create(destination=destination)
     hold = Hold.objects.create(destination=destination, reason="The partner moves.", created_by="user:ann")
@@ -186,7 +183,7 @@ def test_a_held_export_says_why_until_the_hold_ends(caller: Caller, tenant: Tena
     assert caller.get(f"{job.id}/").json()["held"] is None
 
 
-def test_the_reason_of_a_hold_on_everything_is_not_told_to_clients(caller: Caller, destination: Destination) -> None:
+def test_global_hold_reason_is_hidden(caller: Caller, destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     Hold.objects.create(reason="An incident at another tenant.", created_by="user:ann")
 
@@ -198,9 +195,7 @@ def test_the_reason_of_a_hold_on_everything_is_not_told_to_clients(caller: Calle
     }
 
 
-def test_an_export_that_no_contract_lets_go_is_held_for_that_though_no_hold_is_on_record(
-    caller: Caller, destination: Destination
-) -> None:
+def test_export_without_approved_contract_is_reported_as_held(caller: Caller, destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     held = {"scope": "destination", "reason": "The contract is not approved yet.", "since": None, "until": None}
 
@@ -208,22 +203,18 @@ def test_an_export_that_no_contract_lets_go_is_held_for_that_though_no_hold_is_o
     assert caller.get().json()["results"][0]["held"] == held
 
 
-def test_another_tenants_hold_holds_nothing_here(caller: Caller, tenant: Tenant) -> None:
+def test_other_tenants_hold_is_not_reported(caller: Caller, tenant: Tenant) -> None:
     job = ExportFactory.create(destination=DestinationFactory.create(approved=True, tenant=tenant))
     Hold.objects.create(tenant=TenantFactory.create(), reason="Theirs.", created_by="user:ann")
 
     assert caller.get(f"{job.id}/").json()["held"] is None
 
 
-def test_events_are_listed_oldest_first_and_only_of_this_export(
-    caller: Caller, destination: Destination, tenant: Tenant
-) -> None:
-    job, other = (
-        ExportFactory.create(destination=destination),
-        ExportFactory.create(destination=DestinationFactory.create(tenant=tenant)),
-    )
-    attempt_id = claimed(job)
-    claimed(other)
+def test_export_events_are_listed_oldest_first(caller: Caller, destination: Destination, tenant: Tenant) -> None:
+    job = ExportFactory.create(destination=destination)
+    other = ExportFactory.create(destination=DestinationFactory.create(tenant=tenant))
+    attempt_id = claim_export(job)
+    claim_export(other)
     ExportAttemptEvent.objects.db_manager("worker").append_evidence(
         job_id=job.id, attempt_id=attempt_id, observed_by="worker-1", detail='{"v": 1}'
     )
@@ -236,41 +227,39 @@ def test_events_are_listed_oldest_first_and_only_of_this_export(
     ]
 
 
-def test_clicks_on_cancel_are_listed_oldest_first_with_their_outcomes(
-    caller: Caller, destination: Destination, tenant: Tenant
-) -> None:
+def test_cancellation_list_includes_outcomes(caller: Caller, destination: Destination, tenant: Tenant) -> None:
     job = ExportFactory.create(destination=destination)
     for _ in range(2):
-        click = CancellationInput(tenant_id=tenant.id, job_id=job.id, request_id=uuid.uuid4(), requested_by="user:ann")
-        run_as("api", request_cancellation, click)
+        request = CancellationInput(
+            tenant_id=tenant.id, job_id=job.id, request_id=uuid.uuid4(), requested_by="user:ann"
+        )
+        run_as("api", request_cancellation, request)
 
-    clicks = caller.get(f"{job.id}/cancellation-requests/").json()["results"]
+    requests = caller.get(f"{job.id}/cancellation-requests/").json()["results"]
 
-    assert [click["outcome"] for click in clicks] == ["CanceledWhileQueued", "AlreadyCanceled"]
-    assert {click["job_id"] for click in clicks} == {str(job.id)}
-
-
-def count_queries(ask: Callable[[], Any]) -> int:
-    """Return how many statements a client's request puts to the database, authentication included."""
-    with CaptureQueriesContext(connections["api"]) as asked:
-        assert ask().status_code in {200, 201}
-    return len(asked)
+    assert [request["outcome"] for request in requests] == ["CanceledWhileQueued", "AlreadyCanceled"]
+    assert {request["job_id"] for request in requests} == {str(job.id)}
 
 
-def test_a_request_puts_few_statements_to_the_database(caller: Caller, tenant: Tenant) -> None:
+def count_queries(send: Callable[[], Any]) -> int:
+    """Return the number of queries that a request runs, including authentication."""
+    with CaptureQueriesContext(connections["api"]) as captured:
+        assert send().status_code in {200, 201}
+    return len(captured)
+
+
+def test_requests_stay_within_query_budget(caller: Caller, tenant: Tenant) -> None:
     destination = DestinationFactory.create(approved=True, tenant=tenant)
-    waiting, failed = (
-        ExportFactory.create(destination=destination),
-        ExportFactory.create(destination=destination, failed=True),
-    )
+    waiting = ExportFactory.create(destination=destination)
+    failed = ExportFactory.create(destination=destination, failed=True)
 
-    assert count_queries(lambda: caller.get(f"{waiting.id}/")) <= 6  # with the note that the token was used
+    assert count_queries(lambda: caller.get(f"{waiting.id}/")) <= 6  # includes updating the token's last use
     assert count_queries(lambda: caller.get(f"{failed.id}/")) <= 6
     ClientToken.objects.update(used_at=None)
     assert count_queries(lambda: caller.post({"destination_id": str(destination.id)})) <= 7
 
 
-def test_a_longer_page_asks_the_database_no_more_questions(caller: Caller, destination: Destination) -> None:
+def test_list_query_count_is_independent_of_page_length(caller: Caller, destination: Destination) -> None:
     Hold.objects.create(destination=destination, reason="A pause.", created_by="user:ann")
     ExportFactory.create(destination=destination)
     caller.get()
@@ -281,11 +270,9 @@ def test_a_longer_page_asks_the_database_no_more_questions(caller: Caller, desti
     assert count_queries(caller.get) == short
 
 
-def test_a_failed_export_says_why(caller: Caller, destination: Destination) -> None:
-    failing, waiting = (
-        ExportFactory.create(destination=destination, running=True),
-        ExportFactory.create(destination=destination),
-    )
+def test_failed_export_includes_failure_detail(caller: Caller, destination: Destination) -> None:
+    failing = ExportFactory.create(destination=destination, running=True)
+    waiting = ExportFactory.create(destination=destination)
     transitions.fail(failing, reason=FailureReason.BUILD_FAILED, detail="The disk is full.")
 
     assert caller.get(f"{failing.id}/").json()["failure_detail"] == (
@@ -294,20 +281,20 @@ def test_a_failed_export_says_why(caller: Caller, destination: Destination) -> N
     assert caller.get(f"{waiting.id}/").json()["failure_detail"] is None
 
 
-def test_a_key_names_each_delivery_under_it(caller: Caller, destination: Destination) -> None:
+def test_delivery_key_filter_includes_replacements(caller: Caller, destination: Destination) -> None:
     original = ExportFactory.create(destination=destination, failed=True)
     replacement = ExportFactory.create(original=original)
 
-    with capture_queries("api") as asked:
+    with capture_queries("api") as captured:
         found = ids(caller.get(delivery_key=original.delivery_key))
 
     assert found == [str(replacement.id), str(original.id)]
-    # No index has the keys of replacements: a list filtered by them would be read from its newest to its oldest.
-    assert not [each.text for each in asked if '"export_jobs"."delivery_key" =' in each.text]
+    # The delivery keys of replacements are not indexed, so filtering on that column would scan the table.
+    assert not [each.text for each in captured if '"export_jobs"."delivery_key" =' in each.text]
 
 
 @pytest.mark.usefixtures("_short_pages")
-def test_an_index_answers_every_read(caller: Caller, destination: Destination) -> None:
+def test_all_reads_use_indexes(caller: Caller, destination: Destination) -> None:
     job = ExportFactory.create(destination=destination, running=True)
     for _ in range(3):
         cancel(ExportFactory.create(destination=destination))
@@ -325,15 +312,15 @@ def test_an_index_answers_every_read(caller: Caller, destination: Destination) -
         {"status": "Running", "destination": str(destination.id), "since": job.created_at.isoformat()},
     )
 
-    with capture_queries("api") as asked:
+    with capture_queries("api") as captured:
         for path, queries in reads.items():
             for query in (*queries, *(more if not path else ())):
                 assert caller.get(path, **query).status_code == 200
 
-    assert find_full_scans(asked) == set()
+    assert find_full_scans(captured) == set()
 
 
-def test_a_client_without_the_verb_to_look_sees_nothing(tenant: Tenant, destination: Destination) -> None:
+def test_reading_requires_view_scope(tenant: Tenant, destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     caller = CallerFactory.create(tenants=[tenant], scopes=("create",))
 

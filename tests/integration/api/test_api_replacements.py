@@ -1,4 +1,4 @@
-"""Sending again over REST: only in the name of an approver of the tenant, and every refusal in its own words."""
+"""The replacement endpoint, which requires a token issued by an approver of the tenant."""
 
 from __future__ import annotations
 
@@ -25,23 +25,23 @@ ANSWERS: dict[str, Any] = {
     "reconciliation_was_tried": {"yes": True, "source": "ticket 8"},
     "partner_deduplicates": {"yes": True, "source": "contract, section 4"},
 }
-NEVERTHELESS = {**ANSWERS, "why_nevertheless": "nobody can settle it any more"}
+JUSTIFIED_ANSWERS = {**ANSWERS, "why_nevertheless": "the outcome cannot be reconciled"}
 BODY: dict[str, Any] = {"reason": "the partner lost it", "answers": ANSWERS}
 
 
-def bound_to(person: User | None, *tenants: Tenant, scopes: tuple[str, ...] = ("replace",)) -> Caller:
-    """Return a client that acts for the person."""
-    return CallerFactory.create(tenants=tenants, scopes=scopes, approver=person)
+def bound_to(user: User | None, *tenants: Tenant, scopes: tuple[str, ...] = ("replace",)) -> Caller:
+    """Create an API client whose token replaces exports in the name of `user`."""
+    return CallerFactory.create(tenants=tenants, scopes=scopes, approver=user)
 
 
 @pytest.fixture
-def ruth(tenant: Tenant) -> User:
+def approver(tenant: Tenant) -> User:
     return UserFactory.create(tenants=[tenant], role=APPROVERS, username="ruth")
 
 
 @pytest.fixture
-def caller(tenant: Tenant, ruth: User) -> Caller:
-    return bound_to(ruth, tenant)
+def caller(tenant: Tenant, approver: User) -> Caller:
+    return bound_to(approver, tenant)
 
 
 @pytest.fixture
@@ -49,125 +49,133 @@ def failed(destination: Destination) -> ExportJob:
     return ExportFactory.create(destination=destination, failed=True)
 
 
-def ask(caller: Caller, job: ExportJob | uuid.UUID, **changes: Any) -> Any:
+def post_replacement(caller: Caller, job: ExportJob | uuid.UUID, **changes: Any) -> Any:
     job_id = job.id if isinstance(job, ExportJob) else job
     return caller.post({**BODY, **changes}, f"{job_id}/replacements/")
 
 
-def refused(answer: Any, status: int, code: str) -> dict[str, Any]:
-    assert answer.status_code == status, answer.content
-    body: dict[str, Any] = answer.json()
+def assert_error(response: Any, status: int, code: str) -> dict[str, Any]:
+    assert response.status_code == status, response.content
+    body: dict[str, Any] = response.json()
     assert body["code"] == code
     return body
 
 
-def replacements() -> int:
+def count_replacements() -> int:
     return ExportJob.objects.exclude(replaces_job_id=None).count()
 
 
-def test_a_replacement_is_created_in_the_name_of_the_person(caller: Caller, failed: ExportJob) -> None:
-    answer = ask(caller, failed)
+def test_replacement_is_attributed_to_approver(caller: Caller, failed: ExportJob) -> None:
+    response = post_replacement(caller, failed)
 
-    assert answer.status_code == 201
-    made = answer.json()
-    assert answer["Location"].endswith(f"/api/v1/exports/{made['id']}/")
-    assert (made["created_by"], made["status"], made["replaces_job_id"]) == ("user:ruth", "Queued", str(failed.id))
-    assert made["delivery_key"] == failed.delivery_key
-    assert f"Requested through API client {caller.name}" in made["replacement_reason"]
-    assert "the original may still upload: no (its access was revoked)" in made["replacement_reason"]
+    assert response.status_code == 201
+    created = response.json()
+    assert response["Location"].endswith(f"/api/v1/exports/{created['id']}/")
+    assert (created["created_by"], created["status"], created["replaces_job_id"]) == (
+        "user:ruth",
+        "Queued",
+        str(failed.id),
+    )
+    assert created["delivery_key"] == failed.delivery_key
+    assert f"Requested through API client {caller.name}" in created["replacement_reason"]
+    assert "the original may still upload: no (its access was revoked)" in created["replacement_reason"]
 
 
-def test_the_same_request_again_is_the_same_replacement(caller: Caller, failed: ExportJob) -> None:
+def test_replay_returns_same_replacement(caller: Caller, failed: ExportJob) -> None:
     request_id = str(uuid.uuid4())
 
-    first, again = (ask(caller, failed, id=request_id) for _ in range(2))
+    first, again = (post_replacement(caller, failed, id=request_id) for _ in range(2))
 
     assert (first.status_code, again.status_code) == (201, 200)
     assert first.json()["id"] == again.json()["id"] == request_id
-    assert replacements() == 1
+    assert count_replacements() == 1
 
 
-def test_a_replacements_id_is_resolved_to_its_original(caller: Caller, failed: ExportJob) -> None:
-    first = ask(caller, failed).json()["id"]
+def test_replacing_a_replacement_replaces_its_original(caller: Caller, failed: ExportJob) -> None:
+    first = post_replacement(caller, failed).json()["id"]
     ExportJob.objects.db_manager("worker").reject(job_id=uuid.UUID(first), checked_version=1, reasons=("no",))
 
-    assert ask(caller, uuid.UUID(first)).json()["replaces_job_id"] == str(failed.id)
+    assert post_replacement(caller, uuid.UUID(first)).json()["replaces_job_id"] == str(failed.id)
 
 
-def test_a_client_bound_to_nobody_is_told_that_a_person_is_required(tenant: Tenant, failed: ExportJob) -> None:
+def test_token_without_approver_returns_person_required(tenant: Tenant, failed: ExportJob) -> None:
     for scopes in (("replace",), ("add", "view")):
-        refused(ask(bound_to(None, tenant, scopes=scopes), failed), 403, "PersonRequired")
-    assert replacements() == 0
+        assert_error(post_replacement(bound_to(None, tenant, scopes=scopes), failed), 403, "PersonRequired")
+    assert count_replacements() == 0
 
 
-def test_only_an_active_approver_of_the_tenant_will_do(tenant: Tenant, failed: ExportJob) -> None:
-    gone = UserFactory.create(tenants=[tenant], role=APPROVERS, is_active=False)
-    elsewhere = UserFactory.create(tenants=[TenantFactory.create()], role=APPROVERS)
+def test_replacement_requires_active_approver_of_tenant(tenant: Tenant, failed: ExportJob) -> None:
+    inactive = UserFactory.create(tenants=[tenant], role=APPROVERS, is_active=False)
+    outsider = UserFactory.create(tenants=[TenantFactory.create()], role=APPROVERS)
     operator = UserFactory.create(tenants=[tenant], role="Export operators")
     superuser = UserFactory.create(tenants=[tenant], is_superuser=True)
 
-    for person in (gone, elsewhere, operator, superuser):
-        refused(ask(bound_to(person, tenant), failed), 403, "PersonRequired")
-    assert replacements() == 0
+    for user in (inactive, outsider, operator, superuser):
+        assert_error(post_replacement(bound_to(user, tenant), failed), 403, "PersonRequired")
+    assert count_replacements() == 0
 
 
-def test_whoever_leaves_the_group_or_the_tenant_approves_nothing_any_more(
-    caller: Caller, ruth: User, tenant: Tenant, failed: ExportJob
+def test_token_cannot_replace_after_approver_loses_access(
+    caller: Caller, approver: User, tenant: Tenant, failed: ExportJob
 ) -> None:
-    Membership.objects.filter(user=ruth, tenant=tenant).delete()
-    refused(ask(caller, failed), 403, "PersonRequired")
-    Membership.objects.create(user=ruth, tenant=tenant)
-    ruth.groups.clear()
-    refused(ask(caller, failed), 403, "PersonRequired")
-    assert replacements() == 0
+    Membership.objects.filter(user=approver, tenant=tenant).delete()
+    assert_error(post_replacement(caller, failed), 403, "PersonRequired")
+    Membership.objects.create(user=approver, tenant=tenant)
+    approver.groups.clear()
+    assert_error(post_replacement(caller, failed), 403, "PersonRequired")
+    assert count_replacements() == 0
 
 
-def test_a_client_without_the_verb_may_not(tenant: Tenant, ruth: User, failed: ExportJob) -> None:
-    refused(ask(bound_to(ruth, tenant, scopes=("create", "view", "cancel")), failed), 403, "Forbidden")
+def test_replacement_requires_replace_scope(tenant: Tenant, approver: User, failed: ExportJob) -> None:
+    assert_error(
+        post_replacement(bound_to(approver, tenant, scopes=("create", "view", "cancel")), failed), 403, "Forbidden"
+    )
 
 
-def test_a_missing_and_another_tenants_export_look_alike(caller: Caller, ruth: User, failed: ExportJob) -> None:
-    stranger = bound_to(ruth, TenantFactory.create())
+def test_other_tenants_export_is_treated_as_missing(caller: Caller, approver: User, failed: ExportJob) -> None:
+    stranger = bound_to(approver, TenantFactory.create())
 
-    answers = [ask(stranger, failed), ask(caller, uuid.uuid4())]
+    responses = [post_replacement(stranger, failed), post_replacement(caller, uuid.uuid4())]
 
-    assert [answer.status_code for answer in answers] == [404, 404]
-    assert answers[0].content == answers[1].content
+    assert [response.status_code for response in responses] == [404, 404]
+    assert responses[0].content == responses[1].content
 
 
-def test_an_original_that_may_not_be_replaced_says_how_it_stands(caller: Caller, destination: Destination) -> None:
-    body = refused(ask(caller, ExportFactory.create(destination=destination, completed=True)), 409, "NotReplaceable")
+def test_not_replaceable_response_includes_status(caller: Caller, destination: Destination) -> None:
+    body = assert_error(
+        post_replacement(caller, ExportFactory.create(destination=destination, completed=True)), 409, "NotReplaceable"
+    )
     assert (body["status"], body["failure_reason"]) == ("Completed", None)
 
     occupied = ExportFactory.create(
         destination=destination, failed=True, failure_reason=FailureReason.FINAL_NAME_OCCUPIED
     )
-    body = refused(ask(caller, occupied), 409, "NotReplaceable")
+    body = assert_error(post_replacement(caller, occupied), 409, "NotReplaceable")
     assert (body["status"], body["failure_reason"]) == ("Failed", "FinalNameOccupied")
 
 
-def test_a_live_replacement_is_named(caller: Caller, failed: ExportJob) -> None:
-    first = ask(caller, failed).json()["id"]
+def test_duplicate_replacement_returns_existing_id(caller: Caller, failed: ExportJob) -> None:
+    first = post_replacement(caller, failed).json()["id"]
 
-    assert refused(ask(caller, failed), 409, "ReplacementExists")["replacement_id"] == first
-
-
-def test_an_id_of_something_else_is_refused(caller: Caller, failed: ExportJob) -> None:
-    refused(ask(caller, failed, id=str(failed.id)), 409, "IdReused")
+    assert assert_error(post_replacement(caller, failed), 409, "ReplacementExists")["replacement_id"] == first
 
 
-def test_an_answer_that_speaks_against_it_needs_a_reason(caller: Caller, destination: Destination) -> None:
+def test_id_of_another_export_returns_409(caller: Caller, failed: ExportJob) -> None:
+    assert_error(post_replacement(caller, failed, id=str(failed.id)), 409, "IdReused")
+
+
+def test_risky_replacement_requires_justification(caller: Caller, destination: Destination) -> None:
     job = ExportFactory.create(destination=destination, publish_timed_out=True)
 
-    body = refused(ask(caller, job), 400, "Invalid")
+    body = assert_error(post_replacement(caller, job), 400, "Invalid")
 
-    (words,) = body["fields"]["answers"].values()
-    assert "The outcome of the original is not reconciled." in words
-    assert ask(caller, job, answers=NEVERTHELESS).status_code == 201
+    (messages,) = body["fields"]["answers"].values()
+    assert "The outcome of the original is not reconciled." in messages
+    assert post_replacement(caller, job, answers=JUSTIFIED_ANSWERS).status_code == 201
 
 
-def test_an_agreement_has_to_be_on_record_for_the_destination(caller: Caller, failed: ExportJob) -> None:
-    body = refused(ask(caller, failed, overwrite_agreement_ref="letter 12"), 400, "Invalid")
+def test_overwrite_agreement_must_be_recorded(caller: Caller, failed: ExportJob) -> None:
+    body = assert_error(post_replacement(caller, failed, overwrite_agreement_ref="letter 12"), 400, "Invalid")
     assert list(body["fields"]) == ["overwrite_agreement_ref"]
 
     OverwriteAgreement.objects.create(
@@ -179,8 +187,8 @@ def test_an_agreement_has_to_be_on_record_for_the_destination(caller: Caller, fa
         under_contract="3",
         recorded_by="user:ann",
     )
-    made = ask(caller, failed, overwrite_agreement_ref="letter 12").json()
-    assert made["overwrite_agreement_ref"] == "letter 12"
+    created = post_replacement(caller, failed, overwrite_agreement_ref="letter 12").json()
+    assert created["overwrite_agreement_ref"] == "letter 12"
 
 
 @pytest.mark.parametrize(
@@ -197,18 +205,18 @@ def test_an_agreement_has_to_be_on_record_for_the_destination(caller: Caller, fa
         ({"id": 7}, "id"),
     ],
 )
-def test_a_wrong_body_is_answered_by_field(
+def test_validation_error_names_invalid_field(
     caller: Caller, failed: ExportJob, changes: dict[str, Any], field: str
 ) -> None:
-    assert list(refused(ask(caller, failed, **changes), 400, "Invalid")["fields"]) == [field]
-    assert replacements() == 0
+    assert list(assert_error(post_replacement(caller, failed, **changes), 400, "Invalid")["fields"]) == [field]
+    assert count_replacements() == 0
 
 
-def test_only_posting_is_possible(caller: Caller, failed: ExportJob) -> None:
-    refused(caller.get(f"{failed.id}/replacements/"), 405, "MethodNotAllowed")
+def test_get_request_returns_405(caller: Caller, failed: ExportJob) -> None:
+    assert_error(caller.get(f"{failed.id}/replacements/"), 405, "MethodNotAllowed")
 
 
-def test_the_original_keeps_its_record(caller: Caller, failed: ExportJob) -> None:
-    ask(caller, failed)
+def test_replacement_leaves_original_status_unchanged(caller: Caller, failed: ExportJob) -> None:
+    post_replacement(caller, failed)
 
     assert ExportJob.objects.get(id=failed.id).status == Status.FAILED

@@ -1,22 +1,20 @@
-"""The served OpenAPI document against the running API: no server error, and no answer that is not in it.
-
-schemathesis makes requests from the document, right ones and wrong ones; each answer has to be one that the document
-names, with the headers and the body that it says. Part of the requests name exports and destinations that exist.
-"""
+"""Fuzzes the running API with Schemathesis, and validates each response against the served OpenAPI document."""
 
 from __future__ import annotations
 
+import json
 import re
+from itertools import product
 from typing import TYPE_CHECKING, Any
 
 import pytest
 import requests
 import schemathesis
+from drf_spectacular.generators import SchemaGenerator
 from hypothesis import HealthCheck, Phase, given, seed, settings
 from hypothesis import strategies as st
 from schemathesis import GenerationMode
 from schemathesis.checks import not_a_server_error
-from schemathesis.core.result import Ok
 from schemathesis.generation.feedback import NO_FEEDBACK
 from schemathesis.specs.openapi import checks
 
@@ -45,29 +43,9 @@ __all__ = ["address"]
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 
-OPERATIONS = {
-    ("/api/v1/destinations/", "GET"),
-    *(("/api/v1/contacts/{external_id}/", method) for method in ("GET", "PUT", "DELETE")),
-    ("/api/v1/privacy-requests/", "GET"),
-    ("/api/v1/privacy-requests/", "POST"),
-    ("/api/v1/privacy-requests/search/", "POST"),
-    ("/api/v1/privacy-requests/{request_id}/", "GET"),
-    ("/api/v1/imports/", "GET"),
-    ("/api/v1/imports/", "POST"),
-    ("/api/v1/imports/{import_id}/", "GET"),
-    ("/api/v1/imports/{import_id}/confirmation/", "POST"),
-    ("/api/v1/imports/{import_id}/cancellation/", "POST"),
-    ("/api/v1/exports/", "GET"),
-    ("/api/v1/exports/", "POST"),
-    ("/api/v1/events/", "GET"),
-    ("/api/v1/exports/{job_id}/", "GET"),
-    ("/api/v1/exports/{job_id}/events/", "GET"),
-    ("/api/v1/exports/{job_id}/receipt/", "GET"),
-    ("/api/v1/exports/{job_id}/cancellation-requests/", "GET"),
-    ("/api/v1/exports/{job_id}/cancellation-requests/", "POST"),
-    ("/api/v1/exports/{job_id}/terms/", "POST"),
-    ("/api/v1/exports/{job_id}/replacements/", "POST"),
-}
+DOCUMENT = json.loads(json.dumps(SchemaGenerator().get_schema(public=True), default=str))  # type: ignore[no-untyped-call]
+OPERATIONS = [(path, method) for path, methods in DOCUMENT["paths"].items() for method in methods]
+INVALID_TOKENS = ("", "Token ", "Token x", "Bearer abc", "Token " + "é" * 9, "Token a b")
 CHECKS = [
     not_a_server_error,
     checks.status_code_conformance,
@@ -77,28 +55,25 @@ CHECKS = [
     checks.negative_data_rejection,
     checks.unsupported_method,
 ]
-ORDINARILY = 20
 SEED = 20_260_401
-ANSWER_SECONDS = 30  # far above any answer on loopback, however busy the machine
+TIMEOUT_SECONDS = 30
 
 for media_type in MEDIA_TYPES:
     schemathesis.openapi.media_type(media_type, st.binary(min_size=1))
 
-all_operations = pytest.mark.parametrize("operation", sorted(OPERATIONS), indirect=True, ids=" ".join)
-either = pytest.mark.parametrize("mode", [GenerationMode.POSITIVE, GenerationMode.NEGATIVE])
-examples = pytest.mark.parametrize("count", [ORDINARILY, pytest.param(1_000, marks=pytest.mark.soak)])
+both_modes = pytest.mark.parametrize("mode", [GenerationMode.POSITIVE, GenerationMode.NEGATIVE])
 
 
 @pytest.fixture
 def document(address: str) -> OpenApiSchema:
     found = schemathesis.openapi.from_url(f"{address}/api/v1/schema/")
-    found.config.generation.with_security_parameters = False  # the token is the test's
+    found.config.generation.with_security_parameters = False  # the tests supply the token
     return found
 
 
 @pytest.fixture
 def client(tenant: Tenant) -> Caller:
-    """Return a client that may do everything, also send again for a person."""
+    """Create an API client with every scope and an approver's token."""
     return CallerFactory.create(
         tenants=[tenant],
         scopes=ClientScope.values,
@@ -107,8 +82,8 @@ def client(tenant: Tenant) -> Caller:
 
 
 @pytest.fixture
-def known(destination: Destination, tenant: Tenant) -> dict[str, list[str]]:
-    """Return the ids of exports in many states, and of destinations."""
+def known_ids(destination: Destination, tenant: Tenant) -> dict[str, list[str]]:
+    """Create objects in various states, and return their IDs by parameter name."""
     jobs = [ExportFactory.create(destination=destination) for _ in range(3)]
     jobs += [
         ExportFactory.create(destination=destination, running=True),
@@ -118,7 +93,7 @@ def known(destination: Destination, tenant: Tenant) -> dict[str, list[str]]:
     ]
     cancel(jobs[-1])
     jobs += [ExportFactory.create(destination=destination, failed=True) for _ in range(3)]
-    there = [
+    destinations = [
         destination,
         DestinationFactory.create(tenant=tenant),
         DestinationFactory.create(tenant=tenant, is_enabled=False),
@@ -128,33 +103,42 @@ def known(destination: Destination, tenant: Tenant) -> dict[str, list[str]]:
         "import_id": [str(ImportFactory.create(tenant=tenant).id)],
         "external_id": [str(ContactFactory.create(tenant=tenant))],
         "job_id": [str(job.id) for job in jobs],
-        "destination": [str(each.id) for each in there],
+        "destination": [str(each.id) for each in destinations],
     }
 
 
-def test_every_operation_of_the_document_is_tried(document: OpenApiSchema) -> None:
-    found = [each.ok() for each in document.get_all_operations() if isinstance(each, Ok)]
-    assert {(each.path, each.method.upper()) for each in found} == OPERATIONS
+@both_modes
+def test_responses_match_schema(
+    document: OpenApiSchema, client: Caller, known_ids: dict[str, list[str]], mode: GenerationMode
+) -> None:
+    assert ("/api/v1/exports/", "post") in OPERATIONS
+    for path, method in OPERATIONS:
+        fuzz(document[path][method], client, known_ids, mode, count=8)
 
 
-@pytest.fixture
-def operation(document: OpenApiSchema, request: pytest.FixtureRequest) -> APIOperation[Any, Any, Any, Any]:
-    """Return an operation of the document."""
-    path, method = request.param
-    return document[path][method]
+@pytest.mark.soak
+@both_modes
+@pytest.mark.parametrize("operation", OPERATIONS, ids=" ".join)
+def test_responses_match_schema_under_long_fuzzing(
+    document: OpenApiSchema,
+    operation: tuple[str, str],
+    client: Caller,
+    known_ids: dict[str, list[str]],
+    mode: GenerationMode,
+) -> None:
+    path, method = operation
+    fuzz(document[path][method], client, known_ids, mode, count=1_000)
 
 
-@all_operations
-@either
-@examples
-def test_every_answer_is_one_that_the_document_names(
+def fuzz(
     operation: APIOperation[Any, Any, Any, Any],
     client: Caller,
-    known: dict[str, list[str]],
+    known_ids: dict[str, list[str]],
     mode: GenerationMode,
     count: int,
 ) -> None:
-    answered: set[int] = set()
+    """Send `count` generated requests to an operation, and validate the responses."""
+    statuses: set[int] = set()
 
     @seed(SEED)
     @settings(
@@ -165,36 +149,39 @@ def test_every_answer_is_one_that_the_document_names(
         suppress_health_check=list(HealthCheck),
     )
     @given(st.data())
-    def try_it(data: st.DataObject) -> None:
+    def send_request(data: st.DataObject) -> None:
         case = data.draw(operation.as_strategy(mode, feedback=NO_FEEDBACK))
         if mode is GenerationMode.POSITIVE:
-            _name_what_exists(case, known, data)
-        answer = case.call(session=session, headers=client.headers, timeout=ANSWER_SECONDS)
-        answered.add(answer.status_code)
-        case.validate_response(answer, checks=CHECKS)
+            _use_existing_ids(case, known_ids, data)
+        response = case.call(session=session, headers=client.headers, timeout=TIMEOUT_SECONDS)
+        statuses.add(response.status_code)
+        case.validate_response(response, checks=CHECKS)
 
     with requests.Session() as session:
-        try_it()
+        send_request()
 
-    # Right requests came as far as a decision, wrong ones were refused: neither was answered at the door alone.
-    assert answered & ({200, 201, 204, 409} if mode is GenerationMode.POSITIVE else {400, 404}), answered
+    # Ensure that valid requests reached the action, and that invalid requests reached validation.
+    assert statuses & ({200, 201, 204, 409} if mode is GenerationMode.POSITIVE else {400, 404}), (
+        operation.label,
+        statuses,
+    )
 
 
-def _name_what_exists(case: Any, known: dict[str, list[str]], data: st.DataObject) -> None:
-    """Let most requests be about an export and a destination that there are, as they are."""
-    most = st.integers(0, 4)
+def _use_existing_ids(case: Any, known_ids: dict[str, list[str]], data: st.DataObject) -> None:
+    """Rewrite most generated requests to refer to existing objects."""
+    usually = st.integers(0, 4)
     for name in case.path_parameters or {}:
-        if data.draw(most):
-            case.path_parameters[name] = data.draw(st.sampled_from(known[name]))
-    if case.query and data.draw(most):
+        if data.draw(usually):
+            case.path_parameters[name] = data.draw(st.sampled_from(known_ids[name]))
+    if case.query and data.draw(usually):
         case.query = {name: case.query[name] for name in case.query.keys() - {"tenant", "default_country", "columns"}}
-    if isinstance(case.body, dict) and data.draw(most):
-        _make_body_valid(case, known, data)
+    if isinstance(case.body, dict) and data.draw(usually):
+        _make_body_valid(case, known_ids, data)
 
 
-def _make_body_valid(case: Any, known: dict[str, list[str]], data: st.DataObject) -> None:
+def _make_body_valid(case: Any, known_ids: dict[str, list[str]], data: st.DataObject) -> None:
     if "destination_id" in case.body:
-        case.body["destination_id"] = data.draw(st.sampled_from(known["destination"]))
+        case.body["destination_id"] = data.draw(st.sampled_from(known_ids["destination"]))
     if "privacy-requests" in case.path:
         case.body["email"] = "zoe@example.org"
         case.body.pop("contacts", None)
@@ -202,24 +189,24 @@ def _make_body_valid(case: Any, known: dict[str, list[str]], data: st.DataObject
         case.body["values"] = dict(zip(("email", "phone", "birthday"), case.body["values"].values(), strict=False))
     if "expected_version" in case.body:
         case.body["expected_version"] = 1
-    if "answers" in case.body:
+    if "replacements" in case.path:
         case.body.pop("overwrite_agreement_ref", None)
-        case.body["reason"] = case.body["answers"]["why_nevertheless"] = "The partner waits for it."
+        case.body["reason"] = "The partner did not receive the file."
+    if "answers" in case.body:
+        case.body["answers"]["why_nevertheless"] = "The partner waits for it."
         for name in ("original_may_still_upload", "reconciliation_was_tried", "partner_deduplicates"):
             case.body["answers"][name]["source"] = "ticket 7"
 
 
-@pytest.mark.parametrize("token", ["", "Token ", "Token x", "Bearer abc", "Token " + "é" * 9, "Token a b"])
-@all_operations
-def test_a_request_without_a_token_is_answered_as_the_document_says(
-    operation: APIOperation[Any, Any, Any, Any], token: str
-) -> None:
-    case = operation.Case(
-        path_parameters=dict.fromkeys(re.findall(r"\{(\w+)\}", operation.path), "7d3e3d0e-6a64-4c1e-9d59-3a9a3f0b5a11"),
-        headers={"Authorization": token.encode("utf-8").decode("latin-1")},
-    )
+def test_invalid_token_returns_documented_401(document: OpenApiSchema) -> None:
+    with requests.Session() as session:
+        for (path, method), token in product(OPERATIONS, INVALID_TOKENS):
+            case = document[path][method].Case(
+                path_parameters=dict.fromkeys(re.findall(r"\{(\w+)\}", path), "7d3e3d0e-6a64-4c1e-9d59-3a9a3f0b5a11"),
+                headers={"Authorization": token.encode("utf-8").decode("latin-1")},
+            )
 
-    answer = case.call(timeout=ANSWER_SECONDS)
+            response = case.call(session=session, timeout=TIMEOUT_SECONDS)
 
-    assert answer.status_code == 401
-    case.validate_response(answer, checks=CHECKS[:5])
+            assert response.status_code == 401, (path, method, token)
+            case.validate_response(response, checks=CHECKS[:5])

@@ -1,4 +1,4 @@
-"""The schema, which is answered without a token."""
+"""The OpenAPI document is public and valid."""
 
 from __future__ import annotations
 
@@ -15,14 +15,14 @@ if TYPE_CHECKING:
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
 
 
-def test_the_schema_is_served_to_anybody(browser: RoleClient) -> None:
-    answer = browser.get("/api/v1/schema/")
+def test_schema_is_served_without_authentication(browser: RoleClient) -> None:
+    response = browser.get("/api/v1/schema/")
 
-    assert answer.status_code == 200
-    assert b"/api/v1/exports/{job_id}/events/" in answer.content
+    assert response.status_code == 200
+    assert b"/api/v1/exports/{job_id}/events/" in response.content
 
 
-def test_the_schema_is_valid_openapi(tmp_path: Path) -> None:
+def test_schema_is_valid_openapi(tmp_path: Path) -> None:
     written = tmp_path / "schema.yaml"
 
     call_command("spectacular", "--validate", "--fail-on-warn", "--file", str(written))

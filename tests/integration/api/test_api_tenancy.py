@@ -1,4 +1,4 @@
-"""Every path of the API, walked by a client of another tenant: whatever is not its own looks missing."""
+"""Every export endpoint enforces authentication, scopes and tenant isolation."""
 
 import uuid
 from typing import Any
@@ -13,17 +13,17 @@ from tests.support.routing import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
 
-WALKS = [
+ENDPOINTS = [
     (str(pattern.name), method)
     for pattern in urlpatterns
     if "job_id" in pattern.pattern.converters
     for method in getattr(pattern.callback, "actions", ())
     if method != "head"
 ]
-"""Every path that takes an export's id with each of its methods: those of tomorrow included."""
+"""The URL name and method of every endpoint that takes an export ID."""
 
 
-def ask(browser: RoleClient, caller: Caller, name: str, method: str, job_id: uuid.UUID) -> Any:
+def send(browser: RoleClient, caller: Caller, name: str, method: str, job_id: uuid.UUID) -> Any:
     body = {
         "request_id": str(uuid.uuid4()),
         "destination_id": str(uuid.uuid4()),
@@ -37,28 +37,30 @@ def ask(browser: RoleClient, caller: Caller, name: str, method: str, job_id: uui
     return browser.post(path, body, content_type="application/json", headers=caller.headers)
 
 
-def test_the_walk_takes_in_what_there_is() -> None:
-    assert {("export", "get"), ("events", "get"), ("cancellation-requests", "post"), ("terms", "post")} <= set(WALKS)
+def test_endpoint_discovery_finds_known_endpoints() -> None:
+    assert {("export", "get"), ("events", "get"), ("cancellation-requests", "post"), ("terms", "post")} <= set(
+        ENDPOINTS
+    )
 
 
-@pytest.mark.parametrize(("name", "method"), WALKS)
-def test_another_tenants_export_looks_missing_on_every_path(browser: RoleClient, name: str, method: str) -> None:
+@pytest.mark.parametrize(("name", "method"), ENDPOINTS)
+def test_other_tenants_export_is_treated_as_missing(browser: RoleClient, name: str, method: str) -> None:
     theirs = ExportFactory.create(destination=DestinationFactory.create())
     stranger = CallerFactory.create(tenants=[TenantFactory.create()], scopes=ClientScope.values)
 
-    foreign = ask(browser, stranger, name, method, theirs.id)
-    missing = ask(browser, stranger, name, method, uuid.uuid4())
+    inaccessible = send(browser, stranger, name, method, theirs.id)
+    missing = send(browser, stranger, name, method, uuid.uuid4())
 
-    assert foreign.status_code == missing.status_code == 404
-    assert foreign.content == missing.content
+    assert inaccessible.status_code == missing.status_code == 404
+    assert inaccessible.content == missing.content
     assert not CancellationRequest.objects.exists()
     assert ExportJob.objects.get().status == "Queued"
 
 
-@pytest.mark.parametrize(("name", "method"), WALKS)
-def test_every_path_needs_a_token_and_its_verb(browser: RoleClient, name: str, method: str) -> None:
+@pytest.mark.parametrize(("name", "method"), ENDPOINTS)
+def test_endpoint_requires_token_and_scope(browser: RoleClient, name: str, method: str) -> None:
     tenant = TenantFactory.create()
     job = ExportFactory.create(destination=DestinationFactory.create(tenant=tenant))
 
-    assert ask(browser, CallerFactory.create(tenants=[tenant], scopes=()), name, method, job.id).status_code == 403
+    assert send(browser, CallerFactory.create(tenants=[tenant], scopes=()), name, method, job.id).status_code == 403
     assert browser.generic(method.upper(), reverse(f"api:{name}", args=[job.id])).status_code == 401

@@ -1,4 +1,4 @@
-"""The events feed: what happened is in it once, in an order in which nobody misses anything."""
+"""The event feed contains each event once, in an order that is safe for cursor-based readers."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ from tests.support.factories import (
     TenantFactory,
 )
 from tests.support.routing import RoleClient, run_as
-from tests.support.transitions import cancel
+from tests.support.transitions import backdate_wake_up, cancel
 
 if TYPE_CHECKING:
     from exports.models import Destination, Tenant
@@ -37,9 +37,9 @@ FEED = "/api/v1/events/"
 
 
 def read(caller: Caller, after: str = "") -> list[dict[str, Any]]:
-    answer = RoleClient().get(FEED, {"after": after} if after else {}, headers=caller.headers)
-    assert answer.status_code == 200, answer.content
-    found: list[dict[str, Any]] = answer.json()["results"]
+    response = RoleClient().get(FEED, {"after": after} if after else {}, headers=caller.headers)
+    assert response.status_code == 200, response.content
+    found: list[dict[str, Any]] = response.json()["results"]
     return found
 
 
@@ -48,7 +48,7 @@ def kinds_of(job: ExportJob) -> list[str]:
 
 
 @pytest.mark.parametrize("history", valid_histories.HISTORIES, ids=lambda each: each.__name__)
-def test_each_end_of_an_export_is_told_once_whoever_brought_it_about(history: Any) -> None:
+def test_each_terminal_transition_emits_one_event(history: Any) -> None:
     job = history(DestinationFactory.create(approved=True))
 
     kinds = kinds_of(job)
@@ -59,10 +59,10 @@ def test_each_end_of_an_export_is_told_once_whoever_brought_it_about(history: An
     assert not has_ended or kinds[-1] == f"export.{job.status}"
 
 
-def test_what_holds_exports_up_is_told_with_the_reason_and_what_people_did_is_not(destination: Destination) -> None:
+def test_only_holds_that_need_attention_emit_events(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
-    for words in ("no route to host", "no route to host, still"):
-        run_as("worker", hold_destination, destination.id, HoldCause.UNREACHABLE, words, "worker:1")
+    for reason in ("no route to host", "no route to host, still"):
+        run_as("worker", hold_destination, destination.id, HoldCause.UNREACHABLE, reason, "worker:1")
     run_as("worker", hold_destination, destination.id, HoldCause.FULL, "full", "worker:1")
     run_as("worker", hold_for_review, job, [Finding(check=Check.NO_CONTACTS)], "worker:1")
     run_as(
@@ -81,7 +81,7 @@ def test_what_holds_exports_up_is_told_with_the_reason_and_what_people_did_is_no
     assert set(FeedEvent.objects.values_list("tenant_id", flat=True)) == {destination.tenant_id}
 
 
-def test_what_was_rolled_back_is_not_told(destination: Destination) -> None:
+def test_rolled_back_transition_emits_no_event(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     with transaction.atomic("worker"):
         ExportJob.objects.db_manager("worker").reject(job_id=job.id, checked_version=1, reasons=["no"])
@@ -90,9 +90,10 @@ def test_what_was_rolled_back_is_not_told(destination: Destination) -> None:
     assert kinds_of(job) == []
 
 
-def test_of_two_transactions_that_commit_in_the_other_order_none_is_missed(destination: Destination) -> None:
+def test_reader_receives_events_that_commit_out_of_order(destination: Destination) -> None:
     caller = CallerFactory.create(tenants=[destination.tenant])
-    early, late = ExportFactory.create(destination=destination), ExportFactory.create(destination=destination)
+    early = ExportFactory.create(destination=destination)
+    late = ExportFactory.create(destination=destination)
     parameters = connections["default"].get_connection_params()
     with closing(psycopg.connect(**parameters)) as slow:
         slow.execute(
@@ -100,7 +101,7 @@ def test_of_two_transactions_that_commit_in_the_other_order_none_is_missed(desti
             [destination.tenant_id, early.id],
         )
         cancel(late)
-        assert read(caller) == [], "what has no place in the feed yet is not seen"
+        assert read(caller) == [], "unnumbered events are hidden"
         run_as("worker", number_events)
         (first,) = read(caller)
         assert first["data"]["job_id"] == str(late.id)
@@ -113,15 +114,15 @@ def test_of_two_transactions_that_commit_in_the_other_order_none_is_missed(desti
     assert read(caller, after=second["id"]) == []
 
 
-def test_while_one_process_numbers_another_leaves_it_alone(destination: Destination) -> None:
+def test_only_one_process_numbers_events_at_a_time(destination: Destination) -> None:
     cancel(ExportFactory.create(destination=destination))
     with transaction.atomic("worker"):
         assert run_as("worker", number_events) == 1
         assert number_events() == 0
-    assert number_events() == 0, "and nothing was left to do"
+    assert number_events() == 0, "all events are numbered"
 
 
-def test_after_the_restore_of_a_backup_numbers_go_on_above_those_already_seen(destination: Destination) -> None:
+def test_event_numbers_keep_increasing_after_restore(destination: Destination) -> None:
     cancel(ExportFactory.create(destination=destination))
     run_as("worker", number_events)
     (seen,) = FeedEvent.objects.values_list("number", flat=True)
@@ -133,9 +134,7 @@ def test_after_the_restore_of_a_backup_numbers_go_on_above_those_already_seen(de
     assert FeedEvent.objects.filter(number__gt=seen).exists()
 
 
-def test_a_client_reads_its_own_tenants_events_in_the_form_of_standard_webhooks(
-    tenant: Tenant, destination: Destination
-) -> None:
+def test_feed_returns_tenant_events_in_standard_webhooks_format(tenant: Tenant, destination: Destination) -> None:
     job = ExportFactory.create(destination=destination, failed=True)
     cancel(ExportFactory.create(destination=DestinationFactory.create()))
     run_as("worker", number_events)
@@ -156,30 +155,20 @@ def test_a_client_reads_its_own_tenants_events_in_the_form_of_standard_webhooks(
 
 
 @pytest.mark.parametrize("after", ["x", "-1", str(2**63)])
-def test_what_is_no_id_of_the_feed_is_a_wrong_field(tenant: Tenant, after: str) -> None:
-    answer = RoleClient().get(FEED, {"after": after}, headers=CallerFactory.create(tenants=[tenant]).headers)
-    assert answer.status_code == 400
-    assert list(answer.json()["fields"]) == ["after"]
+def test_invalid_cursor_returns_400(tenant: Tenant, after: str) -> None:
+    response = RoleClient().get(FEED, {"after": after}, headers=CallerFactory.create(tenants=[tenant]).headers)
+    assert response.status_code == 400
+    assert list(response.json()["fields"]) == ["after"]
 
 
-def wait_since(job: ExportJob, minutes: int) -> None:
-    with connections["default"].cursor() as cursor:
-        cursor.execute(
-            "UPDATE export_jobs SET woken_at = clock_timestamp() - make_interval(mins => %s) WHERE id = %s",
-            [minutes, job.id],
-        )
-
-
-def test_an_export_that_waits_too_long_is_told_once_unless_something_is_known_to_hold_it(
-    tenant: Tenant, destination: Destination
-) -> None:
+def test_late_export_is_reported_once_unless_held(tenant: Tenant, destination: Destination) -> None:
     late, fresh, held, guarded = [
         ExportFactory.create(destination=target)
         for target in (destination, destination, DestinationFactory.create(tenant=tenant), destination)
     ]
     for job, minutes in ((late, 11), (fresh, 9), (held, 11), (guarded, 11)):
-        wait_since(job, minutes)
-    Hold.objects.create(tenant=tenant, destination=held, reason="lunch", created_by="user:ann")
+        backdate_wake_up(job, seconds=60 * minutes)
+    Hold.objects.create(tenant=tenant, destination=held.destination, reason="lunch", created_by="user:ann")
     run_as("worker", hold_for_review, guarded, [Finding(check=Check.NO_CONTACTS)], "worker:1")
 
     assert [run_as("worker", report_late_exports), run_as("worker", report_late_exports)] == [1, 0]

@@ -1,4 +1,4 @@
-"""The guide's examples of webhooks and of the feed, run as they stand there."""
+"""The webhook and event feed examples in the integration guide work unchanged."""
 
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ from standardwebhooks import WebhookVerificationError
 
 from config.dev.demo.receivers import WebhookReceiver
 from config.dev.processes import PROJECT
+from exports.models import Destination, Tenant
 from exports.notifications import sending
 from exports.notifications.feed import number_events
 from exports.notifications.subscribe import issue_secret
@@ -29,13 +30,15 @@ READ_FEED, SEND_TEST = blocks(PROJECT / "docs/integrating.md", "bash")
 
 def run(script: str, **variables: str) -> str:
     environment = {"PATH": os.defpath, "no_proxy": "127.0.0.1", **variables}
-    done = subprocess.run(["/bin/sh", "-ec", script], env=environment, capture_output=True, text=True, check=False)
+    done = subprocess.run(
+        ["/bin/sh", "-ec", script], env=environment, capture_output=True, text=True, check=False, timeout=60
+    )
     assert done.returncode == 0, done.stderr
     return done.stdout
 
 
-def test_the_python_of_the_guide_accepts_our_webhooks_and_no_others(
-    tenant: Any, destination: Any, monkeypatch: pytest.MonkeyPatch
+def test_python_example_verifies_webhook_signatures(
+    tenant: Tenant, destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     guide: dict[str, Any] = {}
     exec(block_with("integrating.md", "def read_webhook"), guide)  # noqa: S102 - the guide's own example
@@ -51,14 +54,14 @@ def test_the_python_of_the_guide_accepts_our_webhooks_and_no_others(
         guide["read_webhook"](SECRET, headers, body)
 
 
-def test_the_webhook_that_the_guide_sends_with_curl_is_accepted() -> None:
+def test_curl_example_sends_valid_webhook() -> None:
     with WebhookReceiver() as receiver:
         receiver.secret = SECRET
         run(SEND_TEST, SECRET=SECRET, RECEIVER=receiver.url)
         assert [event["type"] for event in receiver.events] == ["export.Completed"]
 
 
-def test_the_feed_is_read_with_curl_as_the_guide_says(address: str, tenant: Any, destination: Any) -> None:
+def test_curl_example_reads_feed(address: str, tenant: Tenant, destination: Destination) -> None:
     job = cancel(ExportFactory.create(destination=destination)).job_id
     run_as("worker", number_events)
     assert str(job) in run(READ_FEED, ADDRESS=address, TOKEN=CallerFactory.create(tenants=[tenant]).token, LAST_ID="0")

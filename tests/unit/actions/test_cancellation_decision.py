@@ -1,4 +1,4 @@
-"""The decision about a click, as a function: every status has its one outcome."""
+"""The cancellation outcome for each export status."""
 
 from __future__ import annotations
 
@@ -20,14 +20,14 @@ DECISIONS = {
 }
 
 
-def test_every_status_is_decided() -> None:
+def test_decision_table_covers_every_status() -> None:
     assert set(DECISIONS) == set(Status)
 
 
 @pytest.mark.parametrize(("status", "outcome"), DECISIONS.items())
-def test_a_click_that_finds_this_status_is_told_this_outcome(status: Status, outcome: CancellationOutcome) -> None:
+def test_status_determines_cancellation_outcome(status: Status, outcome: CancellationOutcome) -> None:
     assert decide(status, stop_requested=False) is outcome
 
 
-def test_a_running_export_that_was_asked_to_stop_says_so() -> None:
+def test_second_stop_request_returns_stop_already_requested() -> None:
     assert decide(Status.RUNNING, stop_requested=True) is CancellationOutcome.STOP_ALREADY_REQUESTED

@@ -1,6 +1,6 @@
-"""Exports end by the hundred while every process is killed again and again: each subscriber hears of each end."""
+"""Every subscriber is notified of every finished export, even if all processes are repeatedly killed."""
 
-# ruff: noqa: S311 - chance decides when they die; its seed is printed
+# ruff: noqa: S311 - crash times need no cryptographic randomness
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ from tests.support.factories import (
     SubscriptionFactory,
 )
 from tests.support.faults.steps import start
-from tests.support.lifecycles import begin, points_of, tell, work
+from tests.support.lifecycles import list_failpoints, run_sender, run_web, run_worker
 from tests.support.routing import RoleClient, run_as
 
 if TYPE_CHECKING:
@@ -46,14 +46,14 @@ if TYPE_CHECKING:
 
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
-ENDS = [FeedKind(f"export.{status}") for status in TERMINAL]
-REFUSED = 0.02
-"""The part of events that the receiver answers with an error at first."""
+TERMINAL_KINDS = [FeedKind(f"export.{status}") for status in TERMINAL]
+ERROR_RATE = 0.02
+"""The fraction of webhook requests that the receiver rejects."""
 
 
-class Moody(_WebhookHandler):
+class FlakyHandler(_WebhookHandler):
     def do_POST(self) -> None:  # noqa: N802 - the library's name
-        if random.random() < REFUSED:
+        if random.random() < ERROR_RATE:
             self.rfile.read(int(self.headers["Content-Length"]))
             self.send_error(503)
         else:
@@ -61,52 +61,50 @@ class Moody(_WebhookHandler):
 
 
 class Deployment:
-    """Runs each role in a process of its own, and starts it again when it has died.
+    """Runs each role in its own process, and crashes and restarts it `crash_count` times at random points."""
 
-    So many times each dies at a random failpoint or moment; then it may live.
-    """
-
-    def __init__(self, roles: dict[Role, tuple[Any, ...]], times: int) -> None:
-        self.roles, self.times = roles, times
+    def __init__(self, roles: dict[Role, tuple[Any, ...]], crash_count: int) -> None:
+        self.roles = roles
+        self.crash_count = crash_count
         self.running: dict[Role, tuple[ForkServerProcess, float]] = {}
-        self.deaths: Counter[str] = Counter()
+        self.crashes: Counter[str] = Counter()
 
-    def go_on(self) -> None:
-        """Start whatever does not run; kill whose time is over."""
+    def supervise(self) -> None:
+        """Kill the processes whose crash time has passed, and restart all crashed processes."""
         for role, arguments in self.roles.items():
             process, dies_at = self.running.get(role, (None, 0.0))
             if process is not None and process.exitcode is None and time.monotonic() > dies_at:
                 process.kill()
-                process.join()
+                process.join(timeout=30)
             if process is None or process.exitcode:
-                self.deaths[role.__name__] += process is not None
-                dies = self.deaths[role.__name__] < self.times
-                point = f"{random.choice(points_of(role))}=kill:{random.randint(1, 10)}" if dies else ""
+                self.crashes[role.__name__] += process is not None
+                dies = self.crashes[role.__name__] < self.crash_count
+                point = f"{random.choice(list_failpoints(role))}=kill:{random.randint(1, 10)}" if dies else ""
                 dies_at = time.monotonic() + random.uniform(0.3, 3) if dies else math.inf
                 self.running[role] = start(point, role, *arguments), dies_at
 
-    def end(self) -> None:
-        """End them all."""
+    def stop(self) -> None:
+        """Kill all processes."""
         for process, _ in self.running.values():
             process.kill()
-            process.join()
+            process.join(timeout=30)
 
 
-def read_on(caller: Caller, seen: list[dict[str, Any]]) -> None:
-    """Read the feed from the last event on, as a client system does."""
+def read_new_events(caller: Caller, seen: list[dict[str, Any]]) -> None:
+    """Append the next page of the event feed to `seen`."""
     after = {"after": seen[-1]["id"]} if seen else {}
     seen += RoleClient().get("/api/v1/events/", after, headers=caller.headers).json()["results"]
 
 
-def name_ends(events: list[dict[str, Any]]) -> list[tuple[str, str]]:
-    """Return which exports ended, and how, as these events tell it."""
-    return sorted((event["data"]["job_id"], event["type"]) for event in events if event["type"] in ENDS)
+def list_outcomes(events: list[dict[str, Any]]) -> list[tuple[str, str]]:
+    """Return the export ID and event type of each terminal event."""
+    return sorted((event["data"]["job_id"], event["type"]) for event in events if event["type"] in TERMINAL_KINDS)
 
 
-def is_over(count: int) -> bool:
+def is_finished(count: int) -> bool:
     """Whether every export has ended and nothing is left to be sent."""
     waiting = Subscription.objects.filter(Q(newest__gt=F("cursor")) | Q(refused__isnull=False))
-    RefusedEvent.objects.update(due_at=F("since"))  # the gaps between tries have a test of their own
+    RefusedEvent.objects.update(due_at=F("since"))  # skip the backoff, which is tested separately
     Subscription.objects.exclude(failing_since=None).update(due_at=F("failing_since"))
     ended = ExportJob.objects.filter(status__in=TERMINAL).count()
     return ended == count and not FeedEvent.objects.filter(number=None).exists() and not waiting.exists()
@@ -114,43 +112,47 @@ def is_over(count: int) -> bool:
 
 @pytest.mark.usefixtures("short_leases")
 @pytest.mark.parametrize("count", [40, pytest.param(10_000, marks=pytest.mark.soak)])
-def test_each_subscriber_hears_of_every_end_and_of_none_that_was_not(count: int, partner: PartnerAccount) -> None:
+def test_subscribers_receive_all_outcomes_despite_crashes(count: int, partner: PartnerAccount) -> None:
     seed = random.randrange(1_000_000)
-    print(f"seed {seed}")  # noqa: T201 - the same
+    print(f"seed {seed}")  # noqa: T201 - helps to diagnose a failure
     random.seed(seed)
     recipient = RecipientFactory.create(account=partner)
-    closed, broken = (
-        DestinationFactory.create(tenant=recipient.tenant, is_enabled=False),
-        DestinationFactory.create(tenant=recipient.tenant),
-    )
+    closed = DestinationFactory.create(tenant=recipient.tenant, is_enabled=False)
+    broken = DestinationFactory.create(tenant=recipient.tenant)
     ContractFactory.create(destination=broken, account=partner, active=True, terms={"columns": ("no such",)})
-    places = [place.id for place in (recipient.destination, closed, broken, closed)]
-    caller, seen = CallerFactory.create(tenants=[recipient.tenant]), []  # type: ignore[var-annotated]
-    with MailServer() as mails, WebhookReceiver(Moody) as receiver:
+    destination_ids = [destination.id for destination in (recipient.destination, closed, broken, closed)]
+    caller = CallerFactory.create(tenants=[recipient.tenant])
+    seen: list[dict[str, Any]] = []
+    with MailServer() as mails, WebhookReceiver(FlakyHandler) as receiver:
         receiver.secret = run_as(
-            "api", issue_secret, SubscriptionFactory.create(tenant=recipient.tenant, url=receiver.url, kinds=ENDS)
+            "api",
+            issue_secret,
+            SubscriptionFactory.create(tenant=recipient.tenant, url=receiver.url, kinds=TERMINAL_KINDS),
         )
-        SubscriptionFactory.create(tenant=recipient.tenant, by_email=True, kinds=ENDS, interval_seconds=0)
+        SubscriptionFactory.create(tenant=recipient.tenant, by_email=True, kinds=TERMINAL_KINDS, interval_seconds=0)
         ids = [uuid.uuid4() for _ in range(count)]
-        deployment = Deployment({begin: (ids, places), work: (), tell: (mail_options(mails.url),)}, 3 + count // 50)
-        give_up_at = time.monotonic() + 60 + count / 2
+        deployment = Deployment(
+            {run_web: (ids, destination_ids), run_worker: (), run_sender: (mail_options(mails.url),)}, 3 + count // 50
+        )
+        deadline = time.monotonic() + 60 + count / 2
         try:
-            while len(+deployment.deaths) < len(deployment.roles) or not is_over(count):
-                assert time.monotonic() < give_up_at, deployment.deaths
-                deployment.go_on()
-                read_on(caller, seen)
+            while len(+deployment.crashes) < len(deployment.roles) or not is_finished(count):
+                assert time.monotonic() < deadline, deployment.crashes
+                deployment.supervise()
+                read_new_events(caller, seen)
                 time.sleep(0.05)
         finally:
-            deployment.end()
-        while len(name_ends(seen)) < count:
-            read_on(caller, seen)
+            deployment.stop()
+        while len(list_outcomes(seen)) < count:
+            assert time.monotonic() < deadline, "the feed is missing events"
+            read_new_events(caller, seen)
 
     ended = sorted(
         (str(job_id), f"export.{status}") for job_id, status in ExportJob.objects.values_list("id", "status")
     )
-    print(dict(deployment.deaths), Counter(kind for _, kind in ended))  # noqa: T201 - what was met
-    assert sorted(set(name_ends(receiver.events))) == ended
-    assert name_ends(seen) == ended, "the feed has each once"
+    print(dict(deployment.crashes), Counter(kind for _, kind in ended))  # noqa: T201 - helps to diagnose a failure
+    assert sorted(set(list_outcomes(receiver.events))) == ended
+    assert list_outcomes(seen) == ended, "the feed has each once"
     mailed = count_mailed(mails)
     assert {kind: mailed[kind] >= number for kind, number in Counter(kind for _, kind in ended).items()} == {
         kind: True for _, kind in ended
@@ -161,7 +163,7 @@ def test_each_subscriber_hears_of_every_end_and_of_none_that_was_not(count: int,
 
 
 def count_mailed(server: MailServer) -> Counter[str]:
-    """Return how many exports mails named, by kind."""
+    """Count the exports reported in the received emails, by event kind."""
     kinds = {str(title): kind.value for kind, (title, _meaning) in TEXTS.items()}
     text = "\n".join(mail.get_content() for mail in server.mails)
     found: Counter[str] = Counter()

@@ -1,0 +1,131 @@
+"""The endpoint `exports/{id}/terms/`, which changes a queued export's destination."""
+
+from __future__ import annotations
+
+import uuid
+from typing import TYPE_CHECKING, Any
+
+import pytest
+
+from exports.models import Destination
+from tests.support.constants import ALIASES
+from tests.support.factories import Caller, CallerFactory, DestinationFactory, ExportFactory
+from tests.support.queries import reload
+
+if TYPE_CHECKING:
+    from exports.models import ExportJob
+
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
+
+
+@pytest.fixture
+def destination() -> Destination:
+    return DestinationFactory.create(approved=True)
+
+
+@pytest.fixture
+def other_destination(destination: Destination) -> Destination:
+    """Create another destination in the same tenant."""
+    return DestinationFactory.create(approved=True, tenant=destination.tenant)
+
+
+@pytest.fixture
+def caller(destination: Destination) -> Caller:
+    """Return a client that may see the tenant's exports and change their terms."""
+    return CallerFactory.create(tenants=[destination.tenant], scopes=("view", "terms"))
+
+
+def edit(caller: Caller, job: ExportJob, to: Destination, **body: Any) -> Any:
+    body = {"destination_id": str(to.id), "expected_version": 1, **body}
+    return caller.post(body, f"{job.id}/terms/")
+
+
+def test_edit_returns_200_with_new_version(
+    destination: Destination, other_destination: Destination, caller: Caller
+) -> None:
+    job = ExportFactory.create(destination=destination)
+
+    response = edit(caller, job, other_destination, reason="wrong partner")
+
+    assert response.status_code == 200
+    assert (response.json()["version"], response.json()["destination_id"]) == (2, str(other_destination.id))
+    assert reload(job).version == 2
+
+
+def test_stale_version_returns_409_with_current_export(
+    destination: Destination, other_destination: Destination, caller: Caller
+) -> None:
+    job = ExportFactory.create(destination=destination)
+    edit(caller, job, other_destination)
+
+    response = edit(caller, job, destination)
+
+    assert (response.status_code, response.json()["code"]) == (409, "NotChanged")
+    assert response.json()["export"]["version"] == 2
+    assert response.json()["export"]["destination_id"] == str(other_destination.id)
+
+
+def test_replayed_edit_returns_original_result(
+    destination: Destination, other_destination: Destination, caller: Caller
+) -> None:
+    job = ExportFactory.create(destination=destination)
+
+    first = edit(caller, job, other_destination, reason="wrong partner")
+    edit(caller, job, destination, expected_version=2)
+    again = edit(caller, job, other_destination, reason="wrong partner")
+
+    changed = [
+        (response.status_code, response.json()["version"], response.json()["destination_id"])
+        for response in (first, again)
+    ]
+    assert changed == [(200, 2, str(other_destination.id))] * 2
+    assert reload(job).version == 3
+
+
+def test_edit_of_running_export_returns_409(
+    destination: Destination, other_destination: Destination, caller: Caller
+) -> None:
+    job = ExportFactory.create(destination=destination, running=True)
+
+    response = edit(caller, job, other_destination)
+
+    assert (response.status_code, response.json()["export"]["status"]) == (409, "Running")
+
+
+def test_other_tenants_destination_is_treated_as_unknown(destination: Destination, caller: Caller) -> None:
+    job = ExportFactory.create(destination=destination)
+    inaccessible = DestinationFactory.create(approved=True)
+
+    responses = [
+        edit(caller, job, inaccessible),
+        edit(caller, job, inaccessible, destination_id=str(uuid.uuid4())),
+    ]
+
+    assert [response.status_code for response in responses] == [409, 409]
+    assert responses[0].json() == responses[1].json()
+
+
+def test_other_tenants_export_returns_404(other_destination: Destination, caller: Caller) -> None:
+    inaccessible = ExportFactory.create()
+
+    assert edit(caller, inaccessible, other_destination).status_code == 404
+    assert reload(inaccessible).version == 1
+
+
+@pytest.mark.parametrize(
+    "body",
+    [{"destination_id": "x"}, {"expected_version": 0}, {"expected_version": 2**31}, {"expected_version": None}],
+)
+def test_invalid_fields_return_400(
+    destination: Destination, other_destination: Destination, caller: Caller, body: dict[str, Any]
+) -> None:
+    response = edit(caller, ExportFactory.create(destination=destination), other_destination, **body)
+
+    assert (response.status_code, set(response.json()["fields"])) == (400, set(body))
+
+
+def test_edit_requires_terms_scope(destination: Destination, other_destination: Destination) -> None:
+    viewer = CallerFactory.create(tenants=[destination.tenant], scopes=("view", "cancel"))
+
+    assert edit(viewer, ExportFactory.create(destination=destination), other_destination).status_code == 403

@@ -1,0 +1,22 @@
+"""The outcome of a scheduled run that is due."""
+
+import pytest
+
+from exports.actions.run_schedules import decide
+from exports.models import RunOutcome
+
+
+@pytest.mark.parametrize(
+    ("is_late", "is_blocked", "waits", "outcome"),
+    [
+        (False, False, False, RunOutcome.STARTED),
+        (True, False, True, RunOutcome.MISSED),
+        (False, True, False, RunOutcome.SKIPPED),
+        (False, True, True, None),
+        (True, True, True, RunOutcome.SKIPPED),
+    ],
+)
+def test_run_outcome_depends_on_lateness_and_previous_export(
+    *, is_late: bool, is_blocked: bool, waits: bool, outcome: RunOutcome | None
+) -> None:
+    assert decide(is_late=is_late, is_blocked=is_blocked, waits=waits) is outcome

@@ -1,0 +1,11 @@
+"""Parsing of the MAIL_URL setting."""
+
+from config.service_urls import mail_options
+
+
+def test_mail_url_is_parsed_into_email_settings() -> None:
+    plain = mail_options("smtp://mail:2525")
+    tls = mail_options("smtp+tls://ann:p%40ss@mail")
+    assert (plain["EMAIL_HOST"], plain["EMAIL_PORT"], plain["EMAIL_USE_TLS"]) == ("mail", 2525, False)
+    assert (tls["EMAIL_PORT"], tls["EMAIL_HOST_PASSWORD"], tls["EMAIL_USE_TLS"]) == (587, "p@ss", True)
+    assert (mail_options("smtps://mail")["EMAIL_PORT"], mail_options("smtps://mail")["EMAIL_USE_SSL"]) == (465, True)
