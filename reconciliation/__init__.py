@@ -1,1 +1,1 @@
-"""Recovery of expired attempts, visits to partners, and what people decide about unknown outcomes."""
+"""Recovery of expired attempts, partner polls, and the reconciliation and correction of outcomes."""

@@ -1,6 +1,6 @@
-"""Collect partners' acknowledgments and rejections as evidence (I6).
+"""Collects partners' acknowledgments and rejections as evidence (I6).
 
-A response counts for a delivery only if it appeared after that delivery, in its folder, and can mean no other file.
+A response proves a delivery only if it appeared afterwards, in that delivery's folder, and is unambiguous.
 """
 
 import re
@@ -129,7 +129,9 @@ def _was_published(case: Case, name: str) -> bool:
 
 def _append(session: SftpSession, awaited: AwaitedResponse, stat: StatResult) -> None:
     """Append a response to the delivery's evidence, unless it concerns an earlier or later file."""
-    job, case, file = awaited.job, awaited.case, awaited.file
+    job = awaited.job
+    case = awaited.case
+    file = awaited.file
     hashes = set() if file.disappears else _read_hashes(session, awaited, stat)
     is_stale = _is_stale(session, awaited, hashes)
     if session.is_broken:
@@ -150,8 +152,9 @@ def _append(session: SftpSession, awaited: AwaitedResponse, stat: StatResult) ->
 
 
 def _read_hashes(session: SftpSession, awaited: AwaitedResponse, stat: StatResult) -> set[str]:
-    """Return the SHA-256 hashes in a response. Its content is never stored, because it may be our own file, moved."""
-    data, file = awaited.case.files[0], awaited.file
+    """Return the SHA-256 hashes in a response file. The content is not stored, as it may be the moved data file."""
+    data = awaited.case.files[0]
+    file = awaited.file
     if stat.size == data.size and session.inspect(file.name, file.folder).sha256 == data.sha256:
         return {data.sha256}
     content = session.read(file.name, file.folder, MAX_RESPONSE_BYTES) or b""
@@ -160,7 +163,8 @@ def _read_hashes(session: SftpSession, awaited: AwaitedResponse, stat: StatResul
 
 def _is_stale(session: SftpSession, awaited: AwaitedResponse, hashes: set[str]) -> bool:
     """Return whether the response predates the delivery, and has not been rewritten with the delivery's hash since."""
-    case, file = awaited.case, awaited.file
+    case = awaited.case
+    file = awaited.file
     announced = next((each for each in case.evidence if isinstance(each, AboutToPublish)), None)
     before = announced.existing_responses.get(file.path) if announced else None
     if before is None:
@@ -171,7 +175,7 @@ def _is_stale(session: SftpSession, awaited: AwaitedResponse, hashes: set[str]) 
 
 
 def _is_for_namesake(awaited: AwaitedResponse, hashes: set[str]) -> bool:
-    """Return whether an ambiguous response is better recorded with another delivery: by its hash, or the latest."""
+    """Return whether an ambiguous response belongs to another delivery of the same name, by hash or by recency."""
     if hashes:
         return awaited.case.files[0].sha256 not in hashes
     others = _find_other_candidates(awaited)
@@ -179,7 +183,7 @@ def _is_for_namesake(awaited: AwaitedResponse, hashes: set[str]) -> bool:
 
 
 def _find_binding(awaited: AwaitedResponse, hashes: set[str]) -> Binding:
-    """Return which upload a response concerns: the only candidate, or the only one with the hash it contains (I8)."""
+    """Return whether a response identifies this attempt, the original export, or only the delivery key (I8)."""
     case = awaited.case
     others = {file.sha256 for other in _find_other_candidates(awaited) if (file := read_expected_file(other))}
     own_hash = case.files[0].sha256
@@ -195,7 +199,8 @@ def _find_other_candidates(awaited: AwaitedResponse) -> QuerySet[ExportJob]:
 
     Under a reusable name these are all later deliveries, and earlier ones whose own response may still arrive.
     """
-    job, contract = awaited.job, awaited.case.contract
+    job = awaited.job
+    contract = awaited.case.contract
     if not contract.has_reusable_name:
         return ExportJob.objects.authorized_for_key(job.original_id).exclude(id=job.id)
     candidates = Q(delivery_authorized_at__gt=job.delivery_authorized_at)

@@ -1,6 +1,6 @@
-"""What reconciliation staff decide about an attempt's outcome, each once for an attempt, with evidence and a reason.
+"""Actions of reconciliation staff: reconcile an unknown outcome, correct a wrong outcome, and add evidence.
 
-They reconcile an unknown outcome, correct a recorded one that was wrong, and add what they have learned as evidence.
+An attempt can be reconciled once and corrected once. Each decision records its evidence and reason.
 """
 
 import logging
@@ -11,6 +11,7 @@ from typing import Final
 from uuid import UUID
 
 from django.db import IntegrityError
+from psycopg.errors import UniqueViolation
 
 from exports.conf import get_settings
 from exports.database.lost_response import write_or_reread
@@ -25,43 +26,46 @@ from reconciliation.managers import outcomes
 
 logger = logging.getLogger(__name__)
 
-STATUS_OF: Final = {Conclusion.COMPLETED: Status.COMPLETED, Conclusion.NOT_DELIVERED: Status.FAILED}
-"""What to record when the evidence proves it."""
-GIVE_UP_SECONDS: Final = 5.0
-"""How long a locked row is tried again: a person waits for the answer."""
+STATUS_BY_CONCLUSION: Final = {Conclusion.COMPLETED: Status.COMPLETED, Conclusion.NOT_DELIVERED: Status.FAILED}
+"""The status that each definite conclusion proves."""
+RETRY_SECONDS: Final = 5.0
+"""How long a write to a locked row is retried. It is short because a user is waiting."""
 
 
 UserEvidence = PartnerStatement | AccessRevoked | Document
-"""What a person can put beside the worker's evidence."""
+"""The kinds of evidence that a user can add."""
 
 
 class DecisionResult(Enum):
-    """What became of a decision. Nothing was recorded unless it says so."""
+    """The result of a reconciliation or correction."""
 
     RECORDED = auto()
     NOT_FOUND = auto()
     """This tenant has no such export."""
     ALREADY_DECIDED = auto()
-    """The record is no longer the one looked at."""
+    """The export's status or attempt has changed since the user loaded the page."""
     NEW_EVIDENCE = auto()
-    """Evidence came that the person was not shown."""
+    """Evidence was added after the user loaded the page."""
     AGAINST_EVIDENCE = auto()
-    """The evidence proves something else, or nothing: say why you decide this."""
+    """The evidence does not prove the chosen status, so a justification is required."""
     NOT_PROVED = auto()
-    """Only evidence that identifies the file corrects a record to Completed."""
+    """A correction to Completed requires evidence that identifies the file."""
     NOT_AUTHORIZED = auto()
-    """Delivery was never authorized, so there is no record of one to correct."""
+    """Delivery was never authorized, so there is no outcome to correct."""
     SAME_USER = auto()
-    """Who reconciled an attempt does not correct it."""
+    """The user who reconciled an attempt may not correct it."""
     REPLACEMENT_EXISTS = auto()
-    """Another replacement of the same original is under way or has delivered; it has to end first."""
+    """Another replacement of the same original is in progress or was delivered."""
     NO_RESPONSE = auto()
-    """The database did not answer. Ask again: it is recorded once at most."""
+    """The database did not respond, so the result is unknown. Retrying is safe."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Decision:
-    """What a person wants the record of an attempt to say; they were shown `evidence_count` records of evidence."""
+    """A user's decision about the outcome of an attempt.
+
+    It applies only if the export still has `found_status` and the number of evidence records that the user saw.
+    """
 
     tenant_id: UUID
     job_id: UUID
@@ -76,9 +80,11 @@ class Decision:
 
 
 def reconcile_outcome(decision: Decision, justification: str = "") -> DecisionResult:
-    """Record what an unknown outcome was: Completed, or Failed as not delivered.
+    """Change an unknown outcome to Completed, or to Failed with the reason NotDelivered.
 
-    `justification` is needed when the evidence does not prove it, and is kept with the reason.
+    Args:
+        decision: The new status, and the state that the user based it on.
+        justification: Required if the evidence does not prove the new status. It is appended to the reason.
     """
     job = find_export(decision.tenant_id, decision.job_id)
     if job is None:
@@ -86,15 +92,18 @@ def reconcile_outcome(decision: Decision, justification: str = "") -> DecisionRe
     if (job.status, job.attempt_id) != (Status.OUTCOME_UNKNOWN, decision.attempt_id):
         return DecisionResult.ALREADY_DECIDED
     verdict = evaluate_for_user(job)
-    if (verdict is None or STATUS_OF.get(verdict.conclusion) is not decision.status) and not justification.strip():
+    if (
+        verdict is None or STATUS_BY_CONCLUSION.get(verdict.conclusion) is not decision.status
+    ) and not justification.strip():
         return DecisionResult.AGAINST_EVIDENCE
-    proved = f"The evidence proves {verdict.conclusion}." if verdict else "The evidence cannot be judged."
-    reason = f"{decision.reason} [{f'{proved} {justification}'.strip()}]"
+    proved = f"The evidence proves {verdict.conclusion}." if verdict else "The evidence cannot be evaluated."
+    note = f"{proved} {justification}".strip()
+    reason = f"{decision.reason} [{note}]"
     return _record(replace(decision, reason=reason), EventKind.RECONCILED)
 
 
 def correct_outcome(decision: Decision) -> DecisionResult:
-    """Correct a recorded Completed or Failed that later evidence proved wrong."""
+    """Change a wrongly recorded outcome from Completed to Failed, or from Failed to Completed."""
     job = find_export(decision.tenant_id, decision.job_id)
     if job is None:
         return DecisionResult.NOT_FOUND
@@ -107,7 +116,7 @@ def correct_outcome(decision: Decision) -> DecisionResult:
         verdict = evaluate_for_user(job)
         if verdict is None or verdict.conclusion is not Conclusion.COMPLETED:
             return DecisionResult.NOT_PROVED
-    assert decision.failure_reason in list_failure_reasons(job, decision.status), "the page offers no other"  # noqa: S101
+    assert decision.failure_reason in list_failure_reasons(job, decision.status)  # noqa: S101 - validated by the form
     reconciled = find_event(job, EventKind.RECONCILED)
     if reconciled is not None and reconciled.observed_by == decision.decided_by:
         if not get_settings().allow_same_person_correction:
@@ -117,19 +126,19 @@ def correct_outcome(decision: Decision) -> DecisionResult:
 
 
 def list_failure_reasons(job: ExportJob, status: Status) -> tuple[FailureReason | None, ...]:
-    """Return what a correction to this status may give as the failure's reason; None with Completed."""
+    """Return the failure reasons that a correction to `status` may record. Completed allows only None."""
     if status is Status.COMPLETED:
         return (None,)
     return (FailureReason.NOT_DELIVERED, *((FailureReason.ORIGINAL_DELIVERED,) if job.replaces_job_id else ()))
 
 
 def add_evidence(tenant_id: UUID, job_id: UUID, attempt_id: UUID, record: UserEvidence) -> bool:
-    """Append what a person learned about an attempt; it changes no status (I6). False: there is no such attempt."""
+    """Append a user's evidence without changing the status (I6). Return False if the tenant has no such attempt."""
     return find_export(tenant_id, job_id) is not None and append_record(job_id, attempt_id, record)
 
 
 def append_record(job_id: UUID, attempt_id: UUID, record: UserEvidence) -> bool:
-    """Append it for an export that was found within the person's tenants."""
+    """Append a user's evidence, and return whether the attempt exists. The caller must have checked the tenant."""
     failpoint("user_evidence.before")
     written = ExportAttemptEvent.objects.db_manager(ALIAS).append_evidence(
         job_id=job_id, attempt_id=attempt_id, observed_by=record.observed_by, detail=encode(record)
@@ -139,7 +148,7 @@ def append_record(job_id: UUID, attempt_id: UUID, record: UserEvidence) -> bool:
 
 
 def find_other_replacement(job: ExportJob) -> ExportJob | None:
-    """Return the live or delivered export that replaces the same original as this one."""
+    """Return another replacement of the same original that is in progress or may have been delivered."""
     others = ExportJob.objects.filter(tenant_id=job.tenant_id, replaces_job_id=job.replaces_job_id)
     ended = (Status.CANCELED, Status.REJECTED, Status.STOPPED, Status.FAILED)
     found: ExportJob | None = others.exclude(id=job.id).exclude(status__in=ended).first()
@@ -147,25 +156,25 @@ def find_other_replacement(job: ExportJob) -> ExportJob | None:
 
 
 def find_export(tenant_id: UUID, job_id: UUID) -> ExportJob | None:
-    """Return this tenant's export; None for a missing and a foreign one alike."""
+    """Return an export, or None if it does not exist or belongs to another tenant."""
     job: ExportJob | None = ExportJob.objects.filter(id=job_id, tenant_id=tenant_id).first()
     return job
 
 
 def evaluate_for_user(job: ExportJob) -> Verdict | None:
-    """Return what the evidence proves to reconciliation staff; None where it cannot be judged."""
+    """Return the verdict under the rules for staff, or None if the attempt's contract or file is not on record."""
     case = load_case(job)
     return evaluate(case, Evaluator.USER) if case else None
 
 
 def count_evidence(job_id: UUID, attempt_id: UUID | None) -> int:
-    """Return how many records of evidence an attempt has. None is ever removed, so the number says what was seen."""
+    """Count an attempt's evidence records. Evidence is append-only, so the count serves as a version number."""
     records = ExportAttemptEvent.objects.filter(job_id=job_id, attempt_id=attempt_id)
     return records.filter(kind=EventKind.DELIVERY_EVIDENCE).count()
 
 
 def find_event(job: ExportJob, kind: EventKind) -> ExportAttemptEvent | None:
-    """Return the current attempt's one event of this kind: who decided, when, and in which words."""
+    """Return the current attempt's event of this kind, if any."""
     events = ExportAttemptEvent.objects.filter(job_id=job.id, attempt_id=job.attempt_id, kind=kind)
     event: ExportAttemptEvent | None = events.first()
     return event
@@ -175,13 +184,14 @@ def _record(decision: Decision, kind: EventKind) -> DecisionResult:
     try:
         return write_or_reread(
             lambda: _write(decision, kind),
-            lambda: _read_answer(decision, kind),
+            lambda: _read_result(decision, kind),
             unknown=DecisionResult.NO_RESPONSE,
-            give_up_at=time.monotonic() + GIVE_UP_SECONDS,
+            give_up_at=time.monotonic() + RETRY_SECONDS,
             using=ALIAS,
         )
     except IntegrityError as error:
-        if "uq_export_jobs_one_replacement" not in str(error):
+        cause = error.__cause__
+        if not isinstance(cause, UniqueViolation) or cause.diag.constraint_name != "uq_export_jobs_one_replacement":
             raise
         return DecisionResult.REPLACEMENT_EXISTS
 
@@ -191,9 +201,9 @@ def _write(decision: Decision, kind: EventKind) -> DecisionResult:
     written = _reconcile(decision) if kind is EventKind.RECONCILED else _correct(decision)
     failpoint("decision.after")
     if written is not WriteResult.APPLIED:
-        return _read_answer(decision, kind)
+        return _read_result(decision, kind)
     ids = {name: str(getattr(decision, name)) for name in ("tenant_id", "job_id", "attempt_id")}
-    logger.info("outcome_decided", extra=ids | {"actor": decision.decided_by, "kind": kind, "to": decision.status})
+    logger.info("outcome_decided", extra=ids | {"actor": decision.decided_by, "kind": kind, "status": decision.status})
     return DecisionResult.RECORDED
 
 
@@ -226,8 +236,8 @@ def _correct(decision: Decision) -> WriteResult:
     )
 
 
-def _read_answer(decision: Decision, kind: EventKind) -> DecisionResult:
-    """Say from the row and its one event of this kind what was recorded, and why not what was asked for."""
+def _read_result(decision: Decision, kind: EventKind) -> DecisionResult:
+    """Re-read the export to determine whether a decision was recorded and, if not, why."""
     job = ExportJob.objects.get(id=decision.job_id)
     event = find_event(job, kind)
     if (
@@ -238,5 +248,5 @@ def _read_answer(decision: Decision, kind: EventKind) -> DecisionResult:
         return DecisionResult.RECORDED
     if event is not None or job.status != decision.found_status:
         return DecisionResult.ALREADY_DECIDED
-    was_shown = count_evidence(decision.job_id, decision.attempt_id) == decision.evidence_count
-    return DecisionResult.NO_RESPONSE if was_shown else DecisionResult.NEW_EVIDENCE
+    is_evidence_unchanged = count_evidence(decision.job_id, decision.attempt_id) == decision.evidence_count
+    return DecisionResult.NO_RESPONSE if is_evidence_unchanged else DecisionResult.NEW_EVIDENCE

@@ -12,12 +12,12 @@ ALIAS = "reconciliation"
 
 
 class ReconciliationConfig(AppConfig):
-    """Recovery and the settling of unknown outcomes; it registers its statements with exports' registry."""
+    """The Django app for recovery and reconciliation."""
 
     name = "reconciliation"
 
     def ready(self) -> None:
-        """Register this app's statements, in every kind of process, and its screens where their login is set."""
+        """Register the app's SQL statements, and its console pages if the reconciler's database alias exists."""
         import_module("reconciliation.sql")
         if ALIAS in settings.DATABASES:
             admin.register()

@@ -1,6 +1,6 @@
-"""Settle many unknown outcomes by one decision: what a partner says of each, what that proves, and recording it.
+"""Reconciles many unknown outcomes from a partner's list of received files.
 
-Each export is judged by the same table as a single one, and settled by the same statement with its own answer.
+Each export goes through the same proof rules and SQL statement as a single reconciliation.
 """
 
 from collections.abc import Mapping, Sequence
@@ -18,15 +18,16 @@ from exports.states import EventKind, FailureReason, Status
 from reconciliation.actions import Decision, DecisionResult, append_record, find_event, reconcile_outcome
 from reconciliation.partner_list import ListedFile
 
-BATCH: Final = 500
-"""Exports judged at once."""
+BATCH_SIZE: Final = 500
 
 
 class Group(StrEnum):
-    """What is known of an export once the partner has spoken.
+    """The classification of an export by its evidence and the partner's list.
 
-    NAMED: the partner has a file of this name, but no hash proves that it is ours. MISSING: it did not name it.
-    UNCLEAR: what it says contradicts our records, or the outcome has been settled meanwhile.
+    Attributes:
+        NAMED: The list has the file's name, but does not prove its content.
+        MISSING: The list does not have the file's name.
+        UNCLEAR: The list is ambiguous or contradicts the evidence, or the outcome is no longer unknown.
     """
 
     DELIVERED = "delivered"
@@ -36,25 +37,33 @@ class Group(StrEnum):
     UNCLEAR = "unclear"
 
 
-STATUS_OF: Final = {
+STATUS_BY_GROUP: Final = {
     Group.DELIVERED: Status.COMPLETED,
     Group.NAMED: Status.COMPLETED,
     Group.NOT_DELIVERED: Status.FAILED,
     Group.MISSING: Status.FAILED,
 }
-"""What a decision records for a group; unclear ones are left alone."""
+"""The status that is recorded for each group. Unclear exports are skipped."""
 PROVED: Final = frozenset({Group.DELIVERED, Group.NOT_DELIVERED})
-"""Groups that the evidence settles; the others of STATUS_OF only on a person's word."""
+"""The groups whose status the evidence proves. NAMED and MISSING need the user's explicit confirmation."""
 
-SKIPPED, CHANGED, BUSY = "Skipped", "ChangedMeanwhile", "Busy"
-"""Outcomes of an export that was not settled; the others are statuses."""
+# Results of items that were not reconciled. The result of a reconciled item is its new status.
+SKIPPED = "Skipped"
+CHANGED = "ChangedMeanwhile"
+BUSY = "Busy"
 
 
 def classify_exports(action: BulkAction, listed: Mapping[str, set[ListedFile]], reference: str) -> None:
-    """Judge each export of a planned action with what the partner says, and keep the result with it."""
+    """Classify each export of a bulk action, and store the result as the item's proposal.
+
+    Args:
+        action: An unconfirmed bulk action.
+        listed: The entries of the partner's list, by file name.
+        reference: The source of the list, such as a ticket number.
+    """
     items = list(action.items.order_by("id").values_list("id", "job_id"))
-    for at in range(0, len(items), BATCH):
-        batch = {job_id: item_id for item_id, job_id in items[at : at + BATCH]}
+    for start in range(0, len(items), BATCH_SIZE):
+        batch = {job_id: item_id for item_id, job_id in items[start : start + BATCH_SIZE]}
         jobs = list(ExportJob.objects.filter(id__in=batch))
         cases = load_cases(jobs)
         proposals = [_propose(job, cases[job.id], listed, action, reference) for job in jobs]
@@ -68,13 +77,15 @@ def _propose(
     job: ExportJob, case: Case | None, listed: Mapping[str, set[ListedFile]], action: BulkAction, reference: str
 ) -> dict[str, Any]:
     if case is None or job.status != Status.OUTCOME_UNKNOWN:
-        group, reason, file = Group.UNCLEAR, "There is nothing to settle.", None
+        group = Group.UNCLEAR
+        reason = "There is nothing to reconcile."
+        file = None
     else:
-        answers = listed.get(case.files[0].name, set())
+        entries = listed.get(case.files[0].name, set())
         if case.namesakes:  # a reused name is listed once for each delivery
-            answers = {each for each in answers if not _find_difference(each, case.files[0])} or answers
-        file = next(iter(answers)) if len(answers) == 1 else None
-        group, reason = _classify(case, answers, _state(file, action, reference) if file else None)
+            entries = {each for each in entries if not _find_difference(each, case.files[0])} or entries
+        file = next(iter(entries)) if len(entries) == 1 else None
+        group, reason = _classify(case, entries, _make_statement(file, action, reference) if file else None)
     return {
         "group": group,
         "reason": reason,
@@ -86,9 +97,9 @@ def _propose(
     }
 
 
-def _classify(case: Case, answers: set[ListedFile], statement: PartnerStatement | None) -> tuple[Group, str]:
-    """Return an export's group and why, from the evidence and what the partner's list says of its file."""
-    if len(answers) > 1:
+def _classify(case: Case, entries: set[ListedFile], statement: PartnerStatement | None) -> tuple[Group, str]:
+    """Return an export's group and an explanation, given the list's entries for its file name."""
+    if len(entries) > 1:
         return Group.UNCLEAR, "The partner's list names this file twice, with different sizes or content."
     if statement is None:
         verdict = evaluate(case, Evaluator.USER)
@@ -98,30 +109,32 @@ def _classify(case: Case, answers: set[ListedFile], statement: PartnerStatement 
         return Group.MISSING, "The partner did not name this file."
     if difference := _find_difference(statement, case.files[0]):
         return Group.UNCLEAR, difference
-    verdict = evaluate(_add(case, statement), Evaluator.USER)
+    verdict = evaluate(_with_statement(case, statement), Evaluator.USER)
     if verdict.conclusion is Conclusion.COMPLETED:
         return Group.DELIVERED, verdict.reason
     if case.namesakes:
         return Group.UNCLEAR, "Several deliveries used this name, and the partner's list does not identify this one."
-    if_ours = evaluate(_add(case, statement.model_copy(update={"sha256": case.files[0].sha256})), Evaluator.USER)
-    if if_ours.conclusion is Conclusion.COMPLETED:
+    verdict_with_hash = evaluate(
+        _with_statement(case, statement.model_copy(update={"sha256": case.files[0].sha256})), Evaluator.USER
+    )
+    if verdict_with_hash.conclusion is Conclusion.COMPLETED:
         return Group.NAMED, "The partner has a file of this name, but did not say what is in it."
-    return Group.UNCLEAR, if_ours.reason
+    return Group.UNCLEAR, verdict_with_hash.reason
 
 
-def _add(case: Case, statement: PartnerStatement) -> Case:
+def _with_statement(case: Case, statement: PartnerStatement) -> Case:
     return replace(case, evidence=(*case.evidence, statement))
 
 
-def _find_difference(statement: PartnerStatement | ListedFile, ours: ExpectedFile) -> str:
-    if statement.sha256 not in (None, ours.sha256.lower()):
+def _find_difference(statement: PartnerStatement | ListedFile, expected: ExpectedFile) -> str:
+    if statement.sha256 not in (None, expected.sha256.lower()):
         return "The partner has a file of this name with other content."
-    if statement.size not in (None, ours.size):
-        return f"The partner's file has {statement.size:,} bytes, ours has {ours.size:,}."
+    if statement.size not in (None, expected.size):
+        return f"The partner's file has {statement.size:,} bytes, ours has {expected.size:,}."
     return ""
 
 
-def _state(file: ListedFile, action: BulkAction, reference: str, *, received: bool = True) -> PartnerStatement:
+def _make_statement(file: ListedFile, action: BulkAction, reference: str, *, received: bool = True) -> PartnerStatement:
     return PartnerStatement(
         received=received,
         reference=reference,
@@ -133,25 +146,28 @@ def _state(file: ListedFile, action: BulkAction, reference: str, *, received: bo
 
 
 def choose_groups(action: BulkAction, groups: Sequence[Group]) -> None:
-    """Leave the exports of all other groups as they are."""
+    """Mark the items that are in none of the chosen groups as skipped."""
     action.items.exclude(proposal__group__in=groups).update(outcome=SKIPPED)
 
 
-def settle(item: BulkActionItem) -> str:
-    """Record the decision about one export; return what became of it. Doing it twice has the same effect as once."""
-    proposal, action, job = item.proposal, item.action, item.job
-    group, attempt_id = Group(proposal["group"]), UUID(proposal["attempt_id"])
+def reconcile_item(item: BulkActionItem) -> str:
+    """Reconcile one export as proposed, and return its new status or why it is unchanged. Idempotent."""
+    proposal = item.proposal
+    action = item.action
+    job = item.job
+    group = Group(proposal["group"])
+    attempt_id = UUID(proposal["attempt_id"])
     record = _make_record(group, action, proposal)
     evidence = load_evidence(job)
     is_recorded = record in evidence
-    if job.status != Status.OUTCOME_UNKNOWN and is_recorded:  # the worker was lost before it could say so
+    if job.status != Status.OUTCOME_UNKNOWN and is_recorded:  # An earlier run crashed before saving its result.
         event = find_event(job, EventKind.RECONCILED)
         return str(job.status) if event and event.observed_by == action.requested_by else CHANGED
     if job.attempt_id != attempt_id or len(evidence) != proposal["evidence_count"] + is_recorded:
         return CHANGED
     if not is_recorded and not append_record(job.id, attempt_id, record):
         return CHANGED
-    status = STATUS_OF[group]
+    status = STATUS_BY_GROUP[group]
     decision = Decision(
         tenant_id=job.tenant_id,
         job_id=job.id,
@@ -164,16 +180,15 @@ def settle(item: BulkActionItem) -> str:
         evidence_ref=proposal["reference"],
         reason=action.reason,
     )
-    answer = reconcile_outcome(decision, proposal["reason"])
-    return {DecisionResult.RECORDED: str(status), DecisionResult.NO_RESPONSE: BUSY}.get(answer, CHANGED)
+    result = reconcile_outcome(decision, proposal["reason"])
+    return {DecisionResult.RECORDED: str(status), DecisionResult.NO_RESPONSE: BUSY}.get(result, CHANGED)
 
 
 def _make_record(group: Group, action: BulkAction, proposal: Mapping[str, Any]) -> PartnerStatement | Document:
-    """Return what is put beside the evidence: the partner's word, or where the decision is written down."""
+    """Return the evidence to append: the partner's statement, or a reference if the outcome is already proved."""
     file = ListedFile(proposal["size"], proposal["sha256"])
     if group is Group.NAMED or file != ListedFile():
-        return _state(file, action, proposal["reference"])
+        return _make_statement(file, action, proposal["reference"])
     if group is Group.MISSING:
-        return _state(file, action, proposal["reference"], received=False)
-    by, at = action.requested_by, action.created_at
-    return Document(reference=proposal["reference"], observed_by=by, observed_at=at)
+        return _make_statement(file, action, proposal["reference"], received=False)
+    return Document(reference=proposal["reference"], observed_by=action.requested_by, observed_at=action.created_at)

@@ -25,40 +25,47 @@ from exports.delivery.verdicts.proof_rules import find_missing_files
 
 
 def are_control_files_missing(case: Case | None) -> bool:
-    """Whether the partner has said that control files are missing, and nobody has looked or published since."""
+    """Return whether the partner reported missing control files after the latest check or publication."""
     records = case.evidence if case and not case.is_fenced else ()
-    since = [each for each in records if isinstance(each, PartnerStatement | Published | LaterCheck)]
-    return bool(since) and isinstance(since[-1], PartnerStatement) and since[-1].lacks_control_files
+    relevant = [each for each in records if isinstance(each, PartnerStatement | Published | LaterCheck)]
+    return bool(relevant) and isinstance(relevant[-1], PartnerStatement) and relevant[-1].lacks_control_files
 
 
 def deliver_missing_files(
     session: SftpSession, case: Case, attempt_id: UUID, announce: Callable[[AboutToPublish], bool]
 ) -> Iterator[PublishedFile]:
-    """Publish each missing control file. The data file is never sent again (I8).
+    """Publish each missing control file, and yield the results. The data file is never sent again (I8).
 
-    `announce` records a file just before it is published, and returns False if a later export has fenced the attempt.
+    Args:
+        session: A session under the attempt's contract.
+        case: The attempt's files and evidence.
+        attempt_id: Used in temporary file names.
+        announce: Records a file just before it is published. Returns False if a later export has fenced the attempt.
     """
-    missing, contract = find_missing_files(case), case.contract
+    missing = find_missing_files(case)
+    contract = case.contract
     directly = contract.publishing is Publishing.DIRECT
     for file in list_local_files(contract, case.files, io.BytesIO):
         final = file.expected.name
         if file.expected in missing and (before := session.inspect(final)).found in (Found.ABSENT, Found.HIDDEN):
-            # Numbered by the evidence, which grows with each try: no other file has this name.
+            # Every retry adds evidence, so the evidence count makes the temporary name unique.
             file.temporary = make_temporary_name(contract, final, attempt_id, 1_000 + len(case.evidence))
             planned = FileToPublish(temporary="" if directly else file.temporary, final=final, before=before)
             record = AboutToPublish(files=(planned,), directly=directly, host_key=session.host_key)
-            answer = _publish(session, contract, file, partial(announce, record))
-            left = session.inspect(file.temporary, contract.temporary_folder)
-            yield PublishedFile(final=final, response=answer, after=session.inspect(final), temporary=left)
+            response = _publish(session, contract, file, partial(announce, record))
+            temporary = session.inspect(file.temporary, contract.temporary_folder)
+            yield PublishedFile(final=final, response=response, after=session.inspect(final), temporary=temporary)
 
 
 def _publish(session: SftpSession, contract: Contract, file: File, announce: Callable[[], bool]) -> ServerResponse:
     """Write a file and rename it, or write it directly, according to the contract."""
-    final, size, not_sent = file.expected.name, file.expected.size, ServerResponse(reply=Reply.NOT_SENT)
+    final = file.expected.name
+    size = file.expected.size
+    not_sent = ServerResponse(reply=Reply.NOT_SENT)
     with file.open() as source:
         if contract.publishing is Publishing.DIRECT:
             return session.put(final, contract.folder, source, size) if announce() else not_sent
-        answer = session.put(file.temporary, contract.temporary_folder, source, size)
-    if answer.reply is not Reply.ACCEPTED:
-        return answer
+        response = session.put(file.temporary, contract.temporary_folder, source, size)
+    if response.reply is not Reply.ACCEPTED:
+        return response
     return session.rename(file.temporary, final, replace=contract.immediate_pickup) if announce() else not_sent

@@ -8,10 +8,8 @@ from typing import Final
 
 from exports.errors import ExportError
 
-MOST_LINES: Final = 100_000
-"""Lines of a list; a longer one is cut by the person who has it."""
-MOST_DIGITS: Final = 18
-"""Of a size in bytes; no file has more."""
+MAX_LINES: Final = 100_000
+MAX_SIZE_DIGITS: Final = 18
 HEADERS: Final = {
     "name": re.compile(r"(file|datei)?(name|path|pfad)|file|datei"),
     "size": re.compile(r"(file|datei|content)?(size|length|grösse|groesse|bytes)((in)?bytes?)?"),
@@ -21,36 +19,43 @@ HEADERS: Final = {
 _SIZE: Final = re.compile(r"\d+|\d{1,3}([\s.,']\d{3})+")
 _LONG_LISTING: Final = re.compile(r"\s*-[-rwxsStT]{9}\S*(?:\s+\S+){3}\s+(?P<size>\S+)\s")
 _SIZE_HEADER: Final = re.compile(r"size|length|byte|grösse|groesse")
-_MARKS: Final = {b"\xef\xbb\xbf": "utf-8-sig", b"\xff\xfe": "utf-16", b"\xfe\xff": "utf-16"}
+_BYTE_ORDER_MARKS: Final = {b"\xef\xbb\xbf": "utf-8-sig", b"\xff\xfe": "utf-16", b"\xfe\xff": "utf-16"}
 _SHA256: Final = re.compile(r"[0-9a-fA-F]{64}")
-_BETWEEN_WORDS: Final = re.compile(r"[\s,;|\"*]+")
+_SEPARATORS: Final = re.compile(r"[\s,;|\"*]+")
 
 
 class PartnerListError(ExportError):
-    """The list cannot be used; the message says what to do."""
+    """A partner's list of received files is invalid. The message is shown to the user."""
 
 
 @dataclass(frozen=True, slots=True)
 class ListedFile:
-    """What a list says of one file; size in bytes and SHA-256 in hex where it says so."""
+    """An entry in a partner's list, with the size in bytes and the SHA-256 hex digest if they are given."""
 
     size: int | None = None
     sha256: str | None = None
 
 
 def read_partner_list(content: bytes, names: Collection[str]) -> dict[str, set[ListedFile]]:
-    """Return what the list says of those of our files that it names, by file name.
+    """Parse a partner's list of received files.
 
-    A file that is named twice in different ways has several answers. Other names are left out, but a list that has only
-    those is somebody else's. Raises PartnerListError.
+    Args:
+        content: The uploaded or pasted list.
+        names: The file names of interest. Other entries are ignored.
+
+    Returns:
+        The distinct entries for each listed name.
+
+    Raises:
+        PartnerListError: The list is too long or malformed, or contains none of the names.
     """
     wanted = frozenset(names)
     lines = _decode(content).splitlines()
-    if len(lines) > MOST_LINES:
-        raise PartnerListError(f"The list has more than {MOST_LINES:,} lines. Cut it into several.")
+    if len(lines) > MAX_LINES:
+        raise PartnerListError(f"The list has more than {MAX_LINES:,} lines. Split it into several lists.")
     found: dict[str, set[ListedFile]] = {}
     try:
-        rows = _read_columns(lines) or _read_words(lines, wanted)
+        rows = _read_columns(lines) or _read_free_text(lines, wanted)
     except csv.Error as error:
         raise PartnerListError("The list cannot be read as a table. Is a quotation mark left open?") from error
     for name, size, sha256 in rows:
@@ -62,7 +67,7 @@ def read_partner_list(content: bytes, names: Collection[str]) -> dict[str, set[L
 
 
 def _decode(content: bytes) -> str:
-    encoding = next((name for mark, name in _MARKS.items() if content.startswith(mark)), "utf-8")
+    encoding = next((name for mark, name in _BYTE_ORDER_MARKS.items() if content.startswith(mark)), "utf-8")
     try:
         return content.decode(encoding)
     except UnicodeDecodeError:
@@ -86,16 +91,16 @@ def _read_columns(lines: list[str]) -> list[tuple[str, str, str]] | None:
         raise PartnerListError("The size column was not recognized. Give sizes in bytes, under the header “size”.")
 
     def read(row: list[str], column: str) -> str:
-        at = positions.get(column, len(row))
-        return row[at].strip() if at < len(row) else ""
+        index = positions.get(column, len(row))
+        return row[index].strip() if index < len(row) else ""
 
     return [(_base_name(read(row, "name")), read(row, "size"), read(row, "sha256")) for row in rows]
 
 
-def _read_words(lines: list[str], wanted: frozenset[str]) -> Iterator[tuple[str, str, str]]:
+def _read_free_text(lines: list[str], wanted: frozenset[str]) -> Iterator[tuple[str, str, str]]:
     """Yield each wanted name in free text, with its size as `ls -l` prints it or its hash as `sha256sum` does."""
     for line in lines:
-        words = [word for word in _BETWEEN_WORDS.split(line) if word]
+        words = [word for word in _SEPARATORS.split(line) if word]
         sha256 = next((word for word in words if _SHA256.fullmatch(word)), "")
         size = listing["size"] if (listing := _LONG_LISTING.match(line)) else ""
         for name in {_base_name(word) for word in words} & wanted:
@@ -115,7 +120,7 @@ def _base_name(path: str) -> str:
 def _parse_file(name: str, size: str, sha256: str) -> ListedFile:
     """Return the size and hash of a row. A value that cannot be compared is an error, never ignored (I13)."""
     digits = re.sub(r"\D", "", size)
-    if size and not (_SIZE.fullmatch(size) and len(digits) <= MOST_DIGITS):
+    if size and not (_SIZE.fullmatch(size) and len(digits) <= MAX_SIZE_DIGITS):
         raise PartnerListError(f"The size of {name} is not a number of bytes. Correct it, or remove the column.")
     if sha256 and not _SHA256.fullmatch(sha256):
         raise PartnerListError(f"The checksum of {name} is not a SHA-256 hash. Correct it, or remove the column.")

@@ -1,7 +1,7 @@
-"""Takes over attempts whose lease has expired (reference: Recovery).
+"""Takes over attempts whose lease has expired.
 
-Every takeover is one statement that repeats all its conditions, so any number of runs may go on at once (I1, I3).
-Recovery sends nothing and removes nothing.
+Each takeover is a single conditional statement, so any number of runs can be concurrent (I1, I3). Recovery never
+uploads or removes a file.
 """
 
 import logging
@@ -14,10 +14,10 @@ from collections.abc import Callable
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from enum import StrEnum
-from typing import Any, assert_never
+from typing import TypedDict, assert_never
+from uuid import UUID
 
 from django.db import DatabaseError, InterfaceError, connection
-from django.db.models import F
 from structlog.contextvars import bound_contextvars
 
 from exports import metrics
@@ -36,21 +36,24 @@ from reconciliation.remote_file_checks import can_check_files, check_remote_file
 
 logger = logging.getLogger(__name__)
 
-MOST_ATTEMPTS = 10_000
-"""Attempts visited by one run; the next run takes the rest."""
+MAX_ATTEMPTS_PER_RUN = 10_000
 RUN_SECONDS = 60.0
-"""One lease: after that the scan is older than the leases it judged."""
+"""The time limit of a run. It equals the default lease, after which the list of expired attempts is outdated."""
 LOCK_TIMEOUT_MS = 100
 """A cancellation holds a row for milliseconds. A row that is held longer is left to the next run."""
 RETURNED_LEASE = datetime.fromtimestamp(0, UTC)
-"""The lease of an attempt that its own worker gave back."""
+"""The expiry time that marks a lease released by its own worker."""
 
 
 class Result(StrEnum):
-    """What became of one expired attempt in one run.
+    """The result of processing one expired attempt.
 
-    WAITING: its partner has not answered yet. MOVED_ON: it renewed or ended since the scan. SKIPPED: its row was
-    locked. FAILED: the database refuses for good, which is a bug.
+    Attributes:
+        RETURNED: The worker had released the lease, and the export was requeued without counting the attempt.
+        WAITING: The partner's server has not responded yet.
+        CHANGED: The attempt renewed its lease or ended after it was listed.
+        SKIPPED: A transient error, such as a lock timeout, prevented the takeover.
+        FAILED: A permanent database error prevented the takeover. This indicates a bug.
     """
 
     REQUEUED = "requeued"
@@ -61,28 +64,30 @@ class Result(StrEnum):
     NOT_DELIVERED = "not_delivered"
     OUTCOME_UNKNOWN = "outcome_unknown"
     WAITING = "waiting"
-    MOVED_ON = "moved_on"
+    CHANGED = "changed"
     SKIPPED = "skipped"
     FAILED = "failed"
 
 
 for _result in Result:
-    metrics.takeovers.labels(_result)  # a counter that first appears at one shows no increase
+    metrics.takeovers.labels(_result)  # Start at zero, or Prometheus would miss the first increment.
 
 
 def recover() -> dict[str, int]:
-    """Visit every expired attempt once and return how many had which result; `unfinished` is 1 when some are left.
+    """Process every expired attempt once.
 
-    Only the loss of the database ends a run early.
+    Returns:
+        The number of attempts for each `Result`, and `unfinished`, which is 1 if the run timed out or lost its
+        database connection.
     """
     run = _Run()
     try:
-        unfinished = int(not run.visit_all())
+        unfinished = int(not run.process_all())
     except (DatabaseError, InterfaceError) as error:
-        logger.warning("recovery_stopped", extra={"error": type(error).__name__, "words": str(error)})
+        logger.warning("recovery_stopped", extra={"error": type(error).__name__, "detail": str(error)})
         unfinished = 1
     finally:
-        connection.close()  # it has the run's own lock_timeout
+        connection.close()  # Discards the run's lock_timeout.
     metrics.recovery_unfinished.inc(unfinished)
     counts = {result.value: run.results[result] for result in Result} | {"unfinished": unfinished}
     if any(counts.values()):
@@ -90,39 +95,49 @@ def recover() -> dict[str, int]:
     return counts
 
 
-def find_expired_attempts() -> list[Any]:
-    """Return jobs whose attempt lost its lease, the longest expired first, with `expired_for` (a timedelta)."""
+def find_expired_attempts() -> list[ExportJob]:
+    """Return the Running and Delivering exports with an expired lease, earliest expiry first."""
     live = ExportJob.objects.filter(status__in=(Status.RUNNING, Status.DELIVERING))
     expired = live.filter(lease_expires_at__lt=ClockTimestamp())
-    with_age = expired.annotate(expired_for=ClockTimestamp() - F("lease_expires_at"))
-    return list(with_age.order_by("lease_expires_at")[:MOST_ATTEMPTS])
+    return list(expired.order_by("lease_expires_at")[:MAX_ATTEMPTS_PER_RUN])
+
+
+class _Takeover(TypedDict):
+    """The parameters that all takeover statements share."""
+
+    job_id: UUID
+    expired_attempt_id: UUID
+    recovery_run_id: str
 
 
 class _Run:
-    """One run: its name in the events it writes, and its results so far."""
+    """The state of one recovery run."""
 
     def __init__(self) -> None:
         self.results: Counter[Result] = Counter()
-        self._were_asked = False
+        self._has_checked_servers = False
         self._name = f"recovery:{socket.gethostname()}:{os.getpid()}:{secrets.token_hex(4)}"
-        self._stop_at = time.monotonic() + RUN_SECONDS
+        self._deadline = time.monotonic() + RUN_SECONDS
 
-    def visit_all(self) -> bool:
-        """Take over what can be judged now; look at partners for the rest, and judge that again. False: out of time."""
+    def process_all(self) -> bool:
+        """Process all expired attempts, and return whether the run finished in time.
+
+        Deliveries with inconclusive evidence are evaluated again after a check of the partner's server.
+        """
         with connection.cursor() as cursor:
             cursor.execute(f"SET lock_timeout = {LOCK_TIMEOUT_MS}")
-        if waiting := self._visit(find_expired_attempts()):
+        if waiting := self._process(find_expired_attempts()):
             check_remote_files(waiting, self._name)
-            self._were_asked = True
-            waiting = self._visit(waiting)
+            self._has_checked_servers = True
+            waiting = self._process(waiting)
         self.results[Result.WAITING] = len(waiting)
-        return time.monotonic() < self._stop_at
+        return time.monotonic() < self._deadline
 
-    def _visit(self, jobs: list[Any]) -> list[Any]:
-        """Take over these attempts and return those whose partner has to be looked at first."""
+    def _process(self, jobs: list[ExportJob]) -> list[ExportJob]:
+        """Take over these attempts, and return those that need a check of the partner's server first."""
         waiting = []
         for job in jobs:
-            if time.monotonic() >= self._stop_at:
+            if time.monotonic() >= self._deadline:
                 break
             ids = {"job_id": str(job.id), "tenant_id": str(job.tenant_id), "attempt_id": str(job.attempt_id)}
             with bound_contextvars(**ids):
@@ -134,8 +149,8 @@ class _Run:
                 metrics.takeovers.labels(result).inc()
         return waiting
 
-    def _try_to_take_over(self, job: Any) -> Result:
-        """Take over one attempt. What the database refuses concerns this attempt alone; its loss passes through."""
+    def _try_to_take_over(self, job: ExportJob) -> Result:
+        """Take over one attempt. A statement error becomes a result; a connection error is raised."""
         try:
             result = self._resolve(job) if job.status == Status.DELIVERING else self._take_over(job)
         except (DatabaseError, InterfaceError) as error:
@@ -143,29 +158,31 @@ class _Run:
                 case Failure.NOT_APPLIED:
                     return Result.SKIPPED
                 case Failure.ERROR:
-                    logger.exception("takeover_refused")
+                    logger.exception("takeover_failed")
                     return Result.FAILED
                 case Failure.NO_ANSWER:
                     raise
                 case failure:
                     assert_never(failure)
-        if result not in (Result.WAITING, Result.MOVED_ON):
+        if result not in (Result.WAITING, Result.CHANGED):
             logger.info("attempt_taken_over", extra={"result": result})
         return result
 
-    def _take_over(self, job: Any) -> Result:
-        """Stop, requeue or exhaust a Running attempt: nothing has left the process."""
-        attempt = {"job_id": job.id, "expired_attempt_id": job.attempt_id, "recovery_run_id": self._name}
+    def _take_over(self, job: ExportJob) -> Result:
+        """Stop, requeue or fail a Running attempt, which cannot have sent anything."""
+        attempt = _Takeover(job_id=job.id, expired_attempt_id=job.get_attempt_id(), recovery_run_id=self._name)
         if job.stop_request_id is not None:
             return self._write("recover.stopped", Result.STOPPED, lambda: outcomes.stop_expired(**attempt))
-        attempt["max_attempts"] = get_settings().max_attempts
+        limit = get_settings().max_attempts
         requeued = Result.RETURNED if job.lease_expires_at == RETURNED_LEASE else Result.REQUEUED
-        result = self._write("recover.requeued", requeued, lambda: outcomes.requeue(**attempt))
+        result = self._write("recover.requeued", requeued, lambda: outcomes.requeue(**attempt, max_attempts=limit))
         if result is requeued:
             return result
-        return self._write("recover.exhausted", Result.EXHAUSTED, lambda: outcomes.exhaust(**attempt))
+        return self._write(
+            "recover.exhausted", Result.EXHAUSTED, lambda: outcomes.exhaust(**attempt, max_attempts=limit)
+        )
 
-    def _resolve(self, job: Any) -> Result:
+    def _resolve(self, job: ExportJob) -> Result:
         """End a Delivering attempt from its evidence: delivered, never published, or unknown (I6)."""
         case = load_case(job)
         if case is None:
@@ -176,31 +193,29 @@ class _Run:
             return self._end(job, Result.COMPLETED, verdict.reason)
         if verdict.conclusion is not Conclusion.OUTCOME_UNKNOWN:
             return self._end(job, Result.NOT_DELIVERED, verdict.reason)
-        gives_up = self._were_asked and job.expired_for >= timedelta(seconds=get_settings().resolve_after_seconds)
-        if can_check_files(case) and not gives_up and not _was_looked_at(case):
+        if can_check_files(case) and not _was_checked(case) and not (self._has_checked_servers and _is_overdue(job)):
             return Result.WAITING
         return self._end(job, Result.OUTCOME_UNKNOWN, verdict.reason)
 
     def _record_lost_history(self, job: ExportJob, case: Case) -> Case:
         """Add HistoryLost to an attempt that was authorized before a rewind: its file may have been published."""
-        assert job.attempt_id is not None  # noqa: S101 - every Delivering export has an attempt
         record = HistoryLost()
         rewinds = DatabaseRewind.objects.filter(detected_at__gt=job.delivery_authorized_at)
         if record in case.evidence or not rewinds.exists():
             return case
         ExportAttemptEvent.objects.append_evidence(
-            job_id=job.id, attempt_id=job.attempt_id, observed_by=self._name, detail=encode(record)
+            job_id=job.id, attempt_id=job.get_attempt_id(), observed_by=self._name, detail=encode(record)
         )
         return replace(case, evidence=(*case.evidence, record))
 
-    def _end(self, job: Any, result: Result, reason: str) -> Result:
+    def _end(self, job: ExportJob, result: Result, reason: str) -> Result:
         return self._write(
             "recover.resolved",
             result,
             lambda: outcomes.resolve(
                 job_id=job.id,
-                expired_attempt_id=job.attempt_id,
-                resolution=_STATUS_OF[result],
+                expired_attempt_id=job.get_attempt_id(),
+                resolution=_STATUS_BY_RESULT[result],
                 evidence_summary=reason,
                 recovery_run_id=self._name,
             ),
@@ -210,15 +225,21 @@ class _Run:
         failpoint(f"{point}.before")
         written = statement()
         failpoint(f"{point}.after")
-        return result if written is WriteResult.APPLIED else Result.MOVED_ON
+        return result if written is WriteResult.APPLIED else Result.CHANGED
 
 
-_STATUS_OF = {
+_STATUS_BY_RESULT = {
     Result.COMPLETED: Status.COMPLETED,
     Result.NOT_DELIVERED: Status.FAILED,
     Result.OUTCOME_UNKNOWN: Status.OUTCOME_UNKNOWN,
 }
 
 
-def _was_looked_at(case: Case) -> bool:
+def _was_checked(case: Case) -> bool:
     return any(isinstance(each, LaterCheck) for each in case.evidence)
+
+
+def _is_overdue(job: ExportJob) -> bool:
+    """Return whether the lease expired so long ago that recovery no longer waits for the partner's server."""
+    cutoff = ClockTimestamp() - timedelta(seconds=get_settings().resolve_after_seconds)
+    return ExportJob.objects.filter(id=job.id, lease_expires_at__lte=cutoff).exists()

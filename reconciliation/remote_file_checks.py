@@ -1,16 +1,15 @@
-"""Looks at partners for files whose attempt ended without an outcome, and appends what is there as evidence.
+"""Checks partners' servers for the files of interrupted attempts, and records the results as evidence.
 
-Control files that the partner misses are delivered before.
+Control files that a partner has reported missing are delivered first.
 
-Each destination has a thread of its own, so that a partner that hangs delays nobody. A look that takes longer than a
-recovery run serves the next one.
+Each destination is checked in its own thread, so that an unresponsive server does not delay the others. If a check
+outlasts the recovery run that started it, the next run uses its evidence.
 """
 
 import logging
 import threading
 import time
 from functools import partial
-from typing import Any
 from uuid import UUID
 
 from django.db import DatabaseError, InterfaceError, connection
@@ -20,7 +19,7 @@ from exports.delivery.connections import open_session
 from exports.delivery.verdicts.evidence import AboutToPublish, Evidence, Found, LaterCheck, Published, encode
 from exports.delivery.verdicts.facts import Case
 from exports.failpoints import failpoint
-from exports.models import ExportAttemptEvent
+from exports.models import ExportAttemptEvent, ExportJob
 from exports.queries.delivery_case import load_case
 from exports.sftp.connection import ConnectError
 from exports.states import Status
@@ -29,9 +28,9 @@ from reconciliation.control_files import are_control_files_missing, deliver_miss
 logger = logging.getLogger(__name__)
 
 WAIT_SECONDS = 10.0
-"""How long a run waits for its looks: far below a lease, far above what a partner needs to answer."""
-MOST_THREADS = 50
-"""Destinations looked at at once. After an outage of everything the next runs look at the others."""
+"""How long the caller waits for the checks: much shorter than a lease, and much longer than a normal response."""
+MAX_THREADS = 50
+"""The limit on concurrent checks. Later runs check the remaining destinations."""
 
 _threads: dict[UUID, threading.Thread] = {}
 """The latest check of each destination, guarded by `_threads_lock`."""
@@ -39,13 +38,18 @@ _threads_lock = threading.Lock()
 
 
 def can_check_files(case: Case) -> bool:
-    """Whether the contract lets us look at the delivery's files at all."""
+    """Return whether the contract allows a stat, a listing or a read-back of the delivery's files."""
     return case.contract.existence_check is not ExistenceCheck.NOT_ALLOWED or case.contract.may_read
 
 
-def check_remote_files(jobs: list[Any], observed_by: str) -> None:
-    """Look for the files of these jobs' attempts; return when all looks are done or WAIT_SECONDS are over."""
-    by_destination: dict[UUID, list[Any]] = {}
+def check_remote_files(jobs: list[ExportJob], observed_by: str) -> None:
+    """Check the servers for these exports' files. Checks that exceed WAIT_SECONDS continue in the background.
+
+    Args:
+        jobs: Exports whose delivery was authorized.
+        observed_by: The actor to record with the evidence.
+    """
+    by_destination: dict[UUID, list[ExportJob]] = {}
     for job in jobs:
         by_destination.setdefault(job.destination_id, []).append(job)
     threads = []
@@ -53,18 +57,18 @@ def check_remote_files(jobs: list[Any], observed_by: str) -> None:
         for destination_id in [key for key, thread in _threads.items() if not thread.is_alive()]:
             del _threads[destination_id]
         for destination_id, destination_jobs in by_destination.items():
-            if destination_id not in _threads and len(_threads) < MOST_THREADS:
-                thread = threading.Thread(target=_look_at_partner, args=(destination_jobs, observed_by), daemon=True)
+            if destination_id not in _threads and len(_threads) < MAX_THREADS:
+                thread = threading.Thread(target=_check_destination, args=(destination_jobs, observed_by), daemon=True)
                 thread.start()
                 _threads[destination_id] = thread
                 threads.append(thread)
-    stop_at = time.monotonic() + WAIT_SECONDS
+    deadline = time.monotonic() + WAIT_SECONDS
     for thread in threads:
-        thread.join(max(0.0, stop_at - time.monotonic()))
+        thread.join(max(0.0, deadline - time.monotonic()))
 
 
-def _look_at_partner(jobs: list[Any], observed_by: str) -> None:
-    """Look for each attempt's files; what gets no answer is asked again by the next run."""
+def _check_destination(jobs: list[ExportJob], observed_by: str) -> None:
+    """Check the files of one destination. Stop at the first missing response; the next run retries."""
     session = contract = None
     try:
         for job in jobs:
@@ -76,20 +80,22 @@ def _look_at_partner(jobs: list[Any], observed_by: str) -> None:
                     session.close()
                 contract = case.contract
                 session = open_session(contract)
-                session.set_deadline(contract.deadline_seconds)  # it may have to read large files
-            is_asked = job.status == Status.OUTCOME_UNKNOWN and are_control_files_missing(case)
+                session.set_deadline(contract.deadline_seconds)  # Reading back a large file takes time.
+            needs_control_files = job.status == Status.OUTCOME_UNKNOWN and are_control_files_missing(case)
             announce = partial(_announce, job, observed_by=observed_by)
-            if is_asked and (published := tuple(deliver_missing_files(session, case, job.attempt_id, announce))):
+            if needs_control_files and (
+                published := tuple(deliver_missing_files(session, case, job.get_attempt_id(), announce))
+            ):
                 _append(job, Published(files=published), observed_by)
             failpoint("recover.stat.before")
             files = {file.name: session.inspect(file.name) for file in case.files}
             failpoint("recover.stat.after")
-            if any(seen.found is Found.NO_RESPONSE for seen in files.values()):
+            if any(stat.found is Found.NO_RESPONSE for stat in files.values()):
                 return
             _append(job, LaterCheck(files=files), observed_by)
     except (ConnectError, DatabaseError, InterfaceError) as error:
-        facts = {"destination_id": str(jobs[0].destination_id), "error": type(error).__name__, "words": str(error)}
-        logger.warning("remote_file_check_failed", extra=facts)
+        context = {"destination_id": str(jobs[0].destination_id), "error": type(error).__name__, "detail": str(error)}
+        logger.warning("remote_file_check_failed", extra=context)
     except Exception:
         logger.exception("remote_file_check_failed", extra={"destination_id": str(jobs[0].destination_id)})
     finally:
@@ -98,16 +104,16 @@ def _look_at_partner(jobs: list[Any], observed_by: str) -> None:
         connection.close()
 
 
-def _announce(job: Any, record: AboutToPublish, observed_by: str) -> bool:
+def _announce(job: ExportJob, record: AboutToPublish, observed_by: str) -> bool:
     """Record a temporary file, then check for a fence: an export that begins fencing later will remove the file."""
     _append(job, record, observed_by)
     case = load_case(job)
     return case is not None and not case.is_fenced
 
 
-def _append(job: Any, record: Evidence, observed_by: str) -> None:
+def _append(job: ExportJob, record: Evidence, observed_by: str) -> None:
     failpoint("recover.evidence.before")
     ExportAttemptEvent.objects.append_evidence(
-        job_id=job.id, attempt_id=job.attempt_id, observed_by=observed_by, detail=encode(record)
+        job_id=job.id, attempt_id=job.get_attempt_id(), observed_by=observed_by, detail=encode(record)
     )
     failpoint("recover.evidence.after")

@@ -1,10 +1,10 @@
 """Release exports that wait for the partner to collect an earlier file of the same name."""
 
 from datetime import timedelta
-from typing import Any, Final
+from typing import Final
 from uuid import UUID
 
-from django.db.models import QuerySet
+from django.db.models import OuterRef, QuerySet
 
 from exports.contracts.contract import Contract
 from exports.delivery.reused_names import stat_final_names
@@ -18,8 +18,8 @@ from exports.states import HoldCause, Status
 POLL_INTERVAL: Final = timedelta(seconds=15)
 
 
-def find_waiting_exports(destination_id: Any) -> QuerySet[ExportJob]:
-    """Return the exports with an open Uncollected hold, oldest first. `destination_id` can be an expression."""
+def find_waiting_exports(destination_id: UUID | OuterRef) -> QuerySet[ExportJob]:
+    """Return the exports with an open Uncollected hold, oldest first."""
     jobs = ExportJob.objects.filter(id__in=_find_holds().values("job_id"))
     return jobs.filter(destination_id=destination_id).order_by("created_at")
 

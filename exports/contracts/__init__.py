@@ -1,1 +1,1 @@
-"""What is agreed with a partner, and its versions."""
+"""Contracts: the versioned terms agreed with each partner."""

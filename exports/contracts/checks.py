@@ -1,4 +1,4 @@
-"""Rules for single values of a contract. Each returns the value or says what to change."""
+"""Validators for single contract values. Each returns the cleaned value or raises ValueError."""
 
 import base64
 import binascii
@@ -12,16 +12,16 @@ from typing import Final
 from exports.contracts import name_patterns
 
 HOST_KEY_TYPES: Final = ("ssh-ed25519", "ecdsa-sha2-nistp256", "ecdsa-sha2-nistp384", "ecdsa-sha2-nistp521", "ssh-rsa")
-"""Public key formats a server may prove itself with. An ssh-rsa key signs with SHA-2 or is refused."""
+"""The accepted host key types. RSA keys must use SHA-2 signatures."""
 
 _LABEL: Final = re.compile(r"(?!-)[A-Za-z0-9_-]{1,63}(?<!-)", re.ASCII)
 _CONTROL: Final = re.compile(r"[\x00-\x1f\x7f-\x9f\u2028\u2029]")
-_RECEIVER: Final = re.compile(r"https?://\S+|[^@\s:,;<>]+@[^@\s:,;<>]+")
+_URL_OR_EMAIL: Final = re.compile(r"https?://\S+|[^@\s:,;<>]+@[^@\s:,;<>]+")
 _NAME_CHARACTERS: Final = re.compile(r"[A-Za-z0-9._-]*", re.ASCII)
-_MOST_HOST: Final = 253  # RFC 1035
-_MOST_PATH: Final = 1024
-_MOST_PATTERN: Final = 120  # with key, attempt and number the name stays below the 255 bytes of file systems
-_MOST_KEY: Final = 16_384  # a 16 kbit RSA key has 2.7 KB of base64
+_MAX_HOST_LENGTH: Final = 253  # RFC 1035
+_MAX_PATH_BYTES: Final = 1024
+_MAX_PATTERN_LENGTH: Final = 120  # Keeps expanded temporary names below the usual limit of 255 bytes.
+_MAX_KEY_LENGTH: Final = 16_384  # a 16 kbit RSA key has 2.7 KB of base64
 
 
 def check_line(value: str) -> str:
@@ -32,40 +32,40 @@ def check_line(value: str) -> str:
 
 
 def check_host(value: str) -> str:
-    """Require a DNS name or an IP address; nothing is resolved here."""
+    """Require a syntactically valid DNS name or IP address, without resolving it."""
     try:
         ipaddress.ip_address(value)
     except ValueError:
         labels = value.removesuffix(".").split(".")
-        # A last label of digits would be read as an IPv4 address in one of its old spellings.
-        if len(value) > _MOST_HOST or not all(map(_LABEL.fullmatch, labels)) or labels[-1].isdigit():
+        # Resolvers parse a numeric last label, as in 127.1, as a legacy IPv4 notation.
+        if len(value) > _MAX_HOST_LENGTH or not all(map(_LABEL.fullmatch, labels)) or labels[-1].isdigit():
             raise ValueError("Enter a host name or an IP address.") from None
     return value
 
 
 def check_folder(value: str) -> str:
-    """Require a path that stays where it points: no '..', no empty part, no control character."""
+    """Require a normalized path without '..', empty segments or control characters. Strip a trailing slash."""
     if value != "/":
         value = value.removesuffix("/")
     parts = value.removeprefix("/").split("/")
-    if len(value.encode()) > _MOST_PATH or _CONTROL.search(value) or "\\" in value:
-        raise ValueError(f"Enter a path of at most {_MOST_PATH} bytes without control characters and backslashes.")
+    if len(value.encode()) > _MAX_PATH_BYTES or _CONTROL.search(value) or "\\" in value:
+        raise ValueError(f"Enter a path of at most {_MAX_PATH_BYTES} bytes without control characters and backslashes.")
     if value not in ("", "/", ".") and any(part in ("", ".", "..") for part in parts):
         raise ValueError("Enter a path without empty parts, '.' and '..'.")
     return value
 
 
 def check_notices_to(value: str) -> str:
-    """Require a mail address, an address of the web, or a folder from the root on; or nothing."""
+    """Require an email address, an HTTP(S) URL, an absolute folder path, or an empty string."""
     if value.startswith("/"):
         return check_folder(value)
-    if value and not _RECEIVER.fullmatch(value):
-        raise ValueError("Enter a mail address, an address that begins with https://, or a folder such as /privacy.")
+    if value and not _URL_OR_EMAIL.fullmatch(value):
+        raise ValueError("Enter an email address, an https:// URL, or a folder such as /privacy.")
     return value
 
 
 def check_suffix(value: str) -> str:
-    """Require the end of a file name."""
+    """Require a non-empty, portable file name suffix."""
     if not value:
         raise ValueError("Enter the end of the name, such as .ready.")
     return _check_pattern(value, "")
@@ -73,7 +73,8 @@ def check_suffix(value: str) -> str:
 
 def check_file_name(value: str) -> str:
     """Require a portable file name in which each placeholder is known and appears at most once."""
-    parts, example = name_patterns.list_parts(value), name_patterns.PLACEHOLDER.sub("x", value)
+    parts = name_patterns.list_parts(value)
+    example = name_patterns.PLACEHOLDER.sub("x", value)
     if not value.strip("."):
         raise ValueError("Enter a file name, such as contacts-{key}.csv.")
     if "{" in example:
@@ -86,7 +87,7 @@ def check_file_name(value: str) -> str:
 
 @cache
 def list_time_zones() -> frozenset[str]:
-    """Return the names of all time zones; finding them opens 600 files."""
+    """Return the names of all time zones. The result is cached, because the lookup opens about 600 files."""
     return frozenset(zoneinfo.available_timezones())
 
 
@@ -98,14 +99,14 @@ def check_time_zone(value: str) -> str:
 
 
 def check_temporary_name(value: str) -> str:
-    """Require a name that contains the file's name once and differs from it."""
+    """Require a pattern that contains {name} once, with a prefix or suffix."""
     if value == "{name}":
         raise ValueError("A temporary name must differ from the file's own.")
     return _check_pattern(value, "{name}")
 
 
 def check_acknowledgment_name(value: str) -> str:
-    """Require a name, perhaps in another folder, that contains the file's name once; or nothing."""
+    """Require a path whose last segment contains {name} or {stem} once, or an empty string."""
     if value:
         folder, _, name = value.rpartition("/")
         check_folder(folder)
@@ -114,17 +115,19 @@ def check_acknowledgment_name(value: str) -> str:
 
 
 def _check_pattern(value: str, placeholder: str) -> str:
-    """Require letters, digits, dots, hyphens and underscores around one placeholder: every server takes those."""
+    """Require a name with one `placeholder` and otherwise only portable characters."""
     rest = value.replace(placeholder, "x", 1) if placeholder else value
     if placeholder not in value:
         raise ValueError(f"The name must contain {placeholder}.")
-    if len(value) > _MOST_PATTERN or not _NAME_CHARACTERS.fullmatch(rest) or ".." in rest:
-        raise ValueError(f"Use at most {_MOST_PATTERN} letters, digits, dots, hyphens and underscores, without '..'.")
+    if len(value) > _MAX_PATTERN_LENGTH or not _NAME_CHARACTERS.fullmatch(rest) or ".." in rest:
+        raise ValueError(
+            f"Use at most {_MAX_PATTERN_LENGTH} letters, digits, dots, hyphens and underscores, without '..'."
+        )
     return value
 
 
 def find_missing_character(text: str, encoding: str) -> str:
-    """Return the first character that the encoding cannot write, named for a person; empty when it can write all."""
+    """Describe the first character that `encoding` cannot represent, or return an empty string."""
     try:
         text.encode(encoding)
     except UnicodeEncodeError as error:
@@ -146,11 +149,11 @@ def drop_comments(lines: object) -> object:
 
 
 def check_host_key(value: str) -> str:
-    """Require an OpenSSH public key of a type that is still safe; return it without its comment."""
+    """Require an OpenSSH public key of an accepted type, and return it without its host name and comment."""
     parts = value.split()
     if len(parts) > 1 and parts[1].startswith(("ssh-", "ecdsa-")):
         del parts[0]  # ssh-keyscan and known_hosts put the host name first.
-    if len(value) > _MOST_KEY or len(parts) < 2:  # noqa: PLR2004 - a type and a key
+    if len(value) > _MAX_KEY_LENGTH or len(parts) < 2:  # noqa: PLR2004 - a type and a key
         raise ValueError("Paste the server's public key: its type, a space, and its base64 text.")
     if parts[0] not in HOST_KEY_TYPES:
         raise ValueError(f"The key must be of type {', '.join(HOST_KEY_TYPES)}.")

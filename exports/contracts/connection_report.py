@@ -1,4 +1,4 @@
-"""What a connection test found at a partner's server, and what that suggests to change in the contract."""
+"""The result of a connection test, and the contract changes that it suggests."""
 
 from enum import StrEnum
 from typing import Any
@@ -21,12 +21,12 @@ class StepName(StrEnum):
     REMOVE = "remove"
 
 
-class _Part(BaseModel):
+class _FrozenModel(BaseModel):
     model_config = ConfigDict(frozen=True)
 
 
-class Step(_Part):
-    """One step and its result in a sentence. One that did not pass ends the test only if it says so in `problem`."""
+class Step(_FrozenModel):
+    """The result of one step of a connection test. A failed step does not necessarily end the test."""
 
     name: StepName
     passed: bool
@@ -34,8 +34,8 @@ class Step(_Part):
     seconds: float
 
 
-class Findings(_Part):
-    """How the server behaves, under the names of the contract's fields."""
+class Findings(_FrozenModel):
+    """The server's observed capabilities. Attribute names match the contract's fields."""
 
     publishing: Publishing = Publishing.RENAME
     immediate_pickup: bool = False
@@ -44,11 +44,14 @@ class Findings(_Part):
     may_remove: bool = True
 
 
-class ConnectionReport(_Part):
-    """One connection test. `problem` says what ended it early and what to do; then there are no findings.
+class ConnectionReport(_FrozenModel):
+    """The result of a connection test.
 
-    `host_key` is the fingerprint of the key by which the server proved itself. `offered_host_key` is a whole public key
-    that the contract does not name: compare it with the partner before you add it.
+    Attributes:
+        host_key: The fingerprint of the host key that the server used.
+        offered_host_key: The server's public key, if the contract does not list it. A user must verify it.
+        findings: The server's capabilities, or None if the test ended early.
+        problem: The error that ended the test early, with advice.
     """
 
     steps: tuple[Step, ...] = ()
@@ -59,12 +62,12 @@ class ConnectionReport(_Part):
     problem: str = ""
 
     def suggest_changes(self, contract: Contract) -> dict[str, Any]:
-        """Return the contract's fields that do not fit the server, each with the value that does."""
+        """Return the suggested value for each contract field that conflicts with the findings."""
         found = dict(self.findings) if self.findings else {}
         if not found.get("immediate_pickup"):
-            found.pop("immediate_pickup", None)  # the partner's program may not take test files
+            found.pop("immediate_pickup", None)  # The partner's importer may ignore test files.
         if found.get("publishing") is Publishing.DIRECT:
             found["temporary_folder"] = ""
         if found.get("may_read") and found["existence_check"] is not ExistenceCheck.NOT_ALLOWED:
-            found.pop("may_read")  # reading every file back costs as much as sending it: people decide
+            found.pop("may_read")  # Read-back doubles the traffic, so it is suggested only when necessary.
         return {name: value for name, value in found.items() if getattr(contract, name) != value}

@@ -117,7 +117,7 @@ class Contract(DeliveryTerms, FileTerms, SelectionTerms, ConnectionTerms):
         return name_patterns.format_name(self.file_name, delivery_key, local_time, number)
 
     def list_responses(self, file_name: str) -> Iterator[ResponseFile]:
-        """Yield the acknowledgment and the rejection of a data file, as far as they are agreed."""
+        """Yield the acknowledgment file and rejection file of a data file, if the contract defines them."""
         for pattern, accepted in ((self.acknowledgment_name, True), (self.rejection_name, False)):
             if pattern:
                 folder, name = posixpath.split(posixpath.join(self.folder, expand_name(pattern, file_name)))
@@ -151,6 +151,6 @@ def list_problems(error: ValidationError) -> dict[str, list[str]]:
             known = _MESSAGES.get(each["type"])
             message = known.format_map(context) if known else each["msg"].removeprefix("Value error, ")
             found = {".".join(map(str, each["loc"])): message}
-        for field, words in found.items():
-            problems.setdefault(field, []).append(words)
+        for field, text in found.items():
+            problems.setdefault(field, []).append(text)
     return problems

@@ -47,7 +47,7 @@ class ControlContent(StrEnum):
 
 
 class AcknowledgedBy(StrEnum):
-    """What happens to the acknowledgment's name when the partner has taken a file."""
+    """Whether the partner acknowledges receipt by creating a file or by removing one."""
 
     APPEARS = "appears"
     DISAPPEARS = "disappears"
@@ -155,17 +155,17 @@ class DeliveryTerms(Terms):
         yield from super().find_conflicts()
         yield from self._find_overwrite_conflicts()
         acknowledges = bool(self.acknowledgment_name)
-        looks = self.existence_check is not ExistenceCheck.NOT_ALLOWED or self.may_read
-        if self.needs_visible_files and not looks:
+        can_check = self.existence_check is not ExistenceCheck.NOT_ALLOWED or self.may_read
+        if self.needs_visible_files and not can_check:
             yield (
                 "existence_check",
                 "Nothing could prove a delivery. Allow a check, or accept the server's response as proof.",
             )
         if self.acknowledgment_completes and not acknowledges:
             yield "acknowledgment_completes", "Name the file by which the partner acknowledges."
-        ours = ["{name}", *(control.pattern for control in self.control_files)]
+        own_patterns = ["{name}", *(control.pattern for control in self.control_files)]
         disappears = self.acknowledged_by is AcknowledgedBy.DISAPPEARS
-        if acknowledges and disappears and self.acknowledgment_name not in ours:
+        if acknowledges and disappears and self.acknowledgment_name not in own_patterns:
             yield (
                 "acknowledgment_name",
                 "Only a file we write can disappear. Name the file or one of its control files.",

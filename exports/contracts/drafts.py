@@ -57,7 +57,7 @@ class Draft:
 
     @property
     def fingerprint(self) -> str:
-        """A digest that changes whenever the draft or the version below it changes."""
+        """A digest that changes whenever the draft or its base version changes."""
         content = json.dumps([self._versions.latest_number, self.terms], sort_keys=True)
         return hashlib.sha256(content.encode()).hexdigest()
 

@@ -65,7 +65,8 @@ def parse_name(pattern: str, name: str) -> ParsedName | None:
     match = _match(pattern, name)
     if match is None:
         return None
-    values, day = match.groupdict(), None
+    values = match.groupdict()
+    day = None
     if has_full_date(pattern):
         century = 2000 if "{yy}" in pattern else 0
         try:
@@ -98,7 +99,8 @@ def _get_part(placeholder: str) -> str:
 
 
 def _make_group(placeholder: str) -> str:
-    part, width = _get_part(placeholder), len(placeholder)
+    part = _get_part(placeholder)
+    width = len(placeholder)
     expressions = {"key": "[0-9a-f-]+", "number": rf"\d{{{width},9}}", "unix": r"\d{10}"}
     expression = expressions.get(part, rf"\d{{{width}}}")
     return f"(?P<{part}>{expression})"

@@ -1,4 +1,4 @@
-"""The versions of a destination's contract: who wrote them, what was decided about them, and which is in force."""
+"""Loads the versions of a destination's contract, with their authors and approval decisions."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -16,9 +16,9 @@ from exports.states import Approval
 
 @lru_cache(maxsize=1_024)
 def find_contract(version_id: UUID | str | None) -> Contract | None:
-    """Return the terms of a version. They are cached, because versions are immutable.
+    """Return the terms of a contract version, or None if it does not exist or no longer passes validation.
 
-    None where there is no such version, or where it breaks a rule that was added since. Database errors pass through.
+    The result is cached, because versions are immutable.
     """
     try:
         version = DestinationContract.objects.get(id=UUID(str(version_id)))
@@ -36,28 +36,28 @@ class Versions:
 
     @property
     def latest(self) -> DestinationContract | None:
-        """The version written last, whatever was decided about it."""
+        """The most recent version, whether approved, declined or undecided."""
         return self.all[0] if self.all else None
 
     @property
     def latest_number(self) -> int:
-        """Its number; 0 before the first version."""
+        """The number of the most recent version, or 0 if there is none."""
         return self.latest.version if self.latest else 0
 
     @property
     def proposed(self) -> DestinationContract | None:
-        """The version that waits for a second person."""
-        return self.latest if self.latest and self._is_open(self.latest) else None
+        """The version that awaits approval, if any."""
+        return self.latest if self.latest and self._is_undecided(self.latest) else None
 
     @property
     def base(self) -> DestinationContract | None:
-        """The version that the next one changes: the proposed one, else the one in force."""
+        """The version that a draft builds on: the proposed version if there is one, otherwise the active version."""
         return self.proposed or self.active
 
     @property
     def authors(self) -> tuple[str, ...]:
-        """Who wrote the proposed version and the undecided ones it builds upon, the latest first."""
-        return tuple(dict.fromkeys(version.created_by for version in takewhile(self._is_open, self.all)))
+        """The authors of the proposed version and of the undecided versions that it builds on, newest first."""
+        return tuple(dict.fromkeys(version.created_by for version in takewhile(self._is_undecided, self.all)))
 
     @property
     def approved(self) -> list[DestinationContract]:
@@ -65,7 +65,7 @@ class Versions:
         return [
             version
             for version in self.all
-            if version == self.active or ((made := get_decision(version)) and made.decision == Approval.CONFIRMED)
+            if version == self.active or ((record := get_decision(version)) and record.decision == Approval.CONFIRMED)
         ]
 
     def redirects_credential(self, terms: Mapping[str, Any]) -> bool:
@@ -75,10 +75,10 @@ class Versions:
         otherwise to those of the first version that used it.
         """
         credential_id = terms.get("credential_id")
-        users = [version for version in self.all if version.terms.get("credential_id") == credential_id]
-        if credential_id is None or not users:
+        with_credential = [version for version in self.all if version.terms.get("credential_id") == credential_id]
+        if credential_id is None or not with_credential:
             return False
-        trusted = (self.active if self.active and self.active in users else users[-1]).terms
+        trusted = (self.active if self.active and self.active in with_credential else with_credential[-1]).terms
         is_same_account = all(terms[name] == trusted[name] for name in ("host", "port", "user"))
         return not (is_same_account and set(terms["host_keys"]) <= set(trusted["host_keys"]))
 
@@ -86,7 +86,7 @@ class Versions:
         """Return whether a connection test may authenticate with this version's credential at its server."""
         return version in (self.active, self.proposed) and not self.redirects_credential(version.terms)
 
-    def _is_open(self, version: DestinationContract) -> bool:
+    def _is_undecided(self, version: DestinationContract) -> bool:
         return version != self.active and get_decision(version) is None
 
 
@@ -99,5 +99,5 @@ def load_versions(destination: Destination) -> Versions:
 
 
 def get_decision(version: DestinationContract) -> ContractDecision | None:
-    """Return the decision about a version, None while there is none."""
+    """Return the approval decision for a version, or None if the version is undecided."""
     return getattr(version, "decision", None)

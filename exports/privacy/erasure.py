@@ -1,4 +1,4 @@
-"""Erasure deletes a person's values at once, and each identifier when no notice or removal row needs it any more."""
+"""Erases a person. Values are deleted immediately; identifiers are kept until notices and removal rows are sent."""
 
 from typing import Final
 from uuid import UUID

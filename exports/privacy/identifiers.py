@@ -48,7 +48,8 @@ def find_identifiers(tenant_id: UUID, disclosures: Iterable[Disclosure]) -> list
 
 def _read_identifiers(tenant_id: UUID, contract_id: UUID, rows: list[tuple[int, int]]) -> Iterator[Identifiers]:
     """Yield the identifiers of (contact number, store revision) pairs under one contract version."""
-    contract, fields = find_contract(contract_id), get_fields(tenant_id)
+    contract = find_contract(contract_id)
+    fields = get_fields(tenant_id)
     is_postal: dict[str, bool] = dict(
         execute("SELECT key, is_postal FROM exports_identifying_fields(%(id)s)", {"id": contract_id})
     )

@@ -42,7 +42,7 @@ class NoticeError(ExportError):
 
 @dataclass(frozen=True, slots=True)
 class Content:
-    """Everything that a notice reveals about a person: what identified them, and the latest files with them."""
+    """A notice's personal data: the person's identifiers, and the names of the latest files that contained them."""
 
     identifiers: list[Identifiers]
     files: list[str]
@@ -50,7 +50,8 @@ class Content:
 
 def get_content(notice: PrivacyNotice) -> Content:
     """Return a notice's content, using only values that were sent to its partner (I11)."""
-    request, covered = notice.request, set(notice.export_ids)
+    request = notice.request
+    covered = set(notice.export_ids)
     disclosures = find_disclosures(request.tenant_id, request.contact_ids)
     received = [each for each in disclosures if each.export.id in covered and each.may_have_arrived]
     names = dict.fromkeys(str(each.export.expected_file_name) for each in received)
@@ -64,7 +65,7 @@ def send_next_notice() -> bool:
     notice = claim_next(due.order_by("due_at"), due_at=ClockTimestamp() + LEASE)
     if notice is None:
         return False
-    this = unsent.filter(id=notice.id)
+    current = unsent.filter(id=notice.id)
     content = get_content(notice)
     try:
         sent_to = _send(notice, content)
@@ -74,10 +75,10 @@ def send_next_notice() -> bool:
             # Postpone the partner's other notices too, or its timeouts would delay every other partner. They are due
             # first next time, in case the fault is in this notice.
             due.filter(destination=notice.destination_id).update(**failure)
-        this.update(**failure)
+        current.update(**failure)
         logger.warning("privacy_notice_failed", extra={"notice_id": str(notice.id)})
     else:
-        this.update(problem="", sent_to=sent_to, closed_at=ClockTimestamp())
+        current.update(problem="", sent_to=sent_to, closed_at=ClockTimestamp())
         PrivacyRequest.objects.filter(id=notice.request_id, lifted_at=None).update(process_at=ClockTimestamp())
         logger.info("privacy_notice_sent", extra={"notice_id": str(notice.id)})
     return True
@@ -102,12 +103,14 @@ def _send(notice: PrivacyNotice, content: Content) -> str:
     contract = find_contract(notice.destination.active_contract_id)
     if contract is None or not contract.notices_to:
         raise NoticeError(_("The contract has no address for notices. Add one, or contact the partner."))
-    name, body = f"person-{notice.id}.json", _serialize(notice, asdict(content))
+    name = f"person-{notice.id}.json"
+    body = _serialize(notice, asdict(content))
     if contract.pgp_keys:
         encrypted = io.BytesIO()
         with pack(encrypted, contract.model_copy(update={"compression": Compression.NONE}), name) as stream:
             stream.write(body)
-        name, body = f"{name}.pgp", encrypted.getvalue()
+        name = f"{name}.pgp"
+        body = encrypted.getvalue()
     if contract.notices_to.startswith("/"):
         _upload(contract, name, body)
     elif "://" in contract.notices_to:
@@ -127,7 +130,7 @@ def _serialize(notice: PrivacyNotice, data: dict[str, Any]) -> bytes:
 
 
 def _upload(contract: Contract, name: str, body: bytes) -> None:
-    """Write a notice to the partner's folder, replacing what an earlier try left."""
+    """Upload a notice to the partner's folder, overwriting any file from an earlier attempt."""
     session = open_session(contract)
     try:
         session.set_deadline(SFTP_DEADLINE_SECONDS)

@@ -21,8 +21,9 @@ from exports.states import EventKind, Status
 
 logger = logging.getLogger(__name__)
 
-MIN_DELAY, MAX_DELAY = timedelta(seconds=5), timedelta(hours=1)
-"""Bounds on the time until an unfinished request is processed again. Between them, it is the request's age."""
+MIN_DELAY = timedelta(seconds=5)
+MAX_DELAY = timedelta(hours=1)
+"""An unfinished request is retried after a delay equal to its age, between MIN_DELAY and MAX_DELAY."""
 COMMIT_MARGIN: Final = timedelta(minutes=1)
 """A request is invisible until it commits, so exports and corrections that begin this soon after may have missed it."""
 

@@ -41,7 +41,8 @@ def record_request(request: PrivacyRequest, subject: Subject, confirmed: Collect
         OperationalError: An erasure timed out waiting for the store's lock. The request was not recorded.
     """
     hashes = subject.hash(request.tenant_id)
-    request.subject_hash, request.contact_ids = b"".join(hashes), sorted(confirmed)
+    request.subject_hash = b"".join(hashes)
+    request.contact_ids = sorted(confirmed)
     if _is_replay(request):
         return False
     matches = find_matches(request.tenant_id, subject)

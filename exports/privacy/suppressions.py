@@ -55,7 +55,9 @@ class Match:
 
 
 def find_matches(tenant_id: UUID, subject: Subject) -> list[Match]:
-    """Return the contact with the subject's ID, and all that have or had its address or the subject's.
+    """Return the contacts that may be the subject.
+
+    These are the contact with the subject's ID, and all contacts that have or had its address or the subject's address.
 
     Raises:
         SubjectError: The subject is invalid, or more than MAX_MATCHES contacts have the given address.

@@ -1,17 +1,19 @@
-"""Pages on which reconciliation staff settle and correct: there only where the process has their login (I10).
+"""Console pages for reconciliation staff. They exist only in processes that have the reconciler role (I10).
 
 Writes use the `reconciliation` database alias. Authentication and permissions are those of the console.
 """
 
+# ruff: noqa: PLC0415 - processes without the console must not import it
+
 
 def register() -> None:
-    """Add the pages to an export's; called when the app is ready, before addresses are first read."""
-    from exports.admin.exports.action_page import register_action  # noqa: PLC0415 - only a process with the console needs them
-    from reconciliation.admin.add_evidence import EVIDENCE  # noqa: PLC0415 - the same
-    from reconciliation.admin.bulk import register_bulk_action  # noqa: PLC0415 - the same
-    from reconciliation.admin.correct import CORRECT  # noqa: PLC0415 - the same
-    from reconciliation.admin.reconcile import RECONCILE  # noqa: PLC0415 - the same
+    """Register the reconcile, correct and evidence pages. Must be called before the URLconf is loaded."""
+    from exports.admin.exports.action_page import register_action
+    from reconciliation.admin.add_evidence import EVIDENCE
+    from reconciliation.admin.bulk import register_bulk_action
+    from reconciliation.admin.correct import CORRECT
+    from reconciliation.admin.reconcile import RECONCILE
 
-    for verb in (RECONCILE, CORRECT, EVIDENCE):
-        register_action(verb)
+    for action in (RECONCILE, CORRECT, EVIDENCE):
+        register_action(action)
     register_bulk_action()

@@ -31,8 +31,8 @@ from reconciliation.actions import UserEvidence, add_evidence
 from reconciliation.admin.case import AttemptCase, load_case
 from reconciliation.apps import ALIAS
 
-LARGEST_FILE_BYTES = 2**63 - 1
-MOST_ATTEMPTS = 100
+MAX_FILE_BYTES = 2**63 - 1
+MAX_ATTEMPTS_SHOWN = 100
 TITLE = gettext_lazy("Add evidence")
 
 
@@ -52,8 +52,8 @@ class EvidenceForm(ActionForm):
         help_text=gettext_lazy("Do not include personal data of contacts."),
     )
 
-    def __init__(self, *arguments: Any, attempts: list[tuple[str, str]], **named: Any) -> None:
-        super().__init__(*arguments, **named)
+    def __init__(self, *args: Any, attempts: list[tuple[str, str]], **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
         self.fields["attempt_id"].choices = attempts  # type: ignore[attr-defined] # declared above
         self.initial["attempt_id"] = attempts[0][0]
         if len(attempts) == 1:
@@ -63,18 +63,18 @@ class EvidenceForm(ActionForm):
         """Return what this kind of evidence can prove."""
         return str(self.help)
 
-    def record(self, observed_by: str) -> UserEvidence:
-        """Return the evidence in this person's name."""
+    def make_record(self, observed_by: str) -> UserEvidence:
+        """Build the evidence record from the valid form, attributed to `observed_by`."""
         raise NotImplementedError
 
-    def common(self, observed_by: str) -> dict[str, Any]:
-        """Return the values that every kind has."""
+    def get_common_values(self, observed_by: str) -> dict[str, Any]:
+        """Return the field values that all kinds of evidence share."""
         given = {name: self.cleaned_data[name] for name in ("reference", "observed_at", "note")}
         return {"observed_by": observed_by, **given}
 
 
 class StatementForm(EvidenceForm):
-    """What somebody at the partner said."""
+    """Records the partner's statement about whether the file arrived."""
 
     title = gettext_lazy("Partner's statement")
     help = gettext_lazy("The records already prove delivery. Record it here if the partner disagrees.")
@@ -91,7 +91,7 @@ class StatementForm(EvidenceForm):
         label=gettext_lazy("Size of their file in bytes"),
         required=False,
         min_value=0,
-        max_value=LARGEST_FILE_BYTES,
+        max_value=MAX_FILE_BYTES,
         help_text=gettext_lazy("Enter the partner's values, not those from our records."),
     )
     sha256 = forms.RegexField(
@@ -108,38 +108,38 @@ class StatementForm(EvidenceForm):
         """Return the details that the statement needs in order to prove delivery under the attempt's contract."""
         return str(self.help) if case.proven_status is Status.COMPLETED else case.missing_proof
 
-    def record(self, observed_by: str) -> UserEvidence:
+    def make_record(self, observed_by: str) -> UserEvidence:
         """Return the partner's statement."""
         described = {"size": self.cleaned_data["size"], "sha256": self.cleaned_data["sha256"].lower() or None}
         says = self.cleaned_data["says"]
-        there = {"received": says != "missing", "lacks_control_files": says == "incomplete"}
-        return PartnerStatement(**there, **described, **self.common(observed_by))
+        presence = {"received": says != "missing", "lacks_control_files": says == "incomplete"}
+        return PartnerStatement(**presence, **described, **self.get_common_values(observed_by))
 
 
 class RevokedForm(EvidenceForm):
-    """That the attempt can write nothing more at the partner."""
+    """Records that the attempt's access to the partner's server was revoked."""
 
     title = gettext_lazy("Access revoked")
     help = gettext_lazy("Proves that the attempt can no longer deliver its file, but not whether it already did.")
 
-    def record(self, observed_by: str) -> UserEvidence:
-        """Return that it can publish no more."""
-        return AccessRevoked(**self.common(observed_by))
+    def make_record(self, observed_by: str) -> UserEvidence:
+        """Build the AccessRevoked record."""
+        return AccessRevoked(**self.get_common_values(observed_by))
 
 
 class DocumentForm(EvidenceForm):
-    """A ticket or document that bears on it."""
+    """Records a reference to a related ticket or document."""
 
     title = gettext_lazy("Ticket or document")
     help = gettext_lazy("Background for the decision. It proves nothing by itself.")
 
-    def record(self, observed_by: str) -> UserEvidence:
-        """Return the reference."""
-        return Document(**self.common(observed_by))
+    def make_record(self, observed_by: str) -> UserEvidence:
+        """Build the Document record."""
+        return Document(**self.get_common_values(observed_by))
 
 
 KINDS: dict[str, type[EvidenceForm]] = {"statement": StatementForm, "revoked": RevokedForm, "document": DocumentForm}
-"""The kinds, by the word in the address."""
+"""The form for each value of the `kind` query parameter."""
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
@@ -151,7 +151,7 @@ def evidence_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
         return render_export_notice(request, job, str(TITLE), notice, status=200)
     form = KINDS.get(request.GET.get("kind", ""), StatementForm)(posted_data(request), attempts=attempts)
     if form.is_valid():
-        return _add(request, job, UUID(form.cleaned_data["attempt_id"]), form.record(actor_name(request.user)))
+        return _add(request, job, UUID(form.cleaned_data["attempt_id"]), form.make_record(actor_name(request.user)))
     return render_export_page(
         request,
         job,
@@ -165,13 +165,13 @@ def evidence_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
     )
 
 
-def _add(request: HttpRequest, job: ExportJob, attempt_id: UUID, learned: UserEvidence) -> HttpResponseBase:
+def _add(request: HttpRequest, job: ExportJob, attempt_id: UUID, evidence: UserEvidence) -> HttpResponseBase:
     """Append the record unless an identical one exists, which makes a double click harmless."""
-    same = {"job_id": job.id, "attempt_id": attempt_id, "kind": EventKind.DELIVERY_EVIDENCE, "detail": encode(learned)}
+    same = {"job_id": job.id, "attempt_id": attempt_id, "kind": EventKind.DELIVERY_EVIDENCE, "detail": encode(evidence)}
     recorded = ExportAttemptEvent.objects.filter(**same).exists()
-    if not recorded and not add_evidence(job.tenant_id, job.id, attempt_id, learned):
+    if not recorded and not add_evidence(job.tenant_id, job.id, attempt_id, evidence):
         return render_export_notice(request, job, str(TITLE), Notice("red", str(NOT_FOUND)), status=404)
-    if isinstance(learned, PartnerStatement) and learned.lacks_control_files:  # the partner is visited at once
+    if isinstance(evidence, PartnerStatement) and evidence.lacks_control_files:  # Poll the partner immediately.
         Destination.objects.using(ALIAS).filter(id=job.destination_id).update(polled_at=None)
     messages.success(request, _("The evidence was added."))
     return HttpResponseRedirect(export_url(job.id, "reconcile" if job.status == Status.OUTCOME_UNKNOWN else "change"))
@@ -180,7 +180,7 @@ def _add(request: HttpRequest, job: ExportJob, attempt_id: UUID, learned: UserEv
 def _find_attempts(job: ExportJob) -> list[tuple[str, str]]:
     """Return the attempts to choose from, the latest first."""
     claimed = ExportAttemptEvent.objects.filter(job_id=job.id, kind=EventKind.CLAIMED)
-    ids = claimed.order_by("id").values_list("attempt_id", flat=True)[:MOST_ATTEMPTS]
+    ids = claimed.order_by("id").values_list("attempt_id", flat=True)[:MAX_ATTEMPTS_SHOWN]
     return [(str(attempt), _("Attempt {}").format(number)) for number, attempt in enumerate(ids, start=1)][::-1]
 
 

@@ -1,4 +1,4 @@
-"""Reconcile exports: give what the partner says, look at what that proves, and decide once."""
+"""The bulk reconciliation pages: enter the partner's list, review the classification, and confirm."""
 
 from collections import defaultdict
 from typing import Any
@@ -18,13 +18,21 @@ from exports.admin.exports.bulk import BULK_ACTION_TYPES, RESULTS, BulkActionTyp
 from exports.admin.forms import ActionForm, long_text, posted_data, radio_choice, short_text
 from exports.models import BulkAction
 from exports.states import Status
-from reconciliation.bulk_reconciliation import CHANGED, PROVED, SKIPPED, Group, choose_groups, classify_exports, settle
+from reconciliation.bulk_reconciliation import (
+    CHANGED,
+    PROVED,
+    SKIPPED,
+    Group,
+    choose_groups,
+    classify_exports,
+    reconcile_item,
+)
 from reconciliation.partner_list import ListedFile, PartnerListError, read_partner_list
 
 LIST = "admin:exports_exportjob_changelist"
-MOST_BYTES = 20 * 1024 * 1024
-MOST_EXAMPLES = 5
-"""Exports named for each group and reason."""
+MAX_UPLOAD_BYTES = 20 * 1024 * 1024
+MAX_EXAMPLES = 5
+"""The number of exports listed for each group and reason."""
 GROUPS = {
     Group.DELIVERED: gettext_lazy("Proved delivered"),
     Group.NOT_DELIVERED: gettext_lazy("Proved not delivered"),
@@ -35,7 +43,7 @@ GROUPS = {
 
 
 class ListForm(ActionForm):
-    """What the partner says about these exports."""
+    """The partner's report of which files it received."""
 
     answer = radio_choice(
         gettext_lazy("What does the partner say?"),
@@ -55,20 +63,20 @@ class ListForm(ActionForm):
     )
     file = forms.FileField(label=gettext_lazy("Or the list as a file"), required=False)
     reference = short_text(
-        gettext_lazy("How do you know?"), help_text=gettext_lazy("A ticket, a mail: where others find it.")
+        gettext_lazy("How do you know?"), help_text=gettext_lazy("For example, a ticket number or an email.")
     )
 
     def clean(self) -> dict[str, Any]:
-        """Ask for the list when there is none."""
+        """Require a list if that option is selected, and limit the size of an upload."""
         file = self.cleaned_data.get("file")
-        if file is not None and file.size > MOST_BYTES:
-            self.add_error("file", _("This file is larger than 20 MB. Cut it into several."))
+        if file is not None and file.size > MAX_UPLOAD_BYTES:
+            self.add_error("file", _("This file is larger than 20 MB. Split it into several lists."))
         elif self.cleaned_data.get("answer") == "list" and not (file or self.cleaned_data.get("lines")):
             self.add_error("lines", _("Paste the list, or choose its file."))
         return self.cleaned_data
 
     def read(self, names: list[str]) -> dict[str, set[ListedFile]]:
-        """Return what the partner says of these files of ours; raises PartnerListError."""
+        """Return the partner's entries for these file names. Raise PartnerListError if the list is invalid."""
         match self.cleaned_data["answer"]:
             case "all":
                 return {name: {ListedFile()} for name in names}
@@ -80,15 +88,15 @@ class ListForm(ActionForm):
                 return read_partner_list(content, names)
 
 
-class DecideForm(ActionForm):
-    """The decision about all of them, and whether the partner's word is enough where nothing proves it."""
+class DecisionForm(ActionForm):
+    """Confirms a bulk reconciliation, optionally including the exports whose outcome is not proved."""
 
     named = forms.BooleanField(required=False)
     missing = forms.BooleanField(required=False)
     reason = long_text(gettext_lazy("Reason"), help_text=gettext_lazy("Shown in each export's timeline."))
 
-    def __init__(self, *arguments: Any, counts: dict[Group, int], **named: Any) -> None:
-        super().__init__(*arguments, **named)
+    def __init__(self, *args: Any, counts: dict[Group, int], **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
         self.counts = counts
         labels = {
             "named": _("Record the {} that the partner names as delivered").format(counts[Group.NAMED]),
@@ -101,11 +109,11 @@ class DecideForm(ActionForm):
 
     @property
     def groups(self) -> list[Group]:
-        """The groups that are settled."""
+        """The groups to reconcile."""
         return [*PROVED, *(Group(name) for name in ("named", "missing") if self.cleaned_data.get(name))]
 
     def clean(self) -> dict[str, Any]:
-        """Refuse a decision that settles nothing."""
+        """Reject a decision that would reconcile no export."""
         if not any(self.counts[group] for group in self.groups):
             self.add_error(None, _("This would reconcile no export. Tick what you want to record."))
         return self.cleaned_data
@@ -113,17 +121,17 @@ class DecideForm(ActionForm):
 
 @reauthentication_required
 def plan_reconciliation(request: HttpRequest, action: BulkAction) -> HttpResponseBase:
-    """Take the partner's answer, then show what it proves and take the decision."""
+    """Show the form for the partner's list or, once the exports are classified, the confirmation form."""
     if action.items.values("job__destination_id").distinct().count() > 1:
         # Partners can use the same file names, so one partner's response proves nothing about another's files.
         messages.error(request, _("These exports went to different partners. Select the exports of one partner."))
         return HttpResponseRedirect(reverse(LIST))
     if "again" in request.GET or not action.items.exclude(proposal={}).exists():
-        return _take_answer(request, action)
-    return _take_decision(request, action)
+        return _handle_list(request, action)
+    return _handle_decision(request, action)
 
 
-def _take_answer(request: HttpRequest, action: BulkAction) -> HttpResponseBase:
+def _handle_list(request: HttpRequest, action: BulkAction) -> HttpResponseBase:
     form = ListForm(posted_data(request), request.FILES or None)
     if form.is_valid():
         names = action.items.values_list("job__expected_file_name", flat=True)
@@ -134,30 +142,34 @@ def _take_answer(request: HttpRequest, action: BulkAction) -> HttpResponseBase:
         else:
             classify_exports(action, listed, form.cleaned_data["reference"])
             return HttpResponseRedirect(bulk_url(action.id))
-    status, button = 400 if form.errors else 200, _("See what that proves")
-    template, total = "admin/reconciliation/bulk.html", action.items.count()
+    status = 400 if form.errors else 200
+    button = _("See what that proves")
+    template = "admin/reconciliation/bulk.html"
+    total = action.items.count()
     return render_bulk(
         request, action, template, status=status, form=form, button=button, total=total, back=reverse(LIST)
     )
 
 
-def _take_decision(request: HttpRequest, action: BulkAction) -> HttpResponseBase:
+def _handle_decision(request: HttpRequest, action: BulkAction) -> HttpResponseBase:
     found: dict[Group, dict[str, list[Any]]] = defaultdict(lambda: defaultdict(list))
     for job_id, proposal in action.items.order_by("id").values_list("job_id", "proposal"):
         found[Group(proposal["group"])][proposal["reason"]].append(job_id)
     counts = {group: sum(map(len, found[group].values())) for group in Group}
-    form = DecideForm(posted_data(request), counts=counts)
+    form = DecisionForm(posted_data(request), counts=counts)
     if form.is_valid():
         choose_groups(action, form.groups)
         confirm(action, form.cleaned_data["reason"])
         return HttpResponseRedirect(bulk_url(action.id))
     shown = [
-        (GROUPS[group], counts[group], [(why, len(ids), ids[:MOST_EXAMPLES]) for why, ids in found[group].items()])
+        (GROUPS[group], counts[group], [(reason, len(ids), ids[:MAX_EXAMPLES]) for reason, ids in found[group].items()])
         for group in Group
         if counts[group]
     ]
-    template, status = "admin/reconciliation/bulk.html", 400 if form.errors else 200
-    button, total = _("Record it"), sum(counts.values())
+    template = "admin/reconciliation/bulk.html"
+    status = 400 if form.errors else 200
+    button = _("Record it")
+    total = sum(counts.values())
     return render_bulk(
         request,
         action,
@@ -172,8 +184,8 @@ def _take_decision(request: HttpRequest, action: BulkAction) -> HttpResponseBase
 
 
 def register_bulk_action() -> None:
-    """Offer it on the list of exports, and let the server carry it out."""
-    bulk_action.HANDLERS["reconcile"] = settle
+    """Register bulk reconciliation with the export list and the background worker."""
+    bulk_action.HANDLERS["reconcile"] = reconcile_item
     BULK_ACTION_TYPES["reconcile"] = BulkActionType(
         gettext_lazy("Reconcile"),
         "reconcile_exportjob",
@@ -184,7 +196,7 @@ def register_bulk_action() -> None:
         {
             Status.COMPLETED: gettext_lazy("Recorded as delivered"),
             Status.FAILED: gettext_lazy("Recorded as not delivered"),
-            SKIPPED: gettext_lazy("Left as it was"),
-            CHANGED: gettext_lazy("It has changed meanwhile and was left as it was. Look at it alone"),
+            SKIPPED: gettext_lazy("Skipped"),
+            CHANGED: gettext_lazy("Skipped because it has changed meanwhile. Review it individually"),
         }
     )

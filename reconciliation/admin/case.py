@@ -23,11 +23,10 @@ from exports.queries import delivery_case
 from exports.queries.delivery_case import read_expected_file
 from exports.queries.evidence_text import Side, classify_evidence, describe_evidence, name_actor
 from exports.states import EventKind, FailureReason, Status
-from reconciliation.actions import STATUS_OF, count_evidence, evaluate_for_user, find_event, find_export
+from reconciliation.actions import STATUS_BY_CONCLUSION, count_evidence, evaluate_for_user, find_event, find_export
 
-MOST_EVIDENCE = 500
-"""Pieces of evidence shown, the latest; an attempt that has more is not read through by a person."""
-HIGHEST = 2_147_483_647
+MAX_EVIDENCE_SHOWN = 500
+MAX_INTEGER = 2_147_483_647
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,7 +52,7 @@ class AttemptCase:
     @property
     def proven_status(self) -> Status | None:
         """Completed or Failed if the evidence proves it, else None."""
-        return STATUS_OF.get(self.verdict.conclusion) if self.verdict else None
+        return STATUS_BY_CONCLUSION.get(self.verdict.conclusion) if self.verdict else None
 
     @property
     def conclusion(self) -> str:
@@ -107,7 +106,7 @@ def load_case(shown: ExportJob) -> AttemptCase:
 
 def _read_evidence(job: ExportJob) -> tuple[tuple[Side, str, datetime], ...]:
     attempt_events = {"job_id": job.id, "attempt_id": job.attempt_id, "kind": EventKind.DELIVERY_EVIDENCE}
-    latest = ExportAttemptEvent.objects.filter(**attempt_events).order_by("-id")[:MOST_EVIDENCE]
+    latest = ExportAttemptEvent.objects.filter(**attempt_events).order_by("-id")[:MAX_EVIDENCE_SHOWN]
     records = [(decode(event.detail), event.recorded_at) for event in reversed(latest)]
     return tuple(
         (classify_evidence(record, read_expected_file(job)), describe_evidence(record), at) for record, at in records
@@ -119,22 +118,25 @@ def describe_decision(event: ExportAttemptEvent) -> SafeString:
     return format_html("{} {}: {}", name_actor(event.observed_by), time_tag(event.recorded_at), event.detail or "")
 
 
-def describe_consequences(case: AttemptCase, to: Status, reason: FailureReason | None = None) -> list[str | SafeString]:
+def describe_consequences(
+    case: AttemptCase, new_status: Status, reason: FailureReason | None = None
+) -> list[str | SafeString]:
     """Describe the consequences of recording a status, including those for replacements."""
-    job, arrived = case.job, to is Status.COMPLETED
+    job = case.job
+    arrived = new_status is Status.COMPLETED
     if job.replaces_job_id is not None:
-        free = not arrived and reason is not FailureReason.ORIGINAL_DELIVERED
+        is_replaceable = not arrived and reason is not FailureReason.ORIGINAL_DELIVERED
         return [
             _("The original export can be replaced again.")
-            if free
+            if is_replaceable
             else _("The original export can no longer be replaced.")
         ]
     if not arrived:
         return [_("The export is marked as failed. Nothing is resent automatically.")]
-    again = ExportJob.objects.filter(tenant_id=job.tenant_id, replaces_job_id=job.id).order_by("created_at")
+    replacements = ExportJob.objects.filter(tenant_id=job.tenant_id, replaces_job_id=job.id).order_by("created_at")
     return [
         _("The export is marked as delivered and can no longer be replaced."),
-        *filter(None, map(_describe_duplicate, again)),
+        *filter(None, map(_describe_duplicate, replacements)),
     ]
 
 
@@ -152,7 +154,7 @@ def _describe_duplicate(other: ExportJob) -> SafeString | None:
     return format_html(template, export_url(other.id), text) if text else None
 
 
-class _Shown(forms.IntegerField):
+class _InitialValueField(forms.IntegerField):
     """A number that is always rendered with its initial value, even in a bound form."""
 
     def bound_data(self, data: Any, initial: Any) -> Any:  # noqa: ARG002 - Django's signature
@@ -164,16 +166,16 @@ class CaseForm(ActionForm):
     """A decision about an attempt. The evidence count acts as an optimistic lock."""
 
     attempt_id = hidden_uuid()
-    evidence_count = _Shown(
+    evidence_count = _InitialValueField(
         widget=forms.HiddenInput(),
         min_value=0,
-        max_value=HIGHEST,
+        max_value=MAX_INTEGER,
         error_messages={"required": INCOMPLETE_FORM, "invalid": INCOMPLETE_FORM},
     )
 
-    def __init__(self, *arguments: Any, case: AttemptCase, **named: Any) -> None:
-        looked_at = {"attempt_id": case.job.attempt_id, "evidence_count": case.evidence_count}
-        super().__init__(*arguments, initial=looked_at | named.pop("initial", {}), **named)
+    def __init__(self, *args: Any, case: AttemptCase, **kwargs: Any) -> None:
+        current = {"attempt_id": case.job.attempt_id, "evidence_count": case.evidence_count}
+        super().__init__(*args, initial=current | kwargs.pop("initial", {}), **kwargs)
         self.case = case
 
     def clean(self) -> dict[str, Any]:
@@ -189,7 +191,8 @@ class CaseForm(ActionForm):
 def render_case(
     request: HttpRequest, job: ExportJob, title: str, form: CaseForm, choices: list[tuple[Any, list[str | SafeString]]]
 ) -> HttpResponseBase:
-    """Return the page with the case, what each decision leads to, and the form."""
-    template, status = "admin/reconciliation/case.html", 400 if form.errors else 200
+    """Render a decision page. `choices` lists each option's label and consequences."""
+    template = "admin/reconciliation/case.html"
+    status = 400 if form.errors else 200
     shown = {"form": form, "case": form.case, "choices": choices, "button": title}
     return render_export_page(request, job, template, title, status=status, **shown)

@@ -1,4 +1,4 @@
-"""Correct a record that later evidence proved wrong, once (I6)."""
+"""The page on which reconciliation staff correct a wrongly recorded outcome (I6)."""
 
 from typing import Any
 
@@ -35,7 +35,7 @@ from reconciliation.admin.case import (
 )
 
 OPPOSITE = {Status.COMPLETED: Status.FAILED, Status.FAILED: Status.COMPLETED}
-"""What each record can be corrected to; no other record can be corrected."""
+"""Maps each correctable status to the status that a correction records."""
 FAILURES = {
     FailureReason.NOT_DELIVERED: gettext_lazy("It did not arrive"),
     FailureReason.ORIGINAL_DELIVERED: gettext_lazy("Nothing was sent: the first export had arrived"),
@@ -57,8 +57,8 @@ class CorrectForm(CaseForm):
     )
     reason = long_text(gettext_lazy("Reason"), rows=2)
 
-    def __init__(self, *arguments: Any, case: AttemptCase, **named: Any) -> None:
-        super().__init__(*arguments, case=case, initial={"recorded_status": case.job.status}, **named)
+    def __init__(self, *args: Any, case: AttemptCase, **kwargs: Any) -> None:
+        super().__init__(*args, case=case, initial={"recorded_status": case.job.status}, **kwargs)
         if self.data.get("recorded_status", case.job.status) != Status.COMPLETED:
             del self.fields["failure_reason"]
             return
@@ -69,13 +69,13 @@ class CorrectForm(CaseForm):
             self.initial["failure_reason"] = reasons[0]
 
     @property
-    def to(self) -> Status:
+    def new_status(self) -> Status:
         """The status that is to be recorded."""
         return OPPOSITE[Status(self.cleaned_data["recorded_status"])]
 
     @property
     def failure(self) -> FailureReason | None:
-        """The code that goes with Failed; None with Completed."""
+        """The selected failure reason, or None for a correction to Completed."""
         chosen = self.cleaned_data.get("failure_reason")
         return FailureReason(chosen) if chosen else None
 
@@ -87,12 +87,12 @@ def correct_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
     if notice := _find_obstacle(request, case):
         return render_export_notice(request, job, str(TITLE), notice, status=409 if request.method == "POST" else 200)
     form = CorrectForm(posted_data(request), case=case)
-    return _correct(request, job, form) if form.is_valid() else _fill_in(request, job, form)
+    return _correct(request, job, form) if form.is_valid() else _render_form(request, job, form)
 
 
-def _fill_in(request: HttpRequest, job: ExportJob, form: CorrectForm) -> HttpResponseBase:
-    to = OPPOSITE.get(Status(form.case.job.status), Status.COMPLETED)
-    choices = [(BADGES[to].label, describe_consequences(form.case, to))]
+def _render_form(request: HttpRequest, job: ExportJob, form: CorrectForm) -> HttpResponseBase:
+    new_status = OPPOSITE.get(Status(form.case.job.status), Status.COMPLETED)
+    choices = [(BADGES[new_status].label, describe_consequences(form.case, new_status))]
     return render_case(request, job, str(TITLE), form, choices)
 
 
@@ -101,17 +101,17 @@ def _correct(request: HttpRequest, job: ExportJob, form: CorrectForm) -> HttpRes
         tenant_id=job.tenant_id,
         job_id=job.id,
         found_status=Status(form.cleaned_data["recorded_status"]),
-        status=form.to,
+        status=form.new_status,
         failure_reason=form.failure,
         decided_by=actor_name(request.user),
         **{name: form.cleaned_data[name] for name in ("attempt_id", "evidence_count", "evidence_ref", "reason")},
     )
     match correct_outcome(decision):
         case DecisionResult.RECORDED:
-            messages.success(request, _("The record was corrected to: {}.").format(BADGES[form.to].label))
+            messages.success(request, _("The record was corrected to: {}.").format(BADGES[form.new_status].label))
             return HttpResponseRedirect(export_url(job.id))
         case DecisionResult.NEW_EVIDENCE:  # revalidation reports it
-            return _fill_in(request, job, CorrectForm(request.POST, case=load_case(job)))
+            return _render_form(request, job, CorrectForm(request.POST, case=load_case(job)))
         case DecisionResult.NO_RESPONSE:
             return render_busy(request, BUSY_UNKNOWN, export_url(job.id), seconds=1)
         case DecisionResult.NOT_FOUND:

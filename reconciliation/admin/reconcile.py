@@ -1,4 +1,4 @@
-"""The page on which reconciliation staff record an unknown outcome."""
+"""The page on which reconciliation staff reconcile an unknown outcome."""
 
 from django.contrib import messages
 from django.http import HttpRequest, HttpResponseRedirect, QueryDict
@@ -40,7 +40,8 @@ class ReconcileForm(CaseForm):
 
     def __init__(self, data: QueryDict | None, *, case: AttemptCase) -> None:
         super().__init__(data, case=case, initial={"resolution": case.proven_status})
-        reference, reason = self.fields["evidence_ref"], self.fields["reason"]
+        reference = self.fields["evidence_ref"]
+        reason = self.fields["reason"]
         if case.proven_status is None:
             reference.help_text = _("The ticket or email that your decision is based on.")
             reason.help_text = _("Explain why you are sure without proof.")
@@ -57,10 +58,10 @@ def reconcile_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
     if notice := _find_obstacle(case):
         return render_export_notice(request, job, str(TITLE), notice, status=409 if request.method == "POST" else 200)
     form = ReconcileForm(posted_data(request), case=case)
-    return _reconcile(request, job, form) if form.is_valid() else _fill_in(request, job, form)
+    return _reconcile(request, job, form) if form.is_valid() else _render_form(request, job, form)
 
 
-def _fill_in(request: HttpRequest, job: ExportJob, form: ReconcileForm) -> HttpResponseBase:
+def _render_form(request: HttpRequest, job: ExportJob, form: ReconcileForm) -> HttpResponseBase:
     choices = [(label, describe_consequences(form.case, Status(value))) for value, label in CHOICES]
     return render_case(request, job, str(TITLE), form, choices)
 
@@ -85,7 +86,7 @@ def _reconcile(request: HttpRequest, job: ExportJob, form: ReconcileForm) -> Htt
             messages.success(request, _("Recorded: {}.").format(BADGES[status].label))
             return HttpResponseRedirect(export_url(job.id))
         case DecisionResult.AGAINST_EVIDENCE | DecisionResult.NEW_EVIDENCE:  # revalidation reports both
-            return _fill_in(request, job, ReconcileForm(request.POST, case=load_case(job)))
+            return _render_form(request, job, ReconcileForm(request.POST, case=load_case(job)))
         case DecisionResult.NOT_FOUND:
             return render_export_notice(request, job, str(TITLE), Notice("red", str(NOT_FOUND)), status=404)
         case DecisionResult.NO_RESPONSE:

@@ -48,7 +48,8 @@ def download_disclosures(tenant_id: UUID, contact_ids: Sequence[int]) -> HttpRes
     response["Content-Disposition"] = 'attachment; filename="disclosures.csv"'
     rows = [(_("Time (UTC)"), _("Recipient"), _("Delivery"), _("Data"))]
     for each in find_disclosures(tenant_id, contact_ids):
-        export, columns = each.export, ", ".join(column.title for column in each.columns)
+        export = each.export
+        columns = ", ".join(column.title for column in each.columns)
         sent_at = f"{export.delivery_authorized_at:%Y-%m-%d %H:%M}"
         rows.append((sent_at, export.destination.name, str(BADGES[export.status][0]), columns))
     for gap in find_disclosure_gaps(tenant_id):

@@ -88,7 +88,7 @@ class RequestView(RequestMixin, ConsoleView):
     template_name = "admin/exports/privacy/request.html"
 
     def get_title(self) -> str:
-        """Name the request."""
+        """Return the request's display name."""
         return str(self.privacy_request)
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
@@ -194,7 +194,7 @@ class DismissView(ActionView):
         return get_object_or_404(Destination, tenant=self.privacy_request.tenant_id, id=self.kwargs["destination_id"])
 
     def get_title(self) -> str:
-        """Name the action and the partner."""
+        """Return the action's label and the partner's name."""
         return f"{self.submit_label}: {self.destination}"
 
 

@@ -33,7 +33,10 @@ class SearchForm(forms.Form):
 
 
 class ContactNumbersField(forms.TypedMultipleChoiceField):
-    """Accepts any numbers, because contacts no longer match when an erasure is replayed. The action validates them."""
+    """A list of contact numbers, which `record_request` validates.
+
+    The field has no fixed choices, because erased contacts no longer match when the form is submitted twice.
+    """
 
     def valid_value(self, value: str) -> bool:
         """Require a number."""
@@ -67,7 +70,7 @@ class SearchView(ConsoleFormView):
         return [(str(_("Privacy requests")), reverse("admin:privacy_requests"))]
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the tenant, which makes the user choose one first."""
+        """Add the selected tenant. A user who has not selected a tenant is asked to."""
         return super().get_context_data(tenant=self.tenant, **kwargs)
 
     def form_valid(self, form: SearchForm) -> HttpResponse:

@@ -162,7 +162,7 @@ def test_a_lease_renewed_after_the_scan_prevents_the_takeover(
 
     recovered = recover()
 
-    assert recovered.moved_on == 1
+    assert recovered.changed == 1
     assert (reload(job).status, reload(job).attempt_id) == (job.status, job.attempt_id)
     assert [kind for kind in get_event_kinds(job) if kind != EventKind.DELIVERY_EVIDENCE] == before
 
@@ -231,7 +231,7 @@ def test_a_worker_whose_lease_merely_expired_renews_as_long_as_no_takeover_commi
     expire_lease(job, seconds=10_000)
 
     assert renew(job) is WriteResult.APPLIED
-    assert recover().moved_on == 0
+    assert recover().changed == 0
     assert reload(job).status == job.status
 
 

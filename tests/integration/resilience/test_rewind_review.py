@@ -128,7 +128,8 @@ def test_missed_runs_start_only_by_decision(
 def test_retry_of_a_lost_request_is_not_sent_again(
     recipient: Recipient, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
-    during_freeze, after_freeze = uuid4(), uuid4()
+    during_freeze = uuid4()
+    after_freeze = uuid4()
     for export_id in (during_freeze, after_freeze):
         (recipient.inbox / f"contacts-{derive_delivery_key(export_id)}.csv").touch()
     rewind_and_scan()

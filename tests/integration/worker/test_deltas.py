@@ -86,7 +86,7 @@ def test_delta_lists_removed_changed_and_added_contacts(series: Series) -> None:
     assert find_violations() == []
 
 
-def test_suppressed_contact_is_removed_once_without_data(series: Series) -> None:
+def test_suppressed_contact_is_rechangedce_without_data(series: Series) -> None:
     suppress(series.recipient.tenant, external_id=ONE)
 
     assert export(series) == ["000001,,gone"]

@@ -111,7 +111,8 @@ class Company:
         """Apply an import, which skips erased people."""
         erasures = [each for each in self.requests if each.is_erasure]
         for person, values in sorted(rows.items()):
-            address, is_new = EMAILS[values["email"]], person not in self.contacts
+            address = EMAILS[values["email"]]
+            is_new = person not in self.contacts
             if not any(person in each.people or (is_new and address in each.addresses) for each in erasures):
                 self.contacts[person] = values
                 self.known_addresses.setdefault(person, set()).update({address} - {""})
