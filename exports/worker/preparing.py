@@ -14,8 +14,8 @@ from exports.delivery.connections import Partner
 from exports.delivery.preflight import PartnerRefusedError
 from exports.delivery.publishing import PartnerDelivery
 from exports.delivery.reused_names import stat_final_names
-from exports.delivery.verdicts.context import ExpectedFile
 from exports.delivery.verdicts.evidence import Found
+from exports.delivery.verdicts.facts import ExpectedFile
 from exports.errors import BuildInterruptedError, BuildStoppedError, ExportBuildError
 from exports.failpoints import failpoint
 from exports.files.builder import build

@@ -168,7 +168,7 @@ def test_on_demand_renewal_waits_for_the_scheduled_renewal(
     injected.wait()  # The scheduled renewal is in progress.
 
     on_demand = local_worker.call(lambda: run_as("worker", lease.renew_now))
-    assert lease._one_at_a_time.locked()
+    assert lease._lock.locked()
     assert not on_demand.done()
     injected.release()
 
