@@ -1,4 +1,4 @@
-"""Clients ask while everything breaks: nobody is told what the database, the partner or another answer contradicts."""
+"""Under random faults, no response contradicts the database, the delivered files or another response."""
 
 from __future__ import annotations
 
@@ -15,10 +15,10 @@ from config.dev.partner import PartnerAccount
 from config.dev.stack import Stack
 from exports.models import ClientScope
 from tests.support.audit import run_audit
-from tests.support.clients.checker import NO_ANSWER, find_contradictions
+from tests.support.clients.checker import NO_RESPONSE, find_contradictions
 from tests.support.clients.deployment import deployed
-from tests.support.clients.http import Client, Line, ask_api, ask_console
-from tests.support.clients.workload import carry_out, make_plan, take_snapshot
+from tests.support.clients.http import Client, Endpoint, call_api, call_console
+from tests.support.clients.workload import make_plan, run_plan, take_snapshot
 from tests.support.factories import (
     CallerFactory,
     ContractFactory,
@@ -27,7 +27,7 @@ from tests.support.factories import (
     RecipientFactory,
     UserFactory,
 )
-from tests.support.machines.client import at_rest
+from tests.support.machines.client import is_idle
 from tests.support.routing import RoleClient
 from tests.support.waiting import wait_until
 
@@ -36,41 +36,38 @@ pytestmark = [
     pytest.mark.usefixtures("empty_broker"),
     pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "dispatcher", "auditor"]),
 ]
-BRIEF = 39799
-"""Of the short run: the broker is flushed, two lines are cut, a process dies, one freezes, a clock jumps."""
+SHORT_RUN_SEED = 39799
+"""This seed's short run includes a broker flush, two connection resets, a kill, a freeze and a clock jump."""
 SEED = int(os.environ.get("EXPORT_TEST_SEED", "16"))
 COUNT = int(os.environ.get("EXPORT_TEST_EXPORTS", "100000"))
-"""Of the long run; EXPORT_TEST_SEED repeats one that failed."""
+"""The size of the soak run. Set EXPORT_TEST_SEED to reproduce a failure."""
 
 
 def make_clients(recipient: Recipient, port: int) -> tuple[Client, Client]:
-    """Return a client system and a person, who may do everything in this tenant."""
-    person = UserFactory.create(tenants=[recipient.tenant], role="Export replacement approvers")
-    person.groups.add(Group.objects.get(name="Export operators"))
-    caller = CallerFactory.create(tenants=[recipient.tenant], scopes=list(ClientScope), approver=person)
-    browser, token = RoleClient(), "t" * 32
-    browser.force_login(person)
+    """Return an API client and a console client that may perform every operation in the plan."""
+    user = UserFactory.create(tenants=[recipient.tenant], role="Export replacement approvers")
+    user.groups.add(Group.objects.get(name="Export operators"))
+    caller = CallerFactory.create(tenants=[recipient.tenant], scopes=list(ClientScope), approver=user)
+    browser = RoleClient()
+    token = "t" * 32
+    browser.force_login(user)
     cookies = f"csrftoken={token}; sessionid={browser.cookies['sessionid'].value}"
     form = {"Cookie": cookies, "X-CSRFToken": token, "Content-Type": "application/x-www-form-urlencoded"}
     api = caller.headers | {"Content-Type": "application/json"}
-    return partial(ask_api, Line(port, api)), partial(ask_console, Line(port, form))
+    return partial(call_api, Endpoint(port, api)), partial(call_console, Endpoint(port, form))
 
 
-@pytest.mark.parametrize(("seed", "count"), [(BRIEF, 40), pytest.param(SEED, COUNT, marks=pytest.mark.soak)])
-def test_no_answer_contradicts_another_the_database_or_the_partner(
+@pytest.mark.parametrize(("seed", "count"), [(SHORT_RUN_SEED, 40), pytest.param(SEED, COUNT, marks=pytest.mark.soak)])
+def test_responses_stay_consistent_under_random_faults(
     seed: int, count: int, stack: Stack, partner: PartnerAccount, tmp_path: Path
 ) -> None:
     print(f"EXPORT_TEST_SEED={seed} EXPORT_TEST_EXPORTS={count}")  # noqa: T201 - so that a failure can be repeated
-    with deployed(stack, tmp_path, seed) as running:
-        port = running.lines["partner"].port
-        recipient, account = (
-            RecipientFactory.create(account=partner, terms={"port": port, "console_cancellation_seconds": 0}),
-            stack.partner.add_account(f"{partner.username}-2"),
-        )
-        another, broken = (
-            DestinationFactory.create(tenant=recipient.tenant),
-            DestinationFactory.create(tenant=recipient.tenant),
-        )
+    with deployed(stack, tmp_path, seed) as deployment:
+        port = deployment.relays["partner"].port
+        recipient = RecipientFactory.create(account=partner, terms={"port": port, "console_cancellation_seconds": 0})
+        account = stack.partner.add_account(f"{partner.username}-2")
+        another = DestinationFactory.create(tenant=recipient.tenant)
+        broken = DestinationFactory.create(tenant=recipient.tenant)
         ContractFactory.create(
             destination=another, account=account, active=True, terms={"port": port, "console_cancellation_seconds": 0}
         )
@@ -81,14 +78,14 @@ def test_no_answer_contradicts_another_the_database_or_the_partner(
             terms={"columns": ("no such",), "console_cancellation_seconds": 0},
         )
         inboxes = {str(recipient.destination.id): partner.directory, str(another.id): account.directory}
-        clients = make_clients(recipient, running.lines["web"].port)
-        answers = carry_out(make_plan(seed, count, [*inboxes, str(broken.id)]), clients, running)
-        wait_until(lambda: running.go_on() and at_rest(), 60 + count / 5)
+        clients = make_clients(recipient, deployment.relays["web"].port)
+        responses = run_plan(make_plan(seed, count, [*inboxes, str(broken.id)]), clients, deployment)
+        wait_until(lambda: deployment.restart_processes() and is_idle(), 60 + count / 5)
         snapshot = take_snapshot(inboxes)
 
-    print(Counter(f"{answer.verb}: {answer.said}" for answer in answers))  # noqa: T201 - what was met
-    print(Counter(min(row.seen.states) for row in snapshot.exports.values()))  # noqa: T201 - the same
-    assert find_contradictions(answers, snapshot) == []
-    assert sum(answer.said != NO_ANSWER for answer in answers) > count
+    print(Counter(f"{response.action}: {response.result}" for response in responses))  # noqa: T201 - shown on failure
+    print(Counter(min(row.observed.states) for row in snapshot.exports.values()))  # noqa: T201 - shown on failure
+    assert find_contradictions(responses, snapshot) == []
+    assert sum(response.result != NO_RESPONSE for response in responses) > count
     connections["auditor"].close()
     assert [str(finding) for finding in run_audit() if finding.rule.is_violation] == []

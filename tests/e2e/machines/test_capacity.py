@@ -1,4 +1,4 @@
-"""How many exports a second one, two and three worker machines deliver, and which part takes the processor's time."""
+"""Measure throughput with one, two and three worker machines, and the CPU time of each component."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from django.db.models import Max, Min
 
 from exports.models import ExportAttemptEvent
 from tests.support.factories import ExportFactory, RecipientFactory
-from tests.support.machines.client import at_rest
+from tests.support.machines.client import is_idle
 from tests.support.machines.deployment import deployed
 from tests.support.machines.network import three_machines
 from tests.support.waiting import wait_until
@@ -31,42 +31,42 @@ pytestmark = [
 ]
 EXPORTS = 300
 TICKS = os.sysconf("SC_CLK_TCK")
-PARTS = {
+COMPONENTS = {
     "dispatch_outbox": "dispatcher",
     "celery": "worker",
     "postgres": "database",
     "valkey": "broker",
-    "machines.gate": "network",
+    "machines.port_forwarder": "network",
     "partner_server": "partner",
     "sshd": "partner",
 }
 
 
 def measure_processor_time() -> Counter[str]:
-    """Return the milliseconds each part of this run has had: of its processes, and of their children that ended."""
+    """Return the CPU milliseconds used by each component, including child processes that have exited."""
     parents: dict[int, int] = {}
     spent: dict[int, tuple[str, float]] = {}
     for process in Path("/proc").glob("[0-9]*"):
         try:
             fields = (process / "stat").read_text(encoding="ascii", errors="replace").rsplit(")", 1)[1].split()
             command = (process / "cmdline").read_text(errors="replace")
-        except OSError:  # it has just ended
+        except OSError:  # The process has exited.
             continue
         parents[int(process.name)] = int(fields[1])
         spent[int(process.name)] = (command, sum(map(int, fields[11:15])) / TICKS)
     total: Counter[str] = Counter()
     for pid, (command, seconds) in spent.items():
-        above = pid
-        while above not in {0, os.getpid()}:
-            above = parents.get(above, 0)
-        part = next((name for word, name in PARTS.items() if word in command), "others")
-        if above and pid != os.getpid():
-            total[part] += round(1000 * seconds)
+        ancestor = pid
+        while ancestor not in {0, os.getpid()}:
+            ancestor = parents.get(ancestor, 0)
+        component = next((name for keyword, name in COMPONENTS.items() if keyword in command), "others")
+        if ancestor and pid != os.getpid():
+            total[component] += round(1000 * seconds)
     return total
 
 
 @pytest.mark.parametrize("count", [1, 2, 3])
-def test_machines_share_the_work(
+def test_throughput_by_number_of_worker_machines(
     count: int, stack: Stack, partner: PartnerAccount, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     ports = (stack.postgres.port, stack.broker.port, partner.port)
@@ -74,23 +74,24 @@ def test_machines_share_the_work(
         recipient = RecipientFactory.create(
             account=partner, contacts=100, terms={"host": network.servers, "max_running": 50}
         )
-        some = replace(network, machines=network.machines[:count])
-        # Far above the contract's default: what is over the limit is taken, put back and woken again.
-        with deployed(some, stack.broker.url(), tmp_path) as running:
-            dispatchers = [process for process in running.processes if process.log.name.startswith("dispatcher")]
-            for process in dispatchers:  # until all exports are there: making them takes longer than delivering them
+        subset = replace(network, machines=network.machines[:count])
+        with deployed(subset, stack.broker.url(), tmp_path) as deployment:
+            dispatchers = [process for process in deployment.processes if process.log.name.startswith("dispatcher")]
+            for (
+                process
+            ) in dispatchers:  # Build a backlog first, because creating exports is slower than delivering them.
                 process.send(signal.SIGSTOP)
             for _ in range(EXPORTS):
                 ExportFactory.create(destination=recipient.destination)
             before = measure_processor_time()
             for process in dispatchers:
                 process.send(signal.SIGCONT)
-            wait_until(lambda: running.still_runs() and at_rest(), 240)
+            wait_until(lambda: deployment.check_processes() and is_idle(), 240)
             spent = measure_processor_time() - before
 
     times = ExportAttemptEvent.objects.aggregate(first=Min("recorded_at"), last=Max("recorded_at"))
     rate = EXPORTS / (times["last"] - times["first"]).total_seconds()
-    each = {part: f"{spent_ms / EXPORTS:.1f} ms" for part, spent_ms in spent.most_common()}
+    each = {component: f"{spent_ms / EXPORTS:.1f} ms" for component, spent_ms in spent.most_common()}
     with capsys.disabled():
         print(f"\n{count} worker machines: {rate:.0f} exports a second; processor time for each: {each}")  # noqa: T201
     assert len(recipient.list_files()) == EXPORTS

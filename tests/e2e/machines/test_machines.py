@@ -1,4 +1,4 @@
-"""Everything runs twice, on three machines: nothing is lost, nothing is sent twice, whichever machine is cut off."""
+"""Redundant processes on three machines neither lose nor duplicate exports, even during a network partition."""
 
 import os
 import time
@@ -10,9 +10,9 @@ import pytest
 from config.dev.partner import PartnerAccount
 from config.dev.stack import Stack
 from tests.support.factories import CallerFactory, Recipient, RecipientFactory
-from tests.support.machines.client import ask_for, at_rest, claimed_by, nothing_lost_or_doubled
-from tests.support.machines.deployment import ROOM, deployed
-from tests.support.machines.network import Network, clocks_apart, one_machine, require_root, three_machines
+from tests.support.machines.client import claimed_by, create_exports, is_idle, verify_deliveries
+from tests.support.machines.deployment import DEFAULT_VARIABLES, deployed
+from tests.support.machines.network import Network, one_machine, require_root, skewed_clocks, three_machines
 from tests.support.machines.watcher import watching
 from tests.support.plugins.fixtures import Count
 from tests.support.waiting import wait_until
@@ -23,68 +23,75 @@ pytestmark = [
     pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "dispatcher", "auditor"]),
 ]
 
-SMALL, LARGE = (60, 240.0), pytest.param((5_000, 7_200.0), marks=pytest.mark.soak)
-"""How many exports, and within how many seconds: what takes twenty alone, on a machine that others use too."""
-COVERED = pytest.mark.skipif(os.geteuid() == 0, reason="as root the next test shows this and more")
-TWO_LEASES_SECONDS = 2 * float(ROOM["EXPORT_LEASE_SECONDS"])
+SMALL = (60, 240.0)
+LARGE = pytest.param((5_000, 7_200.0), marks=pytest.mark.soak)
+"""The number of exports, and the timeout in seconds."""
+SKIP_AS_ROOT = pytest.mark.skipif(
+    os.geteuid() == 0, reason="Covered by the network partition test when running as root"
+)
+TWO_LEASES_SECONDS = 2 * float(DEFAULT_VARIABLES["EXPORT_LEASE_SECONDS"])
 SLOTS = 4
-"""Of one worker: no more of its deliveries can be under way when it is cut off."""
+"""The concurrency of one worker, and so the most deliveries that a partition can interrupt."""
 
 
-def a_partners_world(partner: PartnerAccount, network: Network) -> Recipient:
+def create_recipient(partner: PartnerAccount, network: Network) -> Recipient:
     return RecipientFactory.create(account=partner, contacts=200, terms={"host": network.servers})
 
 
-@pytest.mark.parametrize("size", [pytest.param(SMALL, marks=COVERED), LARGE])
-def test_three_workers_two_beats_two_dispatchers_and_two_web_processes_lose_and_double_nothing(
+@pytest.mark.parametrize("size", [pytest.param(SMALL, marks=SKIP_AS_ROOT), LARGE])
+def test_redundant_processes_deliver_every_export_once(
     size: tuple[int, float], stack: Stack, partner: PartnerAccount, tmp_path: Path
 ) -> None:
     count, seconds = size
     network = one_machine()
-    recipient = a_partners_world(partner, network)
-    with watching(partner.directory) as seen, deployed(network, stack.broker.url(), tmp_path) as running:
-        asked = ask_for(count, recipient, CallerFactory.create(tenants=[recipient.tenant]), running.web)
-        wait_until(lambda: running.still_runs() and at_rest(), seconds)
-        shares = [len(claimed_by(process.pid)) for process in running.workers]
+    recipient = create_recipient(partner, network)
+    with watching(partner.directory) as log, deployed(network, stack.broker.url(), tmp_path) as deployment:
+        requested = create_exports(count, recipient, CallerFactory.create(tenants=[recipient.tenant]), deployment.web)
+        wait_until(lambda: deployment.check_processes() and is_idle(), seconds)
+        shares = [len(claimed_by(process.pid)) for process in deployment.workers]
 
-    assert nothing_lost_or_doubled(asked, recipient, interrupted_at_most=0) == 0
+    assert verify_deliveries(requested, recipient, max_interrupted=0) == 0
     assert sum(shares) == count
     assert all(shares), shares
-    assert {seen.appearances(name) for name, _ in seen.events if name.startswith("contacts-")} == {1}
+    assert {log.appearances(name) for name, _ in log.events if name.startswith("contacts-")} == {1}
 
 
 @pytest.mark.parametrize("size", [SMALL, LARGE])
-def test_on_three_machines_with_clocks_ten_minutes_apart_one_is_cut_off_for_two_leases_and_nothing_is_lost_or_doubled(
+def test_network_partition_with_clock_skew_loses_and_duplicates_nothing(
     size: tuple[int, float], stack: Stack, partner: PartnerAccount, tmp_path: Path, count: Count
 ) -> None:
     require_root()
     exports, seconds = size
     ports = (stack.postgres.port, stack.broker.port, partner.port)
-    with three_machines(ports, tmp_path, clocks_apart(minutes=10)) as network, watching(partner.directory) as seen:
-        recipient = a_partners_world(partner, network)
+    with three_machines(ports, tmp_path, skewed_clocks(minutes=10)) as network, watching(partner.directory) as log:
+        recipient = create_recipient(partner, network)
         caller = CallerFactory.create(tenants=[recipient.tenant])
-        with deployed(network, stack.broker.url(), tmp_path) as running:
-            worker, machine = running.workers[-1], network.machines[-1]
-            asked = ask_for(exports // 2, recipient, caller, running.web)
-            wait_until(lambda: running.still_runs() and bool(claimed_by(worker.pid)), seconds)
-            with machine.cut_off():
-                asked |= ask_for(exports - exports // 2, recipient, caller, running.web)
-                time.sleep(TWO_LEASES_SECONDS)  # itself what is tested
+        with deployed(network, stack.broker.url(), tmp_path) as deployment:
+            worker = deployment.workers[-1]
+            machine = network.machines[-1]
+            requested = create_exports(exports // 2, recipient, caller, deployment.web)
+            wait_until(lambda: deployment.check_processes() and bool(claimed_by(worker.pid)), seconds)
+            with machine.partitioned():
+                requested |= create_exports(exports - exports // 2, recipient, caller, deployment.web)
+                time.sleep(TWO_LEASES_SECONDS)  # The partition must outlast the leases.
                 worker.wait_for("periodic_job_failed")
-            wait_until(lambda: running.still_runs() and at_rest(), seconds)
+            wait_until(lambda: deployment.check_processes() and is_idle(), seconds)
             before = claimed_by(worker.pid)
             wait_until(
-                lambda: works_again(ask_for(1, recipient, caller, running.web), asked, worker.pid, before), seconds
+                lambda: has_resumed(
+                    create_exports(1, recipient, caller, deployment.web), requested, worker.pid, before
+                ),
+                seconds,
             )
-            wait_until(lambda: running.still_runs() and at_rest(), seconds)
-        unknown = nothing_lost_or_doubled(asked, recipient, interrupted_at_most=SLOTS)
+            wait_until(lambda: deployment.check_processes() and is_idle(), seconds)
+        unknown = verify_deliveries(requested, recipient, max_interrupted=SLOTS)
 
-    assert {seen.appearances(name) for name, _ in seen.events if name.startswith("contacts-")} == {1}
+    assert {log.appearances(name) for name, _ in log.events if name.startswith("contacts-")} == {1}
     for _ in range(unknown):
-        count("exports of a machine that was cut off whose outcome is unknown")
+        count("unknown outcomes after a network partition")
 
 
-def works_again(another: set[UUID], asked: set[UUID], pid: int, before: set[UUID]) -> bool:
-    """Whether the worker that was cut off has taken an export since; each look asks for one more."""
-    asked |= another
+def has_resumed(another: set[UUID], requested: set[UUID], pid: int, before: set[UUID]) -> bool:
+    """Add `another` to the requested IDs, and return whether the worker has claimed an export not in `before`."""
+    requested |= another
     return bool(claimed_by(pid) - before)

@@ -153,10 +153,8 @@ def test_marker_file_missing_after_a_crash_is_delivered_once_on_request(
     assert recover().outcome_unknown == 0
     assert get_transitions(job) == TAKEN_OVER
     assert recipient.has_authorized_file(job)
-    marker, sent = (
-        recipient.file_path(job).with_name(f"{recipient.file_path(job).name}.done"),
-        recipient.file_path(job).stat(),
-    )
+    marker = recipient.file_path(job).with_name(f"{recipient.file_path(job).name}.done")
+    sent = recipient.file_path(job).stat()
     run_as("acknowledger", poll_destination, job.destination_id)
     assert not marker.exists()
 

@@ -152,7 +152,8 @@ def test_worker_restarts_during_a_long_build_do_not_count_as_attempts(
 def seconds_of_last_build(job: ExportJob) -> float:
     """Return the seconds between the last claim and delivery authorization, by the database clock."""
     events = ExportAttemptEvent.objects.filter(job_id=job.id).order_by("id")
-    claimed, authorized = events.filter(kind="Claimed").last(), events.get(kind="DeliveryAuthorized")
+    claimed = events.filter(kind="Claimed").last()
+    authorized = events.get(kind="DeliveryAuthorized")
     assert claimed is not None
     duration: timedelta = authorized.recorded_at - claimed.recorded_at
     return duration.total_seconds()

@@ -1,7 +1,7 @@
-"""What clients were told, compared with each other, with the database and with the partner's directory; pure.
+"""Check the responses that clients received against each other, the database and the delivered files.
 
-An answer says in which states its export may have been at some moment between question and answer. Answers that
-follow each other must be possible in that order, and what the database holds in the end comes last.
+Each response implies a set of states that the export could have had during the request. Consecutive responses
+must be reachable in that order, ending with the export's final state in the database.
 """
 
 from __future__ import annotations
@@ -14,15 +14,20 @@ from typing import Any
 
 from exports.states import TRANSITIONS, CancellationOutcome, Role, Status
 
-NO_ANSWER, REFUSED, CREATED, CHANGED, READ = "no answer", "Refused", "Created", "Changed", "Read"
-"""What was said besides the outcomes of a cancellation."""
-MISSING, STOPPING = "Missing", "Stopping"
-"""States that are no status: no such export, and Running with a recorded request to stop."""
+NO_RESPONSE = "no response"
+REFUSED = "Refused"
+CREATED = "Created"
+CHANGED = "Changed"
+READ = "Read"
+"""The possible results of a request, in addition to the cancellation outcomes."""
+MISSING = "Missing"
+STOPPING = "Stopping"
+"""Pseudo-states: the export does not exist, or is Running with a stop request."""
 EXISTS = frozenset({*Status, STOPPING})
 
 
-def _find_later(*, may_claim: bool) -> dict[str, set[str]]:
-    """Return what can come after each state, itself included, unless a person settles or corrects it."""
+def _find_reachable(*, may_claim: bool) -> dict[str, set[str]]:
+    """Map each state to the states reachable from it, including itself, without reconciliation or correction."""
     moves = {(Status.RUNNING, STOPPING), (STOPPING, Status.STOPPED), (STOPPING, Status.FAILED)}
     moves |= {(old or MISSING, new) for (old, new), roles in TRANSITIONS.items() if roles & {Role.API, Role.WORKER}}
     moves -= set() if may_claim else {(Status.QUEUED, Status.RUNNING)}
@@ -33,8 +38,9 @@ def _find_later(*, may_claim: bool) -> dict[str, set[str]]:
     return later
 
 
-LATER, LATER_IN_ATTEMPT = _find_later(may_claim=True), _find_later(may_claim=False)
-"""In the second, nothing is claimed: the number of attempts stands."""
+REACHABLE = _find_reachable(may_claim=True)
+REACHABLE_IN_ATTEMPT = _find_reachable(may_claim=False)
+"""Reachable states if the attempt count stays the same."""
 
 AFTER_CANCEL: Mapping[str, frozenset[str]] = {
     CancellationOutcome.CANCELED_WHILE_QUEUED: frozenset({Status.CANCELED}),
@@ -44,113 +50,128 @@ AFTER_CANCEL: Mapping[str, frozenset[str]] = {
     CancellationOutcome.ALREADY_ENDED: frozenset({Status.REJECTED, Status.STOPPED, Status.FAILED}),
     CancellationOutcome.TOO_LATE: frozenset({Status.DELIVERING, Status.COMPLETED, Status.OUTCOME_UNKNOWN}),
 }
-"""The states of which each recorded outcome speaks."""
+"""The export states that each cancellation outcome implies."""
 
 
 @dataclass(frozen=True, slots=True)
-class Seen:
-    """An export at some moment, as far as it is known."""
+class Observation:
+    """Partial knowledge of an export's state at one moment. Unknown fields are None."""
 
     states: frozenset[str] = EXISTS | {MISSING}
     attempts: int | None = None
     version: int | None = None
-    place: str | None = None
+    destination: str | None = None
 
     @classmethod
-    def in_row(cls, row: Mapping[str, Any]) -> Seen:
-        """Read the columns of an export, wherever they are shown."""
+    def from_row(cls, row: Mapping[str, Any]) -> Observation:
+        """Build an observation from an export's database row or API representation."""
         state = STOPPING if row["stop_request_id"] and row["status"] == Status.RUNNING else row["status"]
         return cls(frozenset({state}), row["attempt_count"], row["version"], str(row["destination_id"]))
 
-    def may_become(self, later: Seen) -> bool:
-        """Tell whether the later one can follow this one, or be the same."""
+    def may_become(self, later: Observation) -> bool:
+        """Return whether the observation `later` can follow or equal this observation."""
         for old, new in ((self.attempts, later.attempts), (self.version, later.version)):
             if old is not None and new is not None and new < old:
                 return False
-        if None is not self.version == later.version and len({self.place, later.place} - {None}) > 1:
+        if (
+            self.version is not None
+            and self.version == later.version
+            and len({self.destination, later.destination} - {None}) > 1
+        ):
             return False
-        reachable = LATER_IN_ATTEMPT if None is not self.attempts == later.attempts else LATER
+        is_same_attempt = self.attempts is not None and self.attempts == later.attempts
+        reachable = REACHABLE_IN_ATTEMPT if is_same_attempt else REACHABLE
         return any(reachable[state] & later.states for state in self.states)
 
     def __str__(self) -> str:
-        known = {"attempts": self.attempts, "version": self.version, "destination": self.place}
+        known = {"attempts": self.attempts, "version": self.version, "destination": self.destination}
         return ", ".join([" or ".join(sorted(self.states)), *(f"{k} {v}" for k, v in known.items() if v is not None)])
 
 
 @dataclass(frozen=True, slots=True)
-class Answer:
-    """One answer to one try, in seconds of the clock that the database reads too.
+class Response:
+    """The result of one HTTP attempt. Times are Unix timestamps from the same clock as the database's.
 
-    `request` is the id that makes several tries one request; a read has none.
+    `request` is the idempotency key that retries share. Reads have no key.
     """
 
-    verb: str
+    action: str
     job: str
     request: str
-    asked_at: float
-    answered_at: float
-    said: str = NO_ANSWER
-    seen: Seen = Seen()
+    sent_at: float
+    received_at: float
+    result: str = NO_RESPONSE
+    observed: Observation = Observation()
 
     def __str__(self) -> str:
-        return f"{self.verb} at {self.asked_at:.3f} was told {self.said} ({self.seen}) at {self.answered_at:.3f}"
+        return f"{self.action} at {self.sent_at:.3f} received {self.result} ({self.observed}) at {self.received_at:.3f}"
 
 
 @dataclass(frozen=True, slots=True)
 class Row:
-    """An export as the database holds it when everything has come to rest."""
+    """The final database state of an export."""
 
-    seen: Seen
+    observed: Observation
     key: str = ""
     sha256: str | None = None
 
 
 @dataclass(frozen=True, slots=True)
 class Snapshot:
-    """What there is in the end: exports by id, requests by id with word and time, files by destination and key."""
+    """The final state of the system.
+
+    `exports` is keyed by export ID. `requests` maps request IDs to their result and time. `files` maps each
+    destination and delivery key to a file hash.
+    """
 
     exports: Mapping[str, Row]
     requests: Mapping[str, tuple[str, float]] = field(default_factory=dict)
     files: Mapping[tuple[str, str], str] = field(default_factory=dict)
 
 
-def find_contradictions(answers: Iterable[Answer], snapshot: Snapshot) -> list[str]:
-    """Return a sentence for each answer that cannot be true beside the others and what there is in the end."""
-    by_job: dict[str, list[Answer]] = defaultdict(list)
-    for answer in answers:
-        by_job[answer.job].append(answer)
-    found = [f"export {job}: {words}" for job, its in by_job.items() for words in _compare_answers(job, its, snapshot)]
+def find_contradictions(responses: Iterable[Response], snapshot: Snapshot) -> list[str]:
+    """Return a message for each response that contradicts another response or the final state."""
+    by_job: dict[str, list[Response]] = defaultdict(list)
+    for response in responses:
+        by_job[response.job].append(response)
+    found = [
+        f"export {job}: {message}"
+        for job, matching in by_job.items()
+        for message in _compare_responses(job, matching, snapshot)
+    ]
     return [*found, *_compare_files(snapshot)]
 
 
-def _compare_answers(job: str, tries: list[Answer], snapshot: Snapshot) -> Iterator[str]:
-    """Yield what goes back in time, and what the records do not say."""
-    # What a request is told may have been so since its first try, which nobody answered.
-    since = {each.request: each.asked_at for each in sorted(tries, key=lambda each: -each.asked_at) if each.request}
-    answers = sorted((each for each in tries if each.said != NO_ANSWER), key=lambda each: each.answered_at)
-    for one, other in combinations(answers, 2):
-        is_later = one.answered_at < since.get(other.request, other.asked_at)
-        if is_later and not one.seen.may_become(other.seen):
+def _compare_responses(job: str, tries: list[Response], snapshot: Snapshot) -> Iterator[str]:
+    """Yield the contradictions among one export's responses and database records."""
+    # A retry's response can describe any moment since the first attempt was sent.
+    first_sent_at = {
+        each.request: each.sent_at for each in sorted(tries, key=lambda each: -each.sent_at) if each.request
+    }
+    responses = sorted((each for each in tries if each.result != NO_RESPONSE), key=lambda each: each.received_at)
+    for one, other in combinations(responses, 2):
+        is_later = one.received_at < first_sent_at.get(other.request, other.sent_at)
+        if is_later and not one.observed.may_become(other.observed):
             yield f"{one}, and later {other}"
-    recorded = snapshot.exports[job].seen if job in snapshot.exports else Seen(frozenset({MISSING}))
-    for answer in answers:
-        if not answer.seen.may_become(recorded):
-            yield f"{answer}, but recorded is {recorded}"
-        word, recorded_at = snapshot.requests.get(answer.request, (REFUSED, 0.0))
-        is_from_earlier_try = answer.said == REFUSED and recorded_at > answer.answered_at
-        if answer.request and word != answer.said and not is_from_earlier_try:
-            yield f"{answer}, but its record says {word}"
+    recorded = snapshot.exports[job].observed if job in snapshot.exports else Observation(frozenset({MISSING}))
+    for response in responses:
+        if not response.observed.may_become(recorded):
+            yield f"{response}, but the database has {recorded}"
+        result, recorded_at = snapshot.requests.get(response.request, (REFUSED, 0.0))
+        is_from_earlier_try = response.result == REFUSED and recorded_at > response.received_at
+        if response.request and result != response.result and not is_from_earlier_try:
+            yield f"{response}, but the recorded result is {result}"
 
 
 def _compare_files(snapshot: Snapshot) -> Iterator[str]:
-    """Yield files of exports that were not delivered, and deliveries without their file."""
-    may_be_there = set()
+    """Yield a message for each unexpected file, and for each completed export whose file is missing."""
+    allowed = set()
     for job, row in snapshot.exports.items():
-        place = (str(row.seen.place), row.key)
-        if row.seen.states & {Status.COMPLETED, Status.OUTCOME_UNKNOWN}:
-            may_be_there.add(place)
-        if Status.COMPLETED in row.seen.states and snapshot.files.get(place) != row.sha256:
+        location = (str(row.observed.destination), row.key)
+        if row.observed.states & {Status.COMPLETED, Status.OUTCOME_UNKNOWN}:
+            allowed.add(location)
+        if Status.COMPLETED in row.observed.states and snapshot.files.get(location) != row.sha256:
             yield f"export {job} is Completed, but the partner has no such file"
-    for place in snapshot.files.keys() - may_be_there:
-        its = {job: str(row.seen) for job, row in snapshot.exports.items() if row.key == place[1]}
-        yield f"the partner has a file of {place[1]}, but no export delivered it: {its}"
+    for location in snapshot.files.keys() - allowed:
+        matching = {job: str(row.observed) for job, row in snapshot.exports.items() if row.key == location[1]}
+        yield f"the partner has a file of {location[1]}, but no export delivered it: {matching}"

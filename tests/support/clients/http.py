@@ -1,4 +1,4 @@
-"""Clients that ask over HTTP and keep every answer: a system at the REST API, and a person at the console."""
+"""HTTP clients for the REST API and the console that record every response."""
 
 from __future__ import annotations
 
@@ -14,100 +14,114 @@ from typing import Any
 from urllib.parse import urlencode
 
 from exports.states import CancellationOutcome
-from tests.support.clients.checker import AFTER_CANCEL, CHANGED, CREATED, EXISTS, MISSING, READ, REFUSED, Answer, Seen
+from tests.support.clients.checker import (
+    AFTER_CANCEL,
+    CHANGED,
+    CREATED,
+    EXISTS,
+    MISSING,
+    READ,
+    REFUSED,
+    Observation,
+    Response,
+)
 
-ANSWER_SECONDS = 5.0
-"""What takes longer is no answer: a frozen process, a connection that nobody serves."""
-PAUSES_SECONDS = (0.0, 0.2, 0.4, 0.8, 1.6, 3.2)
-"""Before each try, as clients do; a web process that died is back meanwhile."""
-Said = tuple[str, Seen]
-NOT_FOUND: Said = REFUSED, Seen(frozenset({MISSING}))
+TIMEOUT_SECONDS = 5.0
+
+RETRY_DELAYS = (0.0, 0.2, 0.4, 0.8, 1.6, 3.2)
+"""The delay before each attempt. The total is long enough for a crashed web process to restart."""
+ParsedResponse = tuple[str, Observation]
+NOT_FOUND: ParsedResponse = REFUSED, Observation(frozenset({MISSING}))
 
 
 @dataclass(frozen=True, slots=True)
-class Wish:
-    """What a client wants of one export; `request` makes several tries one request."""
+class Operation:
+    """A client operation on one export. `request` is the idempotency key that retries share."""
 
-    verb: str
+    action: str
     job: str
     request: str = ""
     target: str = ""  # the destination, or the original that a replacement is for
     version: int = 1
 
 
-class NoAnswer(Exception):  # noqa: N818 - what happened
-    """The connection ended, nothing came in time, or the server could not tell."""
+class NoResponseError(Exception):
+    """The request timed out, the connection failed, or the server returned a 5xx status."""
 
 
 @dataclass(frozen=True)
-class Line:
-    """The way to a web process; each request has a connection of its own, which can be cut."""
+class Endpoint:
+    """A web process's port and the headers to send. Each request opens a new connection."""
 
     port: int
     headers: dict[str, str]
 
     def send(self, path: str, body: str | None = None) -> tuple[int, str, str]:
-        """Post a body, or get a page; return status, where it leads, and text."""
-        with closing(HTTPConnection("127.0.0.1", self.port, timeout=ANSWER_SECONDS)) as connection:
+        """POST `body`, or GET if there is no body. Return the status, Location header and response text."""
+        with closing(HTTPConnection("127.0.0.1", self.port, timeout=TIMEOUT_SECONDS)) as connection:
             try:
                 connection.request("POST" if body else "GET", path, body, self.headers | {"Connection": "close"})
-                answer = connection.getresponse()
-                text = answer.read().decode()
+                response = connection.getresponse()
+                text = response.read().decode()
             except (OSError, HTTPException) as error:
-                raise NoAnswer from error
-        if answer.status >= 500:
-            raise NoAnswer
-        return answer.status, answer.headers.get("Location", ""), text
+                raise NoResponseError from error
+        if response.status >= 500:
+            raise NoResponseError
+        return response.status, response.headers.get("Location", ""), text
 
 
-Client = Callable[[Wish], Said]
-"""Sends one request and returns what it was told, or raises NoAnswer."""
+Client = Callable[[Operation], ParsedResponse]
+"""Sends one request and returns the parsed response, or raises NoResponseError."""
 
 
-def ask(client: Client, wish: Wish, kept: list[Answer]) -> None:
-    """Ask until there is an answer, a few times at most; each try and its end are kept."""
-    record = wish.job if wish.verb in {"create", "replace"} else wish.request
-    for pause in PAUSES_SECONDS:
+def send_with_retries(client: Client, operation: Operation, history: list[Response]) -> None:
+    """Send an operation, retrying until a response arrives, and append every attempt to `history`."""
+    record = operation.job if operation.action in {"create", "replace"} else operation.request
+    for pause in RETRY_DELAYS:
         time.sleep(pause)
-        asked_at, said = time.time(), None
-        with suppress(NoAnswer):
-            said = client(wish)
-        kept.append(Answer(wish.verb, wish.job, record, asked_at, time.time(), *(said or ())))
-        if said is not None:
+        sent_at = time.time()
+        result = None
+        with suppress(NoResponseError):
+            result = client(operation)
+        history.append(Response(operation.action, operation.job, record, sent_at, time.time(), *(result or ())))
+        if result is not None:
             return
 
 
-WHY = {"reason": "it is missing", "why_nevertheless": "it is needed"}
+JUSTIFICATION = {"reason": "it is missing", "why_nevertheless": "it is needed"}
 QUESTIONS = {
     "may_still_upload": "original_may_still_upload",
     "was_tried": "reconciliation_was_tried",
     "deduplicates": "partner_deduplicates",
 }
-"""What is asked before an export is sent again: in the console, and over REST."""
+"""Maps the console's field names for the replacement questions to the API's field names."""
 
 
-def ask_api(line: Line, wish: Wish) -> Said:
-    """Ask as a client system does."""
-    judged = {name: {"yes": True, "source": "ticket 7"} for name in QUESTIONS.values()}
-    answers = {**judged, "why_nevertheless": WHY["why_nevertheless"]}
-    edit = {"destination_id": wish.target, "expected_version": wish.version, "reason": wish.request}
+def call_api(endpoint: Endpoint, operation: Operation) -> ParsedResponse:
+    """Perform an operation through the REST API."""
+    assessments = {name: {"yes": True, "source": "ticket 7"} for name in QUESTIONS.values()}
+    questionnaire = {**assessments, "why_nevertheless": JUSTIFICATION["why_nevertheless"]}
+    edit = {"destination_id": operation.target, "expected_version": operation.version, "reason": operation.request}
     requests: dict[str, tuple[str, dict[str, Any]]] = {
-        "read": (f"{wish.job}/", {}),
-        "create": ("", {"id": wish.request, "destination_id": wish.target}),
-        "cancel": (f"{wish.job}/cancellation-requests/", {"request_id": wish.request}),
-        "edit": (f"{wish.job}/terms/", edit),
-        "replace": (f"{wish.target}/replacements/", {"id": wish.request, "reason": WHY["reason"], "answers": answers}),
+        "read": (f"{operation.job}/", {}),
+        "create": ("", {"id": operation.request, "destination_id": operation.target}),
+        "cancel": (f"{operation.job}/cancellation-requests/", {"request_id": operation.request}),
+        "edit": (f"{operation.job}/terms/", edit),
+        "replace": (
+            f"{operation.target}/replacements/",
+            {"id": operation.request, "reason": JUSTIFICATION["reason"], "answers": questionnaire},
+        ),
     }
-    path, body = requests[wish.verb]
-    status, _, text = line.send(f"/api/v1/exports/{path}", json.dumps(body) if body else None)
+    path, body = requests[operation.action]
+    status, _, text = endpoint.send(f"/api/v1/exports/{path}", json.dumps(body) if body else None)
     if status not in {200, 201}:
-        return NOT_FOUND if status == 404 and wish.verb != "replace" else (REFUSED, Seen())
+        return NOT_FOUND if status == 404 and operation.action != "replace" else (REFUSED, Observation())
     row = json.loads(text)
-    if wish.verb == "cancel":
-        return row["outcome"], Seen(AFTER_CANCEL[row["outcome"]], row["found_attempt_count"])
-    if wish.verb == "edit":  # the rest of the row is as it is now
-        return CHANGED, Seen(EXISTS, None, row["version"], row["destination_id"])
-    return READ if wish.verb == "read" else CREATED, Seen.in_row(row)
+    if operation.action == "cancel":
+        return row["outcome"], Observation(AFTER_CANCEL[row["outcome"]], row["found_attempt_count"])
+    if operation.action == "edit":  # The other fields describe the time of the response, not the time of the edit.
+        return CHANGED, Observation(EXISTS, None, row["version"], row["destination_id"])
+    return READ if operation.action == "read" else CREATED, Observation.from_row(row)
 
 
 PAGES = "/admin/exports/exportjob/"
@@ -120,32 +134,36 @@ OUTCOMES = {
     "It had already ended": CancellationOutcome.ALREADY_ENDED,
     "Too late to stop": CancellationOutcome.TOO_LATE,
 }
-"""What the page says to which a click on cancel leads."""
+"""Maps the console's cancellation messages to outcomes."""
 
 
-def ask_console(line: Line, wish: Wish) -> Said:
-    """Ask as a person does who has filled in a form and checked the answers."""
-    if wish.verb == "read":
-        _, _, text = line.send(f"{PAGES}{wish.job}/change/")
+def call_console(endpoint: Endpoint, operation: Operation) -> ParsedResponse:
+    """Perform an operation by submitting the console's form."""
+    if operation.action == "read":
+        _, _, text = endpoint.send(f"{PAGES}{operation.job}/change/")
         found = re.search(r"export_jobs .*?<pre[^>]*>(.*?)</pre>", text, re.DOTALL)
-        return (READ, Seen.in_row(json.loads(unescape(found[1]))[0])) if found else NOT_FOUND
-    judged = dict.fromkeys(QUESTIONS, "yes") | {f"{name}_source": "ticket 7" for name in QUESTIONS}
-    page = {"create": "start/", "replace": f"{wish.target}/replace/", "edit": f"{wish.job}/terms/"}
-    form = judged | WHY | {"request_id": wish.request, "destination": wish.target, "confirmed": "yes"}
-    if wish.verb == "create":
+        return (READ, Observation.from_row(json.loads(unescape(found[1]))[0])) if found else NOT_FOUND
+    assessments = dict.fromkeys(QUESTIONS, "yes") | {f"{name}_source": "ticket 7" for name in QUESTIONS}
+    page = {"create": "start/", "replace": f"{operation.target}/replace/", "edit": f"{operation.job}/terms/"}
+    form = (
+        assessments
+        | JUSTIFICATION
+        | {"request_id": operation.request, "destination": operation.target, "confirmed": "yes"}
+    )
+    if operation.action == "create":
         form |= {"filters-TOTAL_FORMS": "0", "filters-INITIAL_FORMS": "0"}
-    if wish.verb == "edit":
-        form |= {"expected_version": str(wish.version), "reason": wish.request}
-    status, onward, _ = line.send(PAGES + page.get(wish.verb, f"{wish.job}/cancel/"), urlencode(form))
+    if operation.action == "edit":
+        form |= {"expected_version": str(operation.version), "reason": operation.request}
+    status, location, _ = endpoint.send(PAGES + page.get(operation.action, f"{operation.job}/cancel/"), urlencode(form))
     if status != 302:
-        return NOT_FOUND if status == 404 and wish.verb != "replace" else (REFUSED, Seen())
-    assert onward.startswith(f"{PAGES}{wish.job}/"), onward
-    if wish.verb == "cancel":
-        _, _, text = line.send(onward)
+        return NOT_FOUND if status == 404 and operation.action != "replace" else (REFUSED, Observation())
+    assert location.startswith(f"{PAGES}{operation.job}/"), location
+    if operation.action == "cancel":
+        _, _, text = endpoint.send(location)
         # The message starts with the outcome, and may continue with the export's current status.
         message = text.partition('<p class="sentence">')[2]
-        outcome = OUTCOMES[min((words for words in OUTCOMES if words in message), key=message.index)]
-        return outcome, Seen(AFTER_CANCEL[outcome])
-    if wish.verb == "edit":
-        return CHANGED, Seen(EXISTS, None, wish.version + 1, wish.target)
-    return CREATED, Seen(EXISTS)
+        outcome = OUTCOMES[min((phrase for phrase in OUTCOMES if phrase in message), key=message.index)]
+        return outcome, Observation(AFTER_CANCEL[outcome])
+    if operation.action == "edit":
+        return CHANGED, Observation(EXISTS, None, operation.version + 1, operation.target)
+    return CREATED, Observation(EXISTS)

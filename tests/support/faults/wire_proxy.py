@@ -190,7 +190,8 @@ class _PostgresWire(Wire):
             self._statement(b"".join(sent), " ".join(filter(None, map(self._text, sent))))
 
     def _text(self, message: bytes) -> str | None:
-        kind, body = message[:1], message[5:]
+        kind = message[:1]
+        body = message[5:]
         if kind == b"Q":
             return body.rstrip(b"\0").decode()
         if kind == b"P":

@@ -1,4 +1,4 @@
-"""The product's Celery application; what a dead worker held on Redis comes back after seconds instead of minutes."""
+"""The Celery application, configured to redeliver a dead worker's messages after seconds instead of minutes."""
 
 from config.celery import app
 

@@ -1,4 +1,4 @@
-"""A client that asks two web processes for exports in turn, over REST, and what must have become of them."""
+"""Create exports through several web processes, and verify the results."""
 
 from __future__ import annotations
 
@@ -21,63 +21,63 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
 
-AT_ONCE = 6
-ANSWER_SECONDS = 60.0
-TRIES = 20
+CONCURRENCY = 6
+TIMEOUT_SECONDS = 60.0
+MAX_ATTEMPTS = 20
 
 
-def ask_for(count: int, recipient: Recipient, caller: Caller, webs: Sequence[str]) -> set[uuid.UUID]:
-    """Create so many exports, each by the id the client chose; an answer that is lost is asked for again."""
+def create_exports(count: int, recipient: Recipient, caller: Caller, web_urls: Sequence[str]) -> set[uuid.UUID]:
+    """Create `count` exports through the REST API, retrying failed requests, and return their IDs."""
     ids = [uuid.uuid4() for _ in range(count)]
-    with ThreadPoolExecutor(AT_ONCE) as pool:
-        list(pool.map(lambda turn: _create(ids[turn], recipient, caller, webs, turn), range(count)))
+    with ThreadPoolExecutor(CONCURRENCY) as pool:
+        list(pool.map(lambda index: _create(ids[index], recipient, caller, web_urls, index), range(count)))
     return set(ids)
 
 
-def _create(job_id: uuid.UUID, recipient: Recipient, caller: Caller, webs: Sequence[str], turn: int) -> None:
+def _create(job_id: uuid.UUID, recipient: Recipient, caller: Caller, web_urls: Sequence[str], index: int) -> None:
     body = json.dumps({"id": str(job_id), "destination_id": str(recipient.destination.id)}).encode()
     headers = {"Content-Type": "application/json", "Authorization": caller.headers["authorization"]}
-    for attempt in range(TRIES):
-        web = webs[(turn + attempt) % len(webs)]
+    for attempt in range(MAX_ATTEMPTS):
+        web = web_urls[(index + attempt) % len(web_urls)]
         with suppress(URLError, TimeoutError, ConnectionError):
             request = Request(f"{web}/api/v1/exports/", body, headers)  # noqa: S310 - our own web process
-            with urlopen(request, timeout=ANSWER_SECONDS) as answer:  # noqa: S310 - the same
-                assert answer.status in (200, 201)
+            with urlopen(request, timeout=TIMEOUT_SECONDS) as response:  # noqa: S310 - our own web process
+                assert response.status in (200, 201)
                 return
-        time.sleep(0.5)  # a client's pause between tries
-    raise AssertionError(f"no web process took export {job_id}")
+        time.sleep(0.5)
+    raise AssertionError(f"No web process accepted export {job_id}")
 
 
-def at_rest() -> bool:
-    """Whether nothing is waiting or under way; an export may be over before its dispatcher marks its wake-up."""
-    is_under_way = ExportJob.objects.filter(status__in=[Status.QUEUED, Status.RUNNING, Status.DELIVERING]).exists()
-    return not is_under_way and not OutboxMessage.objects.filter(published_at=None).exists()
+def is_idle() -> bool:
+    """Return whether all exports have finished and all outbox messages have been published."""
+    is_active = ExportJob.objects.filter(status__in=[Status.QUEUED, Status.RUNNING, Status.DELIVERING]).exists()
+    return not is_active and not OutboxMessage.objects.filter(published_at=None).exists()
 
 
 def claimed_by(pid: int) -> set[uuid.UUID]:
-    """Return the exports whose current or last attempt is or was that of this process."""
+    """Return the IDs of the exports whose latest attempt was claimed by the process `pid`."""
     rows = ExportJob.objects.filter(claimed_by__contains=f":{pid}:")
     return set(rows.values_list("id", flat=True))
 
 
-def nothing_lost_or_doubled(asked: set[uuid.UUID], recipient: Recipient, *, interrupted_at_most: int) -> int:
-    """Compare the table with what was asked for and what stands at the partner; return how many are unknown.
+def verify_deliveries(requested: set[uuid.UUID], recipient: Recipient, *, max_interrupted: int) -> int:
+    """Check the requested exports against the delivered files, and return the number of unknown outcomes.
 
-    A delivery that was interrupted is unknown, or known not to have happened.
+    Up to `max_interrupted` exports may be unknown or not delivered. All others must be completed.
     """
     jobs = {job.id: job for job in ExportJob.objects.all()}
-    assert jobs.keys() == asked
+    assert jobs.keys() == requested
     completed = [job for job in jobs.values() if job.status == Status.COMPLETED]
     unknown = [job for job in jobs.values() if job.status == Status.OUTCOME_UNKNOWN]
     not_delivered = [job for job in jobs.values() if job.failure_reason == FailureReason.NOT_DELIVERED]
-    assert len(completed) + len(unknown) + len(not_delivered) == len(asked), {job.status for job in jobs.values()}
+    assert len(completed) + len(unknown) + len(not_delivered) == len(requested), {job.status for job in jobs.values()}
     interrupted = [*unknown, *not_delivered]
-    assert len(interrupted) <= interrupted_at_most, [get_evidence(job) for job in interrupted]
+    assert len(interrupted) <= max_interrupted, [get_evidence(job) for job in interrupted]
 
     delivered = {path.name for path in recipient.inbox.glob("contacts-*.csv")}
-    must = {recipient.file_path(job).name for job in completed}
-    may = {recipient.file_path(job).name for job in unknown}
-    assert must <= delivered <= must | may
+    required = {recipient.file_path(job).name for job in completed}
+    optional = {recipient.file_path(job).name for job in unknown}
+    assert required <= delivered <= required | optional
     assert all(recipient.has_authorized_file(job) for job in completed)
     assert not OutboxMessage.objects.filter(published_at=None).exists()
     assert [str(finding) for finding in run_audit() if finding.rule.is_violation] == []

@@ -18,8 +18,8 @@ if TYPE_CHECKING:
     from tests.support.machines.network import Machine, Network
 
 READY_SECONDS = 180.0
-"""Nine processes start at once on a machine that others use too."""
-ROOM = {
+"""Generous, because nine processes start at once."""
+DEFAULT_VARIABLES = {
     "EXPORT_API_WRITES_PER_MINUTE": "1000000",
     "EXPORT_LEASE_SECONDS": "6",
     "EXPORT_RENEW_SECONDS": "2",
@@ -31,37 +31,37 @@ ROOM = {
 
 @dataclass(frozen=True)
 class Deployment:
-    """What runs, and where its web processes are reached."""
+    """The running processes, and the base URLs of the web processes."""
 
     web: tuple[str, ...]
     workers: tuple[Process, ...]
     processes: tuple[Process, ...]
 
-    def still_runs(self) -> bool:
-        """Whether every process still does; fails with the words of one that does not."""
+    def check_processes(self) -> bool:
+        """Fail the test if any process has exited. Return True for use in wait conditions."""
         for process in self.processes:
-            assert process.is_running, f"{process.log.name} ended and said:\n{process.read_output()[-4000:]}"
+            assert process.is_running, f"{process.log.name} exited. Output:\n{process.read_output()[-4000:]}"
         return True
 
 
 @contextmanager
 def deployed(network: Network, broker_url: str, directory: Path) -> Iterator[Deployment]:
-    """Run everything until the block ends; it is ready when the block begins."""
-    builder = Builder(network, broker_url, directory)
-    with ExitStack() as undo:
-        undo.callback(builder.end)
-        workers = tuple(builder.worker(machine) for machine in network.machines)
+    """Start all processes, wait until they are ready, and kill them when the block exits."""
+    launcher = Launcher(network, broker_url, directory)
+    with ExitStack() as cleanup:
+        cleanup.callback(launcher.end)
+        workers = tuple(launcher.worker(machine) for machine in network.machines)
         for machine in network.machines[:2]:
-            builder.web(machine)
-            builder.beat(machine)
-            builder.dispatcher(machine)
-        for process, words in builder.started:
-            process.wait_for(words, READY_SECONDS)
-        yield Deployment(tuple(builder.addresses), workers, tuple(process for process, _ in builder.started))
+            launcher.web(machine)
+            launcher.beat(machine)
+            launcher.dispatcher(machine)
+        for process, ready_text in launcher.started:
+            process.wait_for(ready_text, READY_SECONDS)
+        yield Deployment(tuple(launcher.addresses), workers, tuple(process for process, _ in launcher.started))
 
 
-class Builder:
-    """Starts single processes; what a machine's environment says goes before everything here."""
+class Launcher:
+    """Starts individual processes. A machine's environment variables override the defaults."""
 
     def __init__(self, network: Network, broker_url: str, directory: Path) -> None:
         self._network = network
@@ -71,7 +71,7 @@ class Builder:
         self.addresses: list[str] = []
 
     def end(self) -> None:
-        """End everything that was started."""
+        """Kill all started processes."""
         for process, _ in self.started:
             process.end()
 
@@ -95,21 +95,21 @@ class Builder:
         return self._start(machine, "web", "api", command, "Booting worker", **hosts)
 
     def _start(
-        self, machine: Machine, what: str, role: str, command: tuple[str, ...], ready: str, **options: str
+        self, machine: Machine, name: str, role: str, command: tuple[str, ...], ready: str, **options: str
     ) -> Process:
         spool = self._directory / f"spool-{machine.name}"
         spool.mkdir(mode=0o700, exist_ok=True)
-        more = ROOM | {"EXPORT_ALLOWED_NETWORKS": "10.213.0.0/16"} | options | machine.environment
-        environment = worker_environment(self._reached(self._broker), spool, role, **more)
-        login = f"{role.upper()}_DATABASE_URL"
-        environment[login] = self._reached(environment[login])
-        log = self._directory / f"{what}-{machine.name}.log"
-        process = Process([*machine.inside, sys.executable, *command], environment, log)
+        variables = DEFAULT_VARIABLES | {"EXPORT_ALLOWED_NETWORKS": "10.213.0.0/16"} | options | machine.environment
+        environment = worker_environment(self._to_network_url(self._broker), spool, role, **variables)
+        variable = f"{role.upper()}_DATABASE_URL"
+        environment[variable] = self._to_network_url(environment[variable])
+        log = self._directory / f"{name}-{machine.name}.log"
+        process = Process([*machine.command_prefix, sys.executable, *command], environment, log)
         self.started.append((process, ready))
         return process
 
-    def _reached(self, url: str) -> str:
-        """Turn an address on loopback into the one under which the machines find the same server."""
+    def _to_network_url(self, url: str) -> str:
+        """Replace the loopback address in a URL with the server address that the machines can reach."""
         parts = urlsplit(url)
         return urlunsplit(parts._replace(netloc=parts.netloc.replace("127.0.0.1", self._network.servers)))
 

@@ -1,4 +1,4 @@
-"""A watcher at the partner's directory: every event on every name, by inotify, so that nothing escapes a poll."""
+"""Record all file events in a directory with inotify. Polling could miss short-lived files."""
 
 import ctypes
 import os
@@ -12,54 +12,51 @@ from pathlib import Path
 
 import pytest
 
-MODIFY, CLOSE_WRITE, MOVED_FROM, MOVED_TO, CREATE, DELETE = 0x2, 0x8, 0x40, 0x80, 0x100, 0x200
+MODIFY = 0x2
+CLOSE_WRITE = 0x8
+MOVED_FROM = 0x40
+MOVED_TO = 0x80
+CREATE = 0x100
+DELETE = 0x200
 _ALL = MODIFY | CLOSE_WRITE | MOVED_FROM | MOVED_TO | CREATE | DELETE
 _HEADER = struct.Struct("iIII")
 
 
 @dataclass
-class Seen:
-    """What happened to which name, in order."""
+class EventLog:
+    """File names and inotify event masks, in order of occurrence."""
 
     events: list[tuple[str, int]] = field(default_factory=list)
 
-    def of(self, name: str, mask: int) -> list[int]:
-        """Return the events of some kinds on one name."""
-        return [event for each, event in self.events if each == name and event & mask]
-
-    def written_in_place(self, name: str) -> list[int]:
-        """Return the writes to a file under this name itself; a published name must have none."""
-        return self.of(name, MODIFY | CLOSE_WRITE)
-
     def appearances(self, name: str) -> int:
-        """Return how often the name came into being or was replaced."""
-        return len(self.of(name, CREATE | MOVED_TO))
+        """Return how many times a file with this name was created or replaced."""
+        return sum(1 for file, mask in self.events if file == name and mask & (CREATE | MOVED_TO))
 
 
 @contextmanager
-def watching(directory: Path) -> Iterator[Seen]:
-    """Record events until the block is left; what is asserted afterwards has been read completely."""
+def watching(directory: Path) -> Iterator[EventLog]:
+    """Record the directory's events during the block. The yielded log is filled when the block exits."""
     if sys.platform != "linux":
         pytest.skip("events are watched through inotify")
     libc = ctypes.CDLL(None, use_errno=True)
     descriptor = libc.inotify_init1(os.O_NONBLOCK | os.O_CLOEXEC)
     if descriptor < 0 or libc.inotify_add_watch(descriptor, os.fsencode(directory), _ALL) < 0:
         raise OSError(ctypes.get_errno(), "the directory cannot be watched")
-    seen = Seen()
+    log = EventLog()
     try:
-        yield seen
-        seen.events.extend(_read(descriptor))
+        yield log
+        log.events.extend(_read(descriptor))
     finally:
         os.close(descriptor)
 
 
 def _read(descriptor: int) -> Iterator[tuple[str, int]]:
-    """Return every event so far: the kernel queues them at the moment they happen."""
+    """Yield the file name and mask of each queued inotify event."""
     while select.select([descriptor], [], [], 0)[0]:
         data = os.read(descriptor, 65_536)
-        at = 0
-        while at < len(data):
-            _watch, mask, _cookie, length = _HEADER.unpack_from(data, at)
-            at += _HEADER.size
-            yield data[at : at + length].rstrip(b"\0").decode(errors="replace"), mask
-            at += length
+        offset = 0
+        while offset < len(data):
+            _watch, mask, _cookie, length = _HEADER.unpack_from(data, offset)
+            offset += _HEADER.size
+            yield data[offset : offset + length].rstrip(b"\0").decode(errors="replace"), mask
+            offset += length

@@ -1,7 +1,4 @@
-"""For a process whose clock is wrong: what shifts its clock breaks sleeping until a moment of the monotonic clock.
-
-Python sleeps that way, and waits for everything else in another; so it sleeps as it waits.
-"""
+"""Reimplement time.sleep() with select(), because libfaketime breaks sleeping until a monotonic deadline."""
 
 import select
 import time
