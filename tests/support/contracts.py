@@ -1,6 +1,7 @@
-"""People who agree on contracts with partners, under the web process's own role."""
+"""Proposes, approves and declines contract versions through the real actions, under the API role."""
 
 from typing import Any
+from uuid import UUID
 
 from exports.actions.change_contract import ApprovalResult, decide_contract, propose_contract
 from exports.contracts.contract import Contract
@@ -11,10 +12,13 @@ from exports.states import Approval
 from tests.support.constants import COLUMNS, UNUSED_HOST_KEY
 from tests.support.routing import run_as
 
-ANN, BOB, CID = "user:ann", "user:bob", "user:cid"
+ANN = "user:ann"
+BOB = "user:bob"
+CID = "user:cid"
 
 
 def make_contract(**fields: Any) -> Contract:
+    """Build an unsaved contract for a fictitious server. `fields` override its terms."""
     return Contract(
         **{
             "host": "sftp.example.org",
@@ -28,7 +32,7 @@ def make_contract(**fields: Any) -> Contract:
 
 
 def try_to_propose(destination: Destination, by: str = ANN, **changes: Any) -> DestinationContract | None:
-    """Propose the next version, each with another folder, as the web process does."""
+    """Propose the next version, by default with a new folder. Return None if the proposal is refused."""
     number = load_versions(destination).latest_number
     values: dict[str, Any] = {"expected_version": number, "reason": "agreed by mail", "proposed_by": by}
     contract = changes.pop("contract", make_contract(folder=f"/in/{number}"))
@@ -36,6 +40,7 @@ def try_to_propose(destination: Destination, by: str = ANN, **changes: Any) -> D
 
 
 def propose(destination: Destination, by: str = ANN, *, is_tested: bool = True, **changes: Any) -> DestinationContract:
+    """Propose the next version and, if `is_tested`, record a successful connection test."""
     version = try_to_propose(destination, by, **changes)
     assert version is not None
     if is_tested:
@@ -44,7 +49,7 @@ def propose(destination: Destination, by: str = ANN, *, is_tested: bool = True, 
 
 
 def finish_test(version: DestinationContract, problem: str = "") -> None:
-    """End the connection test that the proposal has requested."""
+    """Record the result of a version's pending connection test."""
     tests = ConnectionTest.objects.filter(contract=version, finished_at=None)
     assert tests.update(finished_at=ClockTimestamp(), report={"problem": problem}) == 1
 
@@ -62,6 +67,7 @@ def _decide(version: DestinationContract, decision: Approval, by: str, changes: 
     return run_as("api", decide_contract, version, decision, decided_by=by, **values)
 
 
-def in_force(destination: Destination) -> Any:
+def get_active_version_id(destination: Destination) -> UUID | None:
+    """Reload the destination, and return the ID of its active contract version."""
     destination.refresh_from_db()
     return destination.active_contract_id

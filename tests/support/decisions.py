@@ -1,4 +1,4 @@
-"""Exports whose outcome a person has to decide, and decisions about them."""
+"""Reconciles, corrects and replaces exports through the real actions, each as a different user."""
 
 import uuid
 from dataclasses import replace
@@ -19,8 +19,10 @@ from reconciliation.actions import (
 from tests.support.queries import get_attempt_id, get_file_hash
 from tests.support.routing import run_as
 
-ROSA, RUDI, RUTH = "user:rosa", "user:rudi", "user:ruth"
-FOR_IT = Answers(
+RECONCILER = "user:rosa"
+CORRECTOR = "user:rudi"
+APPROVER = "user:ruth"
+SAFE_ANSWERS = Answers(
     original_may_still_upload=Answer(yes=False, source="its credentials were revoked"),
     reconciliation_was_tried=Answer(yes=True, source="ticket 7"),
     partner_deduplicates=Answer(yes=True, source="contract, section 4"),
@@ -28,11 +30,11 @@ FOR_IT = Answers(
 
 
 def proof(job: ExportJob) -> PartnerStatement:
-    """Return the partner's word that it has this file."""
+    """Build a partner statement that confirms the export's size and hash."""
     return PartnerStatement(
         received=True,
         reference="mail of 3 May",
-        observed_by=RUDI,
+        observed_by=CORRECTOR,
         observed_at=job.created_at,
         size=job.expected_file_bytes,
         sha256=get_file_hash(job),
@@ -40,8 +42,8 @@ def proof(job: ExportJob) -> PartnerStatement:
 
 
 def decision(job: ExportJob, status: Status = Status.COMPLETED, **changes: Any) -> Decision:
-    """Return a decision about an export as it is now."""
-    made = Decision(
+    """Build a decision from the export's status and current evidence. `changes` override its fields."""
+    defaults = Decision(
         tenant_id=job.tenant_id,
         job_id=job.id,
         attempt_id=get_attempt_id(job),
@@ -49,26 +51,26 @@ def decision(job: ExportJob, status: Status = Status.COMPLETED, **changes: Any) 
         status=status,
         failure_reason=FailureReason.NOT_DELIVERED if status is Status.FAILED else None,
         evidence_count=count_evidence(job.id, job.attempt_id),
-        decided_by=ROSA,
+        decided_by=RECONCILER,
         evidence_ref="ticket 7",
         reason="the partner confirmed it by telephone",
     )
-    return replace(made, **changes)
+    return replace(defaults, **changes)
 
 
 def reconcile(
     job: ExportJob,
     status: Status = Status.COMPLETED,
-    justification: str = "the evidence alone does not tell",
+    justification: str = "the evidence is inconclusive",
     **changes: Any,
 ) -> DecisionResult:
-    """Have Rosa reconcile an export."""
+    """Reconcile an unknown outcome as RECONCILER."""
     return reconcile_outcome(decision(job, status, **changes), justification)
 
 
 def correct(job: ExportJob, status: Status = Status.FAILED, **changes: Any) -> DecisionResult:
-    """Have Rudi correct an export's record."""
-    return correct_outcome(decision(job, status, **{"decided_by": RUDI} | changes))
+    """Correct an export's outcome as CORRECTOR."""
+    return correct_outcome(decision(job, status, **{"decided_by": CORRECTOR} | changes))
 
 
 def correct_to_delivered(job: ExportJob) -> DecisionResult:
@@ -77,19 +79,19 @@ def correct_to_delivered(job: ExportJob) -> DecisionResult:
     return correct(job, Status.COMPLETED)
 
 
-def wish(job: ExportJob, **changes: Any) -> ReplacementRequest:
-    """Return Ruth's wish to send an export again."""
-    made = ReplacementRequest(
+def build_replacement_request(job: ExportJob, **changes: Any) -> ReplacementRequest:
+    """Build a valid replacement request by APPROVER. `changes` override its fields."""
+    defaults = ReplacementRequest(
         tenant_id=job.tenant_id,
         replaced_job_id=job.id,
-        decided_by=RUTH,
+        decided_by=APPROVER,
         reason="the partner asked for it",
-        answers=replace(FOR_IT, why_nevertheless="nobody can settle it any more"),
+        answers=replace(SAFE_ANSWERS, why_nevertheless="the partner no longer has its logs"),
         job_id=uuid.uuid4(),
     )
-    return replace(made, **changes)
+    return replace(defaults, **changes)
 
 
 def replacement(job: ExportJob, **changes: Any) -> Replacement:
-    """Have Ruth send an export again."""
-    return run_as("api", create_replacement, wish(job, **changes))
+    """Request a replacement as APPROVER, and return the result."""
+    return run_as("api", create_replacement, build_replacement_request(job, **changes))

@@ -35,7 +35,7 @@ def suppress(tenant: Tenant, kind: RequestKind = RequestKind.OBJECTION, **subjec
 
 
 def erase(tenant: Tenant, **subject: str) -> PrivacyRequest:
-    """Record an erasure, as `suppress` does."""
+    """Record an erasure for an `external_id` or `email`, confirming every match."""
     return suppress(tenant, RequestKind.ERASURE, **subject)
 
 
@@ -47,7 +47,7 @@ def process_requests() -> None:
 
 
 def deliver(recipient: Recipient, local_worker: LocalWorker) -> ExportJob:
-    """Run an export and return it, completed."""
+    """Create and deliver an export, and return the completed export."""
     job = ExportFactory.create(destination=recipient.destination)
     assert local_worker.run(job)
     assert reload(job).status == Status.COMPLETED

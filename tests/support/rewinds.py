@@ -19,13 +19,13 @@ CONFIRMATIONS = ("cancellations", "privacy_requests", "imports", "contracts", "a
 
 
 def lose_an_hour() -> None:
-    """Put the database an hour behind the high-water mark, without detecting it."""
+    """Set the database an hour behind the high-water mark, so that the next check detects a rewind."""
     run_as("worker", check_for_rewind)
     DatabaseIdentity.objects.update(checked_at=F("checked_at") - timedelta(hours=1))
 
 
 def rewind_database() -> DatabaseRewind:
-    """Lose an hour, detect it, and return the open rewind."""
+    """Simulate the loss of an hour, run the check, and return the detected rewind."""
     lose_an_hour()
     run_as("worker", check_for_rewind)
     return DatabaseRewind.objects.get(hold__ended_at=None)

@@ -15,7 +15,7 @@ from exports.sftp.keys import get_public_key
 from tests.support.console.pages import fields_of, fill, sign_in_as, signed_in, text_of
 from tests.support.constants import UNUSED_HOST_KEY
 from tests.support.contacts import builds_blocked
-from tests.support.contracts import CID, confirm, decline, finish_test, in_force, make_contract, propose
+from tests.support.contracts import CID, confirm, decline, finish_test, get_active_version_id, make_contract, propose
 from tests.support.factories import ContactFactory, ContactFieldFactory, DestinationFactory, UserFactory
 from tests.support.routing import RoleClient
 
@@ -265,7 +265,7 @@ def test_stored_credential_reaches_a_changed_server_only_after_approval(
 
     assert "Approval sends the stored credential to a changed server" in text_of(bob.get(version_url(second)))
     fill(bob, version_url(second), do="approve", reason="Confirmed by phone.")
-    assert in_force(destination) == open_tests.get().contract_id == second.id
+    assert get_active_version_id(destination) == open_tests.get().contract_id == second.id
 
 
 def test_new_credential_is_tested_only_at_its_own_server(

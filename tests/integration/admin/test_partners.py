@@ -6,7 +6,7 @@ from exports.contracts.contract import Contract
 from exports.models import ConnectionTest, Destination, DestinationContract, Tenant
 from tests.support.console.pages import confirm, fill, sign_in_as, text_of
 from tests.support.contracts import confirm as confirm_contract
-from tests.support.contracts import finish_test, in_force, propose, try_to_propose
+from tests.support.contracts import finish_test, get_active_version_id, propose, try_to_propose
 from tests.support.factories import DestinationFactory, ExportFactory
 from tests.support.routing import RoleClient
 
@@ -56,7 +56,7 @@ def test_contract_approval_requires_connection_test_and_second_user(
     for browser, status in ((ann, 409), (bob, 302)):
         response = browser.post(version_url(version), {"do": "approve", "reason": "as in their letter"})
         assert response.status_code == status
-    assert in_force(destination) == version.id
+    assert get_active_version_id(destination) == version.id
     assert "bob approved this version. as in their letter" in text_of(ann.get(version_url(version)))
 
 
@@ -65,7 +65,7 @@ def test_declining_a_contract_requires_a_reason(bob: RoleClient, destination: De
 
     assert bob.post(version_url(version), {"do": "decline", "reason": ""}).status_code == 400
     assert bob.post(version_url(version), {"do": "decline", "reason": "wrong folder"}).status_code == 302
-    assert in_force(destination) is None
+    assert get_active_version_id(destination) is None
 
 
 def test_failed_connection_test_blocks_approval_and_offers_new_host_key(

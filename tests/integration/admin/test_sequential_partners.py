@@ -11,7 +11,7 @@ from exports.models import AuditEntry
 from exports.states import BaselineChoice
 from tests.support.console.pages import EXPORTS, get_choices, sign_in_as, text_of
 from tests.support.constants import ALIASES
-from tests.support.contracts import in_force, propose
+from tests.support.contracts import get_active_version_id, propose
 from tests.support.factories import TenantFactory
 from tests.support.recovery import recover
 from tests.support.sequences import Series
@@ -43,7 +43,7 @@ def test_approver_chooses_baseline_for_new_folder(series: Series, choice: Baseli
     approver = sign_in_as("Export administrators", series.recipient.tenant)
     url = propose_change(series, folder="/live")
     assert approver.post(url, APPROVE).status_code == 400
-    assert in_force(series.recipient.destination) == series.recipient.contract.id
+    assert get_active_version_id(series.recipient.destination) == series.recipient.contract.id
 
     assert approver.post(url, APPROVE | {"baseline": choice}).status_code == 302
     series.deliver()

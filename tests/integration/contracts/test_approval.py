@@ -1,4 +1,4 @@
-"""A contract comes into force by a second person, after its connection was tested."""
+"""A contract version becomes active when a second user approves it after a successful connection test."""
 
 from typing import Any
 
@@ -13,6 +13,7 @@ from exports.models import (
     Destination,
     DestinationContract,
     DestinationSecret,
+    ExportJob,
     Hold,
     OutboxMessage,
 )
@@ -27,7 +28,7 @@ from tests.support.contracts import (
     confirm,
     decline,
     finish_test,
-    in_force,
+    get_active_version_id,
     make_contract,
     propose,
     try_to_propose,
@@ -40,38 +41,38 @@ from tests.support.routing import run_as
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 
 
-def allowed_under(job: Any) -> Any:
+def get_applied_version_id(job: ExportJob) -> object:
     decision = evaluate_policy(job)
     return decision.contract_id if isinstance(decision, Allow) else None
 
 
-def test_what_one_person_proposes_and_another_confirms_is_in_force(destination: Destination) -> None:
+def test_approval_by_second_user_activates_version(destination: Destination) -> None:
     first = propose(destination)
-    assert in_force(destination) is None
+    assert get_active_version_id(destination) is None
     assert load_versions(destination).proposed == first
 
     assert confirm(first) is ApprovalResult.RECORDED
 
-    assert in_force(destination) == first.id
-    kept = ContractDecision.objects.get()
-    assert (kept.decision, kept.proposed_by, kept.decided_by) == (Approval.CONFIRMED, ANN, BOB)
-    assert (kept.is_one_person, kept.reason) == (False, "as in the letter")
+    assert get_active_version_id(destination) == first.id
+    decision = ContractDecision.objects.get()
+    assert (decision.decision, decision.proposed_by, decision.decided_by) == (Approval.CONFIRMED, ANN, BOB)
+    assert (decision.is_one_person, decision.reason) == (False, "as in the letter")
     assert load_versions(destination).proposed is None
 
 
-def test_a_proposal_that_is_not_confirmed_changes_nothing_that_runs(destination: Destination) -> None:
+def test_unapproved_version_does_not_affect_exports(destination: Destination) -> None:
     first = propose(destination)
     confirm(first)
     second = propose(destination)
 
-    assert allowed_under(ExportFactory.create(destination=destination)) == first.id
+    assert get_applied_version_id(ExportFactory.create(destination=destination)) == first.id
     confirm(second)
-    assert allowed_under(ExportFactory.create(destination=destination)) == second.id
+    assert get_applied_version_id(ExportFactory.create(destination=destination)) == second.id
     decline(propose(destination))
-    assert allowed_under(ExportFactory.create(destination=destination)) == second.id
+    assert get_applied_version_id(ExportFactory.create(destination=destination)) == second.id
 
 
-def test_exports_that_waited_for_the_first_contract_are_woken(destination: Destination) -> None:
+def test_first_approval_wakes_waiting_exports(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     transitions.backdate_wake_up(job, seconds=60)
 
@@ -85,7 +86,7 @@ def test_exports_that_waited_for_the_first_contract_are_woken(destination: Desti
     assert Destination.objects.get(id=destination.id).wake_requested_at is None
 
 
-def test_nobody_confirms_what_they_wrote_or_what_builds_upon_it(destination: Destination) -> None:
+def test_authors_of_pending_versions_cannot_approve(destination: Destination) -> None:
     first = propose(destination, ANN)
     assert confirm(first, ANN) is ApprovalResult.SAME_PERSON
     second = propose(destination, BOB)
@@ -98,13 +99,13 @@ def test_nobody_confirms_what_they_wrote_or_what_builds_upon_it(destination: Des
 
 
 @pytest.mark.parametrize("decide", [confirm, decline])
-def test_who_wrote_what_was_decided_before_may_confirm_what_came_after(destination: Destination, decide: Any) -> None:
+def test_author_of_decided_version_can_approve_a_later_version(destination: Destination, decide: Any) -> None:
     decide(propose(destination, ANN), CID)
 
     assert confirm(propose(destination, BOB), ANN) is ApprovalResult.RECORDED
 
 
-def test_one_person_alone_needs_the_setting_and_is_on_record(destination: Destination) -> None:
+def test_self_approval_requires_setting_and_is_recorded(destination: Destination) -> None:
     propose(destination, ANN)
     second = propose(destination, BOB)
 
@@ -115,12 +116,12 @@ def test_one_person_alone_needs_the_setting_and_is_on_record(destination: Destin
     assert not ContractDecision.objects.get(contract=third).is_one_person
 
 
-def test_a_version_is_confirmed_only_after_a_successful_connection_test(destination: Destination) -> None:
+def test_approval_requires_successful_connection_test(destination: Destination) -> None:
     version = propose(destination, is_tested=False)
     assert confirm(version) is ApprovalResult.NOT_TESTED
     finish_test(version, "The folder is not there.")
     assert confirm(version) is ApprovalResult.NOT_TESTED
-    assert in_force(destination) is None
+    assert get_active_version_id(destination) is None
 
     ConnectionTest.objects.create(contract=version, requested_by=ANN)
     assert confirm(version) is ApprovalResult.NOT_TESTED
@@ -128,25 +129,23 @@ def test_a_version_is_confirmed_only_after_a_successful_connection_test(destinat
     assert confirm(version) is ApprovalResult.RECORDED
 
 
-def test_an_untested_version_can_be_declined_by_anybody(destination: Destination) -> None:
+def test_author_can_decline_untested_version(destination: Destination) -> None:
     assert decline(propose(destination, ANN, is_tested=False), ANN) is ApprovalResult.RECORDED
 
 
 @pytest.mark.parametrize("decide", [confirm, decline])
-def test_only_the_latest_version_can_be_decided_about(destination: Destination, decide: Any) -> None:
+def test_superseded_version_cannot_be_approved_or_declined(destination: Destination, decide: Any) -> None:
     first = propose(destination)
     second = propose(destination)
 
     assert decide(first) is ApprovalResult.SUPERSEDED
-    assert in_force(destination) is None
+    assert get_active_version_id(destination) is None
     assert decide(second) is ApprovalResult.RECORDED
 
 
 @pytest.mark.parametrize("decide", [confirm, decline])
 @pytest.mark.parametrize("again", [confirm, decline])
-def test_a_decision_stands_and_a_repeated_one_gets_the_same_answer(
-    destination: Destination, decide: Any, again: Any
-) -> None:
+def test_approval_decision_is_final_and_idempotent(destination: Destination, decide: Any, again: Any) -> None:
     version = propose(destination)
 
     assert decide(version, BOB) is ApprovalResult.RECORDED
@@ -155,7 +154,7 @@ def test_a_decision_stands_and_a_repeated_one_gets_the_same_answer(
     assert ContractDecision.objects.get().decided_by == BOB
 
 
-def test_what_follows_a_declined_version_starts_from_what_is_in_force(destination: Destination) -> None:
+def test_draft_after_declined_version_builds_on_active_version(destination: Destination) -> None:
     first = propose(destination)
     confirm(first)
     decline(propose(destination))
@@ -167,7 +166,7 @@ def test_what_follows_a_declined_version_starts_from_what_is_in_force(destinatio
     assert propose(destination).version == 3
 
 
-def test_a_version_builds_upon_the_latest_one_or_is_not_written(destination: Destination) -> None:
+def test_proposal_with_wrong_base_version_is_refused(destination: Destination) -> None:
     propose(destination)
 
     for number in (0, 2):
@@ -175,16 +174,16 @@ def test_a_version_builds_upon_the_latest_one_or_is_not_written(destination: Des
     assert DestinationContract.objects.count() == 1
 
 
-def test_a_proposal_sent_twice_is_one(destination: Destination) -> None:
+def test_repeated_proposal_creates_one_version(destination: Destination) -> None:
     contract = make_contract()
 
-    answers = [try_to_propose(destination, contract=contract, expected_version=0) for _ in range(2)]
+    results = [try_to_propose(destination, contract=contract, expected_version=0) for _ in range(2)]
 
-    assert answers[0] == answers[1] == DestinationContract.objects.get()
+    assert results[0] == results[1] == DestinationContract.objects.get()
     assert ConnectionTest.objects.count() == 1
 
 
-def test_a_version_names_no_credential_of_another_destination(destination: Destination) -> None:
+def test_proposal_cannot_use_credential_of_another_destination(destination: Destination) -> None:
     other = DestinationSecret.objects.create(
         destination=DestinationFactory.create(), ciphertext=b"sealed", created_by=ANN
     )
@@ -193,7 +192,7 @@ def test_a_version_names_no_credential_of_another_destination(destination: Desti
         try_to_propose(destination, contract=make_contract(credential_id=other.id))
 
 
-def test_a_contract_is_read_once_a_process_and_missing_or_outdated_ones_are_none(destination: Destination) -> None:
+def test_find_contract_caches_valid_versions_and_returns_none_otherwise(destination: Destination) -> None:
     version = propose(destination)
     outdated = DestinationContract.objects.create(
         destination=destination, version=2, terms={"host": ""}, reason="old", created_by=ANN
@@ -202,21 +201,19 @@ def test_a_contract_is_read_once_a_process_and_missing_or_outdated_ones_are_none
     found = run_as("worker", find_contract, str(version.id))
 
     assert found == make_contract(folder="/in/0")
-    with connections["worker"].execute_wrapper(lambda *_: pytest.fail("it was read before")):
+    with connections["worker"].execute_wrapper(lambda *_: pytest.fail("the contract was not cached")):
         assert run_as("worker", find_contract, str(version.id)) is found
     assert run_as("worker", find_contract, outdated.id) is None
     assert run_as("worker", find_contract, "returned") is None
     assert run_as("worker", find_contract, None) is None
 
 
-# Two people at once
+# Concurrency
 
 
 @pytest.mark.parametrize("first", [Approval.CONFIRMED, Approval.DECLINED])
 @pytest.mark.parametrize("second", [confirm, decline])
-def test_of_two_who_decide_at_once_the_second_waits_and_finds_the_first_decision(
-    destination: Destination, first: Approval, second: Any
-) -> None:
+def test_second_concurrent_decision_is_refused(destination: Destination, first: Approval, second: Any) -> None:
     version = propose(destination)
     with session("api") as connection:
         connection.autocommit = False
@@ -234,7 +231,7 @@ def test_of_two_who_decide_at_once_the_second_waits_and_finds_the_first_decision
     assert ContractDecision.objects.get().decided_by == BOB
 
 
-def test_of_two_who_write_the_same_version_the_second_writes_nothing(destination: Destination) -> None:
+def test_second_concurrent_proposal_is_refused(destination: Destination) -> None:
     with session("api") as connection:
         connection.autocommit = False
         connection.execute("SELECT 1 FROM destinations WHERE id = %s FOR NO KEY UPDATE", [destination.id])
@@ -251,7 +248,7 @@ def test_of_two_who_write_the_same_version_the_second_writes_nothing(destination
     assert DestinationContract.objects.get().created_by == ANN
 
 
-def test_exports_are_created_while_somebody_decides(destination: Destination) -> None:
+def test_approval_lock_does_not_block_export_creation(destination: Destination) -> None:
     with session("api") as connection:
         connection.autocommit = False
         connection.execute("SELECT 1 FROM destinations WHERE id = %s FOR NO KEY UPDATE", [destination.id])
@@ -259,30 +256,32 @@ def test_exports_are_created_while_somebody_decides(destination: Destination) ->
         assert ExportFactory.create(destination=destination).destination_id == destination.id
 
 
-# What the database itself refuses
+# Database constraints
 
 
 @pytest.mark.parametrize(
-    "lie",
+    "overrides",
     [{"proposed_by": ANN}, {"proposed_by": BOB}, {"proposed_by": ANN, "decision": "Perhaps", "decided_by": BOB}],
-    ids=["by its author", "in another author's name", "undecidedly"],
+    ids=["self-approval", "wrong author", "invalid decision"],
 )
-def test_the_database_takes_no_confirmation_by_one_person(destination: Destination, lie: Any) -> None:
-    alone = {"decision": "Confirmed", "decided_by": ANN, "is_one_person": False, "reason": "x"}
+def test_database_rejects_self_approval_and_invalid_decisions(destination: Destination, overrides: Any) -> None:
+    self_approval = {"decision": "Confirmed", "decided_by": ANN, "is_one_person": False, "reason": "x"}
 
     with pytest.raises(IntegrityError), transaction.atomic():
-        ContractDecision.objects.create(contract=propose(destination, ANN), **alone | lie)
+        ContractDecision.objects.create(contract=propose(destination, ANN), **self_approval | overrides)
 
 
-def test_no_process_puts_a_version_in_force_without_a_confirmation_or_goes_back(destination: Destination) -> None:
+def test_database_rejects_activating_unapproved_or_older_version(destination: Destination) -> None:
     elsewhere = propose(DestinationFactory.create(tenant=destination.tenant))
     confirm(elsewhere)
-    first, second = propose(destination), propose(destination)
+    first = propose(destination)
+    second = propose(destination)
     confirm(second)
-    third, fourth = propose(destination), propose(destination)
+    third = propose(destination)
+    fourth = propose(destination)
     confirm(fourth)
 
     for version in (None, first, second, third, elsewhere):
         with pytest.raises(Exception, match="only once it is confirmed"):
             Destination.objects.using("api").filter(id=destination.id).update(active_contract=version)
-    assert in_force(destination) == fourth.id
+    assert get_active_version_id(destination) == fourth.id

@@ -1,4 +1,4 @@
-"""Who received a person's data: what the page says agrees with the files that the partner has."""
+"""Disclosure records match the files that the partner received (I14)."""
 
 from __future__ import annotations
 
@@ -32,30 +32,30 @@ pytestmark = pytest.mark.django_db(
 )
 
 PEOPLE = 100
-EXPORTS = 200
-FAILING = 0.08
-"""The part of exports whose name is taken; as many are lost and sent again, and as many are lost for good."""
+FAULT_RATE = 0.08
+"""The probability of each fault: an occupied name, a lost file that is replaced, and a lost file that is not."""
 COUNTRIES = ("DE", "FR", "IE", "SE")
 
 
-def load_people(recipient: Recipient, dice: random.Random) -> None:
+def load_people(recipient: Recipient, rng: random.Random) -> None:
     Contact.objects.filter(tenant=recipient.tenant).delete()
     save_contacts(
         recipient.tenant.id,
-        {f"P-{n}": {"email": f"p{n}@example.org", "country": dice.choice(COUNTRIES)} for n in range(PEOPLE)},
+        {f"P-{n}": {"email": f"p{n}@example.org", "country": rng.choice(COUNTRIES)} for n in range(PEOPLE)},
     )
 
 
 def run_exports(
-    recipient: Recipient, local_worker: LocalWorker, account: PartnerAccount, dice: random.Random
+    recipient: Recipient, local_worker: LocalWorker, account: PartnerAccount, rng: random.Random, count: int
 ) -> list[ExportJob]:
-    """Deliver to other people each time; let some names be taken, and some files be lost, corrected and sent again."""
+    """Run `count` exports with changing selections and random faults. Return them with their replacements."""
     jobs = []
-    for number in range(EXPORTS):
-        moved = [f"P-{dice.randrange(PEOPLE)}" for _ in range(10)]
-        save_contacts(recipient.tenant.id, {key: {"country": dice.choice(COUNTRIES)} for key in moved})
+    for number in range(count):
+        moved = [f"P-{rng.randrange(PEOPLE)}" for _ in range(10)]
+        save_contacts(recipient.tenant.id, {key: {"country": rng.choice(COUNTRIES)} for key in moved})
         if number % 10 == 0:
-            country, quotes = dice.choice(COUNTRIES), dice.random() < 0.5
+            country = rng.choice(COUNTRIES)
+            quotes = rng.random() < 0.5
             ContractFactory.create(
                 destination=recipient.destination,
                 account=account,
@@ -68,22 +68,22 @@ def run_exports(
             )
         job = ExportFactory.create(destination=recipient.destination)
         jobs.append(job)
-        chance = dice.random()
-        if chance < FAILING:
+        chance = rng.random()
+        if chance < FAULT_RATE:
             (recipient.inbox / f"people-{job.delivery_key}.csv").touch()
         assert local_worker.run(job)
-        if FAILING < chance < 3 * FAILING:
-            file_of(recipient, job).unlink()
+        if FAULT_RATE < chance < 3 * FAULT_RATE:
+            get_path(recipient, job).unlink()
             assert decisions.correct(reload(job)) is DecisionResult.RECORDED
-        if FAILING < chance < 2 * FAILING:
-            again = decisions.replacement(reload(job))
-            assert isinstance(again, Created), again
-            assert local_worker.run(again.job)
-            jobs.append(again.job)
+        if FAULT_RATE < chance < 2 * FAULT_RATE:
+            replacement = decisions.replacement(reload(job))
+            assert isinstance(replacement, Created), replacement
+            assert local_worker.run(replacement.job)
+            jobs.append(replacement.job)
     return jobs
 
 
-def file_of(recipient: Recipient, job: ExportJob) -> Path:
+def get_path(recipient: Recipient, job: ExportJob) -> Path:
     return recipient.inbox / str(reload(job).expected_file_name)
 
 
@@ -91,15 +91,16 @@ def read_ids(content: str) -> set[str]:
     return {row["external_id"] for row in csv.DictReader(io.StringIO(content))}
 
 
+@pytest.mark.parametrize("count", [30, pytest.param(200, marks=pytest.mark.soak)])
 def test_disclosures_agree_with_the_partners_files(
-    recipient: Recipient, local_worker: LocalWorker, partner: PartnerAccount
+    recipient: Recipient, local_worker: LocalWorker, partner: PartnerAccount, count: int
 ) -> None:
-    dice = random.Random(15)  # noqa: S311 - no secret
-    load_people(recipient, dice)
-    jobs = run_exports(recipient, local_worker, partner, dice)
+    rng = random.Random(15)  # noqa: S311 - reproducible test data
+    load_people(recipient, rng)
+    jobs = run_exports(recipient, local_worker, partner, rng, count)
     delivered = [job for job in jobs if reload(job).status == Status.COMPLETED]
-    assert EXPORTS / 2 < len(delivered) < EXPORTS < len(jobs)
-    files = {job.id: read_ids(file_of(recipient, job).read_text()) for job in delivered}
+    assert count / 2 < len(delivered) < count < len(jobs)
+    files = {job.id: read_ids(get_path(recipient, job).read_text()) for job in delivered}
     assert sum(map(len, files.values())) > PEOPLE
 
     for contact in Contact.objects.all():

@@ -93,10 +93,8 @@ def test_dump_contains_no_value_after_erasure(stack: Stack, partner: PartnerAcco
     full = RecipientFactory.create(
         account=partner, terms={"columns": list(PERSON), "notices_to": "/privacy", "max_invalid_percent": 100}
     )
-    account, destination = (
-        stack.partner.add_account(f"{partner.username}-delta"),
-        DestinationFactory.create(tenant=full.tenant),
-    )
+    account = stack.partner.add_account(f"{partner.username}-delta")
+    destination = DestinationFactory.create(tenant=full.tenant)
     deltas = Recipient(
         full.tenant,
         destination,

@@ -34,7 +34,8 @@ from tests.support.worker import LocalWorker, paused_at
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
-ID, ADDRESS = "000003", "person3@example.org"
+ID = "000003"
+ADDRESS = "person3@example.org"
 HASHED = {"field": "email", "header": "Hash", "format": "sha256"}
 KEY = Tsk.generate("files@partner.example")
 PUBLIC_KEY = str(KEY.extract_certificate())

@@ -18,7 +18,8 @@ from tests.support.worker import LocalWorker
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
-ID, ADDRESS = "000003", "person3@example.org"
+ID = "000003"
+ADDRESS = "person3@example.org"
 URL = "/api/v1/privacy-requests/"
 
 
@@ -80,10 +81,8 @@ def test_invalid_requests_record_nothing(crm: Caller) -> None:
 
 def test_endpoints_check_scope_and_tenant(recipient: Recipient) -> None:
     request = suppress(recipient.tenant, external_id=ID)
-    unscoped, outsider = (
-        CallerFactory.create(tenants=[recipient.tenant]),
-        CallerFactory.create(tenants=[TenantFactory.create()], scopes=["privacy"]),
-    )
+    unscoped = CallerFactory.create(tenants=[recipient.tenant])
+    outsider = CallerFactory.create(tenants=[TenantFactory.create()], scopes=["privacy"])
     responses = get(unscoped), get(unscoped, f"{request.id}/"), post(unscoped), post(unscoped, "search/")
     assert {each.status_code for each in responses} == {403}
     assert get(outsider).json()["results"] == []

@@ -29,7 +29,8 @@ from tests.support.worker import LocalWorker
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
-ID, ADDRESS = "000003", "person3@example.org"
+ID = "000003"
+ADDRESS = "person3@example.org"
 LIST = "/admin/privacy-requests/"
 SEARCH = f"{LIST}search/"
 
@@ -104,11 +105,13 @@ def test_lifting_needs_a_reason(recipient: Recipient, local_worker: LocalWorker,
 
 
 def test_pages_check_permission_and_tenant(recipient: Recipient, officer: RoleClient) -> None:
-    page, other = f"{LIST}{suppress(recipient.tenant, external_id=ID).id}/", TenantFactory.create()
+    page = f"{LIST}{suppress(recipient.tenant, external_id=ID).id}/"
+    other = TenantFactory.create()
     user = UserFactory.create(tenants=[recipient.tenant], role="Export operators")
     assert {signed_in(user).get(url).status_code for url in (LIST, SEARCH, page)} == {403}
     user.user_permissions.add(Permission.objects.get(codename="view_privacyrequest"))
-    reader, outsider = signed_in(user), signed_in(UserFactory.create(tenants=[other], role="Privacy officers"))
+    reader = signed_in(user)
+    outsider = signed_in(UserFactory.create(tenants=[other], role="Privacy officers"))
     assert reader.post(SEARCH, {"external_id": ID, "request_id": uuid.uuid4(), "kind": "Erasure"}).status_code == 403
     dismiss = f"partners/{recipient.destination.id}/dismiss"
     for action in ("", "lift/", "erase/", f"{dismiss}-notice/", f"{dismiss}-removal/"):

@@ -31,11 +31,12 @@ from tests.support.worker import LocalWorker, paused_at
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
-ID, ADDRESS = "000003", "person3@example.org"
+ID = "000003"
+ADDRESS = "person3@example.org"
 
 
 def get_left_out(recipient: Recipient, local_worker: LocalWorker) -> set[str]:
-    """Deliver a file and return the IDs that it lacks, which must be those that the console shows as suppressed."""
+    """Deliver a file and return the omitted contact IDs. Assert that the console shows the same as suppressed."""
     sent = {
         row["external_id"]
         for row in csv.DictReader(recipient.file_path(deliver(recipient, local_worker)).read_text().splitlines())
@@ -66,7 +67,8 @@ def test_suppression_applies_to_later_contacts_after_secret_rotation(
     key = new_key()
     settings.EXPORTS = replace(settings.EXPORTS, credential_keys=(key, *settings.EXPORTS.credential_keys))
     call_command("reencrypt_credentials")
-    settings.EXPORTS, settings.SECRET_KEY = replace(settings.EXPORTS, credential_keys=(key,)), "rotated"
+    settings.EXPORTS = replace(settings.EXPORTS, credential_keys=(key,))
+    settings.SECRET_KEY = "rotated"
     save_contacts(recipient.tenant.id, {"later": {}, "upper": {"email": "INFO@MÜLLER.DE"}})
     assert get_left_out(recipient, local_worker) == {"later", "upper"}
 

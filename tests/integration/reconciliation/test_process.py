@@ -1,7 +1,8 @@
-"""The process that visits partners, as a deployment runs it: under its own login, on a queue of its own."""
+"""Partner polls in a real process, with the acknowledger role and its own queue."""
 
 import subprocess
 import sys
+from collections.abc import Callable
 from pathlib import Path
 
 import pytest
@@ -9,8 +10,7 @@ import pytest
 from config.dev.processes import PROJECT
 from config.dev.stack import Stack
 from exports.contracts.connection_report import ConnectionReport
-from exports.models import ConnectionTest, DestinationContract
-from tests.integration.reconciliation.conftest import MakePlace
+from exports.models import ConnectionTest, Destination, DestinationContract
 from tests.support.constants import ALIASES
 from tests.support.processes import Process, worker_environment
 
@@ -18,15 +18,15 @@ pytestmark = [pytest.mark.processes, pytest.mark.django_db(transaction=True, dat
 
 
 @pytest.fixture
-def environment(stack: Stack, key: str, tmp_path: Path) -> dict[str, str]:
-    """Return what such a process is told."""
-    extra = {"CREDENTIAL_KEYS": key, "EXPORT_ALLOWED_NETWORKS": "127.0.0.0/8"}
+def environment(stack: Stack, tmp_path: Path) -> dict[str, str]:
+    """Return the environment variables of a partner-polling process."""
+    extra = {"EXPORT_ALLOWED_NETWORKS": "127.0.0.0/8"}
     return worker_environment(stack.broker.url(), tmp_path / "none", "acknowledger", **extra)
 
 
 @pytest.mark.usefixtures("empty_broker")
-def test_a_worker_runs_requested_connection_tests_without_beat(
-    environment: dict[str, str], make_destination: MakePlace, tmp_path: Path
+def test_partner_worker_runs_connection_tests_without_beat(
+    environment: dict[str, str], make_destination: Callable[..., Destination], tmp_path: Path
 ) -> None:
     contract = DestinationContract.objects.get(destination=make_destination())
     command = [sys.executable, "-m", "celery", "-A", "config", "--quiet", "worker", "-Q", "acknowledgments", "-c", "2"]
@@ -42,7 +42,9 @@ def test_a_worker_runs_requested_connection_tests_without_beat(
         worker.end()
 
 
-def test_the_command_visits_without_a_worker(environment: dict[str, str], make_destination: MakePlace) -> None:
+def test_poll_partners_command_works_without_a_worker(
+    environment: dict[str, str], make_destination: Callable[..., Destination]
+) -> None:
     destination = make_destination()
     command = [sys.executable, "manage.py", "poll_partners", "--once"]
     subprocess.run(command, cwd=PROJECT, env=environment, check=True, timeout=60)

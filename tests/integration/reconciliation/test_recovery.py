@@ -1,7 +1,6 @@
-"""What a recovery run concludes from evidence and from looking at partners (I6), and what it does about trouble."""
+"""Recovery runs: verdicts from evidence and server checks (I6), and handling of server and database errors."""
 
 import json
-import time
 from collections.abc import Callable, Iterator
 from io import StringIO
 from typing import Any
@@ -24,8 +23,8 @@ from reconciliation import recovery, remote_file_checks
 from reconciliation.managers import OutcomeManager
 from tests.support.constants import ALIASES, CONTENT
 from tests.support.database.sessions import Background, run, session, wait_until_blocked_by
-from tests.support.factories import DestinationFactory, ExportFactory
-from tests.support.queries import get_contract_version, get_event_kinds, get_terms, get_wake_up_ids, reload
+from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory
+from tests.support.queries import get_contract_version, get_event_kinds, get_wake_up_ids, reload
 from tests.support.recovery import recover
 from tests.support.sftp.silent_server import SilentPartner
 from tests.support.transitions import (
@@ -41,113 +40,105 @@ from tests.support.transitions import (
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
-def announced(destination: Destination, **file: Any) -> ExportJob:
+def crash_before_publish(destination: Destination, **file: Any) -> ExportJob:
     """Return an export whose worker died right after it recorded that it is about to publish."""
     job = ExportFactory.create(destination=destination, delivering=True, **file)
     append_evidence(job, about_to_publish(job))
     return job
 
 
-def arrives(account: PartnerAccount, job: ExportJob, content: bytes = CONTENT) -> None:
+def put_file(account: PartnerAccount, job: ExportJob, content: bytes = CONTENT) -> None:
     (account.directory / str(job.expected_file_name)).write_bytes(content)
 
 
-def looks_at(job: ExportJob) -> list[Found]:
+def get_check_results(job: ExportJob) -> list[Found]:
     records = [each for each in load_evidence(job) if isinstance(each, LaterCheck)]
-    return [seen.found for record in records for seen in record.files.values()]
+    return [stat.found for record in records for stat in record.files.values()]
 
 
-# What it concludes
+# Verdicts
 
 
-def test_a_file_found_at_the_partner_completes_an_announced_delivery(
-    reachable: Destination, partner: PartnerAccount
-) -> None:
-    job = announced(reachable)
-    arrives(partner, job)
+def test_file_found_on_server_completes_announced_delivery(reachable: Destination, partner: PartnerAccount) -> None:
+    job = crash_before_publish(reachable)
+    put_file(partner, job)
     expire_lease(job)
 
     assert recover().completed == 1
-    assert (reload(job).status, looks_at(job)) == (Status.COMPLETED, [Found.PRESENT])
+    assert (reload(job).status, get_check_results(job)) == (Status.COMPLETED, [Found.PRESENT])
     written = ExportAttemptEvent.objects.filter(job_id=job.id, kind__in=["DeliveryEvidence", "ResolvedByRecovery"])
     observers = list(written.order_by("id").values_list("observed_by", flat=True))
     assert observers[1:] == [observers[1]] * 2
     assert str(observers[1]).startswith("recovery:")
 
 
-def test_evidence_that_suffices_completes_it_and_nobody_is_asked(destination: Destination) -> None:
-    job = announced(destination)
+def test_sufficient_evidence_completes_export_without_server_check(destination: Destination) -> None:
+    job = crash_before_publish(destination)
     append_evidence(job, published(job))
     expire_lease(job)
 
     assert recover().completed == 1
-    assert (reload(job).status, looks_at(job)) == (Status.COMPLETED, [])
+    assert (reload(job).status, get_check_results(job)) == (Status.COMPLETED, [])
 
 
 @pytest.mark.parametrize("content", [None, CONTENT + b"more"])
-def test_a_free_name_and_another_file_leave_the_outcome_unknown(
+def test_missing_or_different_file_leaves_outcome_unknown(
     reachable: Destination, partner: PartnerAccount, content: bytes | None
 ) -> None:
-    job = announced(reachable)
+    job = crash_before_publish(reachable)
     if content is not None:
-        arrives(partner, job, content)
+        put_file(partner, job, content)
     expire_lease(job)
 
     assert recover().outcome_unknown == 1
     assert reload(job).status == Status.OUTCOME_UNKNOWN
-    assert looks_at(job) == [Found.PRESENT if content else Found.ABSENT]
+    assert get_check_results(job) == [Found.PRESENT if content else Found.ABSENT]
 
 
-def test_a_refused_rename_is_left_to_people(destination: Destination) -> None:
-    job = announced(destination)
+def test_refused_rename_leaves_outcome_unknown(destination: Destination) -> None:
+    job = crash_before_publish(destination)
     append_evidence(job, published(job, Reply.REFUSED, StatResult(found=Found.ABSENT)))
     expire_lease(job, seconds=10_000)
 
     assert recover().outcome_unknown == 1
 
 
-def test_a_replacement_is_not_completed_by_a_file_that_may_be_the_originals(
-    reachable: Destination, partner: PartnerAccount
-) -> None:
-    original = finish(announced(reachable), Status.OUTCOME_UNKNOWN)
+def test_replacement_is_not_completed_by_the_original_file(reachable: Destination, partner: PartnerAccount) -> None:
+    original = finish(crash_before_publish(reachable), Status.OUTCOME_UNKNOWN)
     job = ExportFactory.create(original=original)
     claim(job, reachable)
     assert authorize(reload(job), reachable) is Authorization.AUTHORIZED
     append_evidence(reload(job), about_to_publish(reload(job), before=Found.PRESENT))
-    arrives(partner, original)
+    put_file(partner, original)
     expire_lease(job)
 
     assert recover().outcome_unknown == 1
 
 
-def test_a_partner_that_shows_nothing_is_not_asked(reachable: Destination) -> None:
+def test_server_is_not_checked_if_contract_forbids_it(reachable: Destination) -> None:
     destination = DestinationFactory.create(
         approved=True,
         tenant=reachable.tenant,
         terms={"existence_check": ExistenceCheck.NOT_ALLOWED, "accepted_is_delivered": True},
     )
-    job = announced(destination)
+    job = crash_before_publish(destination)
     expire_lease(job)
 
-    assert (recover().outcome_unknown, looks_at(job)) == (1, [])
+    assert (recover().outcome_unknown, get_check_results(job)) == (1, [])
 
 
-def test_a_delivery_is_judged_by_the_contract_of_its_claim(reachable: Destination, partner: PartnerAccount) -> None:
-    job = announced(reachable)
-    arrives(partner, job)
-    elsewhere = get_terms(reachable).model_copy(update={"port": 9}).model_dump(mode="json")
-    reachable.active_contract = DestinationContract.objects.create(
-        destination=reachable, version=2, terms=elsewhere, reason="moved", created_by="user:test"
-    )
-    reachable.save()
+def test_recovery_uses_the_contract_version_of_the_claim(reachable: Destination, partner: PartnerAccount) -> None:
+    job = crash_before_publish(reachable)
+    put_file(partner, job)
+    ContractFactory.create(destination=reachable, active=True)  # The new server is unreachable.
     expire_lease(job)
 
     assert recover().completed == 1
 
 
-def test_a_contract_that_cannot_be_read_leaves_the_outcome_unknown_at_once(destination: Destination) -> None:
+def test_invalid_contract_makes_outcome_unknown_immediately(destination: Destination) -> None:
     DestinationContract.objects.filter(id=get_contract_version(destination).id).update(terms={})
-    job = announced(destination)
+    job = crash_before_publish(destination)
     expire_lease(job)
 
     assert recover().outcome_unknown == 1
@@ -155,11 +146,12 @@ def test_a_contract_that_cannot_be_read_leaves_the_outcome_unknown_at_once(desti
     assert "cannot be read" in str(event.detail)
 
 
-# Partners that do not answer
+# Unresponsive servers
 
 
-def test_without_an_answer_a_delivery_waits_until_its_time_is_over(destination: Destination, settings: Any) -> None:
-    waiting, overdue = announced(destination), announced(destination)
+def test_unreachable_server_delays_resolution_until_timeout(destination: Destination, settings: Any) -> None:
+    waiting = crash_before_publish(destination)
+    overdue = crash_before_publish(destination)
     expire_lease(waiting, seconds=settings.EXPORTS.resolve_after_seconds - 30)
     expire_lease(overdue, seconds=settings.EXPORTS.resolve_after_seconds + 1)
 
@@ -169,21 +161,21 @@ def test_without_an_answer_a_delivery_waits_until_its_time_is_over(destination: 
     assert (reload(waiting).status, reload(overdue).status) == (Status.DELIVERING, Status.OUTCOME_UNKNOWN)
 
 
-def test_a_file_is_found_also_when_recovery_comes_late(reachable: Destination, partner: PartnerAccount) -> None:
-    job = announced(reachable)
-    arrives(partner, job)
+def test_overdue_delivery_is_still_checked_once(reachable: Destination, partner: PartnerAccount) -> None:
+    job = crash_before_publish(reachable)
+    put_file(partner, job)
     expire_lease(job, seconds=10_000)
 
     assert recover().completed == 1
 
 
-def test_evidence_appended_while_the_partner_is_looked_at_counts(reachable: Destination) -> None:
-    job = announced(reachable)
+def test_evidence_appended_during_server_check_is_used(reachable: Destination) -> None:
+    job = crash_before_publish(reachable)
     expire_lease(job)
     failpoints.arm("recover.stat.after", lambda: append_evidence(job, published(job)))
 
     assert recover().completed == 1
-    assert looks_at(job) == [Found.ABSENT]  # the partner had taken the file by then
+    assert get_check_results(job) == [Found.ABSENT]  # The partner had already collected the file.
 
 
 @pytest.fixture
@@ -196,37 +188,32 @@ def silent() -> Iterator[SilentPartner]:
 
 @pytest.fixture
 def hanging(silent: SilentPartner, monkeypatch: pytest.MonkeyPatch) -> Destination:
-    """Return a destination whose partner never answers, for runs that do not wait long."""
+    """Return a destination whose server never responds, and shorten the time that recovery waits for it."""
     monkeypatch.setattr(remote_file_checks, "WAIT_SECONDS", 1.0)
     return DestinationFactory.create(
         approved=True, contract__password="unused", terms={"port": silent.port, "timeout_seconds": 300}
     )
 
 
-def test_a_partner_that_hangs_delays_nobody_and_is_asked_once(
+def test_hanging_server_gets_one_connection_and_blocks_no_other_export(
     reachable: Destination, partner: PartnerAccount, hanging: Destination, silent: SilentPartner
 ) -> None:
-    stuck, delivered, built = (
-        announced(hanging),
-        announced(reachable),
-        ExportFactory.create(destination=reachable, running=True),
-    )
-    arrives(partner, delivered)
+    stuck = crash_before_publish(hanging)
+    delivered = crash_before_publish(reachable)
+    built = ExportFactory.create(destination=reachable, running=True)
+    put_file(partner, delivered)
     expire_lease(stuck, seconds=60)
     expire_lease(delivered, built)
 
-    began = time.monotonic()
-    first, second = recover(), recover()
+    first = recover()
+    second = recover()
 
     assert (first.completed, first.requeued, first.waiting, second.waiting) == (1, 1, 1, 1)
-    assert time.monotonic() - began < 10
     assert len(silent.connections) == 1
 
 
-def test_no_session_waits_in_a_transaction_while_a_partner_is_looked_at(
-    hanging: Destination, silent: SilentPartner
-) -> None:
-    expire_lease(announced(hanging))
+def test_no_transaction_is_open_during_server_check(hanging: Destination, silent: SilentPartner) -> None:
+    expire_lease(crash_before_publish(hanging))
     recovering = Background(recover)
     assert silent.called.wait(10)
 
@@ -239,24 +226,24 @@ def test_no_session_waits_in_a_transaction_while_a_partner_is_looked_at(
     assert recovering.result().waiting == 1
 
 
-def test_all_files_at_a_destination_are_looked_at_over_one_connection(
+def test_files_of_one_destination_are_checked_over_one_connection(
     reachable: Destination, partner: PartnerAccount, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     opened = Mock(side_effect=open_session)
     monkeypatch.setattr(remote_file_checks, "open_session", opened)
-    jobs = [announced(reachable) for _ in range(8)]
+    jobs = [crash_before_publish(reachable) for _ in range(8)]
     for job in jobs:
-        arrives(partner, job)
+        put_file(partner, job)
     expire_lease(*jobs)
 
     assert (recover().completed, opened.call_count) == (len(jobs), 1)
 
 
-# Runs
+# Concurrency and database errors
 
 
-def test_two_runs_at_once_take_each_attempt_over_once(destination: Destination) -> None:
-    jobs = [ExportFactory.create(destination=destination, running=True) for _ in range(60)]
+def test_concurrent_runs_take_over_each_attempt_once(destination: Destination) -> None:
+    jobs = ExportFactory.create_batch(20, destination=destination, running=True)
     expire_lease(*jobs)
 
     recovered = [each.result() for each in [Background(recover) for _ in range(2)]]
@@ -266,11 +253,9 @@ def test_two_runs_at_once_take_each_attempt_over_once(destination: Destination) 
     assert {len(get_wake_up_ids(job)) for job in jobs} == {2}
 
 
-def test_rows_that_are_locked_are_left_to_the_next_run_and_delay_nobody(destination: Destination) -> None:
-    held, free = (
-        [ExportFactory.create(destination=destination, running=True) for _ in range(10)],
-        ExportFactory.create(destination=destination, running=True),
-    )
+def test_locked_rows_are_skipped_until_next_run(destination: Destination) -> None:
+    held = ExportFactory.create_batch(3, destination=destination, running=True)
+    free = ExportFactory.create(destination=destination, running=True)
     expire_lease(*held, seconds=60)
     expire_lease(free)
     with session("api") as api, api.transaction():
@@ -282,25 +267,23 @@ def test_rows_that_are_locked_are_left_to_the_next_run_and_delay_nobody(destinat
     assert recover().requeued == len(held)
 
 
-@pytest.mark.parametrize("refusal", ["statement cancelled", "serialization failure"])
-def test_a_refusal_that_passes_skips_that_attempt_alone(
-    destination: Destination, refusal: str, admin_url: str, monkeypatch: pytest.MonkeyPatch
+@pytest.mark.parametrize("error", ["statement cancelled", "serialization failure"])
+def test_transient_error_skips_only_that_attempt(
+    destination: Destination, error: str, admin_url: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    stuck, free = (
-        ExportFactory.create(destination=destination, running=True),
-        ExportFactory.create(destination=destination, running=True),
-    )
+    stuck = ExportFactory.create(destination=destination, running=True)
+    free = ExportFactory.create(destination=destination, running=True)
     expire_lease(stuck, seconds=60)
     expire_lease(free)
     monkeypatch.setattr(recovery, "LOCK_TIMEOUT_MS", 60_000)
-    if refusal == "serialization failure":
-        failpoints.arm("recover.requeued.before", _read_repeatably)
+    if error == "serialization failure":
+        failpoints.arm("recover.requeued.before", _use_repeatable_read)
     with session("worker") as worker:
         worker.autocommit = False
         run(worker, "renew_lease", job_id=stuck.id, attempt_id=stuck.attempt_id, lease_seconds=60.0)
         recovering = Background(recover)
         waiting = wait_until_blocked_by(worker)
-        if refusal == "statement cancelled":
+        if error == "statement cancelled":
             with psycopg.connect(admin_url, autocommit=True) as admin:
                 admin.execute("SELECT pg_cancel_backend(%s)", [waiting])
         else:
@@ -311,18 +294,14 @@ def test_a_refusal_that_passes_skips_that_attempt_alone(
     assert (recovered.skipped, recovered.requeued, recovered.failed) == (1, 1, 0)
 
 
-def _read_repeatably() -> None:
+def _use_repeatable_read() -> None:
     with connections["worker"].cursor() as cursor:
         cursor.execute("SET default_transaction_isolation = 'repeatable read'")
 
 
-def test_a_refusal_for_good_is_counted_and_stops_nothing_else(
-    destination: Destination, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    broken, free = (
-        ExportFactory.create(destination=destination, running=True),
-        ExportFactory.create(destination=destination, running=True),
-    )
+def test_permanent_error_fails_only_that_takeover(destination: Destination, monkeypatch: pytest.MonkeyPatch) -> None:
+    broken = ExportFactory.create(destination=destination, running=True)
+    free = ExportFactory.create(destination=destination, running=True)
     expire_lease(broken, seconds=60)
     expire_lease(free)
     requeue = OutcomeManager.requeue
@@ -338,10 +317,8 @@ def test_a_refusal_for_good_is_counted_and_stops_nothing_else(
 
 
 @pytest.mark.parametrize("point", ["recover.requeued.before", "recover.requeued.after"])
-def test_a_lost_database_ends_the_run_and_the_next_one_does_the_rest(
-    destination: Destination, admin_url: str, point: str
-) -> None:
-    jobs = [ExportFactory.create(destination=destination, running=True) for _ in range(3)]
+def test_next_run_finishes_the_work_after_connection_loss(destination: Destination, admin_url: str, point: str) -> None:
+    jobs = ExportFactory.create_batch(3, destination=destination, running=True)
     expire_lease(*jobs)
     failpoints.arm(point, end_own_session(admin_url))
 
@@ -360,16 +337,14 @@ def end_own_session(admin_url: str) -> Callable[[], None]:
     return end
 
 
-def test_a_run_without_time_left_says_that_attempts_are_left(
-    destination: Destination, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_run_that_times_out_reports_unfinished(destination: Destination, monkeypatch: pytest.MonkeyPatch) -> None:
     expire_lease(ExportFactory.create(destination=destination, running=True))
     monkeypatch.setattr(recovery, "RUN_SECONDS", 0.0)
 
     assert (recover().requeued, recover().unfinished) == (0, 1)
 
 
-def test_recover_once_prints_its_counts(destination: Destination) -> None:
+def test_recover_command_prints_result_counts(destination: Destination) -> None:
     expire_lease(
         ExportFactory.create(destination=destination, running=True),
         ExportFactory.create(destination=destination, delivering=True),

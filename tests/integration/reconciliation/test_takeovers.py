@@ -1,7 +1,4 @@
-"""The matrix row "Recovery interleavings": a test a sentence, quoted in our own words.
-
-Takeovers and the worker's own writes meet on real sessions; who waits for whom is read from the server.
-"""
+"""Races between recovery's takeovers and the worker's own writes, on separate database sessions."""
 
 from collections.abc import Callable
 from typing import Any
@@ -15,7 +12,6 @@ from exports.delivery.verdicts.evidence import encode
 from exports.models import Destination, ExportAttemptEvent, ExportJob
 from exports.states import Authorization, CancellationOutcome, EventKind, FailureReason, Status, WriteResult
 from reconciliation import recovery
-from tests.support import valid_histories
 from tests.support.cancellation import build_cancellation, recorded, submit
 from tests.support.constants import ALIASES, CONTENT, LEASE_SECONDS, SHA256
 from tests.support.database.sessions import Background, run, session, wait_until_blocked_by
@@ -57,10 +53,9 @@ def authorize_params(job: ExportJob, destination: Destination) -> dict[str, Any]
     }
 
 
-def test_a_cancellation_after_recovery_returned_the_job_finds_it_queued_with_its_attempts(
+def test_cancellation_after_requeue_records_queued_status_and_attempt_count(
     destination: Destination,
 ) -> None:
-    """A cancellation that finds Queued after a requeue: CanceledWhileQueued, attempt count not zero."""
     job = ExportFactory.create(destination=destination, running=True)
     expire_lease(job)
     recover()
@@ -72,8 +67,7 @@ def test_a_cancellation_after_recovery_returned_the_job_finds_it_queued_with_its
     assert get_event_kinds(job) == ["Claimed", "RequeuedByRecovery"]
 
 
-def test_an_authorization_that_waits_for_a_requeue_finds_that_it_owns_nothing(destination: Destination) -> None:
-    """The return to Queued and a late authorization cannot both commit: here the return is first."""
+def test_authorization_after_concurrent_requeue_returns_not_owner(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination, running=True)
     expire_lease(job)
     with session("worker") as taking_over:
@@ -81,14 +75,13 @@ def test_an_authorization_that_waits_for_a_requeue_finds_that_it_owns_nothing(de
             assert run(taking_over, "requeue", **requeue_params(job)) == [(job.id,)]
             authorizing = Background(lambda: authorize(job, destination))
             wait_until_blocked_by(taking_over)
-        word = authorizing.result()
+        result = authorizing.result()
 
-    assert word is Authorization.NOT_OWNER
+    assert result is Authorization.NOT_OWNER
     assert (reload(job).status, get_event_kinds(job)) == (Status.QUEUED, ["Claimed", "RequeuedByRecovery"])
 
 
-def test_a_requeue_that_rolls_back_leaves_the_late_authorization_a_lapsed_lease(destination: Destination) -> None:
-    """The return to Queued and a late authorization cannot both commit: here neither does."""
+def test_authorization_after_rolled_back_requeue_returns_lease_lapsed(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination, running=True)
     expire_lease(job)
     with session("worker") as taking_over:
@@ -97,50 +90,49 @@ def test_a_requeue_that_rolls_back_leaves_the_late_authorization_a_lapsed_lease(
         authorizing = Background(lambda: authorize(job, destination))
         wait_until_blocked_by(taking_over)
         taking_over.rollback()
-        word = authorizing.result()
+        result = authorizing.result()
 
-    assert word is Authorization.LEASE_LAPSED
+    assert result is Authorization.LEASE_LAPSED
     assert (reload(job).status, get_event_kinds(job)) == (Status.RUNNING, ["Claimed"])
 
 
 @pytest.mark.parametrize("commits", [True, False])
-def test_a_requeue_that_waits_for_a_late_authorization_matches_only_if_that_is_undone(
+def test_requeue_applies_only_if_concurrent_authorization_rolls_back(
     destination: Destination, *, commits: bool
 ) -> None:
-    """The return to Queued and a late authorization cannot both commit: here the authorization is first."""
     job = ExportFactory.create(destination=destination, running=True)
-    lapse_soon(job)
+    shorten_lease(job)
     with session("worker") as worker:
         worker.autocommit = False
         assert run(worker, "authorize_delivery", **authorize_params(job, destination)) == [("Authorized",)]
-        wait_for_lapse(job)
-        returning = Background(lambda: requeue(job))
+        wait_for_expiry(job)
+        requeuing = Background(lambda: requeue(job))
         wait_until_blocked_by(worker)
         worker.commit() if commits else worker.rollback()
-        written = returning.result()
+        written = requeuing.result()
 
     assert written is (WriteResult.REFUSED if commits else WriteResult.APPLIED)
     assert reload(job).status == (Status.DELIVERING if commits else Status.QUEUED)
 
 
-def lapse_soon(job: ExportJob) -> None:
-    """Leave the lease current for the next statement, and for no longer than a second."""
+def shorten_lease(job: ExportJob) -> None:
+    """Make the export's lease expire in half a second."""
     with connections["default"].cursor() as cursor:
         cursor.execute(
             "UPDATE export_jobs SET lease_expires_at = clock_timestamp() + interval '0.5 s' WHERE id = %s", [job.id]
         )
 
 
-def wait_for_lapse(job: ExportJob) -> None:
-    """Wait in the database for the row's own lease to end; the committed row is read, nothing is locked."""
+def wait_for_expiry(job: ExportJob) -> None:
+    """Sleep until the export's committed lease has expired, without locking the row."""
     with session("default") as owner:
         owner.execute(
             "SELECT pg_sleep_until(lease_expires_at + interval '1 ms') FROM export_jobs WHERE id = %s", [job.id]
         )
 
 
-def before_the_takeover(point: str, action: Callable[[], object]) -> None:
-    """Do something between recovery's scan and its statement, once."""
+def run_once_at(point: str, action: Callable[[], object]) -> None:
+    """Run `action` the first time that the failpoint is reached."""
 
     def once() -> None:
         failpoints.disarm(point)
@@ -149,15 +141,12 @@ def before_the_takeover(point: str, action: Callable[[], object]) -> None:
     failpoints.arm(point, once)
 
 
-@pytest.mark.parametrize("stage", [valid_histories.running, valid_histories.delivering])
-def test_a_lease_renewed_after_the_scan_prevents_the_takeover(
-    destination: Destination, stage: Callable[[Destination], ExportJob]
-) -> None:
-    """A renewal between recovery's scan and its statement: no takeover."""
-    job = stage(destination)
+@pytest.mark.parametrize("status", [Status.RUNNING, Status.DELIVERING])
+def test_lease_renewed_after_scan_prevents_takeover(destination: Destination, status: Status) -> None:
+    job = ExportFactory.create(destination=destination, status=status)
     expire_lease(job, seconds=10_000)
     point = "recover.requeued.before" if job.status == Status.RUNNING else "recover.resolved.before"
-    before_the_takeover(point, lambda: Background(lambda: renew(job)).result())
+    run_once_at(point, lambda: Background(lambda: renew(job)).result())
     before = get_event_kinds(job)
 
     recovered = recover()
@@ -167,24 +156,22 @@ def test_a_lease_renewed_after_the_scan_prevents_the_takeover(
     assert [kind for kind in get_event_kinds(job) if kind != EventKind.DELIVERY_EVIDENCE] == before
 
 
-def test_an_uncommitted_renewal_makes_the_takeover_wait_and_then_match_nothing(destination: Destination) -> None:
-    """A renewal still uncommitted when the takeover arrives: the takeover waits, looks again, and matches nothing."""
+def test_requeue_waits_for_concurrent_renewal_and_is_refused(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination, running=True)
     expire_lease(job)
     with session("worker") as worker:
         with worker.transaction():
             run(worker, "renew_lease", job_id=job.id, attempt_id=job.attempt_id, lease_seconds=LEASE_SECONDS)
-            returning = Background(lambda: requeue(job))
+            requeuing = Background(lambda: requeue(job))
             wait_until_blocked_by(worker)
-        assert returning.result() is WriteResult.REFUSED
+        assert requeuing.result() is WriteResult.REFUSED
 
     assert get_event_kinds(job) == ["Claimed"]
 
 
-def test_a_crash_between_cutoff_2_and_the_announcement_ends_not_delivered_and_sends_nothing(
+def test_crash_between_authorization_and_publishing_ends_not_delivered(
     destination: Destination,
 ) -> None:
-    """Crashed after cutoff 2, before anything was published: never a second upload, and a replacement may follow."""
     job = ExportFactory.create(destination=destination, delivering=True)
     expire_lease(job)
 
@@ -194,8 +181,7 @@ def test_a_crash_between_cutoff_2_and_the_announcement_ends_not_delivered_and_se
     assert len(get_wake_up_ids(job)) == 1
 
 
-def test_an_announcement_made_while_recovery_waits_for_the_row_keeps_the_outcome_open(destination: Destination) -> None:
-    """A worker that was frozen records that it is about to publish just as recovery concludes that it never did."""
+def test_concurrent_publish_record_prevents_not_delivered_verdict(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination, delivering=True)
     expire_lease(job)
     with session("worker") as worker:
@@ -222,12 +208,9 @@ def without_lock_timeout(call: Callable[[], Any]) -> Any:
         return call()
 
 
-@pytest.mark.parametrize("stage", [valid_histories.running, valid_histories.delivering])
-def test_a_worker_whose_lease_merely_expired_renews_as_long_as_no_takeover_committed(
-    destination: Destination, stage: Callable[[Destination], ExportJob]
-) -> None:
-    """An expired lease can be renewed until a takeover commits, in Running and in Delivering."""
-    job = stage(destination)
+@pytest.mark.parametrize("status", [Status.RUNNING, Status.DELIVERING])
+def test_expired_lease_can_be_renewed_before_takeover(destination: Destination, status: Status) -> None:
+    job = ExportFactory.create(destination=destination, status=status)
     expire_lease(job, seconds=10_000)
 
     assert renew(job) is WriteResult.APPLIED
@@ -235,12 +218,9 @@ def test_a_worker_whose_lease_merely_expired_renews_as_long_as_no_takeover_commi
     assert reload(job).status == job.status
 
 
-@pytest.mark.parametrize("stage", [valid_histories.running, valid_histories.delivering])
-def test_a_worker_that_resumes_after_a_takeover_cannot_renew(
-    destination: Destination, stage: Callable[[Destination], ExportJob]
-) -> None:
-    """After a takeover the old attempt cannot renew, in Running and in Delivering."""
-    job = stage(destination)
+@pytest.mark.parametrize("status", [Status.RUNNING, Status.DELIVERING])
+def test_lease_cannot_be_renewed_after_takeover(destination: Destination, status: Status) -> None:
+    job = ExportFactory.create(destination=destination, status=status)
     expire_lease(job, seconds=10_000)
     recover()
     after = reload(job)
@@ -250,8 +230,7 @@ def test_a_worker_that_resumes_after_a_takeover_cannot_renew(
     assert reload(job).lease_expires_at is None
 
 
-def test_a_worker_with_an_expired_lease_is_refused_at_cutoff_2_until_it_renews(destination: Destination) -> None:
-    """Expired at cutoff 2: refused; renewed: authorized."""
+def test_authorization_is_refused_until_expired_lease_is_renewed(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination, running=True)
     expire_lease(job)
 
@@ -266,8 +245,7 @@ def test_a_worker_with_an_expired_lease_is_refused_at_cutoff_2_until_it_renews(d
     )
 
 
-def test_an_expired_attempt_with_a_stop_request_ends_stopped_with_its_event(destination: Destination) -> None:
-    """Expired with a recorded stop request: Stopped, with its event."""
+def test_expired_attempt_with_stop_request_is_stopped(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination, running=True)
     submit(build_cancellation(job))
     expire_lease(job)
@@ -277,8 +255,7 @@ def test_an_expired_attempt_with_a_stop_request_ends_stopped_with_its_event(dest
     assert get_event_kinds(job) == ["Claimed", "StoppedByRecovery"]
 
 
-def test_an_expired_attempt_at_the_cap_ends_failed_with_its_event(destination: Destination) -> None:
-    """Expired at the attempt cap: Failed with AttemptsExhausted, with its event."""
+def test_expired_last_attempt_fails_with_attempts_exhausted(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     for _ in range(4):
         claim(reload(job), destination)
@@ -292,8 +269,7 @@ def test_an_expired_attempt_at_the_cap_ends_failed_with_its_event(destination: D
     assert get_event_kinds(job)[-2:] == ["Claimed", "AttemptsExhausted"]
 
 
-def test_a_job_that_crashes_its_worker_each_time_ends_failed_at_the_cap_and_no_later(destination: Destination) -> None:
-    """A job that crashes its worker on every attempt ends Failed at the cap."""
+def test_export_that_always_crashes_fails_at_the_attempt_limit(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     attempts = 0
     while reload(job).status == Status.QUEUED:
@@ -304,10 +280,10 @@ def test_a_job_that_crashes_its_worker_each_time_ends_failed_at_the_cap_and_no_l
 
     assert attempts == 5
     assert (reload(job).status, reload(job).attempt_count) == (Status.FAILED, 5)
-    assert len(get_wake_up_ids(job)) == 5  # its birth's and one for each of four requeues
+    assert len(get_wake_up_ids(job)) == 5  # one at creation, and one for each of four requeues
 
 
-def test_an_attempt_that_was_given_back_does_not_count_against_the_cap(destination: Destination) -> None:
+def test_released_attempt_does_not_count_toward_the_limit(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     for _ in range(7):
         attempt_id = claim(reload(job), destination)
@@ -319,7 +295,7 @@ def test_an_attempt_that_was_given_back_does_not_count_against_the_cap(destinati
     assert (reload(job).status, reload(job).attempt_count) == (Status.QUEUED, 7)
 
 
-def test_ten_times_the_cap_ends_any_job_whatever_its_attempts_came_to(destination: Destination) -> None:
+def test_export_fails_after_fifty_released_attempts(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     for _ in range(50):
         attempt_id = claim(reload(job), destination)
@@ -329,8 +305,7 @@ def test_ten_times_the_cap_ends_any_job_whatever_its_attempts_came_to(destinatio
     assert (reload(job).failure_reason, reload(job).attempt_count) == (FailureReason.ATTEMPTS_EXHAUSTED, 50)
 
 
-def test_a_late_receipt_of_a_superseded_attempt_is_kept_and_changes_nothing(destination: Destination) -> None:
-    """A late receipt from a superseded attempt is kept as evidence and does not change the state."""
+def test_late_evidence_of_superseded_attempt_is_stored_without_status_change(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination, running=True)
     expire_lease(job)
     recover()
@@ -345,13 +320,10 @@ def test_a_late_receipt_of_a_superseded_attempt_is_kept_and_changes_nothing(dest
     assert (reload(job).status, reload(job).attempt_id) == (before.status, before.attempt_id)
 
 
-def test_after_a_takeover_the_old_attempts_writes_match_nothing(destination: Destination) -> None:
-    """A paused attempt: authorization and completion of the original worker match nothing after a takeover."""
+def test_writes_of_superseded_attempt_are_refused(destination: Destination) -> None:
     jobs = ExportJob.objects.db_manager("worker")
-    job, sent = (
-        ExportFactory.create(destination=destination, running=True),
-        ExportFactory.create(destination=destination, delivering=True),
-    )
+    job = ExportFactory.create(destination=destination, running=True)
+    sent = ExportFactory.create(destination=destination, delivering=True)
     expire_lease(job, sent, seconds=10_000)
     recover()
 

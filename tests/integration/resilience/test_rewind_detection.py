@@ -1,4 +1,4 @@
-"""Which observations freeze exports, and what the freeze prevents."""
+"""Rewind detection, and the effects of the resulting freeze."""
 
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor

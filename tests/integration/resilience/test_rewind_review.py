@@ -295,7 +295,7 @@ def test_review_waits_for_scans_but_not_for_an_unreachable_partner(
 def test_review_waits_for_running_attempts(administrator: RoleClient) -> None:
     job = ExportFactory.create(running=True)
     ExportFactory.create(delivering=True)
-    rewind_database()
+    rewind_and_scan()
     decide(administrator, {job.id: "send"})
 
     page = text_of(finish(administrator))

@@ -28,7 +28,7 @@ def test_partner_list_is_parsed_in_common_formats(content: bytes, expected: List
 
 @pytest.mark.parametrize(
     ("start", "lines", "words"),
-    [(b"", 100_001, "Cut it into several"), (b'name,"', 99_999, "a quotation mark left open")],
+    [(b"", 100_001, "Split it into several"), (b'name,"', 99_999, "a quotation mark left open")],
 )
 def test_oversized_or_malformed_list_is_rejected(start: bytes, lines: int, words: str) -> None:
     with pytest.raises(PartnerListError, match=words):
@@ -52,4 +52,6 @@ def test_list_value_that_cannot_be_compared_is_an_error(content: bytes, message:
 
 
 def test_every_decidable_group_maps_to_a_status() -> None:
-    assert set(bulk_reconciliation.STATUS_OF) == set(bulk_reconciliation.Group) - {bulk_reconciliation.Group.UNCLEAR}
+    assert set(bulk_reconciliation.STATUS_BY_GROUP) == set(bulk_reconciliation.Group) - {
+        bulk_reconciliation.Group.UNCLEAR
+    }

@@ -1,4 +1,4 @@
-"""The contract's model: an ordinary partner needs few fields, and every mistake is named at its field."""
+"""Validation of contract terms."""
 
 import re
 from datetime import UTC, date, datetime, time
@@ -13,7 +13,7 @@ from exports.contracts.contract import Contract, list_problems
 from exports.contracts.delivery import Publishing
 
 HOST_KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJDbUOXyb0lPTjZBnsfRXL9B6nFLKIbKUzLhUmRGQ1p2"
-SMALLEST: dict[str, Any] = {
+MINIMAL: dict[str, Any] = {
     "host": "sftp.partner.example",
     "user": "crm",
     "host_keys": [HOST_KEY],
@@ -22,15 +22,15 @@ SMALLEST: dict[str, Any] = {
 }
 
 
-def problems(**fields: object) -> dict[str, list[str]]:
-    """Return what is wrong with the smallest contract after these changes."""
+def get_errors(**fields: object) -> dict[str, list[str]]:
+    """Return the validation errors of the minimal contract with these fields overridden."""
     with pytest.raises(ValidationError) as caught:
-        Contract.model_validate(SMALLEST | fields)
+        Contract.model_validate(MINIMAL | fields)
     return list_problems(caught.value)
 
 
-def test_an_ordinary_partner_needs_host_user_key_folder_and_columns() -> None:
-    contract = Contract.model_validate(SMALLEST)
+def test_minimal_contract_has_safe_defaults() -> None:
+    contract = Contract.model_validate(MINIMAL)
 
     assert contract.port == 22
     assert contract.publishing is Publishing.RENAME
@@ -95,21 +95,21 @@ def test_contract_describes_every_field() -> None:
         ("filters", [{"field": "country", "values": ["DE", "AT"]}]),
     ],
 )
-def test_nonsense_is_refused_at_its_field(field: str, value: object) -> None:
-    assert any(path.partition(".")[0] == field for path in problems(**{field: value}))
+def test_invalid_value_is_reported_at_its_field(field: str, value: object) -> None:
+    assert any(path.partition(".")[0] == field for path in get_errors(**{field: value}))
 
 
-def test_fields_that_contradict_each_other_are_named() -> None:
-    assert "temporary_folder" in problems(publishing="direct", temporary_folder="/work")
-    assert "acknowledgment_name" in problems(file_name="contacts.{key}", acknowledgment_name="{stem}.ok")
-    assert "unquoted_header" in problems(unquoted_header=True, columns=[{"field": "email", "header": "a,b"}])
-    assert "rejection_name" in problems(acknowledgment_name="a{name}", rejection_name="a{name}")
-    assert "acknowledgment_name" in problems(acknowledgment_name="x{name}", acknowledged_by="disappears")
+def test_conflicting_fields_are_reported() -> None:
+    assert "temporary_folder" in get_errors(publishing="direct", temporary_folder="/work")
+    assert "acknowledgment_name" in get_errors(file_name="contacts.{key}", acknowledgment_name="{stem}.ok")
+    assert "unquoted_header" in get_errors(unquoted_header=True, columns=[{"field": "email", "header": "a,b"}])
+    assert "rejection_name" in get_errors(acknowledgment_name="a{name}", rejection_name="a{name}")
+    assert "acknowledgment_name" in get_errors(acknowledgment_name="x{name}", acknowledged_by="disappears")
 
 
-def test_a_heading_that_the_encoding_cannot_write_is_refused() -> None:
+def test_header_outside_the_encoding_is_rejected() -> None:
     columns = [{"field": "email", "header": "電話"}]
-    assert "latin-1 has no “電” (U+96FB)" in problems(columns=columns, encoding="latin-1")["columns"][0]
+    assert "latin-1 has no “電” (U+96FB)" in get_errors(columns=columns, encoding="latin-1")["columns"][0]
 
 
 @pytest.mark.parametrize(
@@ -122,16 +122,16 @@ def test_a_heading_that_the_encoding_cannot_write_is_refused() -> None:
         "ssh-ed25519 " + "A" * 20_000,
     ],
 )
-def test_a_host_key_is_a_public_key_of_the_type_it_names(key: str) -> None:
-    assert "host_keys.0" in problems(host_keys=[key])
+def test_malformed_host_key_is_rejected(key: str) -> None:
+    assert "host_keys.0" in get_errors(host_keys=[key])
 
 
-def test_a_host_key_is_kept_without_its_comment() -> None:
-    assert Contract.model_validate(SMALLEST | {"host_keys": [f"{HOST_KEY} root@partner"]}).host_keys == (HOST_KEY,)
+def test_host_key_comment_is_removed() -> None:
+    assert Contract.model_validate(MINIMAL | {"host_keys": [f"{HOST_KEY} root@partner"]}).host_keys == (HOST_KEY,)
 
 
-def test_all_mistakes_are_reported_at_once_in_words_that_help() -> None:
-    assert problems(port="x", folder="..", max_running="0") == {
+def test_all_validation_errors_are_reported_together() -> None:
+    assert get_errors(port="x", folder="..", max_running="0") == {
         "port": ["Enter a whole number."],
         "folder": ["Enter a path without empty parts, '.' and '..'."],
         "max_running": ["Enter 1 or more."],
@@ -146,9 +146,9 @@ json_values = st.recursive(
 
 
 @given(st.dictionaries(st.sampled_from([*Contract.model_fields, "format"]), json_values, max_size=3))
-def test_any_json_is_a_contract_that_survives_its_own_json_or_is_refused_by_field(raw: dict[str, Any]) -> None:
+def test_arbitrary_json_round_trips_or_fails_validation(raw: dict[str, Any]) -> None:
     try:
-        contract = Contract.model_validate(SMALLEST | raw)
+        contract = Contract.model_validate(MINIMAL | raw)
     except ValidationError as error:
         list_problems(error)
         return
@@ -156,9 +156,9 @@ def test_any_json_is_a_contract_that_survives_its_own_json_or_is_refused_by_fiel
 
 
 @given(st.text(max_size=40))
-def test_no_accepted_folder_leaves_its_place(folder: str) -> None:
+def test_accepted_folder_has_no_path_traversal(folder: str) -> None:
     try:
-        contract = Contract.model_validate(SMALLEST | {"folder": folder})
+        contract = Contract.model_validate(MINIMAL | {"folder": folder})
     except ValidationError:
         return
     assert ".." not in contract.folder.split("/")
@@ -166,7 +166,7 @@ def test_no_accepted_folder_leaves_its_place(folder: str) -> None:
 
 
 def make_patterns(date_parts: tuple[str, ...]) -> st.SearchStrategy[str]:
-    """Return names with these parts in any order, with anything between them."""
+    """Return a strategy for name patterns that have these placeholders in any order, with various separators."""
     between = st.lists(st.sampled_from(["", "-", "1", "x_2"]), min_size=len(date_parts), max_size=len(date_parts))
     return st.builds(
         lambda parts, rest: "".join(map("".join, zip(parts, rest, strict=True))), st.permutations(date_parts), between
@@ -179,10 +179,10 @@ EXPORTS = st.tuples(st.uuids().map(str), DAYS, st.integers(1, 2_000))
 
 
 @given(pattern=st.sampled_from(PATTERNS).flatmap(make_patterns), one=EXPORTS, other=EXPORTS)
-def test_no_two_exports_have_the_same_name(
+def test_unique_pattern_gives_distinct_names_to_distinct_exports(
     pattern: str, one: tuple[str, datetime, int], other: tuple[str, datetime, int]
 ) -> None:
-    contract = Contract.model_validate(SMALLEST | {"file_name": pattern})
+    contract = Contract.model_validate(MINIMAL | {"file_name": pattern})
 
     name = contract.final_name(*one)
 

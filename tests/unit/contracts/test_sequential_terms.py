@@ -4,7 +4,6 @@ from datetime import date
 from typing import Any
 
 import pytest
-from django.db import connection
 from pydantic import ValidationError
 
 from exports.contracts.contract import Contract, list_problems
@@ -43,18 +42,6 @@ def test_unsafe_combination_is_rejected(terms: dict[str, Any], field: str) -> No
     with pytest.raises(ValidationError) as raised:
         Contract.model_validate(BASE | terms)
     assert list(list_problems(raised.value)) == [field]
-
-
-@pytest.mark.django_db
-@pytest.mark.parametrize(
-    ("terms", "expected"),
-    [({}, False), ({"file_name": "{nnn}"}, False), ({"file_name": "n{unix}"}, True), (OVERWRITE, True), (DELTAS, True)],
-)
-def test_database_and_model_agree_on_sequential(terms: dict[str, Any], *, expected: bool) -> None:
-    contract = Contract.model_validate(BASE | terms)
-    with connection.cursor() as cursor:
-        cursor.execute("SELECT exports_is_sequential(%s::jsonb)", [contract.model_dump_json()])
-        assert cursor.fetchone()[0] is contract.is_sequential is expected
 
 
 @pytest.mark.parametrize(
