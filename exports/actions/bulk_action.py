@@ -12,7 +12,7 @@ from typing import Any
 from uuid import UUID
 
 from django.contrib.auth.models import User
-from django.db import transaction
+from django.db import connection, transaction
 from pydantic import TypeAdapter
 
 from exports.actions.create_export import Created, Repeated, ResultUnknown
@@ -103,6 +103,11 @@ def _derive_request_id(action: BulkAction, job_id: UUID) -> UUID:
     return derive_id(action.id, str(job_id))
 
 
+_INSERT_ITEMS = """
+    INSERT INTO bulk_action_items (action_id, job_id, proposal) SELECT %s, unnest(%s::uuid[]), '{}'"""
+"""Avoids building thousands of model instances while the user waits."""
+
+
 def plan(
     kind: str, user: User, job_ids: Sequence[UUID], *, requested_by: str, chosen_by: list[list[str]] | None
 ) -> BulkAction:
@@ -117,7 +122,8 @@ def plan(
     """
     with transaction.atomic():
         action = BulkAction.objects.create(kind=kind, user_id=user.pk, requested_by=requested_by, chosen_by=chosen_by)
-        BulkActionItem.objects.bulk_create(BulkActionItem(action=action, job_id=each) for each in job_ids)
+        with connection.cursor() as cursor:
+            cursor.execute(_INSERT_ITEMS, [action.id, list(job_ids)])
     return action
 
 

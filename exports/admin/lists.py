@@ -48,7 +48,7 @@ class KeysetChangeList(ChangeList):
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.title = capfirst(str(self.opts.verbose_name_plural))
+        self.title = str(self.model_admin.list_title) or capfirst(str(self.opts.verbose_name_plural))
 
     def get_queryset(self, request: HttpRequest, exclude_parameters: Any = None) -> Any:
         """Apply the filters, the search and the tenant switcher."""
@@ -82,11 +82,13 @@ class ConsoleAdmin(_ModelAdmin):
     Attributes:
         keyset: The order of the list.
         tenant_path: The lookup from a row to its tenant's ID.
+        list_title: The heading of the list, if it differs from the model's plural name.
         empty_text: The message for an empty list.
     """
 
     keyset: ClassVar[Keyset]
     tenant_path: ClassVar[str] = "tenant_id"
+    list_title: ClassVar[str | Promise] = ""
     empty_text: ClassVar[str | Promise] = ""
 
     actions = None

@@ -109,6 +109,7 @@ class DestinationAdmin(ConsoleAdmin):
     """The list of partners."""
 
     keyset = Keyset(("name", "id"), descending=False)
+    list_title = "Partners"
     list_display = ("name", "tenant", "state", "server")
     list_filter = (TenantFilter,)
     list_select_related = ("tenant", "active_contract")
@@ -158,6 +159,7 @@ class DestinationContractAdmin(ConsoleAdmin):
 
     keyset = Keyset(("created_at", "id"))
     tenant_path = "destination__tenant_id"
+    list_title = "Contract versions"
     list_display = ("destination", "version", "outcome", "reason", "author")
     list_select_related = ("destination", "decision")
 

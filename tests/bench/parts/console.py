@@ -1,6 +1,5 @@
-"""The console over two million exports with their events: every page within 300 ms, and no large table read whole."""
+"""Response times of all console pages with two million exports."""
 
-import re
 import time
 import uuid
 from collections.abc import Iterator
@@ -21,7 +20,6 @@ from exports.actions.change_contract import propose_contract
 from exports.delivery.verdicts import evidence as seen
 from exports.models import Destination, Tenant
 from exports.models.contacts import create_default_fields
-from exports.sql import strip_header
 from tests.bench import datasets
 from tests.bench.bench import Bench
 from tests.bench.results import Figure, percentile
@@ -31,22 +29,27 @@ from tests.support.contracts import make_contract
 from tests.support.factories import CallerFactory, ContactFactory, UserFactory
 from tests.support.routing import RoleClient, role, run_as
 
-MUST_MS = 300.0
-CLOSED = 400
-"""A page that does not open to this person is no page of theirs; once is enough to see that it stays closed."""
-TIMES = 20
-"""So often each page is opened by each person; the 95th percentile is the second slowest of them."""
-JOBS_OF_EACH = 2
-"""So many times the size that the run was told: two million by default."""
+MAX_P95_MS = 300.0
+MIN_ERROR_STATUS = 400
+"""A page with an error status is requested only once."""
+SAMPLES = 20
+"""The number of requests per page and user."""
+SIZE_FACTOR = 2
+"""The number of exports, as a multiple of `--jobs`."""
 TENANTS = 20
+SECONDARY_INDEXES = """
+    SELECT 'DROP INDEX ' || indexrelid::regclass, pg_get_indexdef(indexrelid)
+    FROM pg_index JOIN pg_class ON pg_class.oid = indrelid
+    WHERE relnamespace = 'public'::regnamespace AND relkind = 'r' AND NOT relispartition
+      AND indexrelid NOT IN (SELECT conindid FROM pg_constraint)"""
 HISTORY = Path(__file__).with_name("history.sql")
-PEOPLE = {"a superuser": None, "a member of a middling tenant": "tenant-7", "a member of a dormant one": "tenant-20"}
-"""Who opens the pages, and their tenant: what a page costs differs most between these."""
+USERS = {"a superuser": None, "medium tenant": "tenant-7", "dormant tenant": "tenant-20"}
+"""The tenant of each user. Query plans differ most between these three."""
 
 
 @dataclass(slots=True)
-class Opened:
-    """What opening one page again and again gave: milliseconds each, and the queries of one time."""
+class PageTiming:
+    """A page's response status, queries and response times."""
 
     page: Page
     status: int
@@ -55,26 +58,28 @@ class Opened:
 
 
 def run(bench: Bench) -> Iterator[Figure]:
-    """Yield the slowest person's 95th percentile of each page, and how many queries read a large table whole."""
-    admin.autodiscover()  # this process began as a worker, which has no console
-    jobs = JOBS_OF_EACH * bench.sizes.finished_jobs
-    kept = datasets.get_or_create(bench, f"bench_console_{jobs}", lambda _, owner: fill(owner, jobs))
-    with datasets.copy_of(bench, kept) as database:
+    """Yield each page's p95 for the slowest user, and the number of queries with a full scan."""
+    admin.autodiscover()  # the console is not loaded in a worker process
+    jobs = SIZE_FACTOR * bench.sizes.finished_jobs
+    template = datasets.get_or_create(bench, f"bench_console_{jobs}", lambda _, owner: fill(owner, jobs))
+    with datasets.copy_of(bench, template) as database:
         alias = bench.alias("console", "api", database)
         routed = override_settings(ALLOWED_HOSTS=["testserver"])
-        with _lead_reconciliation_to(bench, database), routed:
-            opened = [(who, each) for who, slug in PEOPLE.items() for each in _open_pages(alias, slug)]
-            whole = find_full_scans([question for _, each in opened for question in each.queries])
+        with _redirect_reconciliation(bench, database), routed:
+            timing = [
+                (user_label, each) for user_label, slug in USERS.items() for each in _measure_as_user(alias, slug)
+            ]
+            full_scans = find_full_scans([query for _, each in timing for query in each.queries])
         connections[alias].close()
-    yield from _compare(opened)
-    for question in sorted(whole):
-        bench.report(question[:500])
-    yield Figure("queries that read a large table whole", len(whole), "", at_most=0)
+    yield from _summarize(timing)
+    for query in sorted(full_scans):
+        bench.report(query[:500])
+    yield Figure("queries with a full table scan", len(full_scans), "", at_most=0)
 
 
 @contextmanager
-def _lead_reconciliation_to(bench: Bench, database: str) -> Iterator[None]:
-    """Let the screens of reconciliation staff, which read under a login of their own, read this data set."""
+def _redirect_reconciliation(bench: Bench, database: str) -> Iterator[None]:
+    """Point the reconciler's database alias at the benchmark database."""
     before = connections.databases["reconciliation"]
     connections["reconciliation"].close()
     del connections["reconciliation"]
@@ -87,14 +92,14 @@ def _lead_reconciliation_to(bench: Bench, database: str) -> Iterator[None]:
         connections.databases["reconciliation"] = before
 
 
-def _open_pages(alias: str, slug: str | None) -> list[Opened]:
-    """Open every page as one person: a superuser, or a member of one tenant."""
+def _measure_as_user(alias: str, slug: str | None) -> list[PageTiming]:
+    """Measure every page as a member of the tenant `slug`, or as a superuser if it is None."""
     browser = RoleClient(alias)
     with role(alias):
         tenant = Tenant.objects.get(slug=slug or "tenant-1")
-        person = UserFactory.create(is_superuser=True) if slug is None else UserFactory.create(tenants=[tenant])
-        person.groups.set(Group.objects.all())
-        # What the data set has none of: a client with its token, a contact, a contract that waits for a decision.
+        user = UserFactory.create(is_superuser=True) if slug is None else UserFactory.create(tenants=[tenant])
+        user.groups.set(Group.objects.all())
+        # Add the records that the data set lacks.
         CallerFactory.create(tenants=[tenant])
         create_default_fields(instance=tenant, created=True, using=alias)
         ContactFactory.create(tenant=tenant, external_id=f"C-{tenant.slug}")
@@ -102,48 +107,45 @@ def _open_pages(alias: str, slug: str | None) -> list[Opened]:
         values: dict[str, Any] = {"expected_version": 1, "reason": "agreed by mail", "proposed_by": "user:ann"}
         run_as(alias, propose_contract, destination, make_contract(folder="/new"), **values)
         pages = list_pages(tenant)
-        browser.force_login(person)
+        browser.force_login(user)
     startup.freeze_gc()  # as the web process does
-    return list(_walk(browser, pages, TIMES))
+    return list(_measure_pages(browser, pages, SAMPLES))
 
 
-def _walk(browser: RoleClient, pages: list[Page], times: int) -> Iterator[Opened]:
-    """Open each page once to see its queries, and then so many times with a clock.
-
-    Of a page behind a form, the slower of the two requests counts.
-    """
+def _measure_pages(browser: RoleClient, pages: list[Page], times: int) -> Iterator[PageTiming]:
+    """Capture each page's queries, then time it. For a form and its redirect, the slower request counts."""
     for page in pages:
         path = resolve_url(browser, page)
-        with capture_queries(browser.alias) as asked:
-            answer = browser.get(path)
-        opened = Opened(page, answer.status_code, asked)
-        for _ in range(times if answer.status_code < CLOSED else 1):
+        with capture_queries(browser.alias) as queries:
+            response = browser.get(path)
+        timing = PageTiming(page, response.status_code, queries)
+        for _ in range(times if response.status_code < MIN_ERROR_STATUS else 1):
             began = time.perf_counter()
             path = resolve_url(browser, page)
             arrived = time.perf_counter()
             browser.get(path)
-            opened.milliseconds.append(max(arrived - began, time.perf_counter() - arrived) * 1000)
-        yield opened
+            timing.milliseconds.append(max(arrived - began, time.perf_counter() - arrived) * 1000)
+        yield timing
 
 
-def _compare(opened: list[tuple[str, Opened]]) -> Iterator[Figure]:
-    by_page: dict[str, list[tuple[float, str, Opened]]] = {}
-    for who, each in opened:
-        by_page.setdefault(each.page.name, []).append((percentile(each.milliseconds, 95), who, each))
+def _summarize(timing: list[tuple[str, PageTiming]]) -> Iterator[Figure]:
+    by_page: dict[str, list[tuple[float, str, PageTiming]]] = {}
+    for user_label, each in timing:
+        by_page.setdefault(each.page.name, []).append((percentile(each.milliseconds, 95), user_label, each))
     for name, found in by_page.items():
-        slowest, who, each = max(found, key=lambda one: one[0])
+        slowest, user_label, each = max(found, key=lambda one: one[0])
         statuses = ", ".join(sorted({str(one.status) for _, _, one in found}))
-        detail = f"{who}; {len(each.queries)} queries; answers {statuses}"
-        yield Figure(name, slowest, "ms", at_most=MUST_MS, detail=detail)
+        detail = f"{user_label}; {len(each.queries)} queries; status {statuses}"
+        yield Figure(name, slowest, "ms", at_most=MAX_P95_MS, detail=detail)
 
 
 def fill(owner: psycopg.Connection, jobs: int) -> None:
     """Fill an empty, migrated database with exports and their events, on a session without triggers."""
-    there = seen.StatResult(found=seen.Found.PRESENT, size=100_000, sha256="ab" * 32)
+    present = seen.StatResult(found=seen.Found.PRESENT, size=100_000, sha256="ab" * 32)
     absent = seen.StatResult(found=seen.Found.ABSENT)
     before = seen.FileToPublish(temporary=".temporary", final="contacts.csv", before=absent)
     after = seen.PublishedFile(
-        final="contacts.csv", response=seen.ServerResponse(reply=seen.Reply.ACCEPTED), after=there
+        final="contacts.csv", response=seen.ServerResponse(reply=seen.Reply.ACCEPTED), after=present
     )
     statement = seen.PartnerStatement(
         received=True,
@@ -159,9 +161,22 @@ def fill(owner: psycopg.Connection, jobs: int) -> None:
         "terms": make_contract(credential_id=uuid.UUID(int=0)).model_dump_json(),
         "sent": seen.encode(seen.AboutToPublish(files=(before,))),
         "answered": seen.encode(seen.Published(files=(after,))),
-        "looked": seen.encode(seen.LaterCheck(files={"contacts.csv": there}, observed_by="recovery")),
+        "looked": seen.encode(seen.LaterCheck(files={"contacts.csv": present}, observed_by="recovery")),
         "late": seen.encode(statement),
     }
-    for text in re.split(r";\n", strip_header(HISTORY.read_text(encoding="utf-8"))):
-        if text.strip():
-            owner.execute(text.encode(), values)
+    with _defer_indexes(owner):
+        for statement in HISTORY.read_text(encoding="utf-8").split(";\n"):
+            if statement.strip():
+                owner.execute(statement.encode(), values)
+
+
+@contextmanager
+def _defer_indexes(owner: psycopg.Connection) -> Iterator[None]:
+    """Drop secondary indexes during a bulk load, because building them afterwards is faster."""
+    owner.execute("SET maintenance_work_mem = '512MB'")
+    indexes = owner.execute(SECONDARY_INDEXES).fetchall()
+    for drop, _create in indexes:
+        owner.execute(drop)
+    yield
+    for _drop, create in indexes:
+        owner.execute(create)

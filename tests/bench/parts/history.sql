@@ -1,4 +1,4 @@
--- Years of exports with their events, as the owner: made in the order of time, each row from its number alone.
+-- Generates 120 days of exports with their events. Each row is derived from its sequence number.
 -- Run statement by statement, with the triggers off.
 
 INSERT INTO tenants (id, slug, name, is_active)
@@ -8,49 +8,49 @@ INSERT INTO destinations (id, tenant_id, name, is_enabled)
 SELECT md5('destination ' || t || ' ' || d)::uuid, md5('tenant ' || t)::uuid, 'partner-' || t || '-' || d, true
 FROM generate_series(1, %(tenants)s) AS t, generate_series(1, 5) AS d;
 
--- All but one have a contract in force, so that their exports could go.
+-- All destinations but one have an active contract.
 INSERT INTO destination_contracts (id, destination_id, version, terms, reason, created_by)
 SELECT md5('contract ' || id)::uuid, id, 1, %(terms)s::jsonb, 'agreed by mail', 'user:olga' FROM destinations;
 
 UPDATE destinations SET active_contract_id = md5('contract ' || id)::uuid WHERE name <> 'partner-1-1';
 
 -- A third belongs to the first tenant, a quarter to the second; the last three tenants have a few, all of them old.
--- The newest are open; of the rest nine in ten are delivered.
+-- The newest exports are unfinished. About 95% of the others are delivered.
 WITH numbered AS (
     SELECT i, md5('job ' || i)::uuid AS id,
            CASE WHEN i <= 300 THEN %(tenants)s - i %% 3 WHEN i %% 3 = 0 THEN 1 WHEN i %% 4 = 0 THEN 2
                 ELSE 3 + i %% (%(tenants)s - 5) END AS t,
-           clock_timestamp() - (%(jobs)s - i) * (interval '120 days' / %(jobs)s) AS born,
+           clock_timestamp() - (%(jobs)s - i) * (interval '120 days' / %(jobs)s) AS created,
            %(jobs)s - i AS age,
-           (i * 7919::bigint) %% 1000 AS dice
+           (i * 7919::bigint) %% 1000 AS bucket
     FROM generate_series(1, %(jobs)s) AS i),
 drawn AS (
     SELECT *,
-           CASE WHEN age < %(queued)s THEN CASE WHEN dice < 10 THEN 'Running' WHEN dice < 12 THEN 'Delivering' ELSE 'Queued' END
-                WHEN dice < 15 THEN 'Failed' WHEN dice < 35 THEN 'Canceled' WHEN dice < 45 THEN 'Stopped'
-                WHEN dice < 55 THEN 'Rejected' WHEN dice < 56 AND i %% 5 = 0 THEN 'OutcomeUnknown' ELSE 'Completed' END AS status,
-           CASE WHEN dice < 1 AND i %% 5 = 0 THEN 'FinalNameOccupied' WHEN dice < 4 THEN 'NotDelivered' WHEN dice < 6 THEN 'AttemptsExhausted'
+           CASE WHEN age < %(queued)s THEN CASE WHEN bucket < 10 THEN 'Running' WHEN bucket < 12 THEN 'Delivering' ELSE 'Queued' END
+                WHEN bucket < 15 THEN 'Failed' WHEN bucket < 35 THEN 'Canceled' WHEN bucket < 45 THEN 'Stopped'
+                WHEN bucket < 55 THEN 'Rejected' WHEN bucket < 56 AND i %% 5 = 0 THEN 'OutcomeUnknown' ELSE 'Completed' END AS status,
+           CASE WHEN bucket < 1 AND i %% 5 = 0 THEN 'FinalNameOccupied' WHEN bucket < 4 THEN 'NotDelivered' WHEN bucket < 6 THEN 'AttemptsExhausted'
                 ELSE 'BuildFailed' END AS reason
     FROM numbered),
-told AS (
+flagged AS (
     SELECT *, status IN ('Running', 'Delivering') AS is_open,
            status IN ('Delivering', 'Completed', 'OutcomeUnknown') OR status = 'Failed' AND reason = 'NotDelivered' AS sent,
-           status NOT IN ('Queued', 'Canceled', 'Rejected') AS begun
+           status NOT IN ('Queued', 'Canceled', 'Rejected') AS claimed
     FROM drawn)
 INSERT INTO export_jobs (id, tenant_id, status, version, destination_id, attempt_id, attempt_count, claimed_by,
     lease_expires_at, stop_request_id, cancellation_request_id, expected_file_name, expected_file_bytes,
     expected_file_sha256, delivery_authorized_at, woken_at, failure_reason, delivery_key, created_by, sweep_count, created_at)
 SELECT id, md5('tenant ' || t)::uuid, status, 1, md5('destination ' || t || ' ' || 1 + i %% 5)::uuid,
-       CASE WHEN begun THEN md5('attempt ' || i)::uuid END, begun::int, CASE WHEN begun THEN 'worker-' || i %% 4 END,
+       CASE WHEN claimed THEN md5('attempt ' || i)::uuid END, claimed::int, CASE WHEN claimed THEN 'worker-' || i %% 4 END,
        CASE WHEN is_open THEN clock_timestamp() + interval '1 day' END,
-       CASE WHEN status = 'Stopped' THEN md5('click ' || i)::uuid END,
-       CASE WHEN status = 'Canceled' THEN md5('click ' || i)::uuid END,
+       CASE WHEN status = 'Stopped' THEN md5('cancellation ' || i)::uuid END,
+       CASE WHEN status = 'Canceled' THEN md5('cancellation ' || i)::uuid END,
        CASE WHEN sent THEN 'contacts-' || id || '.csv' END, CASE WHEN sent THEN 100000 END,
-       CASE WHEN sent THEN sha256(id::text::bytea) END, CASE WHEN sent THEN born + interval '5 seconds' END,
-       born, CASE WHEN status = 'Failed' THEN reason END, id::text,
+       CASE WHEN sent THEN sha256(id::text::bytea) END, CASE WHEN sent THEN created + interval '5 seconds' END,
+       created, CASE WHEN status = 'Failed' THEN reason END, id::text,
        CASE WHEN i %% 50 = 0 THEN 'user:olga' WHEN i %% 20011 = 1 THEN 'user:rare' WHEN i < 5000 THEN 'client:gone' ELSE 'client:crm' END,
-       CASE WHEN status = 'Queued' AND i %% 2000 = 0 THEN 5 ELSE 0 END, born
-FROM told;
+       CASE WHEN status = 'Queued' AND i %% 2000 = 0 THEN 5 ELSE 0 END, created
+FROM flagged;
 
 INSERT INTO deliveries (tenant_id, delivery_key, original_job_id)
 SELECT tenant_id, delivery_key, id FROM export_jobs;
@@ -78,8 +78,8 @@ WHERE status IN ('Canceled', 'Stopped') OR status = 'Completed' AND expected_fil
 INSERT INTO export_rejections (job_id, version, reasons, recorded_at)
 SELECT id, 1, '["The partner is disabled."]', created_at + interval '1 second' FROM export_jobs WHERE status = 'Rejected';
 
--- One in a thousand delivered has evidence that came days later; it stands where it came in. One in a hundred was begun
--- before by a worker that gave it back or was lost, and one in a hundred was settled by a person.
+-- About 1% of delivered exports had an earlier attempt that recovery requeued, and about 1% were reconciled.
+-- A few have evidence that arrived after the outcome.
 INSERT INTO export_attempt_events (job_id, attempt_id, kind, version, worker_id, observed_by, detail, recorded_at)
 SELECT j.id, CASE WHEN e.after < 1 THEN md5('lost ' || j.id)::uuid ELSE j.attempt_id END, e.kind,
        CASE e.kind WHEN 'Claimed' THEN 1 END,
@@ -103,7 +103,7 @@ FROM export_jobs j CROSS JOIN LATERAL (VALUES
 WHERE j.attempt_id IS NOT NULL AND e.kind IS NOT NULL;
 
 INSERT INTO holds (id, tenant_id, destination_id, cause, reason, created_by, created_at, until, ended_at, ended_by, ended_reason, released_at)
-SELECT md5('hold ' || h)::uuid, d.tenant_id, d.id, 'Unreachable', 'nobody answered', 'worker-1',
+SELECT md5('hold ' || h)::uuid, d.tenant_id, d.id, 'Unreachable', 'No response', 'worker-1',
        clock_timestamp() - h * interval '10 minutes', clock_timestamp(), clock_timestamp(), 'machine', 'over', clock_timestamp()
 FROM generate_series(1, 20000) AS h JOIN (SELECT *, row_number() OVER (ORDER BY id) AS n FROM destinations) AS d
   ON d.n = 1 + h %% (%(tenants)s * 5);

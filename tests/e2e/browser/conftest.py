@@ -1,4 +1,4 @@
-"""A real Chromium against the web process; screenshots are kept under test-artifacts/."""
+"""Fixtures that drive the console with Chromium."""
 
 from __future__ import annotations
 
@@ -6,11 +6,11 @@ import os
 from typing import TYPE_CHECKING, Any
 
 import pytest
+from django.contrib.auth.models import User
 from playwright.sync_api import sync_playwright
 
-from config.dev.processes import PROJECT
+from tests.support.browser.chromium import find_chromium
 from tests.support.browser.live_server import address
-from tests.support.browser.screenshots import find_chromium
 from tests.support.browser.visitor import Visitor
 from tests.support.factories import UserFactory
 
@@ -23,10 +23,8 @@ if TYPE_CHECKING:
 
 __all__ = ["address"]
 
-SHOTS = PROJECT / "test-artifacts" / "screens"
 
-
-def _program() -> str:
+def _require_chromium() -> str:
     if found := find_chromium():
         return found
     if os.environ.get("REQUIRE_SERVERS") == "1":
@@ -36,10 +34,10 @@ def _program() -> str:
 
 @pytest.fixture(scope="module")
 def chromium(django_db_setup: None) -> Iterator[Browser]:  # noqa: ARG001 - order
-    """Return a browser; ended with its module, since its loop runs in this thread."""
-    program = _program()
+    """Start a browser for one module. Playwright's event loop occupies the main thread until it closes."""
+    program = _require_chromium()
     with pytest.MonkeyPatch.context() as patch, sync_playwright() as playwright:
-        # Django would take every query of this thread for a mistake while that loop runs.
+        # Django otherwise refuses queries in a thread with a running event loop.
         patch.setenv("DJANGO_ALLOW_ASYNC_UNSAFE", "true")
         browser = playwright.chromium.launch(
             executable_path=program, args=["--headless", "--no-sandbox", "--disable-gpu"]
@@ -50,32 +48,29 @@ def chromium(django_db_setup: None) -> Iterator[Browser]:  # noqa: ARG001 - orde
 
 @pytest.fixture
 def visit(chromium: Browser, address: str) -> Iterator[Callable[..., Visitor]]:
-    """Return a function that signs a person in through the form and hands over their window; nobody: just a window.
+    """Return a function that opens a tab as a user, or anonymously for None.
 
-    At the end nothing on any page was refused by the policy, and nothing that was inspected breaks a rule of axe.
+    Teardown fails the test if any tab recorded an error or an accessibility violation.
     """
     visitors: list[Visitor] = []
 
-    def enter(user: Any | None, **context: Any) -> Visitor:
+    def enter(user: User | None, **context: Any) -> Visitor:
         context.setdefault("viewport", {"width": 1280, "height": 900})
-        known = {
-            "has_scripts": context.get("java_script_enabled", True),
-            "scheme": context.get("color_scheme", "light"),
-        }
-        visitor = Visitor(chromium.new_context(base_url=address, **context), SHOTS, **known)
+        has_scripts = context.get("java_script_enabled", True)
+        visitor = Visitor(chromium.new_context(base_url=address, **context), has_scripts=has_scripts)
         visitors.append(visitor)
         if user is not None:
-            visitor.sign_in(user.username)
+            visitor.sign_in(user)
         return visitor
 
     yield enter
     for visitor in visitors:
         visitor.context.close()
-    assert [visitor.refused for visitor in visitors if visitor.refused] == []
-    assert [visitor.inaccessible for visitor in visitors if visitor.inaccessible] == []
+    assert [visitor.errors for visitor in visitors if visitor.errors] == []
+    assert [visitor.violations for visitor in visitors if visitor.violations] == []
 
 
 @pytest.fixture
 def operator(visit: Callable[..., Visitor], tenant: Tenant) -> Visitor:
-    """Return the window of a signed-in export operator whose name is olga."""
+    """Return a tab that is signed in as the export operator olga."""
     return visit(UserFactory.create(tenants=[tenant], role="Export operators", username="olga"))

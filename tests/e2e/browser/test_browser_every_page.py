@@ -1,142 +1,124 @@
-"""Every page in a real browser: no rule of axe is broken in light or dark, nothing is refused, nothing too wide."""
+"""Console pages pass axe, fit the viewport and print correctly. The soak suite saves screenshots for review."""
 
+import re
 from collections.abc import Callable
 
 import pytest
-from django.contrib import admin
 from django.contrib.auth.models import User
 from django.urls import reverse
+from django.utils.text import slugify
 
+from config.dev.processes import PROJECT
 from exports.actions import bulk_action
-from exports.models import Client, Destination, ExportJob, Hold, Tenant
-from exports.states import Status
-from tests.support.browser.visitor import Visitor
-from tests.support.constants import ALIASES
-from tests.support.contracts import propose
-from tests.support.factories import CallerFactory, ExportFactory, ScheduleFactory, UserFactory
-from tests.support.transitions import cancel
+from exports.models import BulkAction, Destination
+from tests.support.browser.visitor import SCHEMES, Visitor
+from tests.support.console.crawler import Page, list_pages, resolve_url
+from tests.support.console.page_data import PageData
+from tests.support.console.pages import EXPORTS, run_bulk_actions, signed_in
+from tests.support.constants import ALIASES, SHA256
+from tests.support.factories import ExportFactory, UserFactory
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
-EXPORTS = "/admin/exports/exportjob/"
-VERBS = {
-    Status.QUEUED: ("cancel", "terms"),
-    Status.RUNNING: ("cancel",),
-    Status.FAILED: ("replace", "again", "correct", "dismiss"),
-    Status.OUTCOME_UNKNOWN: ("replace", "reconcile", "evidence"),
-    Status.COMPLETED: ("cancel", "correct", "terms", "replace", "reconcile", "receipt", "contacts"),
-}
-"""The pages that are looked at in each status: where they act, and where they say why they do not."""
+SCREENSHOTS = PROJECT / "test-artifacts" / "screens"
+WIDTHS = (1280, 320)
+A4_CONTENT_WIDTH = 680
+SHARDS = 6
+MAIN_PAGES = (
+    "index",
+    "all of exportjob",
+    "change: OutcomeUnknown",
+    "replace: OutcomeUnknown",
+    "reconcile: OutcomeUnknown",
+    "receipt: Completed",
+    "destination change",
+    "audit_log",
+)
 
 
-def furnish(destination: Destination) -> None:
-    """Let there be an export in each status, and something in every list."""
-    ExportFactory.create(destination=destination)
-    ExportFactory.create(destination=destination, delivering=True)
-    ExportFactory.create(destination=destination, completed=True)
-    ExportFactory.create(destination=destination, rejected=True, rejection_reason="The tenant is not active.")
-    ExportFactory.create(destination=destination, publish_timed_out=True)
-    ExportFactory.create(destination=destination, failed=True)
-    ExportFactory.create(destination=destination, running=True)
-    cancel(ExportFactory.create(destination=destination))
-    cancel(ExportFactory.create(destination=destination, running=True))
-    propose(destination)
-    CallerFactory.create(tenants=[destination.tenant])
-    ScheduleFactory.create(destination=destination)
-    Hold.objects.create(destination=destination, reason="The partner moves.", created_by="user:ann")
+@pytest.fixture
+def owner() -> User:
+    return UserFactory.create(is_superuser=True)
 
 
-def partners() -> list[str]:
-    """Return the forms about partners and clients."""
-    destination = Destination.objects.get()
-    client = Client.objects.get()
-    destinations = "/admin/exports/destination/"
-    clients = "/admin/exports/client/"
-    return [
-        f"{destinations}add-partner/",
-        f"{destinations}{destination.id}/contract/",
-        f"{destinations}{destination.id}/settings/",
-        f"{clients}add/",
-        f"{clients}{client.id}/tokens/issue/",
-        "/admin/team/",
-        "/admin/team/invite/",
-    ]
+@pytest.fixture
+def urls(owner: User) -> dict[str, str]:
+    """Return the URL of every page by name, except for the filtered variants of the export list."""
+    data = PageData()
+    data.grow(1)
+    client = signed_in(owner)
+    finished = Page("finished bulk action", f"{EXPORTS}many/?verb=dismiss&matching=yes", {"status": "Queued"})
+    urls = {finished.name: resolve_url(client, finished), "not found": "/admin/missing/", "API docs": "/api/v1/docs/"}
+    bulk_action.confirm(BulkAction.objects.get(), "Not needed.")
+    run_bulk_actions()
+    pages = [page for page in list_pages(data.tenant) if not page.path.startswith(f"{EXPORTS}?")]
+    return urls | {page.name: resolve_url(client, page) for page in pages}
 
 
-def lists() -> list[str]:
-    """Return every list that the console has, whatever is added to it later, and one record of each."""
-    found = []
-    for model in admin.site._registry:
-        name = f"admin:{model._meta.app_label}_{model._meta.model_name}"
-        row = model._default_manager.first()
-        found.append(reverse(f"{name}_changelist"))
-        if row is not None and model is not ExportJob:
-            found.append(reverse(f"{name}_change", args=[row.pk]))
-    return found
+def get_overflow(visitor: Visitor) -> int:
+    """Return the number of pixels by which the page is wider than the viewport."""
+    return int(visitor.page.evaluate("document.documentElement.scrollWidth - document.documentElement.clientWidth"))
 
 
-def exports() -> list[str]:
-    """Return the page of an export in each status, with those of what can be done."""
-    jobs = {status: ExportJob.objects.filter(status=status).first() for status in Status}
-    pages = [(job, page) for status, job in jobs.items() if job for page in ("change", *VERBS.get(status, ()))]
-    return [f"{EXPORTS}{job.id}/{page}/" for job, page in pages]
+def test_main_pages_are_accessible_on_a_phone(visit: Callable[..., Visitor], owner: User, urls: dict[str, str]) -> None:
+    visitor = visit(owner, viewport={"width": min(WIDTHS), "height": 800})
+
+    for name in MAIN_PAGES:
+        visitor.open(urls[name])
+        for scheme in SCHEMES:
+            visitor.check_accessibility(name, scheme)
+        assert get_overflow(visitor) == 0, name
 
 
-def others() -> list[str]:
-    """Return the pages that are about no single table, and what is shown where nothing is."""
-    user = User.objects.get(username="root")
-    jobs = list(ExportJob.objects.values_list("id", flat=True))
-    planned, queries, done = (
-        bulk_action.plan(verb, user, jobs, requested_by="user:root", chosen_by=None)
-        for verb in ("cancel", "replace", "cancel")
-    )
-    bulk_action.confirm(done, "the wrong list")
-    while bulk_action.run_batch():
-        pass
-    return [
-        "/admin/",
-        "/admin/attention/",
-        "/admin/audit-log/",
-        "/admin/health/",
-        "/admin/exports/cancellationrequest/",
-        "/admin/exports/delivery/",
-        "/admin/exports/hold/freeze/",
-        f"{EXPORTS}start/",
-        f"{EXPORTS}?attention=yes",
-        f"{EXPORTS}?q=nothing",
-        f"{EXPORTS}nothing/change/",
-        *(f"{EXPORTS}many/{action.id}/" for action in (planned, queries, done)),
-    ]
-
-
-@pytest.mark.parametrize("pages", [lists, exports, partners, others])
-def test_every_page_can_be_read_by_everybody_and_loads_nothing_it_may_not(
-    visit: Callable[..., Visitor], destination: Destination, tenant: Tenant, pages: Callable[[], list[str]]
+@pytest.mark.soak
+@pytest.mark.parametrize("shard", range(SHARDS))
+def test_every_page_is_accessible_at_each_width_and_color_scheme(
+    visit: Callable[..., Visitor], owner: User, urls: dict[str, str], shard: int
 ) -> None:
-    furnish(destination)
-    root = visit(
-        UserFactory.create(tenants=[tenant], is_superuser=True, username="root"), viewport={"width": 320, "height": 700}
-    )
-    too_wide = {}
+    visitor = visit(owner)
+    visitor.open(reverse("admin:fields")).locator("main").get_by_role("button", name=PageData.TENANT_NAME).click()
 
-    for path in pages():
-        page = root.open(path)
-        root.inspect(path.strip("/").replace("/", "-"))
-        if wide := page.evaluate("document.documentElement.scrollWidth - document.documentElement.clientWidth"):
-            too_wide[path] = wide
+    for name, url in sorted(urls.items())[shard::SHARDS]:
+        if "<html" not in visitor.context.request.get(url).text():
+            continue
+        page = visitor.open(url)
+        for width in WIDTHS:
+            page.set_viewport_size({"width": width, "height": 800})
+            for scheme in SCHEMES:
+                visitor.check_accessibility(f"{name} at {width} px", scheme)
+                page.screenshot(path=SCREENSHOTS / f"{width}-{scheme}" / f"{slugify(name)}.png", full_page=True)
+            if overflow := get_overflow(visitor):
+                visitor.violations.append(f"{name} at {width} px: {overflow} px too wide")
 
-    assert too_wide == {}
+
+def test_receipt_prints_on_one_page_without_controls(operator: Visitor, approved_destination: Destination) -> None:
+    job = ExportFactory.create(destination=approved_destination, completed=True)
+    page = operator.open(f"{EXPORTS}{job.id}/receipt/")
+    page.set_viewport_size({"width": A4_CONTENT_WIDTH, "height": 1_000})
+
+    page.emulate_media(media="print", color_scheme="dark")
+
+    assert SHA256.hex() in operator.text()
+    assert page.locator("nav:visible, button:visible, .button:visible").count() == 0
+    assert operator.style(".card", "backgroundColor") == "rgb(255, 255, 255)"
+    assert get_overflow(operator) == 0
+    assert len(re.findall(rb"/Type /Page\b", page.pdf(format="A4"))) == 1
+
+
+def test_sidebar_loads_attention_count(operator: Visitor) -> None:
+    operator.open(EXPORTS).get_by_role("link", name=re.compile(r"Needs attention \d")).wait_for()
 
 
 def test_browser_checks_detect_axe_and_csp_violations(operator: Visitor) -> None:
     page = operator.open(EXPORTS)
-    page.locator("main").evaluate("each => each.insertAdjacentHTML('beforeend', '<input><img src=\"/x.png\">')")
+    page.locator("main").evaluate("main => main.insertAdjacentHTML('beforeend', '<input><img src=/x.png>')")
     page.evaluate("document.body.append(Object.assign(document.createElement('script'), { text: '1' }))")
     page.evaluate("document.body.append(Object.assign(new Image(), { src: 'https://elsewhere.example/x.png' }))")
 
-    found = operator.axe()
+    operator.check_accessibility("broken")
 
-    assert {each.split(": ")[1] for each in found} >= {"label", "image-alt"}
-    assert any("script-src" in each for each in operator.refused)
-    assert any("img-src" in each for each in operator.refused)
-    operator.refused.clear()
+    assert {violation.split(": ")[1] for violation in operator.violations} >= {"label", "image-alt"}
+    assert any("script-src" in error for error in operator.errors)
+    assert any("img-src" in error for error in operator.errors)
+    operator.errors.clear()
+    operator.violations.clear()

@@ -152,17 +152,17 @@ def test_export_can_be_started_and_run_again(
     page.get_by_role("button", name="Add condition").click()
     page.get_by_label("Field").select_option("City")
     page.get_by_label("Value").fill("Berlin")
-    olga.inspect("new-export")
+    olga.check_accessibility("new-export")
     page.get_by_label("Value").press("Enter")
     page.get_by_text("City is Berlin").wait_for()
-    olga.inspect("start-export")
+    olga.check_accessibility("start-export")
     page.reload()
     page.get_by_role("button", name="Start the export").dblclick()
     seconds = page.get_by_role("timer").inner_text()
     if has_scripts:
         page.get_by_role("button", name="Live").click()  # paused, so that only the countdown changes the page
         expect(page.get_by_role("timer")).not_to_have_text(seconds)
-    olga.inspect("countdown")
+    olga.check_accessibility("countdown")
     page.get_by_role("button", name="Send now").click()
     page.get_by_text("It starts as soon as a worker is free.").wait_for()
     job = ExportJob.objects.get()
@@ -186,12 +186,12 @@ def test_new_schedule_shows_next_runs(
     page.get_by_label("Days").select_option("Monday to Friday")
     page.get_by_label("Time", exact=True).fill("06:30")
     page.get_by_label("Time zone").select_option("Europe/Berlin")
-    ann.inspect("schedule-add")
+    ann.check_accessibility("schedule-add")
     page.get_by_role("button", name="Save", exact=True).click()
 
     page.get_by_text("Enabled. At 06:30 on Monday through Friday (Europe/Berlin).").wait_for()
     assert page.get_by_text("06:30 C").count() == 5
-    ann.inspect("schedule")
+    ann.check_accessibility("schedule")
 
 
 def submit_cancellation(visitor: Visitor, job: ExportJob) -> str:

@@ -62,7 +62,7 @@ def test_new_partner_is_set_up_approved_and_receives_an_export(
             page.get_by_text("1 of 3 match").wait_for()
             assert page.locator("#columns-0 option[value=e164]").is_disabled()
         assert page.evaluate("document.documentElement.scrollHeight") <= 2 * 800
-        ann.inspect(f"partner-{step}")
+        ann.check_accessibility(f"partner-{step}")
 
     set_up_partner(
         page,
@@ -77,28 +77,27 @@ def test_new_partner_is_set_up_approved_and_receives_an_export(
         on_step=check_step,
     )
     page.get_by_text("The connection is being tested.").wait_for()
-    ann.shoot("partner-testing")
     destination = Destination.objects.get()
     run_in_thread(partial(run_as, "acknowledger", poll_destination, destination.id))
     page.get_by_text("Ask a second person to approve this version.").wait_for()
-    ann.inspect("partner-tested")
+    ann.check_accessibility("partner-tested")
 
     user = UserFactory.create(tenants=[tenant], role=ADMINISTRATORS, username="bob")
     user.groups.add(Group.objects.get(name="Export operators"))
     bob = visit(user)
     page = bob.open(f"{PARTNERS}{destination.id}/change/")
     page.get_by_role("link", name="Review version 1").click()
-    bob.inspect("partner-approve")
+    bob.check_accessibility("partner-approve")
     page.get_by_label("Reason").fill("compared with their letter")
     page.get_by_role("button", name="Approve").click()
     page.get_by_text("Version 1 is in force").wait_for()
-    bob.inspect("partner")
+    bob.check_accessibility("partner")
 
     page = bob.open("/admin/exports/exportjob/")
     page.get_by_role("link", name="New export").click()
     page.get_by_label("Partner").select_option(str(destination.id))
     page.get_by_role("button", name="Continue").click()
-    bob.inspect("export-start")
+    bob.check_accessibility("export-start")
     page.get_by_role("button", name="Start the export").click()
     page.get_by_role("button", name="Send now").click()
     page.get_by_text("It starts as soon as a worker is free.").wait_for()

@@ -59,23 +59,23 @@ def test_authenticator_app_is_required_at_sign_in_after_setup(
 ) -> None:
     page = anonymous.page
     anonymous.open("/admin/")
-    anonymous.inspect("sign-in")
-    anonymous.give_password("rita")
+    anonymous.check_accessibility("sign-in")
+    anonymous.submit_password("rita")
     page.get_by_text("This console requires two-factor authentication.").wait_for()
-    anonymous.inspect("second-factor-missing")
+    anonymous.check_accessibility("second-factor-missing")
     page.get_by_role("link", name="Activate").click()
-    anonymous.inspect("prove-by-password")
+    anonymous.check_accessibility("prove-by-password")
     reauthenticate(anonymous)
-    anonymous.inspect("add-authenticator-app")
+    anonymous.check_accessibility("add-authenticator-app")
     key = page.locator("code.id").inner_text()
     enter_code(anonymous, generate_totp_code(key), "Add it")
     page.get_by_role("heading", name="Recovery Codes").wait_for()
-    anonymous.inspect("recovery-codes")
+    anonymous.check_accessibility("recovery-codes")
     press(anonymous, "Sign out")
 
     again = visit(None)
-    again.give_password("rita")
-    again.inspect("second-factor")
+    again.submit_password("rita")
+    again.check_accessibility("second-factor")
     enter_code(again, generate_totp_code(key))
     again.page.wait_for_url(f"**{LIST}")
 
@@ -89,11 +89,11 @@ def test_passkey_signs_in_without_password(anonymous: Visitor) -> None:
     options = phone | {"isUserVerified": True, "automaticPresenceSimulation": True}
     devtools.send("WebAuthn.addVirtualAuthenticator", {"options": options})
 
-    anonymous.give_password("rita")
+    anonymous.submit_password("rita")
     page.get_by_role("link", name="Add", exact=True).click()
     reauthenticate(anonymous)
     page.get_by_label("Passwordless").check()
-    anonymous.inspect("add-passkey")
+    anonymous.check_accessibility("add-passkey")
     press(anonymous, "Add")
     page.get_by_role("heading", name="Recovery Codes").wait_for()
     press(anonymous, "Sign out")
@@ -121,7 +121,7 @@ def provider(settings: Any) -> Iterator[None]:
 def test_single_sign_on_matches_users_by_email(anonymous: Visitor, rita: User) -> None:
     key = enable_totp(rita)
     page = anonymous.open("/admin/account/login/")
-    anonymous.inspect("sign-in-with-provider")
+    anonymous.check_accessibility("sign-in-with-provider")
     page.get_by_role("link", name="Sign in with your company account").click()
     press(anonymous, "nobody")
     page.get_by_text("No account matches your email address").wait_for()
@@ -130,7 +130,7 @@ def test_single_sign_on_matches_users_by_email(anonymous: Visitor, rita: User) -
     press(anonymous, "rita")
     enter_code(anonymous, "000000")
     page.get_by_text("Incorrect code.").wait_for()
-    anonymous.inspect("second-factor-wrong")
+    anonymous.check_accessibility("second-factor-wrong")
     enter_code(anonymous, generate_totp_code(key))
     page.wait_for_url("**/admin/")
     assert page.get_by_text("rita").count()
@@ -163,11 +163,11 @@ def test_reauthentication_preserves_decision_form(
     end, button = DECISIONS[action]
     key = enable_totp(rita)
     job = end(destination)
-    anonymous.give_password("rita")
+    anonymous.submit_password("rita")
     enter_code(anonymous, generate_totp_code(key))
     anonymous.page.wait_for_url(f"**{LIST}")
     anonymous.open(f"{LIST}{job.id}/{action}/")
-    anonymous.inspect(f"prove-before-{action}")
+    anonymous.check_accessibility(f"prove-before-{action}")
     enter_code(anonymous, generate_totp_code(key), "Confirm")
     fill_in(anonymous, f"{LIST}{job.id}/{action}/", action)
     settings.ACCOUNT_REAUTHENTICATION_TIMEOUT = 0  # five minutes have passed
@@ -183,12 +183,12 @@ def test_user_can_sign_out_other_sessions(visit: Callable[..., Visitor], rita: U
     key = enable_totp(rita)
     windows = [visit(None), visit(None)]
     for window in windows:
-        window.give_password("rita")
+        window.submit_password("rita")
         enter_code(window, generate_totp_code(key))
         window.page.wait_for_url(f"**{LIST}")
     here, other_destination = windows
     here.open("/admin/account/sessions/")
-    here.inspect("sessions")
+    here.check_accessibility("sessions")
     press(here, "Sign Out Other Sessions")
     other_destination.open(LIST).wait_for_url("**/admin/account/login/**")
     here.open(LIST).wait_for_url(f"**{LIST}")

@@ -27,7 +27,7 @@ def test_first_user_invites_a_colleague(visit: Callable[..., Visitor]) -> None:
     page.get_by_label("Organization").fill("Nordwind")
     page.get_by_label("Username").fill("owen")
     page.get_by_label("Email address").fill("owen@example.com")
-    owner.inspect("setup")
+    owner.check_accessibility("setup")
     create_account(page)
 
     page.get_by_role("link", name="Team", exact=True).click()
@@ -39,11 +39,11 @@ def test_first_user_invites_a_colleague(visit: Callable[..., Visitor]) -> None:
     page.get_by_label("Password").fill(PASSWORD)  # the form survives reauthentication
     page.get_by_role("button", name="Confirm").click()
     link = page.locator("pre").inner_text()
-    owner.inspect("invitation")
+    owner.check_accessibility("invitation")
 
     create_account(visit(None, java_script_enabled=False).open(link))
 
     olga = User.objects.get(username="olga")
     assert {role.name for role in olga.groups.all()} == {"Export operators", "Reconciliation staff"}
     owner.open(f"/admin/team/{olga.id}/")
-    owner.inspect("team-member")
+    owner.check_accessibility("team-member")

@@ -9,22 +9,30 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from django.core.handlers.wsgi import WSGIHandler
 from django.core.servers.basehttp import ThreadedWSGIServer, WSGIRequestHandler
+from django.http import HttpRequest, HttpResponse
 
 from tests.support.routing import role
+from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
+_active_requests: set[HttpRequest] = set()
+
 
 class AsWebProcess:
-    """Serves every request of a thread under the role of the web process."""
+    """Middleware that serves each request under the web process's database role."""
 
-    def __init__(self, get_response: Callable[[Any], Any]) -> None:
+    def __init__(self, get_response: Callable[[HttpRequest], HttpResponse]) -> None:
         self.get_response = get_response
 
-    def __call__(self, request: Any) -> Any:
-        with role("api"):
-            return self.get_response(request)
+    def __call__(self, request: HttpRequest) -> HttpResponse:
+        _active_requests.add(request)
+        try:
+            with role("api"):
+                return self.get_response(request)
+        finally:
+            _active_requests.remove(request)
 
 
 class QuietRequestHandler(WSGIRequestHandler):
@@ -46,12 +54,14 @@ def serving() -> Iterator[str]:
     finally:
         server.shutdown()
         server.server_close()
-        thread.join()
+        thread.join(timeout=10)
+        # A page's background request must not overlap with the database flush.
+        wait_until(lambda: not _active_requests, "the last request has finished")
 
 
 @pytest.fixture
 def address(web_process: None, transactional_db: None, settings: Any) -> Iterator[str]:  # noqa: ARG001 - order
-    """Serve the console and the API; stopped before the tables are emptied."""
+    """Serve the console and the API until the test ends, and return the base URL."""
     settings.MIDDLEWARE = ["tests.support.browser.live_server.AsWebProcess", *settings.MIDDLEWARE]
     with serving() as found:
         yield found

@@ -5,7 +5,7 @@ from typing import Final
 from playwright.sync_api import Page, sync_playwright
 
 from config.dev.processes import PROJECT
-from tests.support.browser.screenshots import find_chromium
+from tests.support.browser.chromium import find_chromium
 from tests.support.demo import running_demo
 
 PICTURES: Final = PROJECT / "docs" / "pictures"

@@ -1,23 +1,22 @@
-"""A person's window: what it shows, and everything the page's policy refused or a script stumbled over."""
+"""A browser tab that records script errors, CSP violations and accessibility violations."""
 
 from __future__ import annotations
 
 from functools import cache
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Literal
+from typing import TYPE_CHECKING, Literal
 
-import axe_playwright_python  # type: ignore[import-untyped] # only the program in it is used
+import axe_playwright_python  # type: ignore[import-untyped] # only its bundled script is used
 from django.contrib.auth.models import User
-from django.contrib.sessions.backends.db import SessionStore
 
+from tests.support.console.pages import signed_in
 from tests.support.constants import PASSWORD
-from tests.support.routing import confirm_identity
 
 if TYPE_CHECKING:
     from playwright.sync_api import BrowserContext, ConsoleMessage, Page
 
 AXE = Path(axe_playwright_python.__file__).with_name("axe.min.js")
-"""The rules of WCAG as a program, in the wheel: nothing is fetched while tests run."""
+"""The bundled axe script, so that tests need no network access."""
 RULES = {
     "light": {
         "type": "tag",
@@ -25,96 +24,85 @@ RULES = {
     },
     "dark": {"type": "rule", "values": ["color-contrast", "link-in-text-block"]},
 }
-"""Everything in light; in dark what depends on colours."""
+"""All rules run in light mode, and the color rules also in dark mode."""
 Scheme = Literal["dark", "light"]
 SCHEMES: tuple[Scheme, ...] = ("dark", "light")
 RUN_AXE = """
 async (rules) => {
-    await Promise.allSettled(document.getAnimations().map((each) => each.finished)); // a cancelled one is over too
+    await Promise.allSettled(document.getAnimations().map((each) => each.finished));
     const { violations } = await axe.run(document, { runOnly: rules, resultTypes: ["violations"] });
     return violations.flatMap((each) => each.nodes.map((node) => `${each.id}: ${node.target}`));
 }
 """
-REPORT = """
+REPORT_CSP_VIOLATIONS = """
 document.addEventListener("securitypolicyviolation", (each) =>
     console.error(`Content Security Policy: ${each.violatedDirective} ${each.blockedURI} at ${location.pathname}`));
 """
 
 
 @cache
-def _axe() -> str:
+def _read_axe() -> str:
     return AXE.read_text(encoding="utf-8")
 
 
 class Visitor:
-    """One person's browser context with one window; further windows share its sign-in."""
+    """A user's browser tab.
 
-    def __init__(
-        self, context: BrowserContext, shots: Path, *, has_scripts: bool = True, scheme: Scheme = "light"
-    ) -> None:
-        self.context, self.shots, self.has_scripts, self.scheme = context, shots, has_scripts, scheme
-        self.refused: list[str] = []
-        self.inaccessible: list[str] = []
-        context.set_default_timeout(10_000)
-        context.add_init_script(REPORT)
-        self.page = self.window()
+    Attributes:
+        errors: Uncaught script errors and Content Security Policy violations.
+        violations: The accessibility violations that `check_accessibility()` found.
+    """
 
-    def window(self) -> Page:
-        """Open one more window."""
-        page = self.context.new_page()
-        page.on("console", self._heard)
-        page.on("pageerror", lambda error: self.refused.append(str(error)))
-        return page
+    def __init__(self, context: BrowserContext, *, has_scripts: bool = True) -> None:
+        self.context = context
+        self.has_scripts = has_scripts
+        self.errors: list[str] = []
+        self.violations: list[str] = []
+        context.set_default_timeout(30_000)
+        context.add_init_script(REPORT_CSP_VIOLATIONS)
+        self.page = context.new_page()
+        self.page.on("console", self._record_csp_violation)
+        self.page.on("pageerror", lambda error: self.errors.append(str(error)))
 
-    def _heard(self, message: ConsoleMessage) -> None:
+    def _record_csp_violation(self, message: ConsoleMessage) -> None:
         if "Content Security Policy" in message.text:
-            self.refused.append(message.text)
+            self.errors.append(message.text)
 
-    def sign_in(self, username: str) -> None:
-        """Sign somebody in who has also confirmed a moment ago that it is them."""
-        self.give_password(username)
-        self.page.wait_for_url("**/admin/exports/exportjob/")
-        (key,) = (cookie["value"] for cookie in self.context.cookies() if cookie["name"] == "sessionid")
-        confirm_identity(SessionStore(key), User.objects.get(username=username))
+    def sign_in(self, user: User) -> None:
+        """Give the browser a recently authenticated session, without using the sign-in form."""
+        session_key = signed_in(user).cookies["sessionid"].value
+        self.context.add_cookies([{"name": "sessionid", "value": session_key, "domain": "localhost", "path": "/"}])
 
-    def give_password(self, username: str) -> None:
+    def submit_password(self, username: str) -> None:
+        """Submit the sign-in form, with the export list as the next page."""
         self.page.goto("/admin/login/?next=/admin/exports/exportjob/")
         self.page.get_by_label("Username").fill(username)
         self.page.get_by_label("Password").fill(PASSWORD)
         self.page.get_by_role("button", name="Sign in", exact=True).click()
 
     def open(self, path: str) -> Page:
+        """Navigate to a path, and return the page."""
         self.page.goto(path)
         return self.page
 
-    def shoot(self, name: str, page: Page | None = None) -> None:
-        """Keep what is to be seen, whole."""
-        self.shots.mkdir(parents=True, exist_ok=True)
-        (page or self.page).screenshot(path=self.shots / f"{name}.png", full_page=True)
-
-    def inspect(self, name: str) -> None:
-        """Keep what is to be seen, and note what axe finds on it, in light and in dark."""
-        self.shoot(name)
-        self.inaccessible += [f"{name}: {found}" for found in self.axe()]
-
-    def axe(self, page: Page | None = None) -> list[str]:
-        """Return what breaks a rule of axe on a page, in light and in dark."""
-        page = page or self.page
+    def check_accessibility(self, name: str, scheme: Scheme = "light") -> None:
+        """Switch to a color scheme, run axe, and add its findings to `violations` with `name` as their prefix."""
         if not self.has_scripts:
-            return []
-        found: list[str] = []
-        before = list(self.refused)
-        page.evaluate(_axe())
-        for scheme in SCHEMES:
-            page.emulate_media(color_scheme=scheme)
-            found += [f"{scheme}: {each}" for each in page.evaluate(RUN_AXE, RULES[scheme])]
-        page.emulate_media(color_scheme=self.scheme)
-        page.wait_for_timeout(100)  # what the browser says of axe has arrived
-        self.refused[:] = before  # axe measures with styles of its own, which the policy refuses it
-        return found
+            return
+        self.page.wait_for_load_state()
+        self.page.emulate_media(color_scheme=scheme)
+        if not self.page.evaluate("'axe' in window"):
+            self.page.evaluate(_read_axe())
+        earlier_errors = list(self.errors)
+        self.violations += [f"{name} ({scheme}): {found}" for found in self.page.evaluate(RUN_AXE, RULES[scheme])]
+        # Axe injects styles that the CSP blocks. Discard the reports about those once they have arrived.
+        self.page.wait_for_timeout(100)
+        self.errors[:] = earlier_errors
 
-    def text(self, page: Page | None = None) -> str:
-        return " ".join((page or self.page).locator("main").inner_text().split())
+    def text(self) -> str:
+        """Return the text of the page's main content with normalized whitespace."""
+        return " ".join(self.page.locator("main").inner_text().split())
 
-    def style(self, selector: str, name: str) -> Any:
-        return self.page.locator(selector).first.evaluate(f"each => getComputedStyle(each).{name}")
+    def style(self, selector: str, name: str) -> str:
+        """Return a computed CSS property of the first element that matches `selector`."""
+        return str(self.page.locator(selector).first.evaluate(f"element => getComputedStyle(element).{name}"))

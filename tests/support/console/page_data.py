@@ -35,8 +35,10 @@ from tests.support.transitions import cancel
 class PageData:
     """A tenant with records for every console page."""
 
+    TENANT_NAME = "Nordwind"
+
     def __init__(self) -> None:
-        self.tenant = TenantFactory.create()
+        self.tenant = TenantFactory.create(name=self.TENANT_NAME)
         self.destination = DestinationFactory.create(tenant=self.tenant, name="a partner")
         self.caller = CallerFactory.create(tenants=[self.tenant])
 
