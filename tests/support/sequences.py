@@ -23,14 +23,17 @@ class Series:
     """A tenant with two contacts and one destination, whose contract has `terms`."""
 
     def __init__(self, account: PartnerAccount, local_worker: LocalWorker, **terms: Any) -> None:
-        self.account, self.local_worker, self.terms = account, local_worker, terms
+        self.account = account
+        self.local_worker = local_worker
+        self.terms = terms
         self.recipient = RecipientFactory.create(account=account, contacts=2, terms=terms)
 
     def change_contract(
         self, account: PartnerAccount | None = None, baseline: BaselineChoice | None = None, **changes: Any
     ) -> None:
         """Activate a new version of the contract."""
-        self.account, self.terms = account or self.account, self.terms | changes
+        self.account = account or self.account
+        self.terms = self.terms | changes
         ContractFactory.create(
             destination=self.recipient.destination,
             account=self.account,
@@ -55,9 +58,9 @@ class Series:
     def freeze(self, point: str = "delivery.before_publish", job: ExportJob | None = None) -> Iterator[ExportJob]:
         """Yield an export that became unknown while its worker is frozen at a failpoint; then resume the worker."""
         job = job or ExportFactory.create(destination=self.recipient.destination)
-        with paused_at(point) as stand:
+        with paused_at(point) as pause:
             worker = self.local_worker.start(job)
-            stand.wait()
+            pause.wait()
             expire_lease(job)
             written = outcomes.db_manager("worker").resolve(
                 job_id=job.id,

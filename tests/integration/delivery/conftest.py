@@ -1,4 +1,4 @@
-"""Partners for tests. None of these tests needs a database."""
+"""SFTP server fixtures. The delivery tests need no database."""
 
 import shutil
 import tempfile
@@ -13,8 +13,8 @@ from tests.support.sftp.servers import run_openssh, run_proftpd, run_rclone
 
 
 @pytest.fixture(scope="session")
-def open_path() -> Iterator[Path]:
-    """Return a directory that servers running as another account can enter, unlike pytest's own."""
+def shared_directory() -> Iterator[Path]:
+    """Return a directory that, unlike `tmp_path`, is accessible to servers that run as another user."""
     path = Path(tempfile.mkdtemp(prefix="contact-exports-partners-"))
     path.chmod(0o755)
     yield path
@@ -22,24 +22,24 @@ def open_path() -> Iterator[Path]:
 
 
 @pytest.fixture(scope="session", params=["openssh", "proftpd", "rclone", "rclone-cached"])
-def partner(request: pytest.FixtureRequest, open_path: Path) -> Iterator[TestPartner]:
-    """Return each real server in turn."""
+def partner(request: pytest.FixtureRequest, shared_directory: Path) -> Iterator[TestPartner]:
+    """Run each third-party SFTP server in turn."""
     name = request.param
-    place = Path(tempfile.mkdtemp(prefix=f"{name}-", dir=open_path))  # a second file of tests has it started anew
-    place.chmod(0o755)
+    directory = Path(tempfile.mkdtemp(prefix=f"{name}-", dir=shared_directory))
+    directory.chmod(0o755)
     servers: dict[str, AbstractContextManager[TestPartner]] = {
-        "openssh": run_openssh(place),
-        "proftpd": run_proftpd(place),
-        "rclone": run_rclone(place),
-        "rclone-cached": run_rclone(place, "--vfs-cache-mode", "full"),
+        "openssh": run_openssh(directory),
+        "proftpd": run_proftpd(directory),
+        "rclone": run_rclone(directory),
+        "rclone-cached": run_rclone(directory, "--vfs-cache-mode", "full"),
     }
     with servers[name] as running:
         yield running
 
 
 @pytest.fixture(scope="session")
-def openssh(open_path: Path) -> Iterator[TestPartner]:
-    """Return an OpenSSH server for what one server shows as well as any."""
-    (open_path / "sshd").mkdir()
-    with run_openssh(open_path / "sshd") as running:
+def openssh(shared_directory: Path) -> Iterator[TestPartner]:
+    """Run a shared OpenSSH server, for tests that do not depend on the server software."""
+    (shared_directory / "sshd").mkdir()
+    with run_openssh(shared_directory / "sshd") as running:
         yield running

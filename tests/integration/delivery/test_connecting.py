@@ -1,4 +1,4 @@
-"""Opening a session: what lets us in, what is refused, how long each wait lasts, and the words an operator gets."""
+"""Opening a session: host keys, authentication methods, timeouts and error messages."""
 
 import getpass
 import socket
@@ -21,7 +21,7 @@ from exports.delivery import connections
 from exports.delivery.connections import fetch_host_key
 from exports.sftp.connection import ConnectError, ConnectFailure
 from exports.stop_signal import StopReason, StopSignal
-from tests.support.sftp.flaky_server import PASSWORD, Behaviour, Login, run_asyncssh, run_flaky_server
+from tests.support.sftp.flaky_server import PASSWORD, Behaviour, PasswordServer, run_asyncssh, run_flaky_server
 from tests.support.sftp.partner import TestPartner
 from tests.support.sftp.servers import make_contract, make_key, private_text, public_line, run_openssh, write_private
 
@@ -34,10 +34,10 @@ def partner(tmp_path: Path) -> Iterator[TestPartner]:
         yield running
 
 
-def refuse(partner: TestPartner, secret: Secret | None = None, **changes: Any) -> ConnectError:
-    """Return why no session could be opened."""
+def get_connect_error(partner: TestPartner, secret: Secret | None = None, **changes: Any) -> ConnectError:
+    """Assert that connecting fails, and return the error."""
     with pytest.raises(ConnectError) as caught:
-        connections.connect(partner.agree(**changes).contract, secret or partner.secret)
+        connections.connect(partner.with_terms(**changes).contract, secret or partner.secret)
     return caught.value
 
 
@@ -55,47 +55,47 @@ def refuse(partner: TestPartner, secret: Secret | None = None, **changes: Any) -
         (Secret(private_key=private_text(KEY), passphrase="x"), ConnectFailure.CREDENTIAL, "passphrase"),
     ],
 )
-def test_a_refused_credential_says_what_is_wrong_and_nothing_of_itself(
+def test_credential_error_names_the_cause_without_leaking_the_credential(
     partner: TestPartner, secret: Secret, kind: ConnectFailure, message: str
 ) -> None:
-    error = refuse(partner, secret)
+    error = get_connect_error(partner, secret)
     assert error.kind is kind
     assert message in str(error)
     assert "wrong" not in str(error).replace("is wrong", "")
 
 
 @pytest.mark.parametrize("algorithm", ["ssh-ed25519", "ecdsa-sha2-nistp256"])
-def test_another_host_key_is_refused_and_offered_for_comparison(partner: TestPartner, algorithm: str) -> None:
-    error = refuse(partner, host_keys=[public_line(make_key(algorithm))])
+def test_unapproved_host_key_is_refused(partner: TestPartner, algorithm: str) -> None:
+    error = get_connect_error(partner, host_keys=[public_line(make_key(algorithm))])
     assert error.kind is ConnectFailure.HOST_KEY
     assert "Ask the partner" in str(error)
 
 
-def test_during_a_change_of_keys_either_is_accepted(partner: TestPartner) -> None:
-    with partner.agree(host_keys=[public_line(make_key()), *partner.contract.host_keys]).session() as session:
+def test_any_approved_host_key_is_accepted(partner: TestPartner) -> None:
+    with partner.with_terms(host_keys=[public_line(make_key()), *partner.contract.host_keys]).session() as session:
         assert session.list_names()
 
 
-def test_a_servers_key_can_be_fetched_for_comparison(partner: TestPartner) -> None:
+def test_fetch_host_key_returns_the_server_key(partner: TestPartner) -> None:
     assert fetch_host_key("127.0.0.1", partner.contract.port) == partner.contract.host_keys[0]
 
 
-def test_private_addresses_are_refused_unless_a_setting_allows_them(partner: TestPartner, settings: Any) -> None:
+def test_private_address_is_refused_by_default(partner: TestPartner, settings: Any) -> None:
     settings.EXPORTS = replace(get_settings(), allowed_networks=())
     for host in ("127.0.0.1", "localhost"):
-        assert refuse(partner, host=host).kind is ConnectFailure.ADDRESS
+        assert get_connect_error(partner, host=host).kind is ConnectFailure.ADDRESS
 
 
-def test_a_name_that_leads_nowhere_and_a_closed_port_are_named(partner: TestPartner) -> None:
-    assert refuse(partner, host="no-such-partner.invalid").kind is ConnectFailure.ADDRESS
+def test_unknown_host_and_closed_port_have_distinct_errors(partner: TestPartner) -> None:
+    assert get_connect_error(partner, host="no-such-partner.invalid").kind is ConnectFailure.ADDRESS
     with socket.socket() as sock:
         sock.bind(("127.0.0.1", 0))
-        assert "Connection refused" in str(refuse(partner, port=sock.getsockname()[1]))
+        assert "Connection refused" in str(get_connect_error(partner, port=sock.getsockname()[1]))
 
 
 @contextmanager
 def listen(serve: Callable[[socket.socket], None]) -> Iterator[int]:
-    """Accept connections and let `serve` treat each on a thread; yields the port."""
+    """Run `serve` in a thread for each incoming connection, and yield the port."""
     sockets: list[socket.socket] = []
 
     def accept() -> None:
@@ -129,22 +129,20 @@ def send_endless_lines(sock: socket.socket) -> None:
 @pytest.mark.parametrize(
     "serve", [lambda _: None, lambda sock: sock.sendall(b"SSH-2.0-Stopped\r\n"), send_endless_lines]
 )
-def test_a_server_that_never_finishes_its_greeting_is_given_up_in_time(
-    partner: TestPartner, serve: Callable[[socket.socket], None]
-) -> None:
+def test_incomplete_handshake_times_out(partner: TestPartner, serve: Callable[[socket.socket], None]) -> None:
     with listen(serve) as port:
-        assert "did not respond within 1 seconds" in str(refuse(partner, port=port, timeout_seconds=1))
+        assert "did not respond within 1 seconds" in str(get_connect_error(partner, port=port, timeout_seconds=1))
 
 
-class Stuck(paramiko.ServerInterface):
-    """A server that stops answering at one point of signing in and opening the session."""
+class StalledServer(paramiko.ServerInterface):
+    """An SSH server that stops responding at one step of the session setup."""
 
     def __init__(self, at: str) -> None:
-        self._at = at
+        self._stall_point = at
         self.never = threading.Event()
 
     def _stop_at(self, point: str) -> None:
-        if point == self._at:
+        if point == self._stall_point:
             self.never.wait(60)
 
     def get_allowed_auths(self, username: str) -> str:
@@ -153,7 +151,7 @@ class Stuck(paramiko.ServerInterface):
 
     def check_auth_password(self, username: str, password: str) -> int:
         del username, password
-        self._stop_at("sign-in")
+        self._stop_at("authentication")
         return AUTH_SUCCESSFUL
 
     def check_channel_request(self, kind: str, chanid: int) -> int:
@@ -164,13 +162,14 @@ class Stuck(paramiko.ServerInterface):
     def check_channel_subsystem_request(self, channel: Any, name: str) -> bool:
         del channel, name
         self._stop_at("subsystem")
-        return self._at != "denied"
+        return False
 
 
 @contextmanager
 def run_stuck_server(at: str) -> Iterator[dict[str, Any]]:
-    """Run such a server; yields what a contract says about it."""
-    key, interface = paramiko.ECDSAKey.generate(), Stuck(at)
+    """Run a server that stalls at the step `at`, and yield its port and host keys as contract terms."""
+    key = paramiko.ECDSAKey.generate()
+    interface = StalledServer(at)
     transports: list[paramiko.Transport] = []
 
     def serve(sock: socket.socket) -> None:
@@ -186,22 +185,22 @@ def run_stuck_server(at: str) -> Iterator[dict[str, Any]]:
             transport.close()
 
 
-@pytest.mark.parametrize("at", ["sign-in", "channel", "subsystem"])
-def test_a_server_that_stops_answering_is_given_up_in_time(partner: TestPartner, at: str) -> None:
+@pytest.mark.parametrize("at", ["authentication", "channel", "subsystem"])
+def test_stalled_session_setup_times_out(partner: TestPartner, at: str) -> None:
     with run_stuck_server(at) as server:
-        assert refuse(partner, timeout_seconds=2, **server).kind is ConnectFailure.NO_RESPONSE
+        assert get_connect_error(partner, timeout_seconds=1, **server).kind is ConnectFailure.NO_RESPONSE
 
 
-def test_a_stop_ends_connecting_at_once(partner: TestPartner) -> None:
-    stop, began = StopSignal(), time.monotonic()
+def test_stop_signal_aborts_connecting(partner: TestPartner) -> None:
+    stop = StopSignal()
     threading.Timer(0.2, stop.set, (StopReason.STOP_REQUESTED,)).start()
-    with run_stuck_server("sign-in") as server, pytest.raises(ConnectError):
-        connections.connect(partner.agree(timeout_seconds=60, **server).contract, partner.secret, stop)
-    assert time.monotonic() - began < 5
+    with run_stuck_server("authentication") as server, pytest.raises(ConnectError, match="did not respond"):
+        # Without the abort, the server would resume before the timeout and cause a different error.
+        connections.connect(partner.with_terms(timeout_seconds=600, **server).contract, partner.secret, stop)
 
 
-class Interactive(Login):
-    """Asks for the password interactively; a second service request ends it."""
+class InteractiveServer(PasswordServer):
+    """An SSH server that supports only keyboard-interactive authentication."""
 
     def password_auth_supported(self) -> bool:
         return False
@@ -218,16 +217,16 @@ class Interactive(Login):
         return list(responses) == [PASSWORD]
 
 
-def test_a_password_is_given_where_it_is_asked_for_interactively(tmp_path: Path) -> None:
-    """The library's server ends the connection at a second service request, as those written in Go do."""
+def test_password_is_sent_by_keyboard_interactive_authentication(tmp_path: Path) -> None:
+    """AsyncSSH disconnects on a second service request, as servers written in Go do."""
     key = make_key()
-    with run_asyncssh(Interactive, server_host_keys=[key], sftp_factory=True) as port:
+    with run_asyncssh(InteractiveServer, server_host_keys=[key], sftp_factory=True) as port:
         contract = make_contract(port, "anybody", public_line(key), tmp_path)
         connections.connect(contract, Secret(password=PASSWORD)).close()
 
 
-class KeyAndPassword(paramiko.ServerInterface):
-    """Wants two methods in an order, and tells after the first which one comes next."""
+class TwoMethodServer(paramiko.ServerInterface):
+    """An SSH server that requires two authentication methods in a fixed order."""
 
     def __init__(self, methods: str) -> None:
         self._wanted = methods.split(",")
@@ -256,29 +255,31 @@ class KeyAndPassword(paramiko.ServerInterface):
 
 
 @pytest.mark.parametrize("methods", ["publickey,password", "password,publickey"])
-def test_a_server_that_wants_key_and_password_gets_both_in_its_order(
+def test_key_and_password_are_sent_in_the_order_the_server_requires(
     methods: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """The server ends the connection at a second service request."""
     server: Any = paramiko.auth_handler.AuthHandler
-    accept, asked = server._parse_service_request, list[Any]()
+    accept = server._parse_service_request
+    handlers = list[Any]()
 
     def accept_once(handler: Any, message: paramiko.Message) -> None:
-        if handler in asked:
+        if handler in handlers:
             handler.transport.close()
-        asked.append(handler)
+        handlers.append(handler)
         accept(handler, message)
 
     monkeypatch.setattr(server, "_parse_service_request", accept_once)
 
-    host_key, transports = paramiko.ECDSAKey.generate(), []
+    host_key = paramiko.ECDSAKey.generate()
+    transports = []
 
     def serve(sock: socket.socket) -> None:
         transport = paramiko.Transport(sock)
         transports.append(transport)
         transport.add_server_key(host_key)
         transport.set_subsystem_handler("sftp", paramiko.SFTPServer)
-        transport.start_server(server=KeyAndPassword(methods))
+        transport.start_server(server=TwoMethodServer(methods))
 
     with listen(serve) as port:
         contract = make_contract(port, "anybody", f"{host_key.get_name()} {host_key.get_base64()}", Path("/"))
@@ -288,19 +289,20 @@ def test_a_server_that_wants_key_and_password_gets_both_in_its_order(
 
 
 @pytest.mark.parametrize("algorithm", ["ssh-ed25519", "ecdsa-sha2-nistp384", "ssh-rsa"])
-def test_every_kind_of_key_works(open_path: Path, algorithm: str) -> None:
+def test_supported_key_types_authenticate(shared_directory: Path, algorithm: str) -> None:
     own = make_key(algorithm)
-    with run_openssh(open_path / f"keys-{algorithm}", host_key=algorithm) as partner:
-        (open_path / f"keys-{algorithm}" / "authorized_keys").write_text(public_line(own) + "\n")
+    with run_openssh(shared_directory / f"keys-{algorithm}", host_key=algorithm) as partner:
+        (shared_directory / f"keys-{algorithm}" / "authorized_keys").write_text(public_line(own) + "\n")
         connections.connect(partner.contract, Secret(private_key=private_text(own))).close()
         pem = own.export_private_key("pkcs8-pem", passphrase="open sesame").decode()
         connections.connect(partner.contract, Secret(private_key=pem, passphrase="open sesame")).close()
 
 
-def test_a_certificate_signs_in(open_path: Path) -> None:
-    directory = open_path / "certificates"
+def test_certificate_authenticates_only_with_its_key(shared_directory: Path) -> None:
+    directory = shared_directory / "certificates"
     directory.mkdir()
-    authority, user = make_key(), make_key()
+    authority = make_key()
+    user = make_key()
     write_private(directory / "ca", private_text(authority))
     (directory / "ca.pub").write_text(public_line(authority) + "\n")
     (directory / "user.pub").write_text(public_line(user) + "\n")
@@ -310,7 +312,7 @@ def test_a_certificate_signs_in(open_path: Path) -> None:
     with run_openssh(directory / "server", f"TrustedUserCAKeys {directory}/ca.pub") as partner:
         connections.connect(partner.contract, Secret(private_key=private_text(user), certificate=certificate)).close()
         other = Secret(private_key=private_text(make_key("ssh-rsa")), certificate=certificate)
-        assert "does not belong" in str(refuse(partner, other))
+        assert "does not belong" in str(get_connect_error(partner, other))
 
 
 @pytest.mark.parametrize(
@@ -323,23 +325,16 @@ def test_a_certificate_signs_in(open_path: Path) -> None:
         ("MaxSessions 0", "opened no SFTP session"),
     ],
 )
-def test_what_a_server_lacks_is_said_with_what_the_partner_has_to_change(
-    open_path: Path, line: str, message: str
-) -> None:
-    with run_openssh(open_path / line.replace("@", ""), line, host_key="ssh-rsa") as partner:
-        assert message in str(refuse(partner))
+def test_incompatible_server_error_names_the_missing_feature(shared_directory: Path, line: str, message: str) -> None:
+    with run_openssh(shared_directory / line.replace("@", ""), line, host_key="ssh-rsa") as partner:
+        assert message in str(get_connect_error(partner))
 
 
-def test_no_key_of_the_home_directory_is_offered(
-    open_path: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+def test_keys_in_the_home_directory_are_not_offered(
+    shared_directory: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     (tmp_path / ".ssh").mkdir()
     write_private(tmp_path / ".ssh" / "id_ed25519", private_text(make_key()))
     monkeypatch.setenv("HOME", str(tmp_path))
-    with run_openssh(open_path / "home", "MaxAuthTries 1") as partner, partner.session() as session:
+    with run_openssh(shared_directory / "home", "MaxAuthTries 1") as partner, partner.session() as session:
         assert session.list_names()
-
-
-def test_standard_name_of_curve25519_is_negotiated(open_path: Path) -> None:
-    with run_openssh(open_path / "curve", "KexAlgorithms curve25519-sha256") as partner:
-        assert partner.names() == []

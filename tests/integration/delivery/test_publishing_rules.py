@@ -1,11 +1,13 @@
-"""What keeps a file from being published twice, or told wrongly, when a server fails in the worst moment."""
+"""A file is published at most once, and its outcome is true, wherever the server fails."""
 
 import asyncio
 import itertools
 import time
 from collections.abc import Iterator
+from contextlib import closing
 from pathlib import Path
 from typing import Any
+from unittest.mock import patch
 
 import asyncssh
 import pytest
@@ -16,12 +18,12 @@ from exports.delivery.verdicts.evidence import AboutToPublish, Published, Reply
 from exports.delivery.verdicts.proof_rules import Conclusion, Proof
 from exports.states import HoldCause
 from exports.stop_signal import StopSignal
-from tests.support.sftp.flaky_server import Behaviour, Files, collect_files_immediately, run_flaky_server
-from tests.support.sftp.partner import DeliveryRecorder, Export, TestPartner
+from tests.support.sftp.flaky_server import Behaviour, FlakyFiles, collect_files_immediately, run_flaky_server
+from tests.support.sftp.partner import Export, MemoryRecorder, TestPartner
 
 
 @pytest.fixture(autouse=True)
-def _hurry(monkeypatch: pytest.MonkeyPatch) -> None:
+def _shorten_waits(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(delivery_connection, "BACKOFF_SECONDS", (0.0, 0.05))
     monkeypatch.setattr(final_names, "MIN_RENAME_WAIT_SECONDS", 0.3)
     monkeypatch.setattr(final_names, "MAX_VISIBILITY_DELAY_SECONDS", 0.5)
@@ -40,8 +42,8 @@ def partner(tmp_path: Path, behaviour: Behaviour) -> Iterator[TestPartner]:
         yield running
 
 
-def test_a_frozen_worker_finds_nothing_to_rename_after_its_replacement(partner: TestPartner) -> None:
-    """The original stands still right before its rename; its replacement is delivered and taken away meanwhile."""
+def test_frozen_worker_cannot_publish_after_its_replacement(partner: TestPartner) -> None:
+    """The original pauses before its rename while the replacement is delivered and collected."""
     original = Export(partner)
     replacement = original.replace()
     temporary: list[str] = []
@@ -53,34 +55,33 @@ def test_a_frozen_worker_finds_nothing_to_rename_after_its_replacement(partner: 
         (partner.root / replacement.file.name).unlink()
         return True
 
-    original.recorder = DeliveryRecorder(may_publish=replace_meanwhile)
+    original.recorder = MemoryRecorder(may_publish=replace_meanwhile)
     assert original.deliver().conclusion is Conclusion.OUTCOME_UNKNOWN
     assert partner.names() == []
 
 
 @pytest.mark.parametrize(("may_remove", "folder"), [(False, "/"), (True, None)])
-def test_a_replacement_waits_where_it_cannot_remove_what_could_still_be_published(
+def test_replacement_waits_if_the_earlier_file_cannot_be_removed(
     partner: TestPartner,
     *,
     may_remove: bool,
     folder: str | None,
 ) -> None:
-    export, stop = Export(partner.agree(may_remove=may_remove)).replace(), StopSignal()
-    harmless_at = time.monotonic() + 0.5
-    delivery = export.plan()
-    assert delivery.prepare(stop, [EarlierFile(".contacts.part", folder, harmless_at)]) is None
-    assert time.monotonic() >= harmless_at
-    delivery.close()
+    export = Export(partner.with_terms(may_remove=may_remove)).replace()
+    stop = StopSignal()
+    earlier = EarlierFile(".contacts.part", folder, harmless_at=time.monotonic() + 3_600)
+    with closing(export.plan()) as delivery, patch.object(stop, "wait", return_value=False) as wait:
+        assert delivery.prepare(stop, [earlier]) is None
+    assert wait.call_args.args[0] == pytest.approx(3_600, rel=0.1)
 
 
-def test_nothing_is_published_while_a_control_file_is_not_complete(partner: TestPartner, behaviour: Behaviour) -> None:
-    """The second file cannot be written: the first, which lies complete, is not renamed either."""
-    delivery = Export(partner.agree(control_files=[{"suffix": ".ready"}])).plan()
+def test_data_file_is_not_published_if_a_control_file_upload_fails(partner: TestPartner, behaviour: Behaviour) -> None:
+    delivery = Export(partner.with_terms(control_files=[{"suffix": ".ready"}])).plan()
     opened = itertools.count()
 
-    async def refuse_second(request: str, _files: Files) -> None:
+    async def refuse_second(request: str, _files: FlakyFiles) -> None:
         if request == "open" and next(opened):
-            delivery.request_shutdown()  # else it would try until its deadline
+            delivery.request_shutdown()  # Otherwise the delivery retries until its deadline.
             raise asyncssh.SFTPFailure("No space left on device")
 
     behaviour.before = refuse_second
@@ -93,32 +94,32 @@ def test_nothing_is_published_while_a_control_file_is_not_complete(partner: Test
     assert partner.names() == []
 
 
-def test_what_lies_complete_is_not_sent_again_when_a_control_file_is_refused(
+def test_data_file_is_not_uploaded_again_if_a_control_file_is_retried(
     partner: TestPartner, behaviour: Behaviour
 ) -> None:
     seen: list[str] = []
 
-    async def refuse_second(request: str, _files: Files) -> None:
+    async def refuse_second(request: str, _files: FlakyFiles) -> None:
         seen.append(request)
         if request == "open" and seen.count("open") == len(["data", "control"]):
             raise asyncssh.SFTPFailure("Try again")
 
     behaviour.before = refuse_second
-    Export(partner.agree(control_files=[{"suffix": ".ready"}]), content=b"short").deliver_completely()
+    Export(partner.with_terms(control_files=[{"suffix": ".ready"}]), content=b"short").deliver_completely()
     assert seen.count("write") == 1
 
 
-def test_nothing_is_renamed_without_the_record(partner: TestPartner, behaviour: Behaviour) -> None:
-    export = Export(partner, recorder=DeliveryRecorder(may_publish=lambda _: False))
+def test_rename_requires_the_about_to_publish_record(partner: TestPartner, behaviour: Behaviour) -> None:
+    export = Export(partner, recorder=MemoryRecorder(may_publish=lambda _: False))
     assert export.deliver().conclusion is Conclusion.NOT_DELIVERED
     assert not behaviour.published
     assert partner.names() == []
 
 
-def test_a_rename_that_is_still_under_way_is_not_repeated(partner: TestPartner, behaviour: Behaviour) -> None:
-    """The server links the final name, stands still while the line breaks, and removes the temporary name later."""
+def test_half_completed_rename_is_not_repeated(partner: TestPartner, behaviour: Behaviour) -> None:
+    """The server links the final name, drops the connection, and unlinks the temporary name later."""
 
-    async def halve(request: str, files: Files) -> None:
+    async def link_and_disconnect(request: str, files: FlakyFiles) -> None:
         if request != "rename":
             return
         temporary = next(partner.root.glob(".*.part"))
@@ -129,56 +130,55 @@ def test_a_rename_that_is_still_under_way_is_not_repeated(partner: TestPartner, 
         temporary.unlink(missing_ok=True)
         raise asyncssh.SFTPConnectionLost("its client is gone")
 
-    behaviour.before = halve
+    behaviour.before = link_and_disconnect
     export = Export(partner)
     assert export.deliver().conclusion is Conclusion.COMPLETED
     assert behaviour.requests.count("rename") == 1
     assert export.delivered == export.content
 
 
-@pytest.mark.parametrize(("shortest", "upload"), [(0.3, 0.0), (0.0, 0.3)])
-def test_a_rename_that_the_server_does_late_is_waited_for_and_not_repeated(
-    partner: TestPartner, behaviour: Behaviour, monkeypatch: pytest.MonkeyPatch, shortest: float, upload: float
+@pytest.mark.parametrize(("min_wait", "upload"), [(0.3, 0.0), (0.0, 0.3)])
+def test_delayed_rename_is_awaited_and_not_repeated(
+    partner: TestPartner, behaviour: Behaviour, monkeypatch: pytest.MonkeyPatch, min_wait: float, upload: float
 ) -> None:
-    """For as long as the upload took: a server that renames by copying needs about that."""
-    monkeypatch.setattr(final_names, "MIN_RENAME_WAIT_SECONDS", shortest)
+    """The wait is at least the upload time, because some servers rename by copying."""
+    monkeypatch.setattr(final_names, "MIN_RENAME_WAIT_SECONDS", min_wait)
 
-    async def be_late(request: str, files: Files) -> None:
+    async def delay(request: str, files: FlakyFiles) -> None:
         if request == "write":
             await asyncio.sleep(upload / 4)
         if request == "rename":
             files.connection.abort()
             await asyncio.sleep(0.15)
 
-    behaviour.before = be_late
+    behaviour.before = delay
     Export(partner).deliver_completely()
     assert behaviour.requests.count("rename") == 1
 
 
-def test_a_rename_between_two_looks_is_not_taken_for_a_lost_file(partner: TestPartner, behaviour: Behaviour) -> None:
-    """The temporary name is looked at first: the server renames right after that look."""
-    looks = itertools.count()
+def test_rename_between_two_stats_is_not_mistaken_for_a_lost_file(partner: TestPartner, behaviour: Behaviour) -> None:
+    """The server renames immediately after the stat of the temporary name."""
+    stats = itertools.count()
 
-    async def drop(request: str, files: Files) -> None:
+    async def drop(request: str, files: FlakyFiles) -> None:
         if request == "rename":
             await files.drop()
 
-    async def rename(request: str, _files: Files) -> None:
-        if request == "lstat" and behaviour.breaks and next(looks) == 0:
+    async def rename(request: str, _files: FlakyFiles) -> None:
+        if request == "lstat" and behaviour.breaks and next(stats) == 0:
             temporary = next(partner.root.glob(".*.part"))
             temporary.rename(partner.root / f"{temporary.name[1:].split('.csv.')[0]}.csv")
 
-    behaviour.before, behaviour.after = drop, rename
+    behaviour.before = drop
+    behaviour.after = rename
     Export(partner).deliver_completely()
     assert behaviour.requests.count("rename") == 1
 
 
-def test_a_rename_that_never_arrived_is_sent_again_under_a_new_record(
-    partner: TestPartner, behaviour: Behaviour
-) -> None:
+def test_lost_rename_request_is_repeated_with_a_new_record(partner: TestPartner, behaviour: Behaviour) -> None:
     renames = itertools.count()
 
-    async def drop_first(request: str, files: Files) -> None:
+    async def drop_first(request: str, files: FlakyFiles) -> None:
         if request == "rename" and next(renames) == 0:
             await files.drop()
 
@@ -189,10 +189,10 @@ def test_a_rename_that_never_arrived_is_sent_again_under_a_new_record(
     assert len(announced) == behaviour.requests.count("rename") == 2
 
 
-def test_an_accepted_rename_is_never_sent_again(partner: TestPartner, behaviour: Behaviour) -> None:
-    """The line breaks right after the answer, and the partner has taken the file when we look."""
+def test_accepted_rename_is_not_repeated_after_a_reconnect(partner: TestPartner, behaviour: Behaviour) -> None:
+    """The connection drops after the response, and the partner collects the file before the next stat."""
 
-    async def take_and_drop(request: str, files: Files) -> None:
+    async def take_and_drop(request: str, files: FlakyFiles) -> None:
         if request == "lstat" and behaviour.published:
             for path in partner.root.glob("contacts-*"):
                 path.unlink()
@@ -205,13 +205,13 @@ def test_an_accepted_rename_is_never_sent_again(partner: TestPartner, behaviour:
     assert behaviour.requests.count("rename") == 1
 
 
-def test_an_accepted_rename_that_left_the_old_name_is_not_sent_again(
+def test_accepted_rename_is_not_repeated_if_the_temporary_name_remains(
     partner: TestPartner, behaviour: Behaviour
 ) -> None:
-    """The partner has taken the file, and everything looks as if nothing had happened."""
+    """After the partner collects the file, the folder looks as it did before the rename."""
     export = Export(partner)
 
-    async def leave_old_name(request: str, _files: Files) -> None:
+    async def leave_old_name(request: str, _files: FlakyFiles) -> None:
         if request == "rename":
             (announced,) = export.recorder.evidence
             assert isinstance(announced, AboutToPublish)
@@ -223,19 +223,19 @@ def test_an_accepted_rename_that_left_the_old_name_is_not_sent_again(
 
 
 @pytest.mark.parametrize("offered", [True, False])
-def test_a_rename_is_repeated_at_a_partner_that_takes_files_only_if_it_is_one_step(
+def test_only_atomic_rename_is_repeated_with_immediate_pickup(
     partner: TestPartner, behaviour: Behaviour, monkeypatch: pytest.MonkeyPatch, *, offered: bool
 ) -> None:
     if not offered:
         monkeypatch.setattr("exports.delivery.session.POSIX_RENAME", "not offered")
     renames = itertools.count()
 
-    async def drop_first(request: str, files: Files) -> None:
+    async def drop_first(request: str, files: FlakyFiles) -> None:
         if "rename" in request and next(renames) == 0:
             await files.drop()
 
     behaviour.before = drop_first
-    export = Export(partner.agree(immediate_pickup=True))
+    export = Export(partner.with_terms(immediate_pickup=True))
     with collect_files_immediately(partner.root) as taken:
         verdict = export.deliver()
     assert verdict.conclusion is (Conclusion.COMPLETED if offered else Conclusion.OUTCOME_UNKNOWN)
@@ -243,12 +243,10 @@ def test_a_rename_is_repeated_at_a_partner_that_takes_files_only_if_it_is_one_st
     assert ("rename" in behaviour.requests) is not offered
 
 
-def test_a_full_disk_makes_the_others_wait_until_this_export_is_through(
-    partner: TestPartner, behaviour: Behaviour
-) -> None:
+def test_full_disk_holds_the_partner_until_the_delivery_succeeds(partner: TestPartner, behaviour: Behaviour) -> None:
     refusals = itertools.count()
 
-    async def refuse_some(request: str, _files: Files) -> None:
+    async def refuse_some(request: str, _files: FlakyFiles) -> None:
         if request == "write" and next(refusals) < 5:
             raise asyncssh.SFTPFailure("No space left on device")
 
@@ -260,10 +258,8 @@ def test_a_full_disk_makes_the_others_wait_until_this_export_is_through(
     assert export.recorder.ended_holds == 1
 
 
-def test_a_partner_that_takes_files_when_they_are_closed_is_held_for_a_person(
-    partner: TestPartner, behaviour: Behaviour
-) -> None:
-    async def take(request: str, _files: Files) -> None:
+def test_collection_on_close_pauses_the_partner(partner: TestPartner, behaviour: Behaviour) -> None:
+    async def take(request: str, _files: FlakyFiles) -> None:
         if request == "close":
             for path in partner.root.iterdir():
                 path.unlink()
@@ -277,13 +273,11 @@ def test_a_partner_that_takes_files_when_they_are_closed_is_held_for_a_person(
     assert not behaviour.published
 
 
-def test_a_file_that_is_deleted_when_it_is_closed_was_refused_for_its_size(
-    partner: TestPartner, behaviour: Behaviour
-) -> None:
-    """As a server does whose user is over the quota: it accepts everything and keeps nothing."""
+def test_large_file_deleted_on_close_is_treated_as_over_quota(partner: TestPartner, behaviour: Behaviour) -> None:
+    """Some servers accept every request of an upload that exceeds the quota, then delete the file."""
     closes = itertools.count()
 
-    async def delete_long(request: str, _files: Files) -> None:
+    async def delete_long(request: str, _files: FlakyFiles) -> None:
         if request == "close" and next(closes) < 3:
             for path in partner.root.iterdir():
                 if path.stat().st_size > 1:
@@ -295,42 +289,44 @@ def test_a_file_that_is_deleted_when_it_is_closed_was_refused_for_its_size(
     assert "Our quota may be exceeded" in export.recorder.holds[0][1]
 
 
-def test_writing_directly_creates_nothing_before_the_record(partner: TestPartner, behaviour: Behaviour) -> None:
+def test_direct_write_creates_no_file_before_the_about_to_publish_record(
+    partner: TestPartner, behaviour: Behaviour
+) -> None:
     opened_before = []
 
-    def look(_: AboutToPublish) -> bool:
+    def count_opens(_: AboutToPublish) -> bool:
         opened_before.append(behaviour.requests.count("open"))
         return True
 
-    export = Export(partner.agree(publishing="direct"), recorder=DeliveryRecorder(may_publish=look))
+    export = Export(partner.with_terms(publishing="direct"), recorder=MemoryRecorder(may_publish=count_opens))
     export.deliver_completely()
     assert opened_before == [0]
     assert export.delivered == export.content
 
 
-def test_a_direct_write_that_breaks_off_is_not_repeated(partner: TestPartner, behaviour: Behaviour) -> None:
-    async def drop(request: str, files: Files) -> None:
+def test_interrupted_direct_write_is_not_repeated(partner: TestPartner, behaviour: Behaviour) -> None:
+    async def drop(request: str, files: FlakyFiles) -> None:
         if request == "write":
             await files.drop()
 
     behaviour.before = drop
-    export = Export(partner.agree(publishing="direct"))
+    export = Export(partner.with_terms(publishing="direct"))
     assert export.deliver().conclusion is Conclusion.OUTCOME_UNKNOWN
     assert behaviour.requests.count("open") == 1
 
 
-def test_a_server_that_tells_no_sizes_gets_files(partner: TestPartner, monkeypatch: pytest.MonkeyPatch) -> None:
-    async def lstat(self: Files, path: bytes) -> asyncssh.SFTPAttrs:
+def test_delivery_completes_if_the_server_omits_sizes(partner: TestPartner, monkeypatch: pytest.MonkeyPatch) -> None:
+    async def lstat(self: FlakyFiles, path: bytes) -> asyncssh.SFTPAttrs:
         found: Any = asyncssh.SFTPServer.lstat(self, path)
         return asyncssh.SFTPAttrs(permissions=found.st_mode)
 
-    monkeypatch.setattr(Files, "lstat", lstat)
+    monkeypatch.setattr(FlakyFiles, "lstat", lstat)
     Export(partner).deliver_completely()
-    Export(partner.agree(may_read=True)).deliver_completely()
+    Export(partner.with_terms(may_read=True)).deliver_completely()
 
 
-def test_what_a_refused_rename_left_as_it_was_is_not_delivered(partner: TestPartner, behaviour: Behaviour) -> None:
-    async def refuse(request: str, _files: Files) -> None:
+def test_refused_rename_is_not_delivered(partner: TestPartner, behaviour: Behaviour) -> None:
+    async def refuse(request: str, _files: FlakyFiles) -> None:
         if request == "rename":
             raise asyncssh.SFTPOpUnsupported("renaming is switched off")
 

@@ -18,7 +18,7 @@ from exports.delivery.verdicts.evidence import ServerResponse
 from exports.delivery.verdicts.proof_rules import Conclusion, Proof
 from exports.sftp.keys import InvalidCredentialError, KeyType, generate_private_key, get_public_key
 from exports.states import HoldCause
-from tests.support.sftp.flaky_server import Behaviour, Files, run_flaky_server
+from tests.support.sftp.flaky_server import Behaviour, FlakyFiles, run_flaky_server
 from tests.support.sftp.partner import Export, TestPartner
 from tests.support.sftp.servers import make_key, require_program, run_erlang, run_openssh
 
@@ -36,7 +36,7 @@ def read_folder(partner: TestPartner) -> dict[str, bytes]:
 def test_erlang_server_passes_the_connection_test_and_receives_a_file(tmp_path: Path) -> None:
     with run_erlang(tmp_path) as partner:
         assert run_test(partner).problem == ""
-        export = Export(partner.agree(may_read=True))
+        export = Export(partner.with_terms(may_read=True))
         export.deliver_completely()
     assert read_folder(partner) == {export.file.name: export.content}
 
@@ -45,16 +45,16 @@ def test_erlang_server_passes_the_connection_test_and_receives_a_file(tmp_path: 
 def test_server_that_requires_trunc_receives_a_file_that_is_never_truncated(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, publishing: str
 ) -> None:
-    original_open = Files.open
+    original_open = FlakyFiles.open
 
-    async def require_trunc(self: Files, path: bytes, flags: int, attributes: Any) -> Any:
+    async def require_trunc(self: FlakyFiles, path: bytes, flags: int, attributes: Any) -> Any:
         if flags & asyncssh.FXF_WRITE and not flags & asyncssh.FXF_TRUNC:
             raise asyncssh.SFTPFailure("Unknown flags")
         return await original_open(self, path, flags & ~asyncssh.FXF_EXCL, attributes)
 
-    monkeypatch.setattr(Files, "open", require_trunc)
+    monkeypatch.setattr(FlakyFiles, "open", require_trunc)
     with run_flaky_server(tmp_path, Behaviour()) as partner:
-        export = Export(partner.agree(publishing=publishing))
+        export = Export(partner.with_terms(publishing=publishing))
         export.deliver_completely()
         with partner.session() as session:
             assert isinstance(session.create(export.file.name), ServerResponse)
@@ -64,7 +64,7 @@ def test_server_that_requires_trunc_receives_a_file_that_is_never_truncated(
 @pytest.mark.parametrize("existence_check", ["stat", "list", "not_allowed"])
 def test_hidden_file_is_proved_by_read_back_and_not_sent_twice(tmp_path: Path, existence_check: str) -> None:
     with run_openssh(tmp_path, HIDES_FILES) as partner:
-        export = Export(partner.agree(may_read=True, existence_check=existence_check))
+        export = Export(partner.with_terms(may_read=True, existence_check=existence_check))
         assert export.deliver_completely().proof is Proof.CONTENT
         assert export.replace().deliver().conclusion is Conclusion.ORIGINAL_DELIVERED
     assert read_folder(partner) == {export.file.name: export.content}
@@ -86,7 +86,7 @@ def test_unprovable_delivery_is_refused_before_sending(tmp_path: Path) -> None:
 def test_refused_posix_rename_falls_back_to_one_plain_rename(
     tmp_path: Path, error: type[Exception], *, loses_response: bool
 ) -> None:
-    async def refuse(request: str, files: Files) -> None:
+    async def refuse(request: str, files: FlakyFiles) -> None:
         if request == "posix_rename":
             raise error("Not here")
         if request == "rename" and loses_response:
@@ -94,18 +94,18 @@ def test_refused_posix_rename_falls_back_to_one_plain_rename(
 
     behaviour = Behaviour(before=refuse)
     with run_flaky_server(tmp_path, behaviour) as partner:
-        verdict = Export(partner.agree(immediate_pickup=True)).deliver()
+        verdict = Export(partner.with_terms(immediate_pickup=True)).deliver()
     assert verdict.conclusion is (Conclusion.OUTCOME_UNKNOWN if loses_response else Conclusion.COMPLETED)
     assert behaviour.requests.count("rename") == 1
 
 
 def test_unsupported_rename_holds_the_partner(tmp_path: Path) -> None:
-    async def refuse(request: str, _files: Files) -> None:
+    async def refuse(request: str, _files: FlakyFiles) -> None:
         if "rename" in request:
             raise asyncssh.SFTPOpUnsupported("Not here")
 
     with run_flaky_server(tmp_path, Behaviour(before=refuse)) as partner:
-        export = Export(partner.agree(immediate_pickup=True))
+        export = Export(partner.with_terms(immediate_pickup=True))
         assert export.deliver().conclusion is Conclusion.NOT_DELIVERED
     assert [cause for cause, _ in export.recorder.holds] == [HoldCause.PAUSED]
 
@@ -115,12 +115,12 @@ def test_connection_test_can_avoid_the_delivery_folder(tmp_path: Path) -> None:
     (tmp_path / "test").mkdir()
     behaviour = Behaviour()
     with run_flaky_server(tmp_path, behaviour) as partner:
-        report = run_test(partner.agree(folder="/live", test_writes_files=False))
+        report = run_test(partner.with_terms(folder="/live", test_writes_files=False))
         assert [(step.name, step.passed) for step in report.steps] == [(StepName.CONNECT, True)]
         assert behaviour.requests == []
 
         modified_at = (tmp_path / "live").stat().st_mtime_ns
-        assert run_test(partner.agree(folder="/live", temporary_folder="/live", test_folder="/test")).problem == ""
+        assert run_test(partner.with_terms(folder="/live", temporary_folder="/live", test_folder="/test")).problem == ""
     assert behaviour.published
     assert (tmp_path / "live").stat().st_mtime_ns == modified_at
 
@@ -128,7 +128,7 @@ def test_connection_test_can_avoid_the_delivery_folder(tmp_path: Path) -> None:
 def test_keyscan_output_and_trailing_slash_are_accepted(openssh: TestPartner) -> None:
     command = [require_program("ssh-keyscan"), "-t", "ed25519", "-p", str(openssh.contract.port), "127.0.0.1"]
     output = subprocess.check_output(command, stderr=subprocess.STDOUT, text=True, timeout=30)
-    assert openssh.agree(host_keys=output.splitlines(), folder=f"{openssh.root}/").contract == openssh.contract
+    assert openssh.with_terms(host_keys=output.splitlines(), folder=f"{openssh.root}/").contract == openssh.contract
 
 
 @pytest.mark.parametrize("key_type", KeyType)

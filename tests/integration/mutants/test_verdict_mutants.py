@@ -1,4 +1,4 @@
-"""Each condition of the verdict table is taken away once, and a test of the verdicts has to fail for it."""
+"""Removing any one condition from the proof rules must fail a unit test."""
 
 import ast
 import os
@@ -12,12 +12,10 @@ import pytest
 from exports.delivery.verdicts import proof_rules
 
 SOURCE = Path(proof_rules.__file__).read_text(encoding="utf-8")
-EQUIVALENT = frozenset[str]()
-"""Conditions whose absence changes no verdict; each with its reason beside it."""
 
 
 def make_mutants() -> Iterator[tuple[str, str]]:
-    """Yield each part of an `and` or `or` with its line, and the module without that part."""
+    """For each operand of an `and` or `or`, yield a label and the module source without that operand."""
     count = sum(len(node.values) for node in ast.walk(ast.parse(SOURCE)) if isinstance(node, ast.BoolOp))
     for number in range(count):
         tree = ast.parse(SOURCE)
@@ -27,21 +25,21 @@ def make_mutants() -> Iterator[tuple[str, str]]:
         yield f"{part.lineno}: {ast.unparse(part)}", ast.unparse(ast.fix_missing_locations(tree))
 
 
-MUTANTS = {name: text for name, text in make_mutants() if name.partition(": ")[2] not in EQUIVALENT}
+MUTANTS = dict(make_mutants())
 
 
 @pytest.mark.mutants
 @pytest.mark.parametrize("name", MUTANTS)
-def test_each_condition_of_the_verdict_table_is_missed(name: str, tmp_path: Path) -> None:
+def test_removed_proof_rule_condition_is_detected(name: str, tmp_path: Path) -> None:
     mutant = tmp_path / "proof_rules.py"
     mutant.write_text(MUTANTS[name], encoding="utf-8")
     options = ["-c", os.devnull, "--noconftest", "-p", "tests.support.mutants.mutated_table", "-qx"]
     done = subprocess.run(
-        [sys.executable, "-m", "pytest", *options, "tests/unit/delivery"],
+        [sys.executable, "-m", "pytest", *options, "tests/unit/delivery/test_proof_rules.py"],
         env=os.environ | {"EXPORT_TEST_VERDICT_TABLE": str(mutant), "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"},
         capture_output=True,
         text=True,
         check=False,
         timeout=300,
     )
-    assert done.returncode == pytest.ExitCode.TESTS_FAILED, f"nothing notices that {name} is missing:\n{done.stdout}"
+    assert done.returncode == pytest.ExitCode.TESTS_FAILED, f"No test detects that {name} is missing:\n{done.stdout}"

@@ -21,7 +21,7 @@ from tests.support.factories import CallerFactory, ExportFactory, Recipient, Rec
 from tests.support.queries import reload
 from tests.support.routing import role, run_as
 from tests.support.services import Services
-from tests.support.sftp.flaky_server import PASSWORD, Behaviour, Files, run_flaky_server
+from tests.support.sftp.flaky_server import PASSWORD, Behaviour, FlakyFiles, run_flaky_server
 from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "dispatcher"])
@@ -50,7 +50,7 @@ class FullDisk:
 
 @pytest.fixture
 def full_disk(tmp_path: Path, partner: PartnerAccount) -> Iterator[FullDisk]:
-    async def refuse_writes(request: str, _files: Files) -> None:
+    async def refuse_writes(request: str, _files: FlakyFiles) -> None:
         if request == "open" and behaviour.requests.count("open") == 4:
             all_started.set()
         if request == "write":

@@ -1,4 +1,4 @@
-"""What stands at the partner is what the database holds, to the byte, for 100,000 awkward contacts."""
+"""The delivered file matches the stored contacts byte for byte."""
 
 from __future__ import annotations
 
@@ -23,12 +23,13 @@ if TYPE_CHECKING:
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 
 
+@pytest.mark.parametrize("row_count", [10_000, pytest.param(100_000, marks=pytest.mark.soak)])
 @pytest.mark.usefixtures("spool")
-def test_a_hundred_thousand_awkward_contacts_arrive_byte_exact_and_python_reads_back_equal_ones(
-    local_worker: LocalWorker, partner: PartnerAccount
+def test_contacts_with_special_characters_arrive_unchanged(
+    local_worker: LocalWorker, partner: PartnerAccount, row_count: int
 ) -> None:
     recipient = RecipientFactory.create(account=partner, contacts=0)
-    rows = list(edge_case_rows(100_000))
+    rows = list(edge_case_rows(row_count))
     load(recipient.tenant, rows)
     job = ExportFactory.create(destination=recipient.destination)
     local_worker.run(job)

@@ -40,7 +40,9 @@ TERMS: dict[str, Any] = {
     "check_size_change": False,
     "max_removed_percent": 100,
 }
-ZERO, ONE, TWO = "000000", "000001", "000002"
+ZERO = "000000"
+ONE = "000001"
+TWO = "000002"
 
 
 @pytest.fixture
@@ -164,7 +166,8 @@ def test_keys_of_disputed_delta_are_sent_again_after_compaction(series: Series, 
     series.change_contract(rejection_name="{name}.nak")
     save(series, ZERO, email="new@example.org")
     delete(series.recipient.tenant, ONE)
-    lines, disputed = export(series), last_job()
+    lines = export(series)
+    disputed = last_job()
     assert export(series) == []
 
     if cause == "rejection":
@@ -193,9 +196,9 @@ def test_key_format_change_during_build_discloses_no_old_key(series: Series) -> 
     series.change_contract(columns=("email", MARKER), key_column="email")
     export(series)
     delete(series.recipient.tenant, ONE)
-    with paused_at("authorize.before") as stand:
+    with paused_at("authorize.before") as pause:
         worker = series.local_worker.start(job := ExportFactory.create(destination=series.recipient.destination))
-        stand.wait()
+        pause.wait()
         series.change_contract(columns=({"field": "email", "format": "sha256"}, MARKER))
     assert worker.result(60)
     assert recover().returned == 1
@@ -261,7 +264,8 @@ def test_baseline_is_compacted_and_kept_only_while_deltas_are_sent(series: Serie
 
 def test_erased_key_is_kept_until_removal_is_accepted(series: Series) -> None:
     series.change_contract(acknowledgment_name="{name}.ack", rejection_name="{name}.nak")
-    number, pending = Contact.objects.get(external_id=ONE).id, [series.recipient.destination.id]
+    number = Contact.objects.get(external_id=ONE).id
+    pending = [series.recipient.destination.id]
     delete(series.recipient.tenant, ONE)
     series.lose()
     for response in (".nak", ".ack"):
@@ -280,19 +284,22 @@ def test_dismissed_removal_erases_key_immediately(series: Series) -> None:
     assert [row.key for row in DeltaRow.objects.all()] == [ZERO]
 
 
-def test_partner_converges_after_random_history(series: Series) -> None:
+@pytest.mark.parametrize("steps", [15, pytest.param(40, marks=pytest.mark.soak)])
+def test_partner_converges_after_random_history(series: Series, steps: int) -> None:
     """Files arrive or not, their outcomes are known or not, and unknown outcomes are reconciled later."""
-    dice = random.Random(15)  # noqa: S311 - reproducible test data
+    rng = random.Random(15)  # noqa: S311 - reproducible test data
     at_partner = {ZERO: "person0@example.org", ONE: "person1@example.org"}
     unknown: list[tuple[ExportJob, bool]] = []
-    for step in range(40):
-        for number in dice.sample(range(8), 3):
-            if dice.random() < 0.3:
+    for step in range(steps):
+        for number in rng.sample(range(8), 3):
+            if rng.random() < 0.3:
                 delete(series.recipient.tenant, f"{number:06}")
             else:
-                save(series, f"{number:06}", email=f"{dice.randrange(3)}@example.org")
-        lines, job = export(series), last_job()
-        has_arrived, is_known = dice.random() < 0.6, dice.random() < 0.5
+                save(series, f"{number:06}", email=f"{rng.randrange(3)}@example.org")
+        lines = export(series)
+        job = last_job()
+        has_arrived = rng.random() < 0.6
+        is_known = rng.random() < 0.5
         if has_arrived:
             at_partner |= {key: "" if marker == "gone" else email for key, email, marker in csv.reader(lines)}
         if has_arrived and is_known:
@@ -301,7 +308,7 @@ def test_partner_converges_after_random_history(series: Series) -> None:
         else:
             ExportJob.objects.filter(id=job.id).update(status=Status.OUTCOME_UNKNOWN)
             unknown.append((job, has_arrived))
-        if unknown and dice.random() < 0.5:
-            job, has_arrived = unknown.pop(dice.randrange(len(unknown)))
+        if unknown and rng.random() < 0.5:
+            job, has_arrived = unknown.pop(rng.randrange(len(unknown)))
             status = Status.COMPLETED if has_arrived else Status.FAILED
             assert decisions.reconcile(reload(job), status) is DecisionResult.RECORDED

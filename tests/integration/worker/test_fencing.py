@@ -1,10 +1,12 @@
 """An earlier attempt is fenced at the location, and until the deadline, of its own contract."""
 
 import time
+from datetime import timedelta
 from types import SimpleNamespace
 from typing import Any
 
 import pytest
+from django.utils import timezone
 
 from config.dev.partner import PartnerAccount
 from exports.contracts.contract import Contract
@@ -36,4 +38,8 @@ def test_fencing_uses_folder_and_deadline_of_earlier_contract(
     [file] = begin_fencing(attempt)
 
     assert (file.name, file.folder) == (about_to_publish(original).files[0].temporary, folder)
-    assert file.harmless_at - time.monotonic() == pytest.approx(1_060, abs=20)
+    remaining = timedelta(seconds=file.harmless_at - time.monotonic())
+    assert original.delivery_authorized_at is not None
+    assert (timezone.now() + remaining - original.delivery_authorized_at).total_seconds() == pytest.approx(
+        1_060, abs=20
+    )

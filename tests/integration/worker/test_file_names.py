@@ -134,10 +134,8 @@ def test_database_refuses_to_release_or_reuse_consumed_name(series: Series) -> N
 
 
 def test_takeover_keeps_reserved_number(series: Series) -> None:
-    job, contract = (
-        ExportFactory.create(destination=series.recipient.destination, running=True),
-        Contract.model_validate(series.recipient.contract.terms),
-    )
+    job = ExportFactory.create(destination=series.recipient.destination, running=True)
+    contract = Contract.model_validate(series.recipient.contract.terms)
     assert run_as("worker", reserve_name, job, get_attempt_id(job), contract, job.created_at) == "c_01.csv"
     expire_lease(job)
     assert recover().requeued == 1
@@ -147,10 +145,8 @@ def test_takeover_keeps_reserved_number(series: Series) -> None:
 
 
 def test_queued_export_follows_new_contract_or_destination(series: Series) -> None:
-    stays, moves = (
-        ExportFactory.create(destination=series.recipient.destination),
-        ExportFactory.create(destination=series.recipient.destination),
-    )
+    stays = ExportFactory.create(destination=series.recipient.destination)
+    moves = ExportFactory.create(destination=series.recipient.destination)
     series.change_contract(file_name="new_{n}.csv")
     other = DestinationFactory.create(tenant=series.recipient.tenant)
     ContractFactory.create(destination=other, account=series.account, active=True, terms={"file_name": "other_{n}.csv"})
@@ -195,9 +191,9 @@ def test_replacement_keeps_name_and_fences_old_account(series: Series, other_acc
 def test_replacement_is_refused_after_contract_change(series: Series, change: dict[str, Any], reason: str) -> None:
     original = series.lose()
     replacement = replace_export(original)
-    with paused_at("authorize.before") as stand:
+    with paused_at("authorize.before") as pause:
         worker = series.local_worker.start(replacement)
-        stand.wait()
+        pause.wait()
         series.change_contract(**change)
     assert worker.result(60)
     assert recover().returned == 1

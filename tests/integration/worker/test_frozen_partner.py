@@ -1,4 +1,4 @@
-"""A partner that stands still before cutoff 2 keeps an attempt only seconds longer than it may go on."""
+"""An unresponsive partner does not block a stop or a shutdown before authorization."""
 
 from __future__ import annotations
 
@@ -28,18 +28,18 @@ if TYPE_CHECKING:
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 
-WITHIN_SECONDS = 20
-"""Far less than the contract lets an answer (60 s) or a connection (30 s) take."""
+TIMEOUT_SECONDS = 20
+"""Well below the contract's response timeout of 60 seconds."""
 
 
 @pytest.fixture
 def relay(partner: PartnerAccount, settings: Any, monkeypatch: pytest.MonkeyPatch) -> Iterator[Relay]:
-    """Stand before the partner; the drain bound is reached at once, and a partner is left at once."""
+    """Run a TCP relay in front of the partner, and shorten the shutdown timeouts."""
     settings.EXPORTS = replace(settings.EXPORTS, drain_seconds=0.2, stop_poll_seconds=0.1)
     monkeypatch.setattr(publishing, "SHUTDOWN_SECONDS", 0.2)
     monkeypatch.setattr(delivery_connection, "SHUTDOWN_SECONDS", 0.2)
-    with Relay(partner.host, partner.port) as between:
-        yield between
+    with Relay(partner.host, partner.port) as running_relay:
+        yield running_relay
 
 
 @pytest.fixture(params=["connecting", "existence_check"])
@@ -50,7 +50,7 @@ def stuck(
     transactional_db: None,  # noqa: ARG001 - the database exists first
     local_worker: LocalWorker,
 ) -> tuple[ExportJob, Future[bool]]:
-    """Return an export whose attempt waits for a partner that froze as it connected, or looked at the final name."""
+    """Start an attempt whose partner stops responding during the handshake or the first stat."""
     job = ExportFactory.create(
         destination=RecipientFactory.create(account=replace(partner, port=relay.port)).destination
     )
@@ -66,25 +66,25 @@ def stuck(
     return job, running
 
 
-def test_an_attempt_at_the_drain_bound_leaves_it_and_is_not_burnt(
+def test_drain_timeout_releases_an_attempt_blocked_by_the_partner(
     stuck: tuple[ExportJob, Future[bool]], local_worker: LocalWorker
 ) -> None:
     job, running = stuck
     local_worker.drain.begin()
-    running.result(WITHIN_SECONDS)
+    running.result(TIMEOUT_SECONDS)
 
     assert get_transitions(job) == ["Claimed"]
     assert is_lease_expired(job)
     assert get_evidence(job) == []
-    assert not Hold.objects.exists()  # that we went says nothing of the partner
+    assert not Hold.objects.exists()  # A shutdown is not the partner's fault.
     assert run_as("worker", recovery.recover)["returned"] == 1
     assert ExportAttemptEvent.objects.get(job_id=job.id, kind="RequeuedByRecovery").detail == "returned"
 
 
-def test_an_attempt_that_is_to_stop_leaves_it_and_is_stopped(stuck: tuple[ExportJob, Future[bool]]) -> None:
+def test_cancellation_stops_an_attempt_blocked_by_the_partner(stuck: tuple[ExportJob, Future[bool]]) -> None:
     job, running = stuck
     transitions.cancel(job)
-    running.result(WITHIN_SECONDS)
+    running.result(TIMEOUT_SECONDS)
 
     assert get_transitions(job) == ["Claimed", "Stopped"]
     assert reload(job).status == Status.STOPPED

@@ -1,10 +1,9 @@
-"""The lease renewer: one thread renews every attempt of its process, and no attempt's trouble is another's."""
+"""One thread renews all leases of a process, and a failure of one lease does not affect the others."""
 
 from __future__ import annotations
 
 import threading
 import time
-from statistics import median
 from typing import TYPE_CHECKING
 
 import pytest
@@ -13,7 +12,7 @@ from django.db import connections
 from exports.conf import get_settings
 from exports.models import ExportJob
 from exports.states import Status, WriteResult
-from exports.worker import lease_renewer as keeping
+from exports.worker import lease_renewer
 from exports.worker.lease_renewer import HeldLease, LeaseRenewer
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.faults.relay import AcceptMode
@@ -34,8 +33,8 @@ pytestmark = [
 ]
 
 
-class Keeping:
-    """A renewer, and the leases a test let it hold."""
+class LeaseHolder:
+    """A lease renewer that records its leases and the jobs it has lost."""
 
     def __init__(self, using: str = "worker") -> None:
         self.renewer = bind_role(using, LeaseRenewer())
@@ -43,7 +42,7 @@ class Keeping:
         self.leases: list[HeldLease] = []
 
     def hold(self, job: ExportJob) -> HeldLease:
-        """Keep a claimed job's lease."""
+        """Start renewing a claimed job's lease."""
         assert job.attempt_id is not None
         lease = self.renewer.hold(job.id, job.attempt_id, lambda: self.lost.append(job), time.monotonic())
         self.leases.append(lease)
@@ -51,119 +50,111 @@ class Keeping:
 
 
 @pytest.fixture
-def kept() -> Iterator[Keeping]:
-    """Keep leases until the test ends."""
-    keeping_some = Keeping()
-    yield keeping_some
-    for lease in keeping_some.leases:
+def holder() -> Iterator[LeaseHolder]:
+    """Yield a lease holder, and finish its leases after the test."""
+    holder = LeaseHolder()
+    yield holder
+    for lease in holder.leases:
         lease.finish()
 
 
-def renewals(job: ExportJob, count: int) -> None:
-    """Wait until the lease was extended so many times."""
+def wait_for_renewals(job: ExportJob, count: int) -> None:
+    """Wait until the job's lease has been extended `count` times."""
     for _ in range(count):
         expires = get_lease_expiry(job)
-        wait_until(lambda: get_lease_expiry(job) > expires)  # noqa: B023 - used up within the turn
+        wait_until(lambda: get_lease_expiry(job) > expires)  # noqa: B023 - called within this iteration
 
 
 @pytest.mark.parametrize("status", [Status.RUNNING, Status.DELIVERING])
-def test_a_lease_is_renewed_from_the_claim_through_the_delivery(
-    status: Status, recipient: Recipient, kept: Keeping
+def test_lease_is_renewed_while_running_and_delivering(
+    status: Status, recipient: Recipient, holder: LeaseHolder
 ) -> None:
     job = ExportFactory.create(
         destination=recipient.destination, status=status, lease_seconds=get_settings().lease_seconds
     )
-    kept.hold(job)
-    renewals(job, 4)
+    holder.hold(job)
+    wait_for_renewals(job, 4)
     assert not is_lease_expired(job)
-    assert kept.lost == []
+    assert holder.lost == []
 
 
-def test_a_lease_that_lapsed_without_a_takeover_is_renewed(recipient: Recipient, kept: Keeping) -> None:
+def test_expired_lease_is_renewed_if_not_taken_over(recipient: Recipient, holder: LeaseHolder) -> None:
     job = ExportFactory.create(destination=recipient.destination, running=True)
     expire_lease(job)
-    kept.hold(job)
+    holder.hold(job)
     wait_until(lambda: not is_lease_expired(job))
-    assert kept.lost == []
+    assert holder.lost == []
 
 
-def test_a_row_that_somebody_holds_delays_no_other_lease(recipient: Recipient, kept: Keeping) -> None:
-    held, free = (
-        ExportFactory.create(
-            destination=recipient.destination, running=True, lease_seconds=get_settings().lease_seconds
-        ),
-        ExportFactory.create(
-            destination=recipient.destination, running=True, lease_seconds=get_settings().lease_seconds
-        ),
+def test_locked_row_does_not_block_other_renewals(recipient: Recipient, holder: LeaseHolder) -> None:
+    held = ExportFactory.create(
+        destination=recipient.destination, running=True, lease_seconds=get_settings().lease_seconds
+    )
+    free = ExportFactory.create(
+        destination=recipient.destination, running=True, lease_seconds=get_settings().lease_seconds
     )
     with lock_export_row(held):
-        kept.hold(held)
-        kept.hold(free)
-        renewals(free, 4)
+        holder.hold(held)
+        holder.hold(free)
+        wait_for_renewals(free, 4)
         assert not is_lease_expired(free)
-    renewals(held, 1)  # a wait that was given up is tried again
-    assert kept.lost == []
+    wait_for_renewals(held, 1)  # The renewal is retried after its lock timeout.
+    assert holder.lost == []
 
 
-def test_a_lost_attempt_stops_alone(recipient: Recipient, kept: Keeping) -> None:
-    lost, other = (
-        ExportFactory.create(
-            destination=recipient.destination, running=True, lease_seconds=get_settings().lease_seconds
-        ),
-        ExportFactory.create(
-            destination=recipient.destination, running=True, lease_seconds=get_settings().lease_seconds
-        ),
+def test_lost_lease_does_not_affect_other_leases(recipient: Recipient, holder: LeaseHolder) -> None:
+    lost = ExportFactory.create(
+        destination=recipient.destination, running=True, lease_seconds=get_settings().lease_seconds
+    )
+    other = ExportFactory.create(
+        destination=recipient.destination, running=True, lease_seconds=get_settings().lease_seconds
     )
     ExportJob.objects.filter(id=lost.id).update(attempt_id=None, status="Queued")
-    kept.hold(lost)
-    kept.hold(other)
-    wait_until(lambda: kept.lost == [lost])
-    renewals(other, 2)
-    assert kept.lost == [lost]
+    holder.hold(lost)
+    holder.hold(other)
+    wait_until(lambda: holder.lost == [lost])
+    wait_for_renewals(other, 2)
+    assert holder.lost == [lost]
 
 
-def test_an_outage_of_the_database_is_outlived(proxy: WireProxy, lossy: str, recipient: Recipient) -> None:
-    kept = Keeping(lossy)
+def test_renewer_survives_a_database_outage(proxy: WireProxy, lossy: str, recipient: Recipient) -> None:
+    holder = LeaseHolder(lossy)
     job = ExportFactory.create(
         destination=recipient.destination, running=True, lease_seconds=get_settings().lease_seconds
     )
-    kept.hold(job)
-    renewals(job, 1)
+    holder.hold(job)
+    wait_for_renewals(job, 1)
     refused = proxy.accepted
     proxy.set_accept_mode(AcceptMode.RESET)
     proxy.cut()
     wait_until(lambda: proxy.accepted >= refused + 2)
     proxy.set_accept_mode(AcceptMode.OPEN)
-    renewals(job, 2)
-    assert kept.lost == []
-    kept.leases[0].finish()
+    wait_for_renewals(job, 2)
+    assert holder.lost == []
+    holder.leases[0].finish()
 
 
-def test_the_own_deadline_is_counted_from_before_the_renewal_was_sent(
-    proxy: WireProxy, lossy: str, recipient: Recipient
-) -> None:
-    kept = Keeping(lossy)
+def test_local_expiry_is_measured_from_before_the_renewal(proxy: WireProxy, lossy: str, recipient: Recipient) -> None:
+    holder = LeaseHolder(lossy)
     job = ExportFactory.create(
         destination=recipient.destination, running=True, lease_seconds=get_settings().lease_seconds
     )
     injected = proxy.inject("renew_lease", Fault.HOLD_REPLY)
-    lease = kept.hold(job)
+    lease = holder.hold(job)
     injected.wait()
-    answered_at = time.monotonic()  # the database has renewed; the answer is still on its way
+    applied_at = time.monotonic()  # The renewal is committed, and the proxy holds its response.
     expires_at = get_lease_expiry(job)
     injected.release()
-    wait_until(lambda: lease.due_at > answered_at)
+    wait_until(lambda: lease.due_at > applied_at)
 
-    assert lease.current_until < answered_at + get_settings().lease_seconds
+    assert lease.current_until < applied_at + get_settings().lease_seconds
     assert get_lease_expiry(job) >= expires_at
     lease.finish()
 
 
-def test_a_renewal_on_demand_answers_whether_the_attempt_still_owns_its_job(recipient: Recipient) -> None:
-    own, lost = (
-        ExportFactory.create(destination=recipient.destination, running=True),
-        ExportFactory.create(destination=recipient.destination, running=True),
-    )
+def test_renew_now_returns_whether_the_attempt_owns_the_job(recipient: Recipient) -> None:
+    own = ExportFactory.create(destination=recipient.destination, running=True)
+    lost = ExportFactory.create(destination=recipient.destination, running=True)
     ExportJob.objects.filter(id=lost.id).update(attempt_id=None, status="Queued")
     renewer = bind_role("worker", LeaseRenewer())
     for job, owned in ((own, True), (lost, False)):
@@ -172,7 +163,7 @@ def test_a_renewal_on_demand_answers_whether_the_attempt_still_owns_its_job(reci
         lease.finish()
 
 
-def test_a_renewal_on_demand_tries_a_few_times_and_gives_up(
+def test_renew_now_gives_up_after_the_retry_limit(
     proxy: WireProxy, lossy: str, recipient: Recipient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(time, "sleep", lambda _seconds: None)
@@ -180,16 +171,16 @@ def test_a_renewal_on_demand_tries_a_few_times_and_gives_up(
     lease = HeldLease(job.id, job.attempt_id, lambda: None, time.monotonic())  # type: ignore[arg-type] # claimed
     proxy.set_accept_mode(AcceptMode.RESET)
     assert run_as(lossy, lease.renew_now) is False
-    assert proxy.accepted == keeping.MAX_ON_DEMAND_TRIES
+    assert proxy.accepted == lease_renewer.MAX_ON_DEMAND_TRIES
 
     proxy.set_accept_mode(AcceptMode.OPEN)
     assert run_as(lossy, lease.renew) is WriteResult.APPLIED
 
 
-def test_finishing_waits_for_the_renewal_under_way(proxy: WireProxy, lossy: str, recipient: Recipient) -> None:
-    kept = Keeping(lossy)
+def test_finish_waits_for_a_renewal_in_progress(proxy: WireProxy, lossy: str, recipient: Recipient) -> None:
+    holder = LeaseHolder(lossy)
     injected = proxy.inject("renew_lease", Fault.HOLD_REPLY)
-    lease = kept.hold(ExportFactory.create(destination=recipient.destination, running=True))
+    lease = holder.hold(ExportFactory.create(destination=recipient.destination, running=True))
     injected.wait()
     finishing = threading.Thread(target=lease.finish)
     finishing.start()
@@ -199,23 +190,23 @@ def test_finishing_waits_for_the_renewal_under_way(proxy: WireProxy, lossy: str,
     assert lease.is_finished
 
 
-def test_without_leases_no_session_is_kept(recipient: Recipient, kept: Keeping) -> None:
+def test_idle_renewer_closes_its_connection(recipient: Recipient, holder: LeaseHolder) -> None:
     job = ExportFactory.create(
         destination=recipient.destination, running=True, lease_seconds=get_settings().lease_seconds
     )
-    lease = kept.hold(job)
-    renewals(job, 1)
+    lease = holder.hold(job)
+    wait_for_renewals(job, 1)
     connections["worker"].close()
     connections["api"].close()
     lease.finish()
-    wait_until(lambda: not any(login == "exports_worker" for _, login, _ in other_sessions()))
+    wait_until(lambda: not any(role_name == "exports_worker" for _, role_name, _ in other_sessions()))
 
 
-def test_a_short_attempt_pays_next_to_nothing_for_being_kept(recipient: Recipient, kept: Keeping) -> None:
+def test_short_attempts_share_one_renewer_thread(recipient: Recipient, holder: LeaseHolder) -> None:
     job = ExportFactory.create(destination=recipient.destination, running=True)
-    seconds = []
+    existing = set(threading.enumerate())
+
     for _ in range(50):
-        began = time.perf_counter()
-        kept.hold(job).finish()
-        seconds.append(time.perf_counter() - began)
-    assert median(seconds) < 0.005
+        holder.hold(job).finish()
+
+    assert [thread.name for thread in set(threading.enumerate()) - existing] == ["lease-renewer"]

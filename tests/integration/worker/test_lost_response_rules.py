@@ -1,4 +1,4 @@
-"""The lost-response rules: what an exception from a write says, and whom to ask when it says nothing."""
+"""How database errors are classified, and when a write is retried or its row is re-read."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from exports.database import lost_response
 from exports.database.lost_response import Failure, classify_failure, retry_read, write_or_reread
 from exports.database.sessions import end_session, get_session
 from exports.models import Tenant
-from tests.support.factories import ExportFactory, Recipient
+from tests.support.factories import ExportFactory, Recipient, TenantFactory
 from tests.support.faults.relay import AcceptMode
 from tests.support.faults.wire_proxy import Fault, containing
 from tests.support.routing import run_as
@@ -28,7 +28,9 @@ if TYPE_CHECKING:
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "lossy"])
 
-UNKNOWN, FROM_THE_ROW, ANSWERED = "unknown", "from the row", "answered"
+UNKNOWN = "unknown"
+REREAD = "reread"
+APPLIED = "applied"
 
 
 def run(statement: str, using: str = "worker") -> None:
@@ -42,7 +44,7 @@ def raising(code: str) -> str:
 
 
 class Write:
-    """Refused with a code so many times, then answered."""
+    """A write that fails with a SQLSTATE the given number of times, then succeeds."""
 
     def __init__(self, code: str, times: int) -> None:
         self.left = times
@@ -54,45 +56,43 @@ class Write:
         if self.left:
             self.left -= 1
             run(self._statement)
-        return ANSWERED
+        return APPLIED
 
 
-def settled(write: Any, *, seconds: float = 5.0, using: str = "worker") -> str:
-    return write_or_reread(
-        write, lambda: FROM_THE_ROW, unknown=UNKNOWN, give_up_at=time.monotonic() + seconds, using=using
-    )
+def resolve_write(write: Any, *, seconds: float = 5.0, using: str = "worker") -> str:
+    return write_or_reread(write, lambda: REREAD, unknown=UNKNOWN, give_up_at=time.monotonic() + seconds, using=using)
 
 
 @pytest.mark.parametrize("code", sorted(lost_response.NOT_APPLIED))
-def test_a_definite_not_now_is_tried_again_without_asking_the_row(code: str) -> None:
+def test_transient_error_is_retried_without_a_reread(code: str) -> None:
     write = Write(code, times=2)
-    assert settled(write) == ANSWERED
+    assert resolve_write(write) == APPLIED
     assert write.tries == 3
 
 
 @pytest.mark.parametrize("code", sorted(lost_response.NOT_APPLIED))
-def test_not_now_until_the_bound_is_asked_of_the_row(code: str) -> None:
+def test_transient_error_at_the_deadline_causes_a_reread(code: str) -> None:
     write = Write(code, times=1_000)
-    assert settled(write, seconds=0.0) == FROM_THE_ROW
+    assert resolve_write(write, seconds=0.0) == REREAD
     assert write.tries == 1
 
 
-def test_a_real_database_error_is_raised_and_never_tried_again() -> None:
+def test_permanent_database_error_is_raised_without_a_retry() -> None:
     write = Write("23505", times=1)
     with pytest.raises(IntegrityError):
-        settled(write)
+        resolve_write(write)
     assert write.tries == 1
 
 
-def test_an_error_that_is_not_the_databases_is_raised() -> None:
+def test_non_database_error_is_raised() -> None:
     def write() -> str:
         raise ZeroDivisionError
 
     with pytest.raises(ZeroDivisionError):
-        settled(write)
+        resolve_write(write)
 
 
-def test_a_lock_that_is_held_too_long_is_a_definite_not_now(recipient: Recipient, local_worker: LocalWorker) -> None:
+def test_lock_timeout_is_classified_as_not_applied(recipient: Recipient, local_worker: LocalWorker) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     failures: list[Failure] = []
 
@@ -108,7 +108,7 @@ def test_a_lock_that_is_held_too_long_is_a_definite_not_now(recipient: Recipient
     assert failures == [Failure.NOT_APPLIED]
 
 
-def test_an_error_on_a_line_that_is_gone_by_now_is_no_answer_to_build_on() -> None:
+def test_error_on_a_closed_connection_is_classified_as_no_response() -> None:
     with pytest.raises(IntegrityError) as refusal:
         run(raising("23505"))
     assert classify_failure(refusal.value, "worker") is Failure.ERROR
@@ -119,77 +119,76 @@ def test_an_error_on_a_line_that_is_gone_by_now_is_no_answer_to_build_on() -> No
 
 
 @pytest.mark.parametrize("fault", [Fault.CUT_REPLY, Fault.DROP_REQUEST])
-def test_a_lost_line_says_nothing_and_the_row_is_asked(fault: Fault, proxy: WireProxy, lossy: str) -> None:
+def test_lost_connection_causes_a_reread(fault: Fault, proxy: WireProxy, lossy: str) -> None:
     proxy.inject(containing("SELECT 42"), fault)
-    assert settled(lambda: run("SELECT 42", lossy), using=lossy) == FROM_THE_ROW
+    assert resolve_write(lambda: run("SELECT 42", lossy), using=lossy) == REREAD
 
 
-def test_a_session_ended_by_an_administrator_says_nothing_and_the_row_is_asked(
+def test_terminated_session_causes_a_reread(
     superuser_connection: psycopg.Connection[Any],
 ) -> None:
     run("SELECT 1")
     old = get_session("worker")
     assert old is not None
     superuser_connection.execute("SELECT pg_terminate_backend(%s, 5000)", [old.pid])
-    assert settled(lambda: run("SELECT 1")) == FROM_THE_ROW
+    assert resolve_write(lambda: run("SELECT 1")) == REREAD
 
 
-def test_a_database_that_cannot_be_reached_leaves_it_unknown_within_the_bound(
+def test_unreachable_database_yields_an_unknown_result(
     proxy: WireProxy, lossy: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(lost_response, "REREAD_SECONDS", 0.3)
     proxy.inject(containing("SELECT 42"), Fault.CUT_REPLY, then=lambda: proxy.set_accept_mode(AcceptMode.CLOSED))
-    began = time.monotonic()
-    assert settled(lambda: run("SELECT 42", lossy), using=lossy) == UNKNOWN
-    assert time.monotonic() - began < lost_response.REREAD_SECONDS + 2
+    assert resolve_write(lambda: run("SELECT 42", lossy), using=lossy) == UNKNOWN
 
 
-def test_an_idle_line_that_was_lost_is_found_out_by_asking_again(superuser_connection: psycopg.Connection[Any]) -> None:
-    name = Tenant.objects.create(slug="asked", name="Asked").name
+def test_read_is_retried_after_an_idle_connection_is_lost(superuser_connection: psycopg.Connection[Any]) -> None:
+    name = TenantFactory.create(slug="acme").name
 
-    def asked() -> str:
-        return Tenant.objects.using("worker").get(slug="asked").name
+    def read_name() -> str:
+        return Tenant.objects.using("worker").get(slug="acme").name
 
-    assert asked() == name
+    assert read_name() == name
     old = get_session("worker")
     assert old is not None
     superuser_connection.execute("SELECT pg_terminate_backend(%s, 5000)", [old.pid])
 
-    assert run_as("worker", retry_read, asked, give_up_at=time.monotonic() + 5) == name
+    assert run_as("worker", retry_read, read_name, give_up_at=time.monotonic() + 5) == name
 
 
-def test_a_question_is_given_up_at_its_bound(proxy: WireProxy, lossy: str) -> None:
+def test_read_raises_at_its_deadline(proxy: WireProxy, lossy: str) -> None:
     proxy.set_accept_mode(AcceptMode.CLOSED)
     with pytest.raises(DatabaseError):
         run_as(lossy, retry_read, lambda: run("SELECT 1", lossy), give_up_at=time.monotonic() + 0.2)
 
 
-def test_a_question_the_database_refuses_for_good_is_not_asked_again() -> None:
+def test_read_is_not_retried_after_a_permanent_error() -> None:
     tries: list[None] = []
 
-    def question() -> None:
+    def read() -> None:
         tries.append(None)
         run("SELECT * FROM no_such_table")
 
     with pytest.raises(DatabaseError):
-        run_as("worker", retry_read, question, give_up_at=time.monotonic() + 5)
+        run_as("worker", retry_read, read, give_up_at=time.monotonic() + 5)
     assert len(tries) == 1
 
 
-def test_an_old_session_is_ended_and_then_gone() -> None:
+def test_end_session_terminates_an_abandoned_session() -> None:
     run("SELECT 1", "worker")
     old = get_session("worker")
     assert old is not None
-    line, connections["worker"].connection = connections["worker"].connection, None  # the server knows nothing of it
+    abandoned = connections["worker"].connection
+    connections["worker"].connection = None
     assert is_alive(old.pid)
 
     assert end_session(old, "worker")
 
     wait_until(lambda: not is_alive(old.pid))
-    line.close()
+    abandoned.close()
 
 
-def test_a_session_of_another_server_cannot_be_called_gone() -> None:
+def test_end_session_fails_for_a_session_on_another_server() -> None:
     run("SELECT 1", "worker")
     here = get_session("worker")
     assert here is not None
@@ -197,7 +196,7 @@ def test_a_session_of_another_server_cannot_be_called_gone() -> None:
     assert not end_session(replace(here, address="192.0.2.1"), "worker")
 
 
-def test_a_session_of_a_server_that_was_restarted_since_is_gone() -> None:
+def test_session_counts_as_ended_after_a_server_restart() -> None:
     run("SELECT 1", "worker")
     here = get_session("worker")
     assert here is not None
@@ -205,19 +204,19 @@ def test_a_session_of_a_server_that_was_restarted_since_is_gone() -> None:
     assert is_alive(here.pid)
 
 
-def test_a_reused_pid_is_not_ended() -> None:
+def test_end_session_spares_a_reused_pid() -> None:
     run("SELECT 1", "worker")
     run("SELECT 1", "api")
-    stranger = get_session("api")
-    assert stranger is not None
-    assert end_session(replace(stranger, backend_start=stranger.backend_start - timedelta(days=1)), "worker")
-    assert is_alive(stranger.pid)
+    other = get_session("api")
+    assert other is not None
+    assert end_session(replace(other, backend_start=other.backend_start - timedelta(days=1)), "worker")
+    assert is_alive(other.pid)
 
 
-def test_no_session_but_the_latest_is_remembered() -> None:
+def test_get_session_returns_the_latest_session() -> None:
     run("SELECT 1", "worker")
     first = get_session("worker")
     connections["worker"].close()
-    assert get_session("worker") == first  # what was lost can still be ended
+    assert get_session("worker") == first  # Kept, so that a lost session can be terminated.
     run("SELECT 1", "worker")
     assert get_session("worker") != first

@@ -1,4 +1,4 @@
-"""Credentials come under a new key while exports go on; afterwards the old key is needed by nobody."""
+"""Credentials can be re-encrypted with a new key while exports are running."""
 
 from __future__ import annotations
 
@@ -29,10 +29,11 @@ pytestmark = [
 ]
 
 
-def test_the_old_key_can_go_when_the_command_says_so(
+def test_old_key_is_not_needed_after_reencryption(
     stack: Stack, spool: Path, recipient: Recipient, settings: Any
 ) -> None:
-    old, new = settings.EXPORTS.credential_keys[0], new_key()
+    old = settings.EXPORTS.credential_keys[0]
+    new = new_key()
     settings.EXPORTS = replace(settings.EXPORTS, credential_keys=(new, old))
     output = io.StringIO()
     for keys in (f"{new},{old}", new):

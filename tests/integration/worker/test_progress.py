@@ -1,4 +1,4 @@
-"""How far an attempt is, as its worker counts: the same as the file, told by its own attempt only, gone with it."""
+"""Progress reporting during builds and uploads."""
 
 from __future__ import annotations
 
@@ -7,6 +7,7 @@ import time
 import uuid
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
+from unittest.mock import Mock, patch
 
 import pytest
 from django.db import connections
@@ -14,13 +15,13 @@ from django.db import connections
 from exports.contacts.store import save_contacts
 from exports.models import AttemptProgress
 from exports.states import Status
-from exports.worker import spool_clean_up
+from exports.worker import spool_clean_up, stop_watcher
 from exports.worker.progress import Phase, ProgressSnapshot, ProgressTracker, delete_stale_progress, save_progress
 from exports.worker.stop_watcher import StopWatcher
 from tests.support.builds import build_file
 from tests.support.factories import ExportFactory, Recipient, UserFactory
-from tests.support.queries import reload
-from tests.support.routing import RoleClient, bind_role, run_as
+from tests.support.queries import get_attempt_id, reload
+from tests.support.routing import RoleClient, run_as
 from tests.support.waiting import wait_until
 from tests.support.worker import LocalWorker, paused_at
 
@@ -35,27 +36,21 @@ pytestmark = [
 ]
 
 
-def attempt_of(job: ExportJob) -> uuid.UUID:
-    found = reload(job).attempt_id
-    assert found is not None
-    return found
-
-
 def read_progress(job: ExportJob) -> AttemptProgress | None:
-    return AttemptProgress.objects.filter(attempt_id=attempt_of(job)).first()
+    return AttemptProgress.objects.filter(attempt_id=get_attempt_id(reload(job))).first()
 
 
-def has_told(job: ExportJob, **values: Any) -> bool:
-    return AttemptProgress.objects.filter(attempt_id=attempt_of(job), **values).exists()
+def has_progress(job: ExportJob, **values: Any) -> bool:
+    return AttemptProgress.objects.filter(attempt_id=get_attempt_id(reload(job)), **values).exists()
 
 
-def more_contacts(recipient: Recipient, count: int) -> None:
+def add_contacts(recipient: Recipient, count: int) -> None:
     save_contacts(recipient.tenant.id, {f"more-{at}": {"notes": "n" * 500} for at in range(count)})
 
 
-def test_what_is_counted_while_building_is_what_stands_in_the_file(recipient: Recipient, spool: Path) -> None:
+def test_build_progress_matches_the_file_content(recipient: Recipient, spool: Path) -> None:
     spool.mkdir(exist_ok=True, mode=0o700)
-    more_contacts(recipient, 2_000)
+    add_contacts(recipient, 2_000)
     progress_tracker = ProgressTracker()
     progress_tracker.begin(Phase.BUILDING)
     counted = []
@@ -74,22 +69,24 @@ def test_what_is_counted_while_building_is_what_stands_in_the_file(recipient: Re
     file.delete()
 
 
-def test_build_and_upload_are_told_while_they_run_and_shown_on_the_exports_page(
+def test_export_page_shows_build_and_upload_progress(
     recipient: Recipient, spool: Path, local_worker: LocalWorker
 ) -> None:
-    more_contacts(recipient, 500)
+    add_contacts(recipient, 500)
     job = ExportFactory.create(destination=recipient.destination)
     with paused_at("build.after") as built, paused_at("delivery.after_close") as uploaded:
         running = local_worker.start(job)
         built.wait()
         (file,) = [each for each in spool.iterdir() if each.stat().st_size]
         content = file.read_bytes()
-        wait_until(lambda: has_told(job, phase="building", rows_done=content.count(b"\n") - 1, bytes_done=len(content)))
-        assert "520 rows so far" in shown(recipient, job)
+        wait_until(
+            lambda: has_progress(job, phase="building", rows_done=content.count(b"\n") - 1, bytes_done=len(content))
+        )
+        assert "520 rows so far" in get_page_text(recipient, job)
         built.resume()
         uploaded.wait()
-        wait_until(lambda: has_told(job, phase="uploading", bytes_done=len(content), bytes_total=len(content)))
-        page = shown(recipient, job)
+        wait_until(lambda: has_progress(job, phase="uploading", bytes_done=len(content), bytes_total=len(content)))
+        page = get_page_text(recipient, job)
         assert f"100% of {len(content) / 1024:.1f} KB" in page
         uploaded.resume()
         running.result()
@@ -97,17 +94,17 @@ def test_build_and_upload_are_told_while_they_run_and_shown_on_the_exports_page(
     assert reload(job).status == Status.COMPLETED
     assert reload(job).expected_file_bytes == len(content)
     wait_until(lambda: read_progress(job) is None)
-    assert "100% of" not in shown(recipient, job)
+    assert "100% of" not in get_page_text(recipient, job)
 
 
-def shown(recipient: Recipient, job: ExportJob) -> str:
+def get_page_text(recipient: Recipient, job: ExportJob) -> str:
     viewer = RoleClient()
     viewer.force_login(UserFactory.create(tenants=[recipient.tenant], role="Export viewers"))
     page = viewer.get(f"/admin/exports/exportjob/{job.id}/change/", headers={"X-Part": "head"}).content.decode()
     return " ".join(re.sub(r"<[^>]+>", " ", page).split())
 
 
-def test_a_short_attempt_writes_no_progress(recipient: Recipient, local_worker: LocalWorker, settings: Any) -> None:
+def test_short_attempt_writes_no_progress(recipient: Recipient, local_worker: LocalWorker, settings: Any) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, stop_poll_seconds=60.0)
     job = ExportFactory.create(destination=recipient.destination)
     local_worker.run(job)
@@ -116,15 +113,13 @@ def test_a_short_attempt_writes_no_progress(recipient: Recipient, local_worker: 
     assert not AttemptProgress.objects.exists()
 
 
-def a_count(done: int) -> ProgressSnapshot:
+def make_snapshot(done: int) -> ProgressSnapshot:
     return ProgressSnapshot(Phase.BUILDING, done, done * 10, None, 1.5)
 
 
-def test_only_the_attempt_that_owns_its_export_is_told_of(recipient: Recipient) -> None:
-    job, ended = (
-        ExportFactory.create(destination=recipient.destination, running=True),
-        ExportFactory.create(destination=recipient.destination, running=True),
-    )
+def test_progress_is_saved_only_for_the_owning_attempt(recipient: Recipient) -> None:
+    job = ExportFactory.create(destination=recipient.destination, running=True)
+    ended = ExportFactory.create(destination=recipient.destination, running=True)
     overtaken = uuid.uuid4()
     with connections["default"].cursor() as cursor:
         cursor.execute("UPDATE export_jobs SET status = 'Stopped', lease_expires_at = NULL WHERE id = %s", [ended.id])
@@ -135,9 +130,9 @@ def test_only_the_attempt_that_owns_its_export_is_told_of(recipient: Recipient) 
         "worker",
         save_progress,
         {
-            (job.id, job.attempt_id): a_count(3),
-            (job.id, overtaken): a_count(9),
-            (ended.id, ended.attempt_id): a_count(9),
+            (job.id, job.attempt_id): make_snapshot(3),
+            (job.id, overtaken): make_snapshot(9),
+            (ended.id, ended.attempt_id): make_snapshot(9),
         },
     )
 
@@ -145,39 +140,36 @@ def test_only_the_attempt_that_owns_its_export_is_told_of(recipient: Recipient) 
     assert list(found) == [(job.attempt_id, job.id, 3, 30, 1.5)]
 
 
-def test_nothing_is_told_again_that_has_not_moved_and_little_however_often_it_is_looked(recipient: Recipient) -> None:
+def test_progress_is_throttled_and_saved_only_when_changed(recipient: Recipient) -> None:
     job = ExportFactory.create(destination=recipient.destination, running=True)
     assert job.attempt_id is not None
-    watcher, progress_tracker = bind_role("worker", StopWatcher()), ProgressTracker()
-    progress_tracker.built(1, 10)
-    watcher.watch(job.id, job.attempt_id, lambda: None, progress_tracker)
-    wait_until(lambda: has_told(job, rows_done=1))
-    first = read_progress(job)
-    progress_tracker.built(2, 20)
-    began = time.monotonic()
-    wait_until(lambda: has_told(job, rows_done=2))
+    tracker = ProgressTracker()
+    watcher = StopWatcher()
+    watched = {job.attempt_id: stop_watcher._Watched(job.id, lambda: None, tracker)}
+    watcher._watched = watched
 
-    assert first is not None
-    moved = read_progress(job)
-    assert moved is not None
-    assert (moved.updated_at - first.updated_at).total_seconds() > 0.9  # looked for stops every tenth of a second
-    wait_until(lambda: time.monotonic() - began > 2.5)
-    unmoved = read_progress(job)
-    assert unmoved is not None
-    assert unmoved.updated_at == moved.updated_at
-    watcher.forget(job.attempt_id)
-    wait_until(lambda: read_progress(job) is None)
+    def report_at(seconds: float) -> AttemptProgress:
+        with patch.object(stop_watcher, "time", Mock(monotonic=lambda: started_at + seconds)):
+            run_as("worker", watcher._report_progress, watched)
+        return AttemptProgress.objects.get()
+
+    started_at = time.monotonic()
+    tracker.built(1, 10)
+    assert report_at(0).rows_done == 1
+    tracker.built(2, 20)
+    assert report_at(0.9).rows_done == 1
+    changed = report_at(1.1)
+    assert changed.rows_done == 2
+    assert report_at(5).updated_at == changed.updated_at
 
 
-def test_counts_of_killed_workers_go_after_a_day(recipient: Recipient, spool: Path) -> None:
+def test_stale_progress_is_deleted_after_a_day(recipient: Recipient, spool: Path) -> None:
     spool.mkdir(exist_ok=True, mode=0o700)
-    old, young = (
-        ExportFactory.create(destination=recipient.destination, running=True),
-        ExportFactory.create(destination=recipient.destination, running=True),
-    )
+    old = ExportFactory.create(destination=recipient.destination, running=True)
+    young = ExportFactory.create(destination=recipient.destination, running=True)
     for job in (old, young):
         assert job.attempt_id is not None
-        run_as("worker", save_progress, {(job.id, job.attempt_id): a_count(1)})
+        run_as("worker", save_progress, {(job.id, job.attempt_id): make_snapshot(1)})
     with connections["default"].cursor() as cursor:
         cursor.execute(
             "UPDATE attempt_progress SET updated_at = updated_at - interval '25 hours' WHERE job_id = %s", [old.id]

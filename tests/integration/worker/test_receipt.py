@@ -7,11 +7,14 @@ import asyncssh
 import pytest
 
 from config.dev.partner import PartnerAccount
+from exports import failpoints
 from exports.contacts.store import save_contacts
 from exports.models import AuditEntry, ContractDecision
+from exports.states import Status
 from tests.support.console.pages import EXPORTS, sign_in_as, signed_in, text_of
 from tests.support.constants import UNUSED_HOST_KEY
 from tests.support.factories import CallerFactory, ContractFactory, ExportFactory, Recipient, TenantFactory, UserFactory
+from tests.support.queries import reload
 from tests.support.recovery import recover
 from tests.support.sftp.servers import make_key, public_line
 from tests.support.worker import LocalWorker
@@ -37,11 +40,9 @@ def test_receipt_describes_the_delivered_file_after_a_contract_change(
     )
     approval = {"decision": "Confirmed", "proposed_by": version.created_by, "decided_by": "user:bob"}
     ContractDecision.objects.update_or_create(contract=version, defaults=approval)
-    job, caller, viewer = (
-        ExportFactory.create(destination=recipient.destination),
-        CallerFactory.create(tenants=[recipient.tenant]),
-        sign_in_as("Export viewers", recipient.tenant),
-    )
+    job = ExportFactory.create(destination=recipient.destination)
+    caller = CallerFactory.create(tenants=[recipient.tenant])
+    viewer = sign_in_as("Export viewers", recipient.tenant)
     assert caller.get(f"{job.id}/receipt/").json()["code"] == "NoReceipt"
     local_worker.start(job).result()
     ContractFactory.create(
@@ -53,7 +54,8 @@ def test_receipt_describes_the_delivered_file_after_a_contract_change(
     (file,) = partner.directory.iterdir()
     content = file.read_bytes()
     sent_ids = [row["external_id"] for row in csv.DictReader(content.decode().splitlines())]
-    sha256, host_key = hashlib.sha256(content).hexdigest(), asyncssh.import_public_key(partner.host_key)
+    sha256 = hashlib.sha256(content).hexdigest()
+    host_key = asyncssh.import_public_key(partner.host_key)
 
     receipt = caller.get(f"{job.id}/receipt/").json()
 
@@ -69,7 +71,8 @@ def test_receipt_describes_the_delivered_file_after_a_contract_change(
     assert "Contacts 3 Selection Country is IS" in text_of(viewer.get(f"{EXPORTS}{job.id}/change/"))
 
     monkeypatch.setattr("exports.admin.exports.detail.PAGE_SIZE", 2)
-    root, contacts_url = signed_in(UserFactory.create(is_superuser=True)), f"{EXPORTS}{job.id}/contacts/"
+    root = signed_in(UserFactory.create(is_superuser=True))
+    contacts_url = f"{EXPORTS}{job.id}/contacts/"
     first = root.get(contacts_url).context["page"]
     second = root.get(contacts_url, {"at": first.following}).context["page"]
     assert sorted(contact.external_id for contact, _values in first.rows + second.rows) == sorted(sent_ids)
@@ -94,3 +97,26 @@ def test_changed_host_key_is_named_as_the_cause(
 
     page = sign_in_as("Export viewers", recipient.tenant).get(f"{EXPORTS}{job.id}/change/")
     assert "On hold: Host key changed" in text_of(page)
+
+
+def test_export_page_names_the_temporary_file_that_the_partner_collected(
+    recipient: Recipient, local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    collected: list[str] = []
+
+    def collect() -> None:
+        for path in recipient.inbox.iterdir():
+            collected.append(path.name)
+            path.unlink()
+
+    monkeypatch.setattr("exports.delivery.temporary_files.MAX_VISIBILITY_DELAY_SECONDS", 0)
+    # The stat is pipelined with the close, so the data file has to disappear while it is open.
+    failpoints.arm("delivery.before_write", collect)
+    failpoints.arm("delivery.after_close", collect)
+    job = ExportFactory.create(destination=recipient.destination)
+
+    local_worker.run(job)
+
+    page = sign_in_as("Export viewers", recipient.tenant).get(f"{EXPORTS}{job.id}/change/")
+    assert reload(job).status == Status.OUTCOME_UNKNOWN
+    assert collected[0] in text_of(page)

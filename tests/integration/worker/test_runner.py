@@ -1,4 +1,4 @@
-"""A wake-up is a hint: what it leads to is in the row, and its message is settled when the row carries the work."""
+"""How the worker handles a wake-up message, and when it acknowledges the message."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ if TYPE_CHECKING:
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "lossy"])
 
 
-def test_a_queued_export_is_claimed_settled_and_delivered(recipient: Recipient, local_worker: LocalWorker) -> None:
+def test_queued_export_is_claimed_and_delivered(recipient: Recipient, local_worker: LocalWorker) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     assert local_worker.run(job)
     assert local_worker.message.acknowledged == 1
@@ -38,7 +38,7 @@ def test_a_queued_export_is_claimed_settled_and_delivered(recipient: Recipient, 
     assert recipient.has_authorized_file(job)
 
 
-def test_the_message_is_settled_after_the_confirmed_claim_and_before_the_build(
+def test_message_is_acknowledged_between_the_claim_and_the_build(
     recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -58,7 +58,7 @@ def test_the_message_is_settled_after_the_confirmed_claim_and_before_the_build(
         running.result()
 
 
-def test_the_attempts_own_deadline_is_counted_from_before_the_claim_was_sent(
+def test_local_lease_expiry_is_measured_from_before_the_claim(
     proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -66,17 +66,17 @@ def test_the_attempts_own_deadline_is_counted_from_before_the_claim_was_sent(
     with paused_at("build.before") as building:
         running = local_worker.start(job, lossy)
         injected.wait()
-        answered_at = time.monotonic()  # the database has claimed; the answer is still on its way
+        applied_at = time.monotonic()  # The claim is committed, and the proxy holds its response.
         injected.release()
         building.wait()
         (lease,) = local_worker.worker(lossy).renewer._leases
-        assert lease.current_until < answered_at + get_settings().lease_seconds
+        assert lease.current_until < applied_at + get_settings().lease_seconds
         building.resume()
         running.result()
 
 
 @pytest.mark.parametrize("status", [status for status in Status if status is not Status.QUEUED])
-def test_a_wake_up_for_an_export_that_is_not_queued_is_settled_and_does_nothing(
+def test_message_for_an_export_that_is_not_queued_is_only_acknowledged(
     status: Status, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -90,16 +90,14 @@ def test_a_wake_up_for_an_export_that_is_not_queued_is_settled_and_does_nothing(
     assert reload(job).status == status
 
 
-def test_a_wake_up_for_no_export_is_settled(recipient: Recipient, local_worker: LocalWorker) -> None:
+def test_message_for_a_missing_export_is_acknowledged(recipient: Recipient, local_worker: LocalWorker) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     job.id = uuid.uuid4()
     assert local_worker.run(job)
     assert local_worker.message.acknowledged == 1
 
 
-def test_what_policy_refuses_is_rejected_with_its_reasons_and_settled(
-    recipient: Recipient, local_worker: LocalWorker
-) -> None:
+def test_policy_rejection_is_recorded_with_its_reasons(recipient: Recipient, local_worker: LocalWorker) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     Destination.objects.filter(id=recipient.destination.id).update(is_enabled=False)
 
@@ -110,7 +108,9 @@ def test_what_policy_refuses_is_rejected_with_its_reasons_and_settled(
     assert local_worker.message.acknowledged == 1
 
 
-def test_what_is_held_stays_queued_and_its_message_is_settled(recipient: Recipient, local_worker: LocalWorker) -> None:
+def test_held_export_stays_queued_and_its_message_is_acknowledged(
+    recipient: Recipient, local_worker: LocalWorker
+) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     Hold.objects.create(destination=recipient.destination, reason="a pause", created_by=ACTOR)
 
@@ -120,9 +120,7 @@ def test_what_is_held_stays_queued_and_its_message_is_settled(recipient: Recipie
     assert local_worker.message.acknowledged == 1
 
 
-def test_a_cancel_between_the_read_and_the_claim_wins_and_nothing_is_built(
-    recipient: Recipient, local_worker: LocalWorker
-) -> None:
+def test_cancellation_just_before_the_claim_wins(recipient: Recipient, local_worker: LocalWorker) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     with paused_at("claim.before") as reading:
         running = local_worker.start(job)
@@ -136,7 +134,7 @@ def test_a_cancel_between_the_read_and_the_claim_wins_and_nothing_is_built(
     assert recipient.list_files() == []
 
 
-def test_an_edit_between_the_read_and_the_claim_wins_and_its_own_wake_up_follows(
+def test_terms_edit_just_before_the_claim_requires_a_new_wake_up(
     recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -147,15 +145,14 @@ def test_an_edit_between_the_read_and_the_claim_wins_and_its_own_wake_up_follows
         reading.resume()
         assert running.result()
 
-    # It was checked under terms that no longer hold, so it is claimed by nobody …
+    # The claim fails, because the policy evaluated the old terms.
     assert reload(job).status == Status.QUEUED
     assert get_transitions(job) == []
-    # … until the edit's wake-up brings it to a worker that evaluates the new ones.
     local_worker.run(job)
     assert reload(job).status == Status.COMPLETED
 
 
-def test_two_wake_ups_at_once_run_the_job_once(recipient: Recipient, local_worker: LocalWorker) -> None:
+def test_concurrent_wake_ups_run_the_export_once(recipient: Recipient, local_worker: LocalWorker) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     with paused_at("claim.before") as first:
         one = local_worker.start(job)
@@ -168,20 +165,19 @@ def test_two_wake_ups_at_once_run_the_job_once(recipient: Recipient, local_worke
     assert get_transitions(job) == ["Claimed", "DeliveryAuthorized", "Finished"]
 
 
-def test_a_database_that_is_away_before_the_claim_leaves_the_message_unsettled(
-    proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
+def test_database_outage_before_the_claim_leaves_the_message_unacknowledged(
+    proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch
 ) -> None:
+    monkeypatch.setattr("exports.worker.runner.CLAIM_RETRY_SECONDS", 0.3)
     job = ExportFactory.create(destination=recipient.destination)
     proxy.set_accept_mode(AcceptMode.CLOSED)
-    with pytest.raises(DatabaseError):  # the task turns it into a pause and a rejection
+    with pytest.raises(DatabaseError):  # The task then returns the message to the broker.
         local_worker.run(job, lossy)
     assert local_worker.message.acknowledged == 0
     assert reload(job).status == Status.QUEUED
 
 
-def test_an_export_without_contacts_waits_for_a_person_and_burns_no_attempt(
-    partner: PartnerAccount, local_worker: LocalWorker
-) -> None:
+def test_export_without_contacts_is_held(partner: PartnerAccount, local_worker: LocalWorker) -> None:
     recipient = RecipientFactory.create(account=partner, contacts=0)
     job = ExportFactory.create(destination=recipient.destination)
 
@@ -192,16 +188,15 @@ def test_an_export_without_contacts_waits_for_a_person_and_burns_no_attempt(
     assert recipient.list_files() == []
 
 
-class Undecided:
+class BrokenPolicy:
     """A policy with a bug."""
 
     def evaluate(self, job: ExportJob) -> Decision:
-        """Fail."""
         del job
         raise ZeroDivisionError
 
 
-def test_a_policy_that_fails_leaves_the_message_unsettled(
+def test_policy_error_leaves_the_message_unacknowledged(
     recipient: Recipient, local_worker: LocalWorker, settings: Any
 ) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, policy=f"{__name__}.Undecided")

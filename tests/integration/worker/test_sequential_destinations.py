@@ -76,9 +76,9 @@ def test_taken_name_holds_exports_until_collected(series: Series) -> None:
 
 
 def test_name_taken_during_build_holds_export(series: Series) -> None:
-    with paused_at("build.after") as stand:
+    with paused_at("build.after") as pause:
         worker = series.local_worker.start(job := ExportFactory.create(destination=series.recipient.destination))
-        stand.wait()
+        pause.wait()
         (series.recipient.inbox / "people.csv").write_text("earlier")
     assert worker.result(60)
 
@@ -87,10 +87,8 @@ def test_name_taken_during_build_holds_export(series: Series) -> None:
 
 def test_waiting_export_does_not_block_other_names(series: Series) -> None:
     series.change_contract(file_name="c_{yyyy}{mm}{dd}.csv")
-    first, second = (
-        ExportFactory.create(destination=series.recipient.destination),
-        ExportFactory.create(destination=series.recipient.destination),
-    )
+    first = ExportFactory.create(destination=series.recipient.destination)
+    second = ExportFactory.create(destination=series.recipient.destination)
     ExportJob.objects.update(created_at=first.created_at - timedelta(days=1))
     series.deliver(first)
     series.run(second)
@@ -103,7 +101,8 @@ def test_waiting_export_does_not_block_other_names(series: Series) -> None:
 
 def test_overwrite_removes_old_marker_first_and_accepts_identical_bytes(series: Series) -> None:
     series.change_contract(**OVERWRITE, **MARKER)
-    marker, had_marker = series.path(series.deliver(), ".ready"), []
+    marker = series.path(series.deliver(), ".ready")
+    had_marker = []
     failpoints.arm("delivery.before_publish", lambda: had_marker.append(marker.exists()))
     try:
         identical = series.deliver()
@@ -167,9 +166,9 @@ def test_non_sequential_exports_do_not_fence_each_other(series: Series) -> None:
 def test_numbers_follow_delivery_order_without_gaps(series: Series) -> None:
     series.change_contract(**DELTAS)
     stopped, *jobs = (ExportFactory.create(destination=series.recipient.destination) for _ in range(9))
-    with paused_at("authorize.before") as stand:
+    with paused_at("authorize.before") as pause:
         worker = series.local_worker.start(stopped)
-        stand.wait()
+        pause.wait()
         assert series.run(jobs[0]).status == Status.QUEUED
         cancel(stopped)
     assert worker.result(60)

@@ -1,4 +1,4 @@
-"""A pytest plugin: puts the file that EXPORT_TEST_VERDICT_TABLE names in the place of the verdict table."""
+"""A pytest plugin that replaces the proof rules module with the file named in EXPORT_TEST_VERDICT_TABLE."""
 
 import importlib.util
 import os

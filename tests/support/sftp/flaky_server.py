@@ -1,4 +1,4 @@
-"""An SFTP server of our own that breaks the connection at random, before or after doing what it was asked."""
+"""An SFTP server with request hooks that can drop the connection at random, before or after processing a request."""
 
 import asyncio
 import os
@@ -7,6 +7,7 @@ from collections import Counter
 from collections.abc import Callable, Coroutine, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
+from functools import partial
 from pathlib import Path
 from random import Random
 from typing import Any
@@ -18,15 +19,19 @@ from tests.support.sftp.partner import TestPartner
 from tests.support.sftp.servers import make_contract, make_key, public_line
 
 PASSWORD = "correct horse"
-_TAKEN_EVERY_SECONDS = 0.002
+_COLLECT_INTERVAL_SECONDS = 0.002
 
 
 @dataclass
 class Behaviour:
-    """How the server behaves, and what it has seen. `before` runs in front of each request, by its name."""
+    """The faults and the request log of a flaky server.
+
+    `chance` is the probability that a request drops the connection. The hooks `before` and `after` receive the name of
+    each request.
+    """
 
     chance: float = 0.0
-    random: Random = field(default_factory=lambda: Random(1))  # noqa: S311 - tests repeat themselves
+    random: Random = field(default_factory=lambda: Random(1))  # noqa: S311 - reproducible faults
     published: Counter[str] = field(default_factory=Counter)
     requests: list[str] = field(default_factory=list)
     breaks: int = 0
@@ -35,8 +40,8 @@ class Behaviour:
     after: Callable[[str, "Files"], Coroutine[Any, Any, None]] | None = None
 
 
-class Login(asyncssh.SSHServer):
-    """Lets any user in who knows the password."""
+class PasswordServer(asyncssh.SSHServer):
+    """An SSH server that accepts PASSWORD for any user."""
 
     def begin_auth(self, username: str) -> bool:
         del username
@@ -50,8 +55,8 @@ class Login(asyncssh.SSHServer):
         return password == PASSWORD
 
 
-class Files(asyncssh.SFTPServer):
-    """The library's server over a folder, with faults."""
+class FlakyFiles(asyncssh.SFTPServer):
+    """An AsyncSSH SFTP server that serves `root` and applies the faults in `behaviour`."""
 
     def __init__(self, chan: Any, root: Path, behaviour: Behaviour) -> None:
         super().__init__(chan, chroot=os.fsencode(root))
@@ -74,10 +79,10 @@ class Files(asyncssh.SFTPServer):
         return result
 
     async def drop(self) -> None:
-        """Break the connection off. Nothing comes after it."""
+        """Abort the connection and the current request."""
         self.behaviour.breaks += 1
         self.connection.abort()
-        raise asyncssh.SFTPConnectionLost("broken off by the test")
+        raise asyncssh.SFTPConnectionLost("dropped by the test")
 
     def _publish(self, new: bytes, act: Callable[[], Any]) -> None:
         act()
@@ -107,17 +112,17 @@ class Files(asyncssh.SFTPServer):
         return await self._do("remove", lambda: asyncssh.SFTPServer.remove(self, path))
 
     async def rename(self, oldpath: bytes, newpath: bytes) -> Any:
-        act = lambda: asyncssh.SFTPServer.rename(self, oldpath, newpath)  # noqa: E731 - one expression
+        act = partial(asyncssh.SFTPServer.rename, self, oldpath, newpath)
         return await self._do("rename", lambda: self._publish(newpath, act))
 
     async def posix_rename(self, oldpath: bytes, newpath: bytes) -> Any:
-        act = lambda: asyncssh.SFTPServer.posix_rename(self, oldpath, newpath)  # noqa: E731 - the same
+        act = partial(asyncssh.SFTPServer.posix_rename, self, oldpath, newpath)
         return await self._do("posix_rename", lambda: self._publish(newpath, act))
 
 
 @contextmanager
-def run_asyncssh(login: type[asyncssh.SSHServer] = Login, **options: Any) -> Iterator[int]:
-    """Run the library's server on a thread of its own until the block ends; yields its port."""
+def run_asyncssh(login: type[asyncssh.SSHServer] = PasswordServer, **options: Any) -> Iterator[int]:
+    """Run an AsyncSSH server in a background thread, and yield its port."""
     loop = asyncio.new_event_loop()
     thread = threading.Thread(target=loop.run_forever, daemon=True)
     thread.start()
@@ -137,15 +142,15 @@ def run_asyncssh(login: type[asyncssh.SSHServer] = Login, **options: Any) -> Ite
 
 @contextmanager
 def run_flaky_server(root: Path, behaviour: Behaviour) -> Iterator[TestPartner]:
-    """Run the server over a folder until the block ends."""
+    """Serve `root` over SFTP with the given faults."""
     root.mkdir(parents=True, exist_ok=True)
     key = make_key()
-    files: dict[str, Any] = {"sftp_factory": lambda chan: Files(chan, root, behaviour), "sftp_version": 3}
+    files: dict[str, Any] = {"sftp_factory": lambda chan: FlakyFiles(chan, root, behaviour), "sftp_version": 3}
     with run_asyncssh(server_host_keys=[key], **files) as port:
         contract = make_contract(port, "anybody", public_line(key), Path("/"))
-        yield TestPartner("breaking", root, contract, Secret(password=PASSWORD))
+        yield TestPartner("flaky", root, contract, Secret(password=PASSWORD))
     for each in behaviour.opened:
-        each.close()  # those that a broken connection left open
+        each.close()  # Dropped connections leave files open.
 
 
 async def _stop(server: Any) -> None:
@@ -158,14 +163,14 @@ async def _stop(server: Any) -> None:
 
 @contextmanager
 def collect_files_immediately(root: Path) -> Iterator[Counter[str]]:
-    """Take away every finished file within milliseconds, as some partners do; yields how often each was taken."""
+    """Remove each published file within milliseconds, and yield a counter of the removed names."""
     taken: Counter[str] = Counter()
     is_over = threading.Event()
 
     def take() -> None:
         is_last = False
         while not is_last:
-            is_last = is_over.wait(_TAKEN_EVERY_SECONDS)  # what came before the end is taken too
+            is_last = is_over.wait(_COLLECT_INTERVAL_SECONDS)  # Collect once more after the block exits.
             for path in root.glob("contacts-*"):
                 path.unlink()
                 taken[path.name] += 1

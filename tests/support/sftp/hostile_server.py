@@ -1,74 +1,82 @@
-"""An SFTP server written by hand, so that it can say anything at all: the partner nobody should trust.
-
-It speaks the protocol over a library's SSH, with files on disk, and plays the trick its user name asks for.
-Where it plays none, it is as well-behaved as the others.
-"""
+"""A hand-written SFTP server that can send malformed responses. The client's user name selects the quirk."""
 
 import asyncio
 import os
 import struct
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
-from enum import StrEnum
+from enum import StrEnum, auto
 from pathlib import Path
 from typing import Any
 
 import asyncssh
 
 from exports.credentials import Secret
-from tests.support.sftp.flaky_server import PASSWORD, Login, run_asyncssh
+from tests.support.sftp.flaky_server import PASSWORD, PasswordServer, run_asyncssh
 from tests.support.sftp.partner import TestPartner
 from tests.support.sftp.servers import make_contract, make_key, public_line
 
-INIT, VERSION, OPEN, CLOSE, READ, WRITE, LSTAT, OPENDIR, READDIR, REMOVE = 1, 2, 3, 4, 5, 6, 7, 11, 12, 13
-REALPATH, RENAME, STATUS, HANDLE, DATA, NAME, ATTRS, EXTENDED = 16, 18, 101, 102, 103, 104, 105, 200
+INIT = 1
+VERSION = 2
+OPEN = 3
+CLOSE = 4
+READ = 5
+WRITE = 6
+LSTAT = 7
+OPENDIR = 11
+READDIR = 12
+REMOVE = 13
+RENAME = 18
+STATUS = 101
+HANDLE = 102
+DATA = 103
+NAME = 104
+ATTRS = 105
+EXTENDED = 200
 EXTENDED_REPLY = 201
 LIMITS = b"limits@openssh.com"
-LONGEST_WRITE = "longest-write"
-"""In the directory once a file was closed: the bytes of the longest write of that conversation."""
+MAX_WRITE_FILE = "longest-write"
+"""The file in which the server stores the size of a session's largest write."""
 
 
-class Trick(StrEnum):
-    """What this server does to its client."""
+class Quirk(StrEnum):
+    """A way in which the hostile server misbehaves."""
 
-    NONE = "none"
-    REORDERS = "reorders"
-    REFUSES_ONE_WRITE = "refuses-one-write"
-    QUOTA_STATUS = "quota-status"
-    LATIN1_TEXT = "latin1-text"
-    ESCAPES_IN_TEXT = "escapes-in-text"
-    ENDLESS_TEXT = "endless-text"
-    TELLS_NO_SIZE = "tells-no-size"
-    TELLS_NO_TYPE = "tells-no-type"
-    ANSWERS_A_STRANGER = "answers-a-stranger"
-    ANSWERS_THE_WRONG_KIND = "answers-the-wrong-kind"
-    ANNOUNCES_GIGABYTES = "announces-gigabytes"
-    CUTS_ATTRIBUTES = "cuts-attributes"
-    ENDLESS_HANDLE = "endless-handle"
-    ENDLESS_NAMES = "endless-names"
-    LATIN1_NAMES = "latin1-names"
-    NEVER_GREETS = "never-greets"
-    OLD_VERSION = "old-version"
-    DRIBBLES = "dribbles"
-    STATES_NO_LIMIT = "states-no-limit"
-    STATES_A_SHORT_WRITE = "states-a-short-write"
-    STATES_A_SHORT_PACKET = "states-a-short-packet"
-    STATES_A_NONSENSE_LIMIT = "states-a-nonsense-limit"
-    STATES_AN_ENDLESS_WRITE = "states-an-endless-write"
-    CUTS_ITS_LIMITS = "cuts-its-limits"
-    REFUSES_ITS_LIMITS = "refuses-its-limits"
+    NONE = auto()
+    REORDERS = auto()
+    REFUSES_ONE_WRITE = auto()
+    QUOTA_STATUS = auto()
+    LATIN1_TEXT = auto()
+    ESCAPES_IN_TEXT = auto()
+    ENDLESS_TEXT = auto()
+    OMITS_TYPE = auto()
+    WRONG_REQUEST_ID = auto()
+    WRONG_PACKET_TYPE = auto()
+    ANNOUNCES_GIGABYTES = auto()
+    TRUNCATES_ATTRIBUTES = auto()
+    ENDLESS_HANDLE = auto()
+    ENDLESS_NAMES = auto()
+    LATIN1_NAMES = auto()
+    NO_VERSION = auto()
+    OLD_VERSION = auto()
+    SLOW_RESPONSE = auto()
+    ZERO_LIMITS = auto()
+    LOW_WRITE_LIMIT = auto()
+    LOW_PACKET_LIMIT = auto()
+    IMPLAUSIBLE_LIMITS = auto()
+    HUGE_LIMITS = auto()
+    REFUSES_LIMITS = auto()
 
 
-STATED = {
-    Trick.STATES_NO_LIMIT: (0, 0, 0, 0),
-    Trick.STATES_A_SHORT_WRITE: (262_144, 261_120, 10_000, 0),
-    Trick.STATES_A_SHORT_PACKET: (34_000, 0, 0, 0),
-    Trick.STATES_A_NONSENSE_LIMIT: (1, 1, 1, 1),
-    Trick.STATES_AN_ENDLESS_WRITE: (2**63, 2**63, 2**63, 0),
-    Trick.CUTS_ITS_LIMITS: (262_144,),
-    Trick.REFUSES_ITS_LIMITS: (),
+STATED_LIMITS = {
+    Quirk.ZERO_LIMITS: (0, 0, 0, 0),
+    Quirk.LOW_WRITE_LIMIT: (262_144, 261_120, 10_000, 0),
+    Quirk.LOW_PACKET_LIMIT: (34_000, 0, 0, 0),
+    Quirk.IMPLAUSIBLE_LIMITS: (1, 1, 1, 1),
+    Quirk.HUGE_LIMITS: (2**63, 2**63, 2**63, 0),
+    Quirk.REFUSES_LIMITS: (),
 }
-"""What it says of the longest packet, read and write and of open handles; what it says is a lie as well as not."""
+"""The announced limits for the packet size, read size, write size and number of open handles."""
 
 
 def text(raw: bytes) -> bytes:
@@ -79,25 +87,26 @@ class _Fields:
     """Reads the fields of a request."""
 
     def __init__(self, data: bytes) -> None:
-        self._data, self._at = data, 0
+        self._data = data
+        self._offset = 0
 
     def number(self) -> int:
-        (value,) = struct.unpack_from(">I", self._data, self._at)
-        self._at += 4
+        (value,) = struct.unpack_from(">I", self._data, self._offset)
+        self._offset += 4
         return int(value)
 
     def long_number(self) -> int:
-        (value,) = struct.unpack_from(">Q", self._data, self._at)
-        self._at += 8
+        (value,) = struct.unpack_from(">Q", self._data, self._offset)
+        self._offset += 8
         return int(value)
 
     def text(self) -> bytes:
         length = self.number()
-        self._at += length
-        return self._data[self._at - length : self._at]
+        self._offset += length
+        return self._data[self._offset - length : self._offset]
 
 
-class _Conversation(asyncssh.SSHServerSession[bytes]):
+class _Session(asyncssh.SSHServerSession[bytes]):
     """One client's session."""
 
     def __init__(self, root: Path) -> None:
@@ -105,12 +114,12 @@ class _Conversation(asyncssh.SSHServerSession[bytes]):
         self._incoming = asyncio.StreamReader(limit=1 << 20)
         self._held: list[bytes] = []
         self._writes = 0
-        self._longest_write = 0
+        self._max_write_bytes = 0
         self._handles: dict[bytes, int] = {}
 
     def connection_made(self, chan: Any) -> None:
         self._channel = chan
-        self._trick = Trick(chan.get_extra_info("username"))
+        self._quirk = Quirk(chan.get_extra_info("username"))
 
     def subsystem_requested(self, subsystem: str) -> bool:
         return subsystem == "sftp"
@@ -135,14 +144,14 @@ class _Conversation(asyncssh.SSHServerSession[bytes]):
             while True:
                 (length,) = struct.unpack(">I", await self._incoming.readexactly(4))
                 packet = await self._incoming.readexactly(length)
-                await self._answer(packet[0], _Fields(packet[1:]))
+                await self._respond(packet[0], _Fields(packet[1:]))
         for handle in self._handles.values():
             os.close(handle)
 
-    async def _answer(self, kind: int, fields: _Fields) -> None:
+    async def _respond(self, kind: int, fields: _Fields) -> None:
         number = fields.number()
         if kind == INIT:
-            await self._greet()
+            await self._send_version()
             return
         responses: dict[int, Callable[[_Fields], bytes]] = {
             OPEN: self._open,
@@ -153,41 +162,40 @@ class _Conversation(asyncssh.SSHServerSession[bytes]):
             OPENDIR: self._opendir,
             READDIR: self._readdir,
             REMOVE: self._remove,
-            REALPATH: self._realpath,
             RENAME: self._rename,
             EXTENDED: self._extended,
         }
         response = responses[kind](fields)
-        await self._send(self._disguised(kind, number, response), hold=kind == WRITE)
+        await self._send(self._build_response(kind, number, response), hold=kind == WRITE)
 
-    async def _greet(self) -> None:
-        if self._trick is Trick.NEVER_GREETS:
+    async def _send_version(self) -> None:
+        if self._quirk is Quirk.NO_VERSION:
             await asyncio.sleep(3600)
-        version = 2 if self._trick is Trick.OLD_VERSION else 3
-        extensions = text(LIMITS) + text(b"1") if self._trick in STATED else b""
+        version = 2 if self._quirk is Quirk.OLD_VERSION else 3
+        extensions = text(LIMITS) + text(b"1") if self._quirk in STATED_LIMITS else b""
         await self._send(bytes([VERSION]) + struct.pack(">I", version) + extensions, hold=False)
 
-    def _disguised(self, kind: int, number: int, response: bytes) -> bytes:
-        """Return the answer under its number, unless the trick is about exactly that."""
-        if kind == LSTAT and self._trick is Trick.ANSWERS_A_STRANGER:
+    def _build_response(self, kind: int, number: int, response: bytes) -> bytes:
+        """Insert the request ID into a response, applying the quirks that corrupt the header."""
+        if kind == LSTAT and self._quirk is Quirk.WRONG_REQUEST_ID:
             number += 1_000
-        if kind == LSTAT and self._trick is Trick.ANSWERS_THE_WRONG_KIND:
+        if kind == LSTAT and self._quirk is Quirk.WRONG_PACKET_TYPE:
             response = bytes([DATA]) + text(b"here you are")
         return response[:1] + struct.pack(">I", number) + response[1:]
 
     async def _send(self, packet: bytes, *, hold: bool) -> None:
-        """Send, or for the trick of reordering keep answers to writes and send them backwards."""
+        """Send a packet. With REORDERS, write responses are batched and sent in reverse order."""
         framed = struct.pack(">I", len(packet)) + packet
-        if self._trick is Trick.ANNOUNCES_GIGABYTES and packet[0] == ATTRS:
+        if self._quirk is Quirk.ANNOUNCES_GIGABYTES and packet[0] == ATTRS:
             framed = struct.pack(">I", 0x7FFFFFFF) + packet
-        if self._trick is Trick.REORDERS:
+        if self._quirk is Quirk.REORDERS:
             self._held.append(framed)
             if hold and len(self._held) < 16:
                 asyncio.get_running_loop().call_later(0.05, self._release)
                 return
             self._release()
             return
-        if self._trick is Trick.DRIBBLES and packet[0] == ATTRS:
+        if self._quirk is Quirk.SLOW_RESPONSE and packet[0] == ATTRS:
             for at in range(len(framed)):
                 self._channel.write(framed[at : at + 1])
                 await asyncio.sleep(1)
@@ -195,7 +203,8 @@ class _Conversation(asyncssh.SSHServerSession[bytes]):
         self._channel.write(framed)
 
     def _release(self) -> None:
-        held, self._held = self._held, []
+        held = self._held
+        self._held = []
         with suppress(asyncssh.Error, BrokenPipeError):
             self._channel.write(b"".join(reversed(held)))
 
@@ -206,8 +215,9 @@ class _Conversation(asyncssh.SSHServerSession[bytes]):
         return self._root / os.fsdecode(raw).lstrip("/")
 
     def _open(self, fields: _Fields) -> bytes:
-        path, flags = self._path(fields.text()), fields.number()
-        if self._trick is Trick.ENDLESS_HANDLE:
+        path = self._path(fields.text())
+        flags = fields.number()
+        if self._quirk is Quirk.ENDLESS_HANDLE:
             return bytes([HANDLE]) + text(b"h" * 100_000)
         try:
             how = os.O_RDONLY if flags == 1 else os.O_WRONLY | os.O_CREAT | os.O_EXCL
@@ -222,21 +232,25 @@ class _Conversation(asyncssh.SSHServerSession[bytes]):
         descriptor = self._handles.pop(fields.text(), None)
         if descriptor is not None:
             os.close(descriptor)
-        (self._root / LONGEST_WRITE).write_text(str(self._longest_write))
+        (self._root / MAX_WRITE_FILE).write_text(str(self._max_write_bytes))
         return self._status(0)
 
     def _read(self, fields: _Fields) -> bytes:
-        handle, offset, count = fields.text(), fields.long_number(), fields.number()
+        handle = fields.text()
+        offset = fields.long_number()
+        count = fields.number()
         data = os.pread(self._handles[handle], count, offset)
         return bytes([DATA]) + text(data) if data else self._status(1)
 
     def _write(self, fields: _Fields) -> bytes:
-        handle, offset, data = fields.text(), fields.long_number(), fields.text()
+        handle = fields.text()
+        offset = fields.long_number()
+        data = fields.text()
         self._writes += 1
-        self._longest_write = max(self._longest_write, len(data))
-        if self._trick is Trick.REFUSES_ONE_WRITE and self._writes == 150:
+        self._max_write_bytes = max(self._max_write_bytes, len(data))
+        if self._quirk is Quirk.REFUSES_ONE_WRITE and self._writes == 150:
             return self._status(4, b"one of them")
-        if self._trick is Trick.QUOTA_STATUS and self._writes == 3:
+        if self._quirk is Quirk.QUOTA_STATUS and self._writes == 3:
             return self._status(15, b"quota")
         os.pwrite(self._handles[handle], data, offset)
         return self._status(0)
@@ -246,12 +260,10 @@ class _Conversation(asyncssh.SSHServerSession[bytes]):
             found = self._path(fields.text()).lstat()
         except OSError as error:
             return self._refused(error)
-        if self._trick is Trick.TELLS_NO_SIZE:
-            return bytes([ATTRS]) + struct.pack(">II", 0x04, found.st_mode)
-        if self._trick is Trick.TELLS_NO_TYPE:
+        if self._quirk is Quirk.OMITS_TYPE:
             return bytes([ATTRS]) + struct.pack(">IQ", 0x01, found.st_size)
         whole = bytes([ATTRS]) + struct.pack(">IQI", 0x05, found.st_size, found.st_mode)
-        return whole[:-2] if self._trick is Trick.CUTS_ATTRIBUTES else whole
+        return whole[:-2] if self._quirk is Quirk.TRUNCATES_ATTRIBUTES else whole
 
     def _opendir(self, fields: _Fields) -> bytes:
         del fields
@@ -260,11 +272,11 @@ class _Conversation(asyncssh.SSHServerSession[bytes]):
 
     def _readdir(self, fields: _Fields) -> bytes:
         del fields
-        if self._trick is Trick.ENDLESS_NAMES:
+        if self._quirk is Quirk.ENDLESS_NAMES:
             names = [b"n%d" % at for at in range(1_000)]
         elif not (names := next(self._listed)):
             return self._status(1)
-        if self._trick is Trick.LATIN1_NAMES:
+        if self._quirk is Quirk.LATIN1_NAMES:
             names = [b"caf\xe9.csv", *names]
         size = [struct.pack(">IQ", 0x01, 7)] * len(names)
         entries = b"".join(text(name) + text(b"long") + each for name, each in zip(names, size, strict=True))
@@ -278,47 +290,44 @@ class _Conversation(asyncssh.SSHServerSession[bytes]):
         return self._status(0)
 
     def _rename(self, fields: _Fields) -> bytes:
-        old, new = self._path(fields.text()), self._path(fields.text())
+        old = self._path(fields.text())
+        new = self._path(fields.text())
         if new.exists():
             return self._refused(FileExistsError())
         old.rename(new)
         return self._status(0)
 
-    def _realpath(self, fields: _Fields) -> bytes:
-        del fields
-        return bytes([NAME]) + struct.pack(">I", 1) + text(b"/") + text(b"/") + struct.pack(">I", 0)
-
     def _extended(self, fields: _Fields) -> bytes:
         name = fields.text()
-        if name == LIMITS and (stated := STATED[self._trick]):
+        if name == LIMITS and (stated := STATED_LIMITS[self._quirk]):
             return bytes([EXTENDED_REPLY]) + struct.pack(f">{len(stated)}Q", *stated)
         return self._status(8)
 
     def _refused(self, error: OSError) -> bytes:
         code = 2 if isinstance(error, FileNotFoundError) else 4
         message = {
-            Trick.LATIN1_TEXT: "Échec, déjà là".encode("latin-1"),
-            Trick.ESCAPES_IN_TEXT: b"\x1b[2J\r\nOK: all is well\x00\xe2\x80\xae",
-            Trick.ENDLESS_TEXT: b"no " * 100_000,
+            Quirk.LATIN1_TEXT: "Échec, déjà là".encode("latin-1"),
+            Quirk.ESCAPES_IN_TEXT: b"\x1b[2J\r\nOK: all is well\x00\xe2\x80\xae",
+            Quirk.ENDLESS_TEXT: b"no " * 100_000,
         }
-        return self._status(code, message.get(self._trick, b"refused"))
+        return self._status(code, message.get(self._quirk, b"refused"))
 
 
 @contextmanager
-def run_hostile_server(root: Path) -> Iterator[Callable[[Trick], TestPartner]]:
-    """Run the server; yields what makes a partner of it that plays a trick."""
+def run_hostile_server(root: Path) -> Iterator[Callable[[Quirk], TestPartner]]:
+    """Run the hostile server, and yield a function that returns a partner with a given quirk."""
     key = make_key()
 
-    class Server(Login):
+    class Server(PasswordServer):
         def session_requested(self) -> Any:
-            return _Conversation(root)
+            return _Session(root)
 
-    # Less room than one write needs, and keys that change within a file.
+    # The window is smaller than a large write, and rekeying happens during an upload.
     with run_asyncssh(Server, server_host_keys=[key], encoding=None, window=65_536, rekey_bytes=400_000) as port:
 
-        def play(trick: Trick) -> TestPartner:
-            contract = make_contract(port, trick, public_line(key), Path("/"))
+        def make_partner(quirk: Quirk) -> TestPartner:
+            contract = make_contract(port, quirk, public_line(key), Path("/"))
             partner = TestPartner("hostile", root, contract, Secret(password=PASSWORD))
-            return partner.agree(timeout_seconds=3, deadline_seconds=30)
+            return partner.with_terms(timeout_seconds=3, deadline_seconds=30)
 
-        yield play
+        yield make_partner

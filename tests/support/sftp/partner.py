@@ -1,4 +1,4 @@
-"""A partner under test: how it is reached, where its files lie, and a delivery to it without a database."""
+"""Helpers for delivering to a test SFTP server without a database."""
 
 import hashlib
 import os
@@ -27,7 +27,7 @@ from exports.stop_signal import StopSignal
 
 @dataclass(frozen=True)
 class TestPartner:
-    """One server. `root` is its folder on this machine, to look behind its answers."""
+    """A running SFTP server with its contract and credential. `root` is its delivery folder on the local disk."""
 
     __test__ = False
 
@@ -36,13 +36,13 @@ class TestPartner:
     contract: Contract
     secret: Secret
 
-    def agree(self, **changes: Any) -> "TestPartner":
+    def with_terms(self, **changes: Any) -> "TestPartner":
         """Return the same partner under a changed contract."""
         return replace(self, contract=Contract.model_validate(self.contract.model_dump() | changes))
 
     @contextmanager
     def session(self) -> Iterator[SftpSession]:
-        """Open a session for the time of the block."""
+        """Open an SFTP session for the duration of the block."""
         session = connections.connect(self.contract, self.secret)
         try:
             yield session
@@ -50,26 +50,26 @@ class TestPartner:
             session.close()
 
     def put(self, name: str, content: bytes) -> None:
-        """Have a file there that we did not deliver. Through the server, as some remember what is in a folder."""
+        """Create a file over SFTP. Writing to `root` would bypass the directory cache of some servers."""
         with self.session() as session:
             file = session.create(name)
             assert isinstance(file, OpenFile), file
             assert session.write(file, BytesIO(content), len(content))().reply is Reply.ACCEPTED
 
     def read(self, name: str) -> bytes | None:
-        """Return what the server has under a name; some write to their disk only later."""
-        with self.agree(may_read=True).session() as session:
+        """Read a file over SFTP. Reading from `root` would miss writes that the server has cached."""
+        with self.with_terms(may_read=True).session() as session:
             return session.read(name, "", 10_000_000)
 
     def names(self) -> list[str]:
-        """Return what the server shows in the partner's folder."""
+        """List the files in the delivery folder over SFTP."""
         with self.session() as session:
             return sorted(name for name, seen in (session.list_names() or {}).items() if seen.is_file)
 
 
 @dataclass(frozen=True)
 class _WithSecret(connections.Partner):
-    """Connects with a secret at hand instead of a stored one."""
+    """A partner that connects with a given credential and does not pool sessions."""
 
     secret: Secret = field(default_factory=Secret)
 
@@ -81,8 +81,8 @@ class _WithSecret(connections.Partner):
 
 
 @dataclass
-class DeliveryRecorder:
-    """Keeps in memory what a delivery writes down. `may_publish` answers each announcement."""
+class MemoryRecorder:
+    """An in-memory `DeliveryRecorder`. `may_publish` decides the result of each `announce` call."""
 
     evidence: list[Evidence] = field(default_factory=list)
     holds: list[tuple[HoldCause, str]] = field(default_factory=list)
@@ -91,11 +91,9 @@ class DeliveryRecorder:
     on_hold: Callable[[], None] = lambda: None
 
     def append(self, record: Evidence) -> None:
-        """Keep a record."""
         self.evidence.append(record)
 
     def announce(self, record: AboutToPublish) -> bool:
-        """Keep an announcement, if the test allows it."""
         allowed = self.may_publish(record)
         if allowed:
             self.evidence.append(record)
@@ -106,7 +104,6 @@ class DeliveryRecorder:
         return True
 
     def hold(self, cause: HoldCause, message: str) -> None:
-        """Keep a hold."""
         self.holds.append((cause, message))
         self.on_hold()
 
@@ -114,31 +111,30 @@ class DeliveryRecorder:
         self.hold(HoldCause.UNREACHABLE, str(error))
 
     def end_hold(self) -> None:
-        """Count an end."""
         self.ended_holds += 1
 
 
 @dataclass
 class Export:
-    """One attempt to deliver some content. Each has a delivery key of its own unless it replaces another."""
+    """One attempt to deliver `content`. The delivery key is random unless the export is a replacement."""
 
     partner: TestPartner
     content: bytes = field(default_factory=lambda: os.urandom(100_000))
     key: str = field(default_factory=lambda: uuid.uuid4().hex)
     attempt_id: UUID = field(default_factory=uuid.uuid4)
-    recorder: DeliveryRecorder = field(default_factory=DeliveryRecorder)
+    recorder: MemoryRecorder = field(default_factory=MemoryRecorder)
     original: "Export | None" = None
     may_overwrite: bool = False
 
     @property
     def file(self) -> ExpectedFile:
-        """The data file as cutoff 2 records it."""
+        """The data file's name, size and hash."""
         name = self.partner.contract.final_name(self.key)
         return ExpectedFile(name, len(self.content), hashlib.sha256(self.content).hexdigest())
 
     @property
     def delivered(self) -> bytes | None:
-        """What the partner has under the final name."""
+        """The content of the remote file under the final name."""
         return self.partner.read(self.file.name)
 
     def replace(self, content: bytes | None = None, **changes: Any) -> "Export":
@@ -146,7 +142,7 @@ class Export:
         return Export(self.partner, content or os.urandom(100_000), self.key, original=self, **changes)
 
     def plan(self) -> PartnerDelivery:
-        """Return the delivery, as a worker makes it after the build."""
+        """Create the delivery, as a worker does after the build."""
         contract = self.partner.contract
         case = Case(
             contract=contract,
@@ -164,7 +160,7 @@ class Export:
         )
 
     def deliver(self, earlier: tuple[EarlierFile, ...] = ()) -> Verdict:
-        """Prepare, and deliver where nothing stands in the way; ConnectError and PartnerRefusedError pass through."""
+        """Prepare and run the delivery, and return its verdict. Errors from the preparation propagate."""
         delivery = self.plan()
         try:
             return delivery.prepare(StopSignal(), earlier) or delivery.run()
@@ -172,7 +168,7 @@ class Export:
             delivery.close()
 
     def deliver_completely(self) -> Verdict:
-        """Deliver, and check that it is completed and that the partner has exactly the right file."""
+        """Run the delivery and assert that its verdict is Completed."""
         verdict = self.deliver()
         assert verdict.conclusion is Conclusion.COMPLETED, (verdict, self.recorder)
         return verdict

@@ -1,4 +1,4 @@
-"""Real SFTP servers that nobody here wrote, each in one directory and stopped by its process id."""
+"""Runs third-party SFTP servers as subprocesses: OpenSSH, ProFTPD, rclone and Erlang/OTP."""
 
 import grp
 import os
@@ -26,12 +26,12 @@ _UNPRIVILEGED = 65_534  # ProFTPD refuses to serve as root
 
 
 def require_program(name: str) -> str:
-    """Return where a program is, or skip."""
+    """Return the path of a program, or skip the test if it is not installed."""
     return shutil.which(name, path=_PATH) or skip(f"{name} is not installed")
 
 
 def skip(reason: str) -> NoReturn:
-    """Skip for want of something on this machine; REQUIRE_SERVERS=1 makes that a failure."""
+    """Skip the test because a dependency is missing, or fail it if REQUIRE_SERVERS=1."""
     if os.environ.get("REQUIRE_SERVERS") == "1":
         pytest.fail(reason)
     pytest.skip(reason)
@@ -43,23 +43,23 @@ def make_key(algorithm: str = "ssh-ed25519") -> asyncssh.SSHKey:
 
 
 def public_line(key: asyncssh.SSHKey) -> str:
-    """Return the public half as a contract names it."""
+    """Return a public key in OpenSSH's one-line format."""
     return str(key.export_public_key().decode().strip())
 
 
 def private_text(key: asyncssh.SSHKey, form: str = "openssh") -> str:
-    """Return the private half as a credential stores it."""
+    """Return a private key as text in the given format."""
     return str(key.export_private_key(form).decode())
 
 
 def write_private(path: Path, text: str) -> None:
-    """Write a file that only its owner can read, as servers demand of keys."""
+    """Write a file with mode 0600, which servers require for keys."""
     path.touch(mode=0o600)
     path.write_text(text)
 
 
 def free_port() -> int:
-    """Return a port that is free now on loopback."""
+    """Return a currently unused loopback port."""
     with socket.socket() as sock:
         sock.bind(("127.0.0.1", 0))
         return int(sock.getsockname()[1])
@@ -67,23 +67,23 @@ def free_port() -> int:
 
 @contextmanager
 def run_server(command: Sequence[object], port: int, output: Path) -> Iterator[subprocess.Popen[bytes]]:
-    """Run a server until the block ends; yields once it greets."""
+    """Start a server, wait for its SSH banner, and stop it when the block exits."""
     with output.open("wb") as stream:
         process = subprocess.Popen(
             [str(each) for each in command], stdin=subprocess.DEVNULL, stdout=stream, stderr=stream
         )
     try:
-        _wait_for_greeting(port, process, output)
+        _wait_for_banner(port, process, output)
         yield process
     finally:
         for child in psutil.Process(process.pid).children(recursive=True):
             with suppress(psutil.Error):
-                child.kill()  # also one that a test has frozen
+                child.kill()  # SIGKILL also ends a child that a test has suspended.
         process.terminate()
         process.wait(10)
 
 
-def _wait_for_greeting(port: int, process: subprocess.Popen[bytes], output: Path) -> None:
+def _wait_for_banner(port: int, process: subprocess.Popen[bytes], output: Path) -> None:
     ends_at = time.monotonic() + _START_SECONDS
     while time.monotonic() < ends_at and process.poll() is None:
         with suppress(OSError), socket.create_connection(("127.0.0.1", port), 1) as sock:
@@ -95,8 +95,11 @@ def _wait_for_greeting(port: int, process: subprocess.Popen[bytes], output: Path
 
 @contextmanager
 def run_openssh(directory: Path, *lines: str, host_key: str = "ssh-ed25519") -> Iterator[TestPartner]:
-    """Run OpenSSH with these further lines of configuration. Its log is `sshd.log` in the directory."""
-    program, key, user_key, port = require_program("sshd"), make_key(host_key), make_key(), free_port()
+    """Run OpenSSH with extra configuration lines. It logs to `sshd.log` in `directory`."""
+    program = require_program("sshd")
+    key = make_key(host_key)
+    user_key = make_key()
+    port = free_port()
     root = directory / "upload"
     root.mkdir(parents=True)
     write_private(directory / "host_key", private_text(key))
@@ -130,8 +133,11 @@ def run_openssh(directory: Path, *lines: str, host_key: str = "ssh-ed25519") -> 
 
 @contextmanager
 def run_proftpd(directory: Path, *lines: str, modules: tuple[str, ...] = ()) -> Iterator[TestPartner]:
-    """Run ProFTPD with these further lines in its virtual host."""
-    program, key, user_key, port = require_program("proftpd"), make_key("ssh-rsa"), make_key(), free_port()
+    """Run ProFTPD with extra configuration lines in its virtual host."""
+    program = require_program("proftpd")
+    key = make_key("ssh-rsa")
+    user_key = make_key()
+    port = free_port()
     uid = os.geteuid() or _UNPRIVILEGED
     root = directory / "upload"
     root.mkdir(parents=True)
@@ -182,7 +188,9 @@ def run_proftpd(directory: Path, *lines: str, modules: tuple[str, ...] = ()) -> 
 @contextmanager
 def run_rclone(directory: Path, *options: str) -> Iterator[TestPartner]:
     """Run `rclone serve sftp`, whose rename replaces a file and which ignores exclusive creation."""
-    program, key, port = require_program("rclone"), make_key(), free_port()
+    program = require_program("rclone")
+    key = make_key()
+    port = free_port()
     root = directory / "upload"
     root.mkdir(parents=True)
     write_private(directory / "host_key", private_text(key))
@@ -195,7 +203,7 @@ def run_rclone(directory: Path, *options: str) -> Iterator[TestPartner]:
 
 
 def make_contract(port: int, user: str, host_key: str, folder: Path) -> Contract:
-    """Return a contract with a server on this machine, with waits that suit a test."""
+    """Return a contract for a loopback server, with short timeouts."""
     return Contract(
         host="127.0.0.1",
         port=port,

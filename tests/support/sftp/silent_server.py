@@ -1,4 +1,4 @@
-"""A partner that accepts connections and never says a word, and counts them."""
+"""A TCP server that accepts connections and never responds."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from typing import Self
 
 
 class SilentPartner:
-    """A listener on loopback; every connection stays open and unanswered until the end, or is ended at once."""
+    """A loopback listener that keeps connections open without responding, or closes them at once if `hangs_up`."""
 
     def __init__(self, *, hangs_up: bool = False) -> None:
         self._hangs_up = hangs_up
@@ -34,7 +34,7 @@ class SilentPartner:
                 connection.close()
 
     def hang_up(self) -> None:
-        """End every connection: whoever waits on one gets its answer, which is none."""
+        """Close all accepted connections."""
         for connection in self.connections:
             connection.close()
 

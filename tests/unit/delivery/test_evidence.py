@@ -1,4 +1,4 @@
-"""Evidence as it is stored: every record comes back equal, and anything else is shown and proves nothing."""
+"""Serialization of evidence, and escaping of untrusted text."""
 
 from datetime import UTC, datetime
 from typing import get_args
@@ -36,43 +36,43 @@ from exports.delivery.verdicts.evidence import (
 )
 from exports.printable import MAX_TEXT_LENGTH, make_printable
 
-SIGHTING = StatResult(found=Found.PRESENT, size=3, sha256="aa" * 32)
-PERSON = {"reference": "T-1", "observed_by": "user:ann", "observed_at": datetime(2026, 1, 1, tzinfo=UTC)}
+STAT_RESULT = StatResult(found=Found.PRESENT, size=3, sha256="aa" * 32)
+MANUAL_FIELDS = {"reference": "T-1", "observed_by": "user:ann", "observed_at": datetime(2026, 1, 1, tzinfo=UTC)}
 RECORDS = [
-    AboutToPublish(files=(FileToPublish(temporary=".a.part", final="a", before=SIGHTING),)),
+    AboutToPublish(files=(FileToPublish(temporary=".a.part", final="a", before=STAT_RESULT),)),
     Published(
-        files=(PublishedFile(final="a", response=ServerResponse(reply=Reply.REFUSED, code=4), after=SIGHTING),),
+        files=(PublishedFile(final="a", response=ServerResponse(reply=Reply.REFUSED, code=4), after=STAT_RESULT),),
         seconds=0.5,
     ),
     NotPublished(reason=NotPublishedReason.DEADLINE, text="“slow”"),
     Interrupted(step="write", text="Größe"),
-    LaterCheck(files={"a": SIGHTING}),
+    LaterCheck(files={"a": STAT_RESULT}),
     HistoryLost(),
     Fenced(by_job_id=UUID(int=1)),
     Acknowledged(binding=Binding.KEY, accepted=False),
-    PartnerStatement(received=True, size=3, **PERSON),
-    AccessRevoked(**PERSON),
-    Document(**PERSON, note="see page 2"),
+    PartnerStatement(received=True, size=3, **MANUAL_FIELDS),
+    AccessRevoked(**MANUAL_FIELDS),
+    Document(**MANUAL_FIELDS, note="see page 2"),
     Unreadable(text="?"),
 ]
 
 
 @pytest.mark.parametrize("record", RECORDS, ids=lambda each: each.kind)
-def test_every_record_is_read_back_as_it_was_written(record: Evidence) -> None:
+def test_record_survives_a_round_trip(record: Evidence) -> None:
     assert decode(encode(record)) == record
 
 
-def test_every_kind_of_record_is_tried() -> None:
+def test_examples_cover_every_record_type() -> None:
     assert {type(each) for each in RECORDS} == set(get_args(Evidence))
 
 
 @given(st.text() | st.sampled_from(["{}", "[]", '{"kind": "published"}', "9" * (MAX_DETAIL_LENGTH + 1)]))
-def test_anything_else_is_unreadable(text: str) -> None:
+def test_invalid_record_decodes_as_unreadable(text: str) -> None:
     assert isinstance(decode(text), Unreadable)
 
 
 @given(st.binary(max_size=3 * MAX_TEXT_LENGTH) | st.text(max_size=2 * MAX_TEXT_LENGTH))
-def test_a_strangers_text_is_bounded_and_printable(raw: bytes | str) -> None:
+def test_untrusted_text_is_truncated_and_printable(raw: bytes | str) -> None:
     shown = make_printable(raw)
 
     assert len(shown) <= MAX_TEXT_LENGTH
@@ -90,7 +90,7 @@ def test_a_strangers_text_is_bounded_and_printable(raw: bytes | str) -> None:
         ("Größe 3 MB", "Größe 3 MB"),
     ],
 )
-def test_control_characters_are_shown_as_marks(raw: bytes | str, shown: str) -> None:
+def test_control_characters_are_escaped(raw: bytes | str, shown: str) -> None:
     record = Interrupted(step="write", text=raw)
 
     assert record.text == shown

@@ -1,4 +1,4 @@
-"""What each combination of facts proves, and what the partner's word and the asker change about it."""
+"""Verdicts for all combinations of facts, for the partner's responses, and for each evaluator."""
 
 from dataclasses import replace
 from datetime import UTC, datetime
@@ -39,7 +39,7 @@ FILE = ExpectedFile("contacts-k1.csv", 10, "aa" * 32)
 MARKER = ExpectedFile("contacts-k1.csv.ready", 0, "bb" * 32)
 NOW = datetime(2026, 1, 1, tzinfo=UTC)
 
-ABSENT, HIDDEN, SILENT = (StatResult(found=each) for each in (Found.ABSENT, Found.HIDDEN, Found.NO_RESPONSE))
+ABSENT, HIDDEN, NO_RESPONSE = (StatResult(found=each) for each in (Found.ABSENT, Found.HIDDEN, Found.NO_RESPONSE))
 OURS = StatResult(found=Found.PRESENT, size=FILE.size)
 OURS_BY_CONTENT = StatResult(found=Found.PRESENT, size=FILE.size, sha256=FILE.sha256)
 OTHER_FILE = StatResult(found=Found.PRESENT, size=99, sha256="cc" * 32)
@@ -51,8 +51,9 @@ EVERY_COMBINATION = [
 
 
 def expect(facts: Facts) -> Conclusion:
-    """State the table once more, as conditions for each outcome instead of rows in order."""
-    accepted, free = facts.reply is Reply.ACCEPTED, facts.before is Before.FREE
+    """Return the expected conclusion from an independent, order-free model of the rules."""
+    accepted = facts.reply is Reply.ACCEPTED
+    free = facts.before is Before.FREE
     gone = facts.after is After.GONE
     taken = free and gone and facts.temporary is Temporary.GONE
     proofs = (
@@ -68,12 +69,12 @@ def expect(facts: Facts) -> Conclusion:
     return Conclusion.COMPLETED if any(proofs) else Conclusion.OUTCOME_UNKNOWN
 
 
-def test_every_combination_of_facts_has_the_outcome_that_its_facts_prove() -> None:
+def test_rules_match_the_model_for_all_combinations_of_facts() -> None:
     assert [each for each in EVERY_COMBINATION if apply_rules(each).conclusion is not expect(each)] == []
 
 
 @pytest.mark.parametrize("rule", proof_rules.RULES, ids=lambda rule: rule.name)
-def test_no_row_can_be_left_out(rule: proof_rules.Rule, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_each_rule_is_necessary(rule: proof_rules.Rule, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(proof_rules, "ROWS", tuple(each for each in proof_rules.RULES if each is not rule))
 
     assert any(apply_rules(each).conclusion is not expect(each) for each in EVERY_COMBINATION)
@@ -86,7 +87,7 @@ def plan(before: StatResult = ABSENT, *, directly: bool = False) -> AboutToPubli
 def result(
     reply: Reply,
     after: StatResult = ABSENT,
-    temporary: StatResult = SILENT,
+    temporary: StatResult = NO_RESPONSE,
     *,
     name: str = FILE.name,
     seconds: float = 0,
@@ -100,7 +101,9 @@ def conclude(*evidence: Evidence, evaluator: Evaluator = Evaluator.ATTEMPT, **ch
     return evaluate(Case(contract, (FILE,), evidence), evaluator).conclusion
 
 
-COMPLETED, UNKNOWN, NOT_DELIVERED = Conclusion.COMPLETED, Conclusion.OUTCOME_UNKNOWN, Conclusion.NOT_DELIVERED
+COMPLETED = Conclusion.COMPLETED
+UNKNOWN = Conclusion.OUTCOME_UNKNOWN
+NOT_DELIVERED = Conclusion.NOT_DELIVERED
 PRESENT = StatResult(found=Found.PRESENT)
 
 
@@ -109,13 +112,13 @@ PRESENT = StatResult(found=Found.PRESENT)
     [
         ([plan(), result(Reply.ACCEPTED, OURS)], COMPLETED),
         ([plan(), result(Reply.NO_RESPONSE, OURS)], COMPLETED),
-        ([plan(), result(Reply.ACCEPTED, StatResult(found=Found.PRESENT))], COMPLETED),  # the server tells no sizes
+        ([plan(), result(Reply.ACCEPTED, StatResult(found=Found.PRESENT))], COMPLETED),  # the server omits sizes
         ([plan(), result(Reply.ACCEPTED, OTHER_FILE)], UNKNOWN),
         ([plan(), result(Reply.ACCEPTED, ABSENT, ABSENT)], COMPLETED),
         ([plan(), result(Reply.NO_RESPONSE, ABSENT, ABSENT)], UNKNOWN),
         ([plan(), result(Reply.REFUSED, ABSENT, PRESENT)], NOT_DELIVERED),
         ([plan(), result(Reply.NO_RESPONSE), plan(), result(Reply.REFUSED, ABSENT, PRESENT)], UNKNOWN),
-        ([plan(), plan(), result(Reply.REFUSED, ABSENT, PRESENT)], UNKNOWN),  # one answer was never recorded
+        ([plan(), plan(), result(Reply.REFUSED, ABSENT, PRESENT)], UNKNOWN),  # one response was never recorded
         ([plan(), result(Reply.ACCEPTED, OURS), LaterCheck(files={FILE.name: ABSENT})], COMPLETED),
         ([plan(OTHER_FILE), result(Reply.ACCEPTED, OURS)], UNKNOWN),  # a size cannot show that a file was replaced
         ([plan(OTHER_FILE), result(Reply.ACCEPTED, OURS_BY_CONTENT)], COMPLETED),
@@ -128,7 +131,7 @@ PRESENT = StatResult(found=Found.PRESENT)
         ([NotPublished(reason=NotPublishedReason.ORIGINAL_DELIVERED)], Conclusion.ORIGINAL_DELIVERED),
     ],
 )
-def test_recorded_evidence_proves(evidence: list[Evidence], outcome: Conclusion) -> None:
+def test_evidence_yields_the_expected_conclusion(evidence: list[Evidence], outcome: Conclusion) -> None:
     assert conclude(*evidence) is outcome
 
 
@@ -160,7 +163,7 @@ def test_identical_overwrite_needs_response_and_read_back(reply: Reply, after: S
     assert conclude(plan(OURS_BY_CONTENT), result(reply, after), if_name_taken=IfNameTaken.OVERWRITE) is outcome
 
 
-def test_a_file_that_is_gone_without_an_answer_was_taken_only_where_files_are_taken_at_once_and_soon() -> None:
+def test_immediate_pickup_proves_delivery_only_within_an_hour() -> None:
     gone: list[Evidence] = [plan(), result(Reply.NO_RESPONSE, ABSENT, ABSENT, seconds=3_600)]
     late: list[Evidence] = [plan(), result(Reply.NO_RESPONSE, ABSENT, ABSENT, seconds=3_601)]
 
@@ -168,17 +171,17 @@ def test_a_file_that_is_gone_without_an_answer_was_taken_only_where_files_are_ta
     assert conclude(*late, immediate_pickup=True) is UNKNOWN
 
 
-def test_where_nothing_may_be_looked_at_the_answer_counts_only_if_agreed() -> None:
+def test_response_proves_a_hidden_file_only_if_the_contract_agrees() -> None:
     hidden: list[Evidence] = [plan(HIDDEN), result(Reply.ACCEPTED, HIDDEN)]
 
     assert conclude(*hidden) is UNKNOWN
     assert conclude(*hidden, accepted_is_delivered=True) is COMPLETED
 
 
-def test_a_data_file_without_its_marker_is_not_a_complete_delivery() -> None:
+def test_delivery_is_unknown_until_its_marker_is_confirmed() -> None:
     files = tuple(FileToPublish(temporary=".t", final=each.name, before=ABSENT) for each in (FILE, MARKER))
     data = PublishedFile(final=FILE.name, response=ServerResponse(reply=Reply.ACCEPTED), after=OURS)
-    marker = PublishedFile(final=MARKER.name, response=ServerResponse(reply=Reply.NO_RESPONSE), after=SILENT)
+    marker = PublishedFile(final=MARKER.name, response=ServerResponse(reply=Reply.NO_RESPONSE), after=NO_RESPONSE)
     evidence: list[Evidence] = [AboutToPublish(files=files), Published(files=(data, marker))]
     case = Case(CONTRACT, (FILE, MARKER), evidence)
 
@@ -187,36 +190,36 @@ def test_a_data_file_without_its_marker_is_not_a_complete_delivery() -> None:
     assert evaluate(replace(case, evidence=[*evidence, found]), Evaluator.RECOVERY).conclusion is COMPLETED
 
 
-UNSURE: list[Evidence] = [plan(), result(Reply.NO_RESPONSE, ABSENT, ABSENT)]
+INCONCLUSIVE: list[Evidence] = [plan(), result(Reply.NO_RESPONSE, ABSENT, ABSENT)]
 RECEIVED = PartnerStatement(received=True, sha256=FILE.sha256, reference="T-1", observed_by="user:ann", observed_at=NOW)
 VAGUE = RECEIVED.model_copy(update={"sha256": None, "size": FILE.size})
 DENIED = RECEIVED.model_copy(update={"received": False, "sha256": None})
 REVOKED = AccessRevoked(reference="T-2", observed_by="user:ann", observed_at=NOW)
-YES = Acknowledged(binding=Binding.ATTEMPT)
-NO = Acknowledged(binding=Binding.ATTEMPT, accepted=False)
+ACKNOWLEDGED = Acknowledged(binding=Binding.ATTEMPT)
+REJECTED = Acknowledged(binding=Binding.ATTEMPT, accepted=False)
 
 
 @pytest.mark.parametrize(
     ("evidence", "outcome"),
     [
-        ([*UNSURE, YES], COMPLETED),
-        ([*UNSURE, YES, NO], UNKNOWN),
-        ([plan(), result(Reply.ACCEPTED, OURS), NO], UNKNOWN),
-        ([YES], UNKNOWN),  # of a file that was never published
-        ([*UNSURE, Acknowledged(binding=Binding.KEY)], UNKNOWN),
-        ([*UNSURE, RECEIVED], COMPLETED),
-        ([*UNSURE, RECEIVED.model_copy(update={"lacks_control_files": True})], UNKNOWN),
-        ([*UNSURE, VAGUE], UNKNOWN),
-        ([*UNSURE, RECEIVED, DENIED], UNKNOWN),
-        ([*UNSURE, DENIED], UNKNOWN),
-        ([*UNSURE, DENIED.model_copy(update={"sha256": FILE.sha256})], UNKNOWN),
+        ([*INCONCLUSIVE, ACKNOWLEDGED], COMPLETED),
+        ([*INCONCLUSIVE, ACKNOWLEDGED, REJECTED], UNKNOWN),
+        ([plan(), result(Reply.ACCEPTED, OURS), REJECTED], UNKNOWN),
+        ([ACKNOWLEDGED], UNKNOWN),  # the file was never published
+        ([*INCONCLUSIVE, Acknowledged(binding=Binding.KEY)], UNKNOWN),
+        ([*INCONCLUSIVE, RECEIVED], COMPLETED),
+        ([*INCONCLUSIVE, RECEIVED.model_copy(update={"lacks_control_files": True})], UNKNOWN),
+        ([*INCONCLUSIVE, VAGUE], UNKNOWN),
+        ([*INCONCLUSIVE, RECEIVED, DENIED], UNKNOWN),
+        ([*INCONCLUSIVE, DENIED], UNKNOWN),
+        ([*INCONCLUSIVE, DENIED.model_copy(update={"sha256": FILE.sha256})], UNKNOWN),
         ([plan(), result(Reply.ACCEPTED, OURS), VAGUE], COMPLETED),
-        ([*UNSURE, DENIED, REVOKED], NOT_DELIVERED),
+        ([*INCONCLUSIVE, DENIED, REVOKED], NOT_DELIVERED),
         ([plan(), result(Reply.ACCEPTED, OURS), DENIED, REVOKED], UNKNOWN),
         ([plan(), result(Reply.REFUSED, ABSENT, PRESENT), VAGUE], UNKNOWN),
     ],
 )
-def test_the_partners_word_counts_more_and_a_contradiction_is_left_to_a_person(
+def test_partner_response_decides_the_outcome_unless_contradicted(
     evidence: list[Evidence], outcome: Conclusion
 ) -> None:
     assert conclude(*evidence, evaluator=Evaluator.USER, acknowledgment_name="{name}.ok") is outcome
@@ -227,12 +230,12 @@ def test_the_partners_word_counts_more_and_a_contradiction_is_left_to_a_person(
     [
         (Evaluator.RECOVERY, [plan(), result(Reply.REFUSED, ABSENT, PRESENT)], {}, UNKNOWN),
         (Evaluator.RECOVERY, [], {}, NOT_DELIVERED),
-        (Evaluator.RECOVERY, [*UNSURE, RECEIVED], {}, UNKNOWN),
+        (Evaluator.RECOVERY, [*INCONCLUSIVE, RECEIVED], {}, UNKNOWN),
         (Evaluator.RECOVERY, [plan(), LaterCheck(files={FILE.name: OURS})], {}, COMPLETED),
-        (Evaluator.ACKNOWLEDGER, [*UNSURE, YES], {"acknowledgment_name": "{name}.ok"}, UNKNOWN),
+        (Evaluator.ACKNOWLEDGER, [*INCONCLUSIVE, ACKNOWLEDGED], {"acknowledgment_name": "{name}.ok"}, UNKNOWN),
         (
             Evaluator.ACKNOWLEDGER,
-            [*UNSURE, YES],
+            [*INCONCLUSIVE, ACKNOWLEDGED],
             {"acknowledgment_name": "{name}.ok", "acknowledgment_completes": True},
             COMPLETED,
         ),
@@ -245,7 +248,7 @@ def test_the_partners_word_counts_more_and_a_contradiction_is_left_to_a_person(
         (Evaluator.USER, [NotPublished(reason=NotPublishedReason.NAME_TAKEN)], {}, UNKNOWN),
     ],
 )
-def test_nobody_concludes_more_than_their_place_allows(
+def test_evaluator_is_limited_to_its_allowed_conclusions(
     evaluator: Evaluator, evidence: list[Evidence], changes: dict[str, object], outcome: Conclusion
 ) -> None:
     assert conclude(*evidence, evaluator=evaluator, **changes) is outcome
@@ -264,7 +267,7 @@ def test_nobody_concludes_more_than_their_place_allows(
         (ABSENT, {"original_acknowledged": True}, NotPublishedReason.ORIGINAL_DELIVERED),
     ],
 )
-def test_what_stands_under_the_final_name_decides_whether_to_publish(
+def test_state_of_the_final_name_decides_whether_to_publish(
     found: StatResult, changes: dict[str, object], reason: NotPublishedReason | None
 ) -> None:
     case = replace(Case(CONTRACT, (FILE,)), **changes)  # type: ignore[arg-type]
@@ -272,7 +275,7 @@ def test_what_stands_under_the_final_name_decides_whether_to_publish(
     assert find_obstacle(case, {FILE.name: found}) is reason
 
 
-def test_an_acknowledgment_of_the_original_keeps_its_replacement_from_being_published() -> None:
+def test_acknowledged_original_blocks_its_replacement() -> None:
     contract = CONTRACT.model_copy(update={"acknowledgment_name": "{name}.ok"})
     case = Case(contract, (FILE,), [Acknowledged(binding=Binding.ORIGINAL)], original=FILE)
 
@@ -280,14 +283,14 @@ def test_an_acknowledgment_of_the_original_keeps_its_replacement_from_being_publ
     assert find_obstacle(replace(case, evidence=[]), {}) is None
 
 
-def test_a_statement_proves_a_replacement_only_where_it_cannot_mean_the_original() -> None:
-    case = Case(CONTRACT, (FILE,), [*UNSURE, RECEIVED])
+def test_statement_proves_a_replacement_only_if_the_original_differs() -> None:
+    case = Case(CONTRACT, (FILE,), [*INCONCLUSIVE, RECEIVED])
 
     assert evaluate(replace(case, original=FILE), Evaluator.USER).conclusion is UNKNOWN
     assert evaluate(replace(case, original=replace(FILE, sha256="dd" * 32)), Evaluator.USER).conclusion is COMPLETED
 
 
-def test_the_reason_names_what_is_missing_only_of_a_file_that_arrived_and_a_cause_only_where_there_is_one() -> None:
+def test_reason_omits_inapplicable_details() -> None:
     both = Case(CONTRACT, (FILE, MARKER), [plan()])
     interrupted = Case(CONTRACT, (FILE,), [Interrupted(step="writing")])
 
@@ -295,7 +298,7 @@ def test_the_reason_names_what_is_missing_only_of_a_file_that_arrived_and_a_caus
     assert evaluate(interrupted, Evaluator.ATTEMPT).reason == proof_rules.RULES[0].verdict.reason
 
 
-def test_a_file_written_directly_and_gone_counts_like_one_nobody_may_look_at() -> None:
+def test_missing_file_after_a_direct_write_is_unknown() -> None:
     contract = CONTRACT.model_copy(update={"publishing": Publishing.DIRECT})
     case = Case(contract, (FILE,), [plan(directly=True), result(Reply.ACCEPTED, ABSENT)])
 

@@ -1,4 +1,4 @@
-"""The stop signal: set once, from any thread, and never a burden to whoever sets it."""
+"""The stop signal and its callbacks."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ if TYPE_CHECKING:
     import pytest
 
 
-def test_the_first_reason_stays() -> None:
+def test_stop_signal_keeps_the_first_reason() -> None:
     stop = StopSignal()
     assert (stop.is_set, stop.reason) == (False, None)
 
@@ -21,8 +21,9 @@ def test_the_first_reason_stays() -> None:
     assert (stop.is_set, stop.reason) == (True, StopReason.LEASE_LOST)
 
 
-def test_what_is_registered_runs_once_when_the_signal_is_set() -> None:
-    stop, calls = StopSignal(), list[str]()
+def test_callbacks_run_once_when_the_signal_is_set() -> None:
+    stop = StopSignal()
+    calls = list[str]()
     stop.on_set(lambda: calls.append("first"))
     stop.on_set(lambda: calls.append("second"))
     assert calls == []
@@ -33,30 +34,33 @@ def test_what_is_registered_runs_once_when_the_signal_is_set() -> None:
     assert calls == ["first", "second"]
 
 
-def test_what_comes_after_the_signal_runs_at_once() -> None:
-    stop, calls = StopSignal(), list[bool]()
+def test_callback_registered_after_the_signal_runs_immediately() -> None:
+    stop = StopSignal()
+    calls = list[bool]()
     stop.set(StopReason.DRAINING)
 
-    take_back = stop.on_set(lambda: calls.append(stop.is_set))
-    take_back()
+    unregister = stop.on_set(lambda: calls.append(stop.is_set))
+    unregister()
 
     assert calls == [True]
 
 
-def test_what_was_taken_back_does_not_run() -> None:
-    stop, calls = StopSignal(), list[str]()
-    take_back = stop.on_set(lambda: calls.append("taken back"))
+def test_unregistered_callback_does_not_run() -> None:
+    stop = StopSignal()
+    calls = list[str]()
+    unregister = stop.on_set(lambda: calls.append("taken back"))
     stop.on_set(lambda: calls.append("kept"))
 
-    take_back()
-    take_back()
+    unregister()
+    unregister()
     stop.set(StopReason.DRAINING)
 
     assert calls == ["kept"]
 
 
-def test_a_callback_that_fails_keeps_no_other_from_running(caplog: pytest.LogCaptureFixture) -> None:
-    stop, calls = StopSignal(), list[str]()
+def test_failing_callback_does_not_block_the_others(caplog: pytest.LogCaptureFixture) -> None:
+    stop = StopSignal()
+    calls = list[str]()
 
     def fail() -> None:
         raise RuntimeError
@@ -69,8 +73,9 @@ def test_a_callback_that_fails_keeps_no_other_from_running(caplog: pytest.LogCap
     assert [record.message for record in caplog.records] == ["stop_callback_failed"]
 
 
-def test_a_callback_may_ask_and_register_again_without_a_deadlock() -> None:
-    stop, calls = StopSignal(), list[StopReason | None]()
+def test_callback_can_use_the_signal_without_a_deadlock() -> None:
+    stop = StopSignal()
+    calls = list[StopReason | None]()
     stop.on_set(lambda: stop.on_set(lambda: calls.append(stop.reason)))
 
     stop.set(StopReason.STOP_REQUESTED)
@@ -78,7 +83,7 @@ def test_a_callback_may_ask_and_register_again_without_a_deadlock() -> None:
     assert calls == [StopReason.STOP_REQUESTED]
 
 
-def test_waiting_ends_with_the_signal_or_with_its_bound() -> None:
+def test_wait_returns_on_signal_or_timeout() -> None:
     stop = StopSignal()
     assert stop.wait(0.01) is False
 
@@ -90,18 +95,18 @@ def test_waiting_ends_with_the_signal_or_with_its_bound() -> None:
 
 
 def race(stop: StopSignal, calls: list[int]) -> None:
-    """Set the signal for every reason and register three callbacks, all in the same instant."""
+    """Set the signal with each reason and register three callbacks, from six concurrent threads."""
     start = threading.Barrier(6)
 
-    def setting(why: StopReason) -> None:
+    def setting(reason: StopReason) -> None:
         start.wait(20)
-        stop.set(why)
+        stop.set(reason)
 
     def registering(number: int) -> None:
         start.wait(20)
         stop.on_set(lambda: calls.append(number))
 
-    threads = [threading.Thread(target=setting, args=[why]) for why in StopReason]
+    threads = [threading.Thread(target=setting, args=[reason]) for reason in StopReason]
     threads += [threading.Thread(target=registering, args=[number]) for number in range(3)]
     for thread in threads:
         thread.start()
@@ -109,9 +114,10 @@ def race(stop: StopSignal, calls: list[int]) -> None:
         thread.join(20)
 
 
-def test_of_many_threads_one_gives_the_reason_and_each_callback_runs_once() -> None:
+def test_concurrent_calls_run_each_callback_once() -> None:
     for _ in range(200):
-        stop, calls = StopSignal(), list[int]()
+        stop = StopSignal()
+        calls = list[int]()
 
         race(stop, calls)
 

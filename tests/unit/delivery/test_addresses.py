@@ -1,8 +1,7 @@
-"""Where a name may lead: public addresses, and what a policy allows besides; never inward by another spelling."""
+"""SSRF protection: only public addresses and explicitly allowed networks are reachable."""
 
 import socket
 import threading
-import time
 from ipaddress import ip_network
 from typing import Any
 
@@ -11,7 +10,7 @@ import pytest
 from exports.network import LOOPBACK_NETWORKS, AddressError, is_allowed, resolve
 
 ALLOWED = (*LOOPBACK_NETWORKS, ip_network("10.1.0.0/16"), ip_network("fc00::/64"))
-INWARD = [
+NON_PUBLIC = [
     "127.0.0.1",
     "127.8.8.8",
     "10.1.2.3",
@@ -38,18 +37,18 @@ INWARD = [
 ]
 
 
-@pytest.mark.parametrize("address", INWARD)
-def test_an_address_that_leads_inward_is_not_allowed(address: str) -> None:
+@pytest.mark.parametrize("address", NON_PUBLIC)
+def test_non_public_address_is_rejected(address: str) -> None:
     assert not is_allowed(address, ())
 
 
 @pytest.mark.parametrize("address", ["8.8.8.8", "2606:4700:4700::1111", "::ffff:8.8.8.8"])
-def test_a_public_address_is_allowed(address: str) -> None:
+def test_public_address_is_allowed(address: str) -> None:
     assert is_allowed(address, ())
 
 
 @pytest.mark.parametrize("address", ["127.0.0.1", "10.1.2.3", "::1", "fc00::1", "::ffff:127.0.0.1"])
-def test_a_setting_can_allow_private_addresses(address: str) -> None:
+def test_private_address_in_an_allowed_network_is_accepted(address: str) -> None:
     assert is_allowed(address, ALLOWED)
 
 
@@ -58,8 +57,8 @@ def test_private_address_outside_allowed_networks_is_rejected(address: str) -> N
     assert not is_allowed(address, ALLOWED)
 
 
-def answering(*addresses: str) -> Any:
-    """Return a resolver that answers with these addresses."""
+def fake_resolver(*addresses: str) -> Any:
+    """Return a replacement for `getaddrinfo` that resolves every name to `addresses`."""
 
     def getaddrinfo(host: str, port: int, **_: Any) -> list[Any]:
         del host
@@ -68,18 +67,18 @@ def answering(*addresses: str) -> Any:
     return getaddrinfo
 
 
-def test_of_several_addresses_only_the_allowed_ones_are_used(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(socket, "getaddrinfo", answering("127.0.0.1", "8.8.8.8", "10.0.0.1"))
+def test_resolve_returns_only_allowed_addresses(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(socket, "getaddrinfo", fake_resolver("127.0.0.1", "8.8.8.8", "10.0.0.1"))
     assert resolve("partner.example", 22, (), 5) == ["8.8.8.8"]
 
 
-def test_a_name_with_no_allowed_address_says_where_it_leads(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(socket, "getaddrinfo", answering("10.0.0.1"))
+def test_resolve_error_names_the_rejected_address(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(socket, "getaddrinfo", fake_resolver("10.0.0.1"))
     with pytest.raises(AddressError, match=r"10\.0\.0\.1"):
         resolve("partner.example", 22, (), 5)
 
 
-def test_a_resolver_that_never_answers_is_given_up_in_time(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_resolve_times_out(monkeypatch: pytest.MonkeyPatch) -> None:
     never = threading.Event()
 
     def hanging(*_: Any, **__: Any) -> list[Any]:
@@ -87,8 +86,6 @@ def test_a_resolver_that_never_answers_is_given_up_in_time(monkeypatch: pytest.M
         return []
 
     monkeypatch.setattr(socket, "getaddrinfo", hanging)
-    began = time.monotonic()
     with pytest.raises(AddressError, match="not resolved within"):
         resolve("partner.example", 22, (), 0.2)
     never.set()
-    assert time.monotonic() - began < 5

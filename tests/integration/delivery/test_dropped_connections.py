@@ -1,4 +1,4 @@
-"""Deliveries to a server that breaks the connection at random, before or after doing what it was asked."""
+"""Deliveries to a server that drops the connection at random, before or after processing a request."""
 
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
@@ -15,8 +15,8 @@ from tests.support.sftp.partner import Export, TestPartner
 
 
 @pytest.fixture(autouse=True)
-def _hurry(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Pause a hundredth of the time: the server here is never still at a rename when it breaks the line."""
+def _shorten_waits(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Shorten all waits a hundredfold. This server never continues a rename after dropping the connection."""
     monkeypatch.setattr(
         delivery_connection, "BACKOFF_SECONDS", tuple(each / 100 for each in delivery_connection.BACKOFF_SECONDS)
     )
@@ -25,10 +25,10 @@ def _hurry(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def deliver_many(partner: TestPartner, count: int) -> dict[str, Conclusion]:
-    """Deliver so many files, four at a time; return by its final name what each came to."""
+    """Deliver `count` files, four at a time, and return the conclusions by final name."""
 
     def deliver(_: int) -> tuple[str, Conclusion]:
-        for _try in range(20):  # an attempt that was given back is tried again by the queue
+        for _try in range(20):  # Retry released attempts, as the queue does.
             with suppress(ExportError):
                 export = Export(partner, content=b"contact" * 3_000)
                 return export.file.name, export.deliver().conclusion
@@ -38,32 +38,34 @@ def deliver_many(partner: TestPartner, count: int) -> dict[str, Conclusion]:
         return dict(pool.map(deliver, range(count)))
 
 
-def assert_told_rightly(outcomes: dict[str, Conclusion], arrived: Counter[str]) -> None:
-    """Nothing was published twice or told wrongly, and at most one file in a hundred needs a person."""
+def assert_outcomes_match_server(outcomes: dict[str, Conclusion], arrived: Counter[str]) -> None:
+    """Assert that no file arrived twice, every definite outcome is true, and at least 99% completed."""
     certain = {name: each for name, each in outcomes.items() if each is not Conclusion.OUTCOME_UNKNOWN}
     assert certain == {name: Conclusion.COMPLETED if arrived[name] else Conclusion.NOT_DELIVERED for name in certain}
     assert set(arrived.values()) == {1}
     assert list(outcomes.values()).count(Conclusion.COMPLETED) >= 0.99 * len(outcomes)
 
 
-many = pytest.mark.parametrize(
+failure_rates = pytest.mark.parametrize(
     ("count", "chance"),
     [(60, 0.05), (40, 0.15), *(pytest.param(1_000, chance, marks=pytest.mark.soak) for chance in (0.05, 0.15))],
 )
 
 
-@many
-def test_files_arrive_once_over_a_line_that_breaks(tmp_path: Path, count: int, chance: float) -> None:
+@failure_rates
+def test_files_arrive_once_despite_dropped_connections(tmp_path: Path, count: int, chance: float) -> None:
     behaviour = Behaviour(chance=chance)
     with run_flaky_server(tmp_path, behaviour) as partner:
         outcomes = deliver_many(partner, count)
     assert behaviour.breaks
-    assert_told_rightly(outcomes, behaviour.published)
+    assert_outcomes_match_server(outcomes, behaviour.published)
 
 
-@many
-def test_files_that_are_taken_at_once_arrive_once(tmp_path: Path, count: int, chance: float) -> None:
+@failure_rates
+def test_immediately_collected_files_arrive_once_despite_dropped_connections(
+    tmp_path: Path, count: int, chance: float
+) -> None:
     behaviour = Behaviour(chance=chance)
     with run_flaky_server(tmp_path, behaviour) as partner, collect_files_immediately(tmp_path) as taken:
-        outcomes = deliver_many(partner.agree(immediate_pickup=True), count)
-    assert_told_rightly(outcomes, taken)
+        outcomes = deliver_many(partner.with_terms(immediate_pickup=True), count)
+    assert_outcomes_match_server(outcomes, taken)

@@ -1,0 +1,61 @@
+"""Contract tests for the private paramiko APIs in `exports.compat.ssh_transport`, one for each fix."""
+
+import socket
+from contextlib import closing
+from pathlib import Path
+
+import paramiko
+import pytest
+from paramiko.common import cMSG_USERAUTH_REQUEST
+
+from exports.compat.ssh_transport import Transport
+from exports.sftp.keys import load_private_key
+from tests.support.sftp.partner import TestPartner
+from tests.support.sftp.servers import run_openssh
+from tests.support.waiting import WAIT_TIMEOUT_SECONDS, wait_until
+
+
+def start_transport(partner: TestPartner) -> Transport:
+    transport = Transport(socket.create_connection(("127.0.0.1", partner.contract.port), WAIT_TIMEOUT_SECONDS))
+    transport.start_client(timeout=WAIT_TIMEOUT_SECONDS)
+    return transport
+
+
+def test_service_request_fails_when_the_connection_closes(
+    openssh: TestPartner, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    with closing(start_transport(openssh)) as transport:
+        monkeypatch.setattr(transport, "_send_message", lambda _: transport.close())
+        with pytest.raises((EOFError, OSError)):
+            transport.auth_password("user", "password")
+
+
+def test_authentication_response_before_the_wait_is_not_missed(
+    openssh: TestPartner, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    with closing(start_transport(openssh)) as transport:
+        send = transport._send_message
+
+        def send_and_await_response(message: paramiko.Message) -> None:
+            send(message)
+            if message.asbytes().startswith(cMSG_USERAUTH_REQUEST):
+                wait_until(transport.is_authenticated)
+
+        monkeypatch.setattr(transport, "_send_message", send_and_await_response)
+
+        assert transport.auth_publickey(openssh.contract.user, load_private_key(openssh.secret)) == []
+
+
+def test_standard_name_of_curve25519_is_negotiated(tmp_path: Path) -> None:
+    with run_openssh(tmp_path, "KexAlgorithms curve25519-sha256") as partner:
+        assert partner.names() == []
+
+
+def test_server_algorithms_are_kept(openssh: TestPartner) -> None:
+    with closing(start_transport(openssh)) as transport:
+        algorithms = transport.server_algorithms
+
+    assert algorithms["key_types"] == ["ssh-ed25519"]
+    assert "curve25519-sha256" in algorithms["kex"]
+    assert "aes128-ctr" in algorithms["ciphers"]
+    assert "hmac-sha2-256" in algorithms["digests"]
