@@ -1,4 +1,4 @@
-"""Password reset by email, and recovery by an owner."""
+"""Password reset by email, recovery by an owner, and throttling."""
 
 import re
 from dataclasses import replace
@@ -83,3 +83,15 @@ def test_owner_changes_an_address_to_an_unused_one(administrator: User, owner: U
     assert fill(browser, path, email="new@example.com").status_code == 302
 
     assert User.objects.get(email="new@example.com") == administrator
+
+
+def test_sign_in_throttle_covers_an_ipv6_network(administrator: User) -> None:
+    def post(password: str, address: str) -> int:
+        form = {"login": administrator.username, "password": password}
+        return RoleClient().post("/admin/account/login/", form, REMOTE_ADDR=address).status_code
+
+    for host in range(5):
+        post("wrong", f"2001:db8::{host}")
+
+    assert post(PASSWORD, "2001:db8::99") == 200
+    assert post(PASSWORD, "2001:db8:1::1") == 302

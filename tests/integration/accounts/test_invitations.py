@@ -9,9 +9,9 @@ from django.utils import timezone
 
 from config.dev.demo.receivers import MailServer
 from exports.models import AuditEntry, Invitation, Tenant
-from tests.support.console.pages import sign_in_as, signed_in, text_of
+from tests.support.console.pages import fill, sign_in_as, signed_in, text_of
 from tests.support.constants import PASSWORD
-from tests.support.factories import TenantFactory
+from tests.support.factories import TenantFactory, UserFactory
 from tests.support.routing import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
@@ -104,3 +104,58 @@ def test_only_the_inviter_sees_the_link(owner: User, administrator: User, tenant
     assert accept(f"/admin/account/link/invitation/{Invitation.objects.get().id}/").status_code == 404
     assert [outsider.get(path).status_code, outsider.post(path).status_code] == [404, 404]
     assert "vera@" not in text_of(outsider.get("/admin/team/"))
+
+
+def test_copied_link_does_not_claim_the_address(administrator: User, tenant: Tenant, mail_server: MailServer) -> None:
+    other = TenantFactory.create()
+    invite(UserFactory.create(tenants=[other], role="Export administrators"), other, send_email="on")
+    (emailed_link,) = re.findall(r"http\S+", mail_server.mails[0].get_content())
+    copied_link = invite(administrator, tenant, send_email="on").context["link"]
+
+    assert accept(copied_link, "impostor").status_code == 302
+
+    assert accept(copied_link, "second").status_code == 404
+    assert accept(emailed_link).status_code == 302
+    assert User.objects.get(username="impostor").email == ""
+    assert User.objects.get(email="vera@example.com").memberships.get().tenant == other
+
+
+def test_acceptance_keeps_other_tenants_invitation(owner: User, administrator: User, tenant: Tenant) -> None:
+    page = invite(administrator, tenant)
+
+    accept(invite(owner, TenantFactory.create()).context["link"])
+
+    assert "This address now has an account" in text_of(page.client.get(page.wsgi_request.path))
+
+
+def test_unconfirmed_account_cannot_exceed_inviters_access(owner: User, administrator: User, tenant: Tenant) -> None:
+    accept(invite(administrator, tenant).context["link"])
+    browser = signed_in(owner)
+    path = f"/admin/team/{User.objects.get(username='vera').id}/"
+    roles = dict(Group.objects.values_list("name", "id"))
+    other = TenantFactory.create()
+    escalations: list[dict[str, object]] = [
+        {"tenants": other.id},
+        {"roles": roles["Privacy officers"]},
+        {"is_owner": "on"},
+    ]
+    assert "Unconfirmed" in text_of(browser.get("/admin/team/"))
+
+    for escalation in escalations:
+        assert "An owner must confirm its email address" in text_of(fill(browser, path, **escalation))
+    assert fill(browser, path, roles=roles["Export administrators"]).status_code == 302
+
+    assert fill(browser, f"{path}email/").status_code == 302
+    assert fill(browser, path, tenants=other.id).status_code == 302
+    assert User.objects.get(email="vera@example.com").memberships.get().tenant == other
+
+
+def test_unconfirmed_account_can_be_deactivated_after_inviter_leaves(
+    owner: User, administrator: User, tenant: Tenant
+) -> None:
+    accept(invite(administrator, tenant).context["link"])
+    administrator.groups.clear()
+
+    fill(signed_in(owner), f"/admin/team/{User.objects.get(username='vera').id}/", is_active="")
+
+    assert not User.objects.get(username="vera").is_active

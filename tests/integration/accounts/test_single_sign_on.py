@@ -7,7 +7,7 @@ import oidc_provider_mock
 import pytest
 import requests
 from allauth.socialaccount.models import SocialAccount
-from django.contrib.auth.models import User
+from django.contrib.auth.models import Group, User
 
 from tests.support.console.pages import fill, signed_in, text_of
 from tests.support.constants import PASSWORD
@@ -71,3 +71,14 @@ def test_second_subject_is_rejected_until_an_owner_unlinks_the_first(administrat
 def test_unverified_or_unknown_address_is_rejected(subject: str) -> None:
     assert sign_in(subject).status_code == 403
     assert (User.objects.count(), SocialAccount.objects.count()) == (1, 0)
+
+
+def test_account_from_copied_invitation_is_not_linked(administrator: User) -> None:
+    browser = signed_in(administrator)
+    role = Group.objects.get(name="Export viewers")
+    invited = fill(browser, "/admin/team/invite/", email="eve@example.com", roles=role.id, send_email="")
+    link = browser.get(invited["Location"]).context["link"]
+    assert fill(RoleClient(), link, password1=PASSWORD, password2=PASSWORD).status_code == 302
+
+    assert sign_in("stranger").status_code == 403
+    assert not SocialAccount.objects.exists()

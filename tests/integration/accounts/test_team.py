@@ -8,9 +8,9 @@ from django.core.exceptions import PermissionDenied
 
 from exports.access import GROUPS
 from exports.actions.team import Access, change_access
-from exports.models import AuditEntry, Destination, Tenant
+from exports.models import AuditEntry, Client, Destination, Tenant
 from tests.support.console.pages import fill, sign_in_as, signed_in, text_of
-from tests.support.factories import ExportFactory, TenantFactory, UserFactory
+from tests.support.factories import ClientFactory, ExportFactory, TenantFactory, UserFactory
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
 
@@ -126,3 +126,25 @@ def test_owner_adds_and_edits_a_tenant(owner: User) -> None:
         "Active. Self-approval of contracts is on.",
         "Active. Self-approval of contracts is off.",
     ]
+
+
+def test_administrator_cannot_remove_an_owner(administrator: User, owner: User, tenant: Tenant) -> None:
+    assert signed_in(administrator).post(f"/admin/team/{owner.id}/remove/").status_code == 403
+    assert owner.memberships.get().tenant == tenant
+
+
+def test_access_changes_require_reauthentication(owner: User, tenant: Tenant, settings: Any) -> None:
+    settings.ACCOUNT_REAUTHENTICATION_TIMEOUT = 0
+    browser = signed_in(owner)
+    client = ClientFactory.create(tenants=[tenant], scopes=["view"])
+    paths = [
+        "/admin/team/invite/",
+        *(f"/admin/team/{owner.id}/{page}" for page in ("", "remove/", "email/", "recover/")),
+        *(f"/admin/exports/tenant/{page}/" for page in ("new", f"{tenant.id}/edit")),
+        *(f"/admin/exports/client/{page}/" for page in ("add", f"{client.id}/change", f"{client.id}/tokens/issue")),
+    ]
+
+    for path in paths:
+        response = browser.post(path, {"name": "erp", "tenants": tenant.id, "scopes": "create"})
+        assert response["Location"].startswith("/admin/account/reauthenticate/"), path
+    assert Client.objects.get().scopes == ["view"]

@@ -220,3 +220,14 @@ def test_replacement_leaves_original_status_unchanged(caller: Caller, failed: Ex
     post_replacement(caller, failed)
 
     assert ExportJob.objects.get(id=failed.id).status == Status.FAILED
+
+
+def test_answers_are_optional_only_if_nothing_was_sent(caller: Caller, failed: ExportJob) -> None:
+    unknown = ExportFactory.create(destination=failed.destination, publish_timed_out=True)
+
+    proven = caller.post({"reason": "Fixed."}, f"{failed.id}/replacements/")
+    unproven = caller.post({"reason": "Fixed."}, f"{unknown.id}/replacements/")
+
+    assert "The records prove that nothing was sent." in proven.json()["replacement_reason"]
+    assert "This field is required." in assert_error(unproven, 400, "Invalid")["fields"]["answers"]
+    assert count_replacements() == 1

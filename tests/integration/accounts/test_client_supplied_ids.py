@@ -1,0 +1,92 @@
+"""An ID in a form or request body cannot reach another tenant's data, or take an ID that the application derives.
+
+IDs in URLs are covered by the tests of each console section.
+"""
+
+from uuid import uuid4
+
+import pytest
+from django.contrib.auth.models import User
+
+from exports.actions import run_schedules
+from exports.models import CancellationRequest, ClientScope, Contact, Destination, ExportJob, PrivacyRequest, Tenant
+from exports.privacy.requests import get_erasure_id
+from tests.support.console.pages import EXPORTS, fill, run_bulk_actions, sign_in_as, signed_in, text_of
+from tests.support.factories import CallerFactory, ContactFactory, ExportFactory, ScheduleFactory, TenantFactory
+from tests.support.privacy import suppress
+from tests.support.routing import RoleClient, run_as
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
+
+SEARCH = "/admin/privacy-requests/search/"
+
+
+def test_client_cannot_take_id_of_scheduled_export(destination: Destination, owner: User) -> None:
+    schedule = ScheduleFactory.create()
+    assert schedule.next_run_at is not None
+    job_id = str(schedule.export_id(schedule.next_run_at))
+    failed = ExportFactory.create(destination=destination, failed=True)
+
+    response = CallerFactory.create(tenants=[destination.tenant]).post({"id": job_id, "destination_id": destination.id})
+    page = fill(signed_in(owner), f"{EXPORTS}{failed.id}/replace/", request_id=job_id, reason="Fixed.")
+    run_as("api", run_schedules.run)
+
+    assert list(response.json()["fields"]) == ["id"]
+    assert list(page.context["form"].errors) == ["request_id"]
+    assert ExportJob.objects.get(id=job_id).created_by == schedule.actor
+
+
+def test_client_cannot_use_request_id_of_bulk_action(destination: Destination, owner: User) -> None:
+    job = ExportFactory.create(destination=destination)
+    browser = signed_in(owner)
+    fill(browser, browser.post(f"{EXPORTS}many/?kind=cancel", {"job": job.id})["Location"], reason="Wrong list.")
+    run_bulk_actions()
+    caller = CallerFactory.create(tenants=[destination.tenant], scopes=[ClientScope.CANCEL])
+
+    response = caller.post({"request_id": CancellationRequest.objects.get().id}, f"{job.id}/cancellation-requests/")
+
+    assert response.json()["fields"] == {"request_id": ["This ID is reserved. Use a random UUID."]}
+
+
+def test_other_tenant_cannot_block_an_erasure_by_taking_its_id(tenant: Tenant) -> None:
+    ContactFactory.create(tenant=tenant, external_id="C-1")
+    objection = suppress(tenant, external_id="C-1")
+    erasure_id = str(get_erasure_id(objection))
+    other = TenantFactory.create()
+    body = {"kind": "Objection", "external_id": "x"}
+    headers = CallerFactory.create(tenants=[other], scopes=[ClientScope.PRIVACY]).headers
+
+    response = RoleClient().post(
+        "/api/v1/privacy-requests/", body | {"id": erasure_id}, "application/json", headers=headers
+    )
+    page = sign_in_as("Privacy officers", other).post(SEARCH, body | {"request_id": erasure_id})
+    fill(sign_in_as("Privacy officers", tenant), f"/admin/privacy-requests/{objection.id}/erase/")
+
+    assert (response.status_code, page.status_code) == (400, 400)
+    assert not Contact.objects.exists()
+
+
+def test_privacy_form_rejects_other_tenants_contact_and_request(tenant: Tenant) -> None:
+    contact = ContactFactory.create(external_id="C-1")
+    objection = suppress(contact.tenant, external_id="C-1")
+    browser = sign_in_as("Privacy officers", tenant)
+    form = {"external_id": "C-1", "kind": "Erasure"}
+
+    by_contact = browser.post(SEARCH, {**form, "request_id": uuid4(), "contacts": contact.id})
+    by_request = browser.post(SEARCH, {**form, "request_id": objection.id})
+
+    assert "A confirmed contact does not match" in text_of(by_contact)
+    assert by_request.status_code == 400
+    assert PrivacyRequest.objects.get().kind == "Objection"
+    assert Contact.objects.get() == contact
+
+
+@pytest.mark.parametrize(
+    "path", ["/admin/contacts/", "/admin/fields/new/", "/admin/imports/new/", "/admin/imports/syncs/new/", SEARCH]
+)
+def test_form_for_another_tenant_returns_404(tenant: Tenant, path: str) -> None:
+    browser = sign_in_as("Privacy officers" if path == SEARCH else "Contact managers", tenant)
+    form = {"q": "a", "external_id": "C-1", "key": "vip", "label": "VIP", "type": "boolean"}
+
+    assert browser.post(path, {**form, "_tenant": TenantFactory.create().id}).status_code == 404
+    assert browser.post(path, {**form, "_tenant": tenant.id}).status_code in {200, 302, 400}

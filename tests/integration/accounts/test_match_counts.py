@@ -1,0 +1,90 @@
+"""Match counts are withheld or audited for users who may not view contacts."""
+
+from datetime import timedelta
+
+import pytest
+from django.contrib.auth.models import Group, User
+from django.db.models import F
+
+from exports.actions.change_contract import store_credential
+from exports.admin import match_counts
+from exports.credentials import Secret
+from exports.models import AuditEntry, Destination, Tenant
+from tests.support.console.pages import EXPORTS, fill, signed_in, text_of
+from tests.support.factories import ContactFactory, ContractFactory
+from tests.support.routing import RoleClient
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
+
+START = f"{EXPORTS}start/"
+WITHHELD = "need the permission to view contacts"
+ANNA = {"external_id": "C-1", "email": "anna@example.org", "phone": "+49301234567", "family_name": "Adler"}
+
+
+@pytest.fixture
+def editor_url(destination: Destination) -> str:
+    """Create a partner with an active contract, and return the URL of its contract editor."""
+    credential = store_credential(destination, Secret(password="stored"), "user:ann")
+    ContractFactory.create(destination=destination, active=True, terms={"credential_id": str(credential.id)})
+    return f"/admin/exports/destination/{destination.id}/contract/"
+
+
+@pytest.fixture
+def browser(administrator: User, tenant: Tenant) -> RoleClient:
+    """Sign in a user who edits contracts and starts exports for a tenant with two contacts."""
+    ContactFactory.create(tenant=tenant, city="Berlin", **ANNA)
+    ContactFactory.create(tenant=tenant, city="Bonn", external_id="C-2")
+    administrator.groups.add(Group.objects.get(name="Export operators"))
+    return signed_in(administrator)
+
+
+def condition(field: str, value: str) -> dict[str, str]:
+    return {"filters-TOTAL_FORMS": "1", "filters-0-field": field, "filters-0-operator": "is", "filters-0-value": value}
+
+
+def test_editor_withholds_count_for_identifying_condition(browser: RoleClient, editor_url: str) -> None:
+    for field, value in ANNA.items():
+        for columns in ({}, {"columns-TOTAL_FORMS": "0"}):
+            page = fill(browser, f"{editor_url}selection/", preview="yes", **condition(field, value), **columns)
+
+            assert WITHHELD in text_of(page)
+            assert page.context["live"]["count"] is None
+
+
+def test_identifying_condition_is_counted_only_after_submission(browser: RoleClient, editor_url: str) -> None:
+    fill(browser, f"{editor_url}selection/", **condition("email", ANNA["email"]))
+    assert browser.get(f"{editor_url}review/").context["effect"] == "Counted once submitted"
+
+    submitted = fill(browser, f"{editor_url}review/", reason="Only Anna.")
+
+    assert "2 → 1 contact" in text_of(browser.get(submitted["Location"]))
+
+
+@pytest.mark.usefixtures("editor_url")
+def test_export_review_counts_individuals_only_with_permission(browser: RoleClient, administrator: User) -> None:
+    probes = [condition("email", ANNA["email"]), condition("city", "Berlin") | {"external_ids": "C-1\nC-2"}]
+    for probe in probes:
+        page = fill(browser, START, **probe)
+        assert WITHHELD in text_of(page)
+        assert (page.context["preview"].count, page.context["left_out"]) == (None, 0)
+
+    administrator.groups.add(Group.objects.get(name="Contact managers"))
+
+    assert [fill(browser, START, **probe).context["preview"].count for probe in probes] == [1, 1]
+    assert not AuditEntry.objects.exists()
+
+
+@pytest.mark.usefixtures("editor_url")
+def test_other_counts_are_audited_and_limited_per_day(browser: RoleClient, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(match_counts, "MAX_SELECTIONS_PER_DAY", 2)
+
+    def count(city: str) -> object:
+        return fill(browser, START, **condition("city", city)).context["preview"].count
+
+    assert [count(city) for city in ("Berlin", "Ulm", "Bonn", "Berlin")] == [1, 0, None, 1]
+    assert fill(browser, START).context["preview"].count == 2
+    entries = AuditEntry.objects.filter(actor="user:ada", detail__regex=r"^By city \(selection \w{12}\)\.$")
+    assert entries.count() == 2
+
+    entries.update(recorded_at=F("recorded_at") - timedelta(days=1))
+    assert count("Bonn") == 1

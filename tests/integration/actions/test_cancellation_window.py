@@ -1,0 +1,75 @@
+"""The cancellation window of replacements, and "Send now" in the API (I5)."""
+
+from datetime import timedelta
+
+import pytest
+from django.utils import timezone
+
+from exports.access import APPROVERS
+from exports.models import Destination, ExportJob, Hold
+from exports.queue import holds
+from tests.support.console.pages import EXPORTS, fill, run_bulk_actions, sign_in_as
+from tests.support.factories import CallerFactory, DestinationFactory, ExportFactory, UserFactory
+from tests.support.queries import find_hold, get_export
+from tests.support.routing import run_as
+from tests.support.transitions import cancel
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
+
+
+@pytest.mark.parametrize("in_bulk", [False, True])
+def test_console_replacement_waits_for_cancellation_window(*, in_bulk: bool) -> None:
+    original = ExportFactory.create(failed=True)
+    browser = sign_in_as(APPROVERS, original.tenant)
+    path = f"{EXPORTS}{original.id}/replace/"
+    if in_bulk:
+        path = browser.post(f"{EXPORTS}many/?kind=replace", {"job": original.id})["Location"]
+    before = timezone.now()
+
+    fill(browser, path, reason="Fixed.")
+    run_bulk_actions()
+
+    replacement = ExportJob.objects.get(replaces_job_id=original.id)
+    until = Hold.objects.get(job_id=replacement.id).until
+    assert until is not None
+    assert before <= until - timedelta(seconds=60) <= timezone.now()
+    assert find_hold(replacement) is not None
+    assert b"data-seconds-left" in browser.get(f"{EXPORTS}{replacement.id}/change/").content
+    assert cancel(replacement).outcome == "CanceledWhileQueued"
+
+
+@pytest.mark.parametrize("seconds", [0, 300])
+def test_api_replacement_uses_api_window(seconds: int) -> None:
+    destination = DestinationFactory.create(approved=True, terms={"cancellation_seconds": seconds})
+    original = ExportFactory.create(destination=destination, failed=True)
+    approver = UserFactory.create(tenants=[destination.tenant], role=APPROVERS)
+    caller = CallerFactory.create(tenants=[destination.tenant], scopes=["replace"], approver=approver)
+
+    response = caller.post({"reason": "Fixed."}, f"{original.id}/replacements/")
+
+    assert (response.json()["held"] is not None) == (seconds > 0)
+
+
+def test_api_send_now_wakes_export_and_is_idempotent(approved_destination: Destination) -> None:
+    caller = CallerFactory.create(tenants=[approved_destination.tenant])
+    body = {"destination_id": approved_destination.id, "not_before": timezone.now() + timedelta(days=1)}
+    job = get_export(caller.post(body).json()["id"])
+    assert caller.post({"force": True}, f"{job.id}/send-now/").status_code == 400
+    assert find_hold(job) is not None
+
+    responses = [caller.post({}, f"{job.id}/send-now/") for _ in range(2)]
+
+    assert [(response.status_code, response.json()["held"]) for response in responses] == [(200, None)] * 2
+    assert run_as("worker", holds.run_once).woken == 1
+    assert Hold.objects.get(job_id=job.id).ended_by == f"client:{caller.name}"
+
+
+def test_api_send_now_rejects_cancelled_export(approved_destination: Destination) -> None:
+    caller = CallerFactory.create(tenants=[approved_destination.tenant])
+    body = {"destination_id": approved_destination.id, "not_before": timezone.now() + timedelta(days=1)}
+    job = get_export(caller.post(body).json()["id"])
+    cancel(job)
+
+    response = caller.post({}, f"{job.id}/send-now/")
+
+    assert (response.status_code, response.json()["code"]) == (409, "NotDelayed")
