@@ -56,7 +56,7 @@ def serving() -> Iterator[str]:
         server.server_close()
         thread.join(timeout=10)
         # A page's background request must not overlap with the database flush.
-        wait_until(lambda: not _active_requests, "the last request has finished")
+        wait_until(lambda: not _active_requests)
 
 
 @pytest.fixture
