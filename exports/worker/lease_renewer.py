@@ -18,6 +18,7 @@ from structlog.contextvars import get_contextvars
 from exports import metrics
 from exports.conf import get_settings
 from exports.models import ExportJob
+from exports.sql import execute
 from exports.states import WriteResult
 
 logger = logging.getLogger(__name__)
@@ -186,8 +187,7 @@ class LeaseRenewer:
         fresh = connection.connection is None
         connection.ensure_connection()
         if fresh:
-            with connection.cursor() as cursor:
-                cursor.execute(f"SET lock_timeout = {LOCK_TIMEOUT_MS}")
+            execute(f"SET lock_timeout = {LOCK_TIMEOUT_MS}", prepare=False)
 
     def _drop_broken(self) -> None:
         raw = connection.connection

@@ -12,11 +12,9 @@ from enum import StrEnum
 from pathlib import Path
 from uuid import UUID
 
-from django.db import connection
-
 from exports.models import AttemptProgress
 from exports.models.base import ClockTimestamp
-from exports.sql import strip_header
+from exports.sql import execute, strip_header
 
 MAX_AGE = timedelta(days=1)
 """How long the progress of a killed worker is kept."""
@@ -74,25 +72,24 @@ class ProgressTracker:
 def save_progress(snapshots: Mapping[tuple[UUID, UUID], ProgressSnapshot]) -> None:
     """Save snapshots, keyed by job ID and attempt ID. Attempts that no longer own their job are skipped."""
     reported = list(snapshots.values())
-    with connection.cursor() as cursor:
-        cursor.execute(
-            _SAVE,
-            {
-                "jobs": [job_id for job_id, _ in snapshots],
-                "attempts": [attempt_id for _, attempt_id in snapshots],
-                "phases": [snapshot.phase.value for snapshot in reported],
-                "rows": [snapshot.rows for snapshot in reported],
-                "sizes": [snapshot.size for snapshot in reported],
-                "totals": [snapshot.total for snapshot in reported],
-                "seconds": [snapshot.seconds for snapshot in reported],
-            },
-        )
+    execute(
+        _SAVE,
+        {
+            "jobs": [job_id for job_id, _ in snapshots],
+            "attempts": [attempt_id for _, attempt_id in snapshots],
+            "phases": [snapshot.phase.value for snapshot in reported],
+            "rows": [snapshot.rows for snapshot in reported],
+            "sizes": [snapshot.size for snapshot in reported],
+            "totals": [snapshot.total for snapshot in reported],
+            "seconds": [snapshot.seconds for snapshot in reported],
+        },
+        prepare=False,
+    )
 
 
 def delete_progress(attempt_ids: Collection[UUID]) -> None:
     """Delete the progress of attempts that have ended."""
-    with connection.cursor() as cursor:
-        cursor.execute("DELETE FROM attempt_progress WHERE attempt_id = ANY(%s)", [list(attempt_ids)])
+    execute("DELETE FROM attempt_progress WHERE attempt_id = ANY(%(ids)s)", {"ids": list(attempt_ids)}, prepare=False)
 
 
 def delete_stale_progress() -> int:

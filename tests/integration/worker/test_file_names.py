@@ -15,12 +15,12 @@ from exports.actions.create_replacement import ReplacementRefused
 from exports.actions.run_schedules import run_next
 from exports.contracts.contract import Contract
 from exports.files.names import advance_sequence, reserve_name
-from exports.models import ExportJob, ExportRejection, FileName, Schedule
+from exports.models import ExportJob, ExportRejection, FileName
 from exports.queue import replacements
 from exports.states import Status
 from tests.support import decisions
 from tests.support.constants import ALIASES
-from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory
+from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory, ScheduleFactory
 from tests.support.queries import get_attempt_id, reload
 from tests.support.recovery import recover
 from tests.support.routing import run_as
@@ -94,7 +94,7 @@ def test_contract_change_does_not_restart_sequence(series: Series, other_account
 def test_scheduled_run_is_named_after_due_time(series: Series) -> None:
     series.change_contract(file_name="c_{unix}.csv")
     due_at = datetime.now(UTC) - timedelta(minutes=30)
-    schedule = Schedule.objects.create(
+    schedule = ScheduleFactory.create(
         destination=series.recipient.destination, cron_line="0 0 29 2 *", time_zone="UTC", next_run_at=due_at
     )
     assert run_as("api", run_next, schedule.id)
