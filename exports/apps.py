@@ -14,24 +14,24 @@ from exports.database import grant_check, rewinds, sessions
 
 
 def reject_transaction_pooler(*, using: str, **_: Any) -> None:
-    """Migrate through no pooler that lends sessions: the owner's bounds and locks would be left to the next client."""
+    """Refuse to migrate through a transaction pooler, which would leak session settings and locks to other clients."""
     if sessions.is_transaction_pooler(**connections[using].get_connection_params()):
         raise CommandError(sessions.UNSUPPORTED_POOLER)
 
 
 def apply_grants(*, using: str, **_: Any) -> None:
-    """After a migration, give each role exactly its rights on the tables there now are (I7)."""
+    """Synchronize the roles' privileges with `exports.database.grants` after a migration (I7)."""
     connections[using].ensure_connection()
     grant_check.apply_grants(connections[using].connection)
 
 
 class ExportsConfig(AppConfig):
-    """Five tables, their statements, the worker and the console."""
+    """Application configuration for the exports app."""
 
     name = "exports"
 
     def ready(self) -> None:
-        """Look before a migration and apply the grants after it; know every session (I6); arm what a test named."""
+        """Connect the database signal receivers and arm the configured failpoints."""
         connection_created.connect(sessions.prepare_session, dispatch_uid="exports.database.sessions")
         connection_created.connect(rewinds.check_on_connect, dispatch_uid="exports.database.rewinds")
         failpoints.arm_from(get_settings().failpoints)

@@ -1,17 +1,18 @@
-"""One family of errors; a docstring is the message when none is given."""
+"""The application's base exception and the errors shared between packages."""
 
 from __future__ import annotations
 
 
 class ExportError(Exception):
-    """Something about an export could not be done."""
+    """The export operation failed."""
 
     def __init__(self, message: str | None = None) -> None:
+        """Use the class docstring as the default message."""
         super().__init__(message or (type(self).__doc__ or "").strip())
 
 
 class ExportBuildError(ExportError):
-    """The file could not be built; nothing has left the process."""
+    """The file could not be built. Nothing was sent."""
 
 
 class SelectionError(ExportBuildError):
@@ -27,4 +28,4 @@ class BuildStoppedError(ExportError):
 
 
 class DirectWriteError(ExportError):
-    """Rows of this table are written by statements of exports/sql only, and never changed."""
+    """This table cannot be written with save() or delete(). Use the statement methods of its manager."""

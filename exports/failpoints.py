@@ -1,7 +1,7 @@
-"""Named points at which a test can end the world; without effect unless one is armed.
+"""Named points at which tests inject failures. A failpoint has no effect unless it is armed.
 
-`failpoint` stands before and after every commit and every external step. Armed by a test in its own process
-(`arm`), or for a worker process by EXPORT_FAILPOINTS="name=kill,name=raise:2" (the second time it is reached).
+There is a failpoint before and after every commit and external call. Tests arm them with `arm()`, or in a child process
+with EXPORT_FAILPOINTS, for example "claim.after=kill,build.before=raise:2".
 """
 
 from __future__ import annotations
@@ -20,23 +20,23 @@ _armed: dict[str, Callable[[], None]] = {}
 _lock = threading.Lock()
 
 
-class Crashed(ExportError):  # noqa: N818 - what happened, not an error class of the product
-    """A failpoint that a test armed was reached."""
+class FailpointError(ExportError):
+    """An armed failpoint was reached."""
 
 
 def failpoint(name: str) -> None:
-    """Do nothing, unless a test armed this point."""
+    """Run the action armed for this failpoint, if there is one."""
     if _armed and (action := _armed.get(name)) is not None:
         action()
 
 
 def arm(name: str, action: Callable[[], None]) -> None:
-    """Run `action` whenever the point is reached, until `disarm`."""
+    """Run `action` every time the named failpoint is reached, until it is disarmed."""
     _armed[name] = action
 
 
 def disarm(name: str | None = None) -> None:
-    """Take the action off one point, or off all of them."""
+    """Disarm the named failpoint, or all failpoints if `name` is None."""
     if name is None:
         _armed.clear()
     else:
@@ -44,15 +44,15 @@ def disarm(name: str | None = None) -> None:
 
 
 def arm_from(specification: str) -> None:
-    """Arm points from "name=action[:nth]" items separated by commas; actions are kill, stop and raise."""
+    """Arm failpoints from comma-separated "name=action[:nth]" items. The actions are kill, stop and raise."""
     for item in filter(None, specification.split(",")):
         name, _, action = item.partition("=")
-        verb, _, nth = action.partition(":")
-        arm(name, _on_nth(int(nth or 1), ACTIONS[verb]))
+        action_name, _, nth = action.partition(":")
+        arm(name, _on_nth(int(nth or 1), ACTIONS[action_name]))
 
 
 def _on_nth(nth: int, action: Callable[[], None]) -> Callable[[], None]:
-    """Let the point pass until it is reached for the nth time, once."""
+    """Return a function that runs `action` only on its nth call."""
     reached = 0
 
     def count() -> None:
@@ -67,7 +67,7 @@ def _on_nth(nth: int, action: Callable[[], None]) -> Callable[[], None]:
 
 
 def _raise() -> None:
-    raise Crashed
+    raise FailpointError
 
 
 def _kill() -> None:
@@ -75,7 +75,7 @@ def _kill() -> None:
 
 
 def _stop() -> None:
-    """Stop the process, this thread first: sent to the process, another would take it while this one goes on."""
+    """Suspend the process. The signal targets this thread, so that it cannot run past the failpoint first."""
     signal.pthread_kill(threading.get_ident(), signal.SIGSTOP)
 
 
@@ -84,4 +84,4 @@ ACTIONS: dict[str, Callable[[], None]] = {
     "kill": _kill,
     "stop": _stop,
 }
-"""What an armed point can do: raise (finally still runs), SIGKILL (it does not), SIGSTOP (until SIGCONT)."""
+"""The actions available in EXPORT_FAILPOINTS: raise an exception, send SIGKILL, or send SIGSTOP."""

@@ -1,7 +1,7 @@
-"""The closed sets of an export's life and the one table of its transitions (I10).
+"""Statuses, result codes and the allowed state transitions of an export (I10).
 
-Stated three times on purpose: here, in the database's trigger and in the headers of the statements.
-A test holds the three equal. This module imports nothing of the project.
+The transitions are deliberately defined three times: here, in the database trigger, and in the statement headers. Tests
+verify that all three agree.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ def derive_delivery_key(job_id: UUID) -> str:
 
 
 class Status(StrEnum):
-    """Where an export is; the values are the reference's and the database's."""
+    """The status of an export, as stored in `export_jobs.status`."""
 
     QUEUED = "Queued"
     RUNNING = "Running"
@@ -34,7 +34,7 @@ class Status(StrEnum):
 
 
 class EventKind(StrEnum):
-    """What an attempt's history can say; each at most once per attempt, except DeliveryEvidence."""
+    """The kind of an attempt event. Each occurs at most once per attempt, except DeliveryEvidence."""
 
     CLAIMED = "Claimed"
     DELIVERY_AUTHORIZED = "DeliveryAuthorized"
@@ -51,11 +51,11 @@ class EventKind(StrEnum):
 
 
 RETURNED = "returned"
-"""What a RequeuedByRecovery event says of an attempt that was given back: it was nobody's fault, and is not burnt."""
+"""The detail of a RequeuedByRecovery event whose attempt released its lease. Such an attempt is not counted."""
 
 
 class FailureReason(StrEnum):
-    """Why an export is Failed; a Failed row always has one and no other row does."""
+    """The reason for a failure. It is set if and only if the export is Failed."""
 
     BUILD_FAILED = "BuildFailed"
     ATTEMPTS_EXHAUSTED = "AttemptsExhausted"
@@ -65,7 +65,7 @@ class FailureReason(StrEnum):
 
 
 class CancellationOutcome(StrEnum):
-    """What a recorded click on cancel found; recorded with the click (I9)."""
+    """The outcome of a cancellation request, stored with the request (I9)."""
 
     CANCELED_WHILE_QUEUED = "CanceledWhileQueued"
     STOP_REQUESTED = "StopRequested"
@@ -76,7 +76,7 @@ class CancellationOutcome(StrEnum):
 
 
 class Role(StrEnum):
-    """The database logins; each process is exactly one of them (DESIGN: roles in the database)."""
+    """The PostgreSQL roles. Each process connects with the role for its job."""
 
     OWNER = "exports_owner"
     API = "exports_api"
@@ -98,16 +98,16 @@ TERMINAL = frozenset(
         Status.OUTCOME_UNKNOWN,
     }
 )
-"""Statuses the system never leaves by itself; two of them people (or the acknowledgment rule) can."""
+"""The statuses of finished exports. Only reconciliation or correction can change them."""
 
 REPLACEABLE_FAILURES = frozenset(
     {FailureReason.BUILD_FAILED, FailureReason.ATTEMPTS_EXHAUSTED, FailureReason.NOT_DELIVERED}
 )
-"""Failures that prove nothing was finalized, so that a person may create a replacement."""
+"""The failures that prove that no file was published, so a replacement is allowed."""
 
-Move = tuple[Status | None, Status]
+Transition = tuple[Status | None, Status]
 
-TRANSITIONS: dict[Move, frozenset[Role]] = {
+TRANSITIONS: dict[Transition, frozenset[Role]] = {
     (None, Status.QUEUED): frozenset({Role.API}),
     (Status.QUEUED, Status.RUNNING): frozenset({Role.WORKER}),
     (Status.QUEUED, Status.CANCELED): frozenset({Role.API}),
@@ -124,7 +124,7 @@ TRANSITIONS: dict[Move, frozenset[Role]] = {
     (Status.COMPLETED, Status.FAILED): frozenset({Role.RECONCILER}),
     (Status.FAILED, Status.COMPLETED): frozenset({Role.RECONCILER}),
 }
-"""Who may move an export from where to where; a birth comes from None. Anything absent is refused."""
+"""The roles allowed to perform each transition. None stands for creation. All other transitions are rejected."""
 
 EVENT_WRITERS: dict[EventKind, frozenset[Role]] = {
     EventKind.CLAIMED: frozenset({Role.WORKER}),
@@ -140,36 +140,30 @@ EVENT_WRITERS: dict[EventKind, frozenset[Role]] = {
     EventKind.CORRECTED: frozenset({Role.RECONCILER}),
     EventKind.DELIVERY_EVIDENCE: frozenset({Role.WORKER, Role.ACKNOWLEDGER, Role.RECONCILER}),
 }
-"""Who may write which kind of event."""
+"""The roles allowed to write each kind of event."""
 
 
 class WriteResult(StrEnum):
-    """What a conditional write did: all of it, or nothing at all (I1, I2)."""
+    """The result of a conditional write, which is applied completely or not at all (I1, I2)."""
 
     APPLIED = "Applied"
     REFUSED = "Refused"
 
 
 class Claim(StrEnum):
-    """What cutoff 1 answered. FULL: as many exports run at the destination as its contract allows.
-
-    UNKNOWN is never the database's word: it is what is left when neither the answer nor the row could be read, or
-    when the row is still Queued.
-    """
+    """The result of claiming an export."""
 
     CLAIMED = "Claimed"
     FULL = "Full"
+    """The destination has reached its concurrency limit."""
     LOST = "Lost"
+    """Another transaction claimed, canceled or changed the export first."""
     UNKNOWN = "Unknown"
+    """The response was lost, and the re-read failed or found the export still queued."""
 
 
 class Authorization(StrEnum):
-    """What cutoff 2 answered; one word, from the locked rows (I4).
-
-    FROZEN: people have stopped everything. CONTACT_SUPPRESSED: a contact was suppressed during the build. In
-    both cases the attempt is given back. UNKNOWN is never the database's word: it is what is left when neither the
-    answer nor the row could be read.
-    """
+    """The result of a delivery authorization, determined under the row locks (I4)."""
 
     AUTHORIZED = "Authorized"
     CONTRACT_CHANGED = "ContractChanged"
@@ -178,23 +172,23 @@ class Authorization(StrEnum):
     """The file name does not belong to this delivery key; the next attempt chooses it again."""
     FROZEN = "Frozen"
     CONTACT_SUPPRESSED = "ContactSuppressed"
+    """A contact in the file was suppressed during the build, so the file must be built again."""
     STOP_RECORDED = "StopRecorded"
     ORIGINAL_COMPLETED = "OriginalCompleted"
     LEASE_LAPSED = "LeaseLapsed"
     NOT_OWNER = "NotOwner"
     UNKNOWN = "Unknown"
+    """The response was lost and the re-read failed."""
 
 
 class PublishingRecord(StrEnum):
-    """What the record that an attempt is about to publish came to; only after RECORDED may it rename.
-
-    UNKNOWN is never the database's word: neither the answer nor the history could be read.
-    """
+    """The result of recording the intent to publish. An attempt may rename its file only after RECORDED."""
 
     RECORDED = "Recorded"
     DEADLINE_OVER = "DeadlineOver"
     NOT_OWNER = "NotOwner"
     UNKNOWN = "Unknown"
+    """The response was lost and the re-read failed."""
 
 
 class FieldType(StrEnum):
@@ -210,48 +204,48 @@ class FieldType(StrEnum):
 
 
 class HoldCause(StrEnum):
-    """Why queued exports wait; the first two are people's, the rest the system's own.
-
-    PAUSED: a destination or a tenant. FROZEN: everything. FULL: as many exports run at a
-    destination as its contract allows. UNREACHABLE: nobody answered there, so it is left alone for a while. REFUSED:
-    the partner refuses what an export sends, as with a full disk; that export tries again, and the others wait for it.
-    GUARD: one export's file looked wrong before cutoff 2, and a person has to let this version of it go on.
-    REWOUND: the database may have lost transactions, and everything is frozen until a user has reviewed that.
-    DELAYED: one export, in any version, waits for its start time or the end of its cancellation window.
-    """
+    """The reason why a hold keeps exports queued."""
 
     PAUSED = "Paused"
+    """A user paused a destination or a tenant."""
     FROZEN = "Frozen"
+    """A user stopped all exports."""
     REWOUND = "Rewound"
+    """The database may have lost transactions. All exports wait for a review."""
     FULL = "Full"
+    """The destination has reached its concurrency limit."""
     UNREACHABLE = "Unreachable"
+    """Connecting to the partner's server failed."""
     REFUSED = "Refused"
+    """The server rejects uploads, for example because its disk is full. One export retries while the others wait."""
     GUARD = "Guard"
+    """An export's file failed a safety check and needs a user's approval."""
     DELAYED = "Delayed"
+    """An export waits for its start time or the end of its cancellation window."""
     UNCOLLECTED = "Uncollected"
     """One export waits until the partner collects the previous file of the same name."""
 
 
 AUTOMATIC_HOLDS = frozenset({HoldCause.FULL, HoldCause.UNREACHABLE, HoldCause.REFUSED})
-"""Holds on a destination that the system opens, at most one of a cause at a time, and ends by itself."""
+"""The causes of holds that open and end automatically. A destination has at most one open hold per cause."""
 
 
 class Approval(StrEnum):
-    """What a second person said to a proposed version of a destination's contract."""
+    """An approver's decision on a proposed contract version."""
 
     CONFIRMED = "Confirmed"
     DECLINED = "Declined"
 
 
 class BaselineChoice(StrEnum):
-    """What a delta partner holds after a contract change: the list it had before, or an empty one."""
+    """Whether a partner that receives deltas keeps its list after a contract change, or starts an empty list."""
 
     SAME_LIST = "SameList"
     NEW_LIST = "NewList"
 
 
 class FeedKind(StrEnum):
-    """What people and client systems can be told of; after the first dot stands a status or a hold's cause, if any."""
+    """The event types of the notification feed. Triggers derive the suffix from a status or hold cause."""
 
     COMPLETED = "export.Completed"
     FAILED = "export.Failed"

@@ -160,7 +160,7 @@ class _Run:
                 case Failure.ERROR:
                     logger.exception("takeover_failed")
                     return Result.FAILED
-                case Failure.NO_ANSWER:
+                case Failure.NO_RESPONSE:
                     raise
                 case failure:
                     assert_never(failure)

@@ -118,8 +118,8 @@ def decide_contract(
             is_repeated = (earlier.decision, earlier.decided_by) == (decision, decided_by)
             return ApprovalResult.RECORDED if is_repeated else ApprovalResult.DECIDED_BEFORE
         is_approval = decision is Approval.CONFIRMED
-        is_one_person = decided_by in versions.authors
-        if is_approval and is_one_person and not allow_same_person:
+        is_self_approved = decided_by in versions.authors
+        if is_approval and is_self_approved and not allow_same_person:
             return ApprovalResult.SAME_PERSON
         is_test_deferred = versions.redirects_credential(version.terms)
         if is_approval and not (allow_untested or is_test_deferred or is_tested(version)):
@@ -133,7 +133,7 @@ def decide_contract(
             decision=decision,
             proposed_by=version.created_by,
             decided_by=decided_by,
-            is_one_person=is_one_person,
+            is_self_approved=is_self_approved,
             baseline=baseline,
             reason=reason,
         )

@@ -103,7 +103,7 @@ def _handle_database_error(edit: TermsEdit, error: Exception) -> TermsResult:
     match classify_failure(error):
         case Failure.NOT_APPLIED:
             return TermsBusy()
-        case Failure.NO_ANSWER:
+        case Failure.NO_RESPONSE:
             unknown: TermsResult = TermsBusy()
             return reread_after_loss(lambda: _reread(edit), unknown=unknown)
         case Failure.ERROR:

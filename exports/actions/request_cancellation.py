@@ -239,7 +239,7 @@ def _handle_database_error(request: CancellationInput, error: Exception) -> Canc
     match classify_failure(error):
         case Failure.NOT_APPLIED:
             return Busy(request.request_id, BusyCause.REFUSED)
-        case Failure.NO_ANSWER:
+        case Failure.NO_RESPONSE:
             return _reread(request)
         case Failure.ERROR:
             return _handle_id_conflict(request, error)

@@ -1,1 +1,1 @@
-"""Logins and grants, provisioning, session timeouts, and what to do when an answer is lost."""
+"""Database roles, grants, provisioning, session timeouts and recovery from lost responses."""

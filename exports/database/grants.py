@@ -1,27 +1,27 @@
-"""Who may do what to which table, column by column (I7, I10).
+"""The table and column privileges of each database role (I7, I10).
 
-Applied after every migration and by provision_roles, compared with the database by exports.database.grant_check.
-The owner of the tables may do everything; nobody else may TRUNCATE, and nothing is granted to PUBLIC.
+`exports.database.grant_check` applies them after every migration and during provisioning. Only the table owner may
+TRUNCATE, and nothing is granted to PUBLIC.
 """
 
 from exports.states import Role
 
-Verbs = dict[str, str]
-"""SELECT, INSERT, UPDATE or DELETE: the columns it is granted on, separated by spaces, or ALL."""
+Privileges = dict[str, str]
+"""Maps SELECT, INSERT, UPDATE or DELETE to a space-separated list of columns, or to ALL."""
 
 ALL = ""
-"""On the table as a whole: its present and future columns."""
-READ: Verbs = {"SELECT": ALL}
-EDIT: Verbs = {"SELECT": ALL, "INSERT": ALL, "UPDATE": ALL, "DELETE": ALL}
+"""Grants a privilege on the whole table, including future columns."""
+READ: Privileges = {"SELECT": ALL}
+EDIT: Privileges = {"SELECT": ALL, "INSERT": ALL, "UPDATE": ALL, "DELETE": ALL}
 
 
-def insert(columns: str) -> Verbs:
-    """Return the right to read everything and to add rows; a row, once added, stays as it is."""
+def insert(columns: str) -> Privileges:
+    """Return SELECT on the whole table and INSERT on the given columns."""
     return {"SELECT": ALL, "INSERT": columns}
 
 
-def update(columns: str) -> Verbs:
-    """Return the right to read everything and to change these columns."""
+def update(columns: str) -> Privileges:
+    """Return SELECT on the whole table and UPDATE on the given columns."""
     return {"SELECT": ALL, "UPDATE": columns}
 
 
@@ -49,18 +49,18 @@ TEST_RESULT = "started_at finished_at report"
 USER = "password last_login is_superuser username first_name last_name email is_staff is_active date_joined"
 HEARTBEAT = insert("process_id role started_at seen_at") | {"UPDATE": "role started_at seen_at"}
 
-# Django's tables and its libraries', for signing in to the console.
-SIGN_IN: dict[str, Verbs] = {
-    # A person is deactivated, never deleted: created_by and the history name them for good.
+# The authentication tables of Django and django-allauth.
+AUTHENTICATION_TABLES: dict[str, Privileges] = {
+    # Users are deactivated, never deleted, because the history refers to them.
     "auth_user": insert(USER) | update(USER),
     "auth_user_groups": insert("user_id group_id") | {"DELETE": ALL},
     "auth_user_user_permissions": READ,
-    # What a group may do is decided in a release, not by a process.
+    # Only migrations change a group's permissions.
     "auth_group": READ,
     "auth_group_permissions": READ,
     "auth_permission": READ,
     "django_content_type": READ,
-    # runserver looks whether every migration ran.
+    # runserver checks for unapplied migrations.
     "django_migrations": READ,
     "django_session": EDIT,
     "django_admin_log": insert("action_time object_id object_repr action_flag change_message content_type_id user_id"),
@@ -73,7 +73,7 @@ SIGN_IN: dict[str, Verbs] = {
     "socialaccount_socialapp": READ,
 }
 
-GRANTS: dict[Role, dict[str, Verbs]] = {
+GRANTS: dict[Role, dict[str, Privileges]] = {
     Role.API: {
         "export_jobs": insert(
             "id tenant_id status version destination_id delivery_key replaces_job_id created_by"
@@ -107,20 +107,20 @@ GRANTS: dict[Role, dict[str, Verbs]] = {
         "invitations": insert("id email is_owner invited_by_id expires_at") | {"DELETE": ALL},
         "invitation_roles": insert("invitation_id group_id") | {"DELETE": ALL},
         "invitation_tenants": insert("invitation_id tenant_id") | {"DELETE": ALL},
-        # A client's name stands in the history; it is never changed, never freed.
+        # The history refers to a client by name, so the name is immutable.
         "api_clients": insert("name scopes is_active") | update("scopes is_active"),
         "api_client_tenants": insert("client_id tenant_id") | {"DELETE": ALL},
-        "api_tokens": insert("digest beginning client_id approver_id request_id created_at expires_at used_at")
+        "api_tokens": insert("digest prefix client_id approver_id request_id created_at expires_at used_at")
         | {"UPDATE": "used_at", "DELETE": ALL},
-        # A destination never changes its tenant: exports that name it would change theirs.
+        # A destination's tenant is immutable, because its exports belong to that tenant.
         "destinations": insert("id tenant_id name is_enabled active_contract_id polled_at wake_requested_at")
         | update("name is_enabled active_contract_id wake_requested_at"),
         "contract_drafts": EDIT,
         "destination_contracts": insert("id destination_id version terms reason created_by created_at"),
         "contract_decisions": insert(
-            "contract_id decision proposed_by decided_by is_one_person baseline reason decided_at"
+            "contract_id decision proposed_by decided_by is_self_approved baseline reason decided_at"
         ),
-        # The console seals a credential and can never read it back.
+        # The console stores encrypted credentials but cannot read them.
         "destination_secrets": {
             "SELECT": "id destination_id public_key created_by created_at",
             "INSERT": "id destination_id ciphertext public_key created_by created_at",
@@ -136,7 +136,7 @@ GRANTS: dict[Role, dict[str, Verbs]] = {
         "rewind_scans": update("started_at finished_at"),
         "rewind_releases": insert("rewind_id job_id released_by released_at"),
         "dismissals": insert("job_id is_undone reason recorded_by recorded_at"),
-        # Planned in the console, and carried out by a worker with the same login.
+        # Created in the console and run by the bulk worker, which uses the same role.
         "bulk_actions": insert(
             "id kind user_id requested_by chosen_by reason created_at confirmed_at finished_at lease_expires_at"
         )
@@ -163,13 +163,13 @@ GRANTS: dict[Role, dict[str, Verbs]] = {
         "feed_events": READ,
         "subscriptions": insert(ALL) | update(ALL),
         "refused_events": insert("subscription_id event_id since due_at problem") | update("since due_at"),
-        # As with partners' credentials.
+        # Write-only, like destination_secrets.
         "subscription_secrets": {
             "SELECT": "id subscription_id created_at ends_at",
             "INSERT": "subscription_id ciphertext created_at ends_at",
             "UPDATE": "ends_at",
         },
-        **SIGN_IN,
+        **AUTHENTICATION_TABLES,
     },
     Role.WORKER: {
         "export_jobs": update(
@@ -206,11 +206,11 @@ GRANTS: dict[Role, dict[str, Verbs]] = {
         "suppressions": READ,
         "former_identifiers": READ,
         "privacy_notices": insert(NOTICE) | update("due_at problem sent_to closed_at"),
-        # The clean-up, a worker's task, removes the heartbeats of processes that are gone.
+        # The cleanup job deletes the heartbeats of stopped processes.
         "process_heartbeats": HEARTBEAT | {"DELETE": ALL},
-        # It sends notifications, to people who may still see what they are told.
+        # The worker sends notifications, and checks each recipient's permissions first.
         "feed_events": insert("tenant_id destination_id job_id kind detail recorded_at number") | update("number"),
-        "subscriptions": update("is_active cursor newest due_at lease_expires_at failing_since last_tries"),
+        "subscriptions": update("is_active cursor newest due_at lease_expires_at failing_since recent_attempts"),
         "refused_events": EDIT,
         "subscription_secrets": READ,
         "memberships": READ,
@@ -260,14 +260,14 @@ GRANTS: dict[Role, dict[str, Verbs]] = {
     },
     Role.RETENTION: {},  # may only call exports_remove_expired and exports_prune
 }
-"""Role, table, verb, columns. Sequences appear nowhere: identity columns need no right to theirs."""
+"""Privileges by role and table. Identity columns need no privileges on their sequences."""
 
 GRANTS[Role.AUDITOR] = {
     **{table: READ for tables in GRANTS.values() for table in tables},
     # Tables of django-allauth that no process uses.
     "account_emailconfirmation": {"SELECT": "id created sent"},
     "socialaccount_socialtoken": {"SELECT": "id account_id"},
-    # Nothing that would let its reader act as somebody else.
+    # Exclude credentials and other secrets.
     "destination_secrets": {"SELECT": "id destination_id public_key created_by created_at"},
     "subscriptions": {"SELECT": "id tenant_id destination_id kinds channel user_id is_active cursor newest"},
     "subscription_secrets": {"SELECT": "id subscription_id created_at ends_at"},
@@ -276,11 +276,11 @@ GRANTS[Role.AUDITOR] = {
     "database_syncs": {"SELECT": "id tenant_id name engine host port tls_mode mode next_run_at"},
     "contact_stores": {"SELECT": "tenant_id revision imported_at"},
     "django_session": {"SELECT": "expire_date"},
-    "api_tokens": {"SELECT": "beginning client_id approver_id created_at expires_at used_at"},
+    "api_tokens": {"SELECT": "prefix client_id approver_id created_at expires_at used_at"},
     "mfa_authenticator": {"SELECT": "id user_id type created_at last_used_at"},
     "usersessions_usersession": {"SELECT": "id user_id created_at last_seen_at ip user_agent"},
     "socialaccount_socialapp": {"SELECT": "id provider provider_id name"},
 }
 
 TABLES = frozenset(GRANTS[Role.AUDITOR])
-"""Every table of the project. A company's own tables beside them are the company's to grant."""
+"""All tables of the application. Privileges on other tables in the same database are not managed."""

@@ -1,4 +1,4 @@
-"""What to do when a write got no answer: read the row, never guess from the exception (I6)."""
+"""Recover from a lost database response by re-reading the row, never by guessing from the exception (I6)."""
 
 import logging
 import random
@@ -12,50 +12,58 @@ from django.db import DEFAULT_DB_ALIAS, DatabaseError, InterfaceError, connectio
 
 from exports.database.sessions import end_session, get_session
 
-Answer = TypeVar("Answer")
+Result = TypeVar("Result")
 logger = logging.getLogger(__name__)
 
-NOT_APPLIED = frozenset({"55P03", "57014", "40001", "40P01"})
+TRANSIENT_SQLSTATES = frozenset({"55P03", "57014", "40001", "40P01"})
 """lock_not_available, query_canceled, serialization_failure, deadlock_detected."""
 REREAD_SECONDS = 5.0
-"""How long the row is read for; a worker must not hang here while the database is unreachable."""
+"""How long a re-read is retried while the database is unreachable."""
 PAUSE_SECONDS = 0.1
-"""Between tries: far below any lease, far above what a server needs to refuse again."""
+"""The delay between retries."""
 
 
 class Failure(Enum):
-    """What an exception says about whether a write was applied."""
+    """The effect of a write that raised a database error."""
 
     NOT_APPLIED = auto()
-    """Certainly not, for a reason that passes: it may be tried again."""
-    NO_ANSWER = auto()
-    """It may have been."""
+    """The write was not applied because of a transient error, and can be retried."""
+    NO_RESPONSE = auto()
+    """The response was lost, so the write may have been applied."""
     ERROR = auto()
-    """Certainly not, and it would fail again: a constraint, a missing right, a bug."""
+    """The write was not applied, and a retry would fail again, as with a constraint violation."""
 
 
 def classify_failure(error: Exception, using: str = DEFAULT_DB_ALIAS) -> Failure:
-    """Judge a failed write: severity ERROR on an open connection is an answer, everything else is not."""
+    """Classify a database error. Only an ERROR response on an open connection proves that nothing was written."""
     cause = error.__cause__
     raw = connections[using].connection
-    answered = isinstance(cause, psycopg.Error) and cause.diag.severity_nonlocalized == "ERROR"
-    if not answered or raw is None or raw.closed or raw.broken:
-        return Failure.NO_ANSWER
-    return Failure.NOT_APPLIED if cause.sqlstate in NOT_APPLIED else Failure.ERROR  # type: ignore[union-attr] # answered
+    if not isinstance(cause, psycopg.Error) or cause.diag.severity_nonlocalized != "ERROR":
+        return Failure.NO_RESPONSE
+    if raw is None or raw.closed or raw.broken:
+        return Failure.NO_RESPONSE
+    return Failure.NOT_APPLIED if cause.sqlstate in TRANSIENT_SQLSTATES else Failure.ERROR
 
 
 def write_or_reread(
-    write: Callable[[], Answer],
-    reread: Callable[[], Answer],
+    write: Callable[[], Result],
+    reread: Callable[[], Result],
     *,
-    unknown: Answer,
+    unknown: Result,
     give_up_at: float,
     using: str = DEFAULT_DB_ALIAS,
-) -> Answer:
-    """Run a conditional write and return what is known of it; without an answer, return what `reread` finds.
+) -> Result:
+    """Run a conditional write, and re-read its result if the response is lost.
 
-    `reread` reads state and ownership together; `unknown` is returned when that got no answer either. `give_up_at`
-    (monotonic seconds) bounds the tries of a write that was certainly not applied.
+    Args:
+        write: Performs the write and returns its result.
+        reread: Derives the result from the stored state. It must read status and ownership in one query.
+        unknown: The result to return if the re-read also fails.
+        give_up_at: The `time.monotonic()` deadline for retrying after transient errors.
+        using: The database alias that `write` uses.
+
+    Raises:
+        DatabaseError: The write failed with a permanent error.
     """
     while True:
         try:
@@ -64,33 +72,32 @@ def write_or_reread(
             failure = classify_failure(error, using)
             if failure is Failure.ERROR:
                 raise
-            logger.warning("write_without_answer", extra={"failure": failure.name, "error": type(error).__name__})
-            if failure is Failure.NO_ANSWER or time.monotonic() >= give_up_at:
+            logger.warning("database_write_failed", extra={"failure": failure.name, "error": type(error).__name__})
+            if failure is Failure.NO_RESPONSE or time.monotonic() >= give_up_at:
                 return reread_after_loss(reread, unknown=unknown, using=using)
         time.sleep(PAUSE_SECONDS * random.uniform(0.5, 1.5))  # noqa: S311 - jitter, not a secret
 
 
-def reread_after_loss(reread: Callable[[], Answer], *, unknown: Answer, using: str = DEFAULT_DB_ALIAS) -> Answer:
-    """End the old session, then return what `reread` finds on a new one; `unknown` when that got no answer."""
+def reread_after_loss(reread: Callable[[], Result], *, unknown: Result, using: str = DEFAULT_DB_ALIAS) -> Result:
+    """Terminate the lost session and return the result of `reread`, or `unknown` if either keeps failing."""
     old = get_session(using)
     connections[using].close()
-    stop_at = time.monotonic() + REREAD_SECONDS
-    while time.monotonic() < stop_at:
+    deadline = time.monotonic() + REREAD_SECONDS
+    while time.monotonic() < deadline:
         try:
             if end_session(old, using):
                 return reread()
         except (DatabaseError, InterfaceError) as error:
-            logger.warning("row_not_read_yet", extra={"error": type(error).__name__})
+            logger.warning("database_reread_failed", extra={"error": type(error).__name__})
             connections[using].close()
         time.sleep(PAUSE_SECONDS)
     return unknown
 
 
-def retry_read(read: Callable[[], Answer], *, give_up_at: float) -> Answer:
-    """Return what `read` returns, tried again on a new connection when the old one turns out lost.
+def retry_read(read: Callable[[], Result], *, give_up_at: float) -> Result:
+    """Return the result of `read`, reconnecting and retrying after a lost connection or a transient error.
 
-    A connection that lay idle through a long build may be gone without a trace. The last loss passes through once
-    `give_up_at` (monotonic seconds) is over.
+    The last error is raised once the `time.monotonic()` deadline `give_up_at` has passed.
     """
     while True:
         try:
@@ -98,6 +105,6 @@ def retry_read(read: Callable[[], Answer], *, give_up_at: float) -> Answer:
         except (DatabaseError, InterfaceError) as error:
             if classify_failure(error) is Failure.ERROR or time.monotonic() >= give_up_at:
                 raise
-            logger.warning("read_without_answer", extra={"error": type(error).__name__})
+            logger.warning("database_read_failed", extra={"error": type(error).__name__})
             connection.close()
         time.sleep(PAUSE_SECONDS)

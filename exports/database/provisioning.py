@@ -46,7 +46,7 @@ class ProvisioningError(ExportError):
 
 
 @dataclass(frozen=True, slots=True)
-class Logins:
+class ConnectionUrls:
     """The connection strings of the administrator and of each role, including passwords."""
 
     admin_url: str
@@ -71,32 +71,32 @@ class Logins:
         return {role: str(password) for role, password in found.items() if password}
 
 
-def provision(logins: Logins, *, reset_passwords: bool = False) -> list[str]:
+def provision(urls: ConnectionUrls, *, reset_passwords: bool = False) -> list[str]:
     """Create or repair the roles, database and grants, and return a description of each difference found.
 
     Args:
-        logins: The connection strings. Each role's password is set to the one in its connection string.
+        urls: The connection strings. Each role's password is set to the one in its connection string.
         reset_passwords: Proceed even if the server has an installation with other passwords.
 
     Raises:
         ProvisioningError: A prerequisite is not met.
 
     """
-    with _connect_admin(logins.admin_url) as admin:
-        _check_prerequisites(admin, logins)
+    with _connect_admin(urls.admin_url) as admin:
+        _check_prerequisites(admin, urls)
         if not reset_passwords:
-            _check_same_installation(admin, logins)
-        differences = roles.repair_roles(admin, logins.passwords)
-        differences += _ensure_database(admin, logins.database)
-        with _connect(logins.role_urls[Role.OWNER]) as owner:
-            return differences + _ensure_schema(owner, logins) + grant_check.apply_grants(owner)
+            _check_same_installation(admin, urls)
+        differences = roles.repair_roles(admin, urls.passwords)
+        differences += _ensure_database(admin, urls.database)
+        with _connect(urls.role_urls[Role.OWNER]) as owner:
+            return differences + _ensure_schema(owner, urls) + grant_check.apply_grants(owner)
 
 
-def check(logins: Logins) -> list[str]:
+def check(urls: ConnectionUrls) -> list[str]:
     """Return a description of each difference in the roles and grants, without changing anything."""
-    with _connect_admin(logins.admin_url) as admin:
+    with _connect_admin(urls.admin_url) as admin:
         differences = roles.find_differences(admin)
-    with _connect(logins.role_urls[Role.OWNER]) as owner:
+    with _connect(urls.role_urls[Role.OWNER]) as owner:
         return differences + grant_check.find_differences(owner)
 
 
@@ -139,9 +139,9 @@ def _connect_admin(url: str) -> Iterator[Connection[Any]]:
         yield connection
 
 
-def _check_prerequisites(admin: Connection[Any], logins: Logins) -> None:
+def _check_prerequisites(admin: Connection[Any], urls: ConnectionUrls) -> None:
     user = admin.info.user
-    name = logins.database
+    name = urls.database
     if admin.info.server_version < _MIN_SERVER_VERSION:
         raise ProvisioningError("PostgreSQL 15 or later is required.")
     if not _fetch_value(admin, "SELECT rolsuper OR rolcreaterole FROM pg_roles WHERE rolname = current_user"):
@@ -154,7 +154,7 @@ def _check_prerequisites(admin: Connection[Any], logins: Logins) -> None:
         if not _fetch_value(admin, "SELECT rolsuper OR rolcreatedb FROM pg_roles WHERE rolname = current_user"):
             raise ProvisioningError(f"The database {name} does not exist and {user} lacks CREATEDB. Create it first.")
     elif owner != Role.OWNER:
-        with _connect(logins.admin_url, dbname=name) as database:
+        with _connect(urls.admin_url, dbname=name) as database:
             if database.info.parameter_status("server_encoding") != "UTF8":
                 raise ProvisioningError(f"The database {name} must use the UTF8 encoding.")
             # Taking over the database would lock out the application that uses it.
@@ -164,14 +164,14 @@ def _check_prerequisites(admin: Connection[Any], logins: Logins) -> None:
                 )
 
 
-def _check_same_installation(admin: Connection[Any], logins: Logins) -> None:
+def _check_same_installation(admin: Connection[Any], urls: ConnectionUrls) -> None:
     """Refuse to lock out an existing installation. Roles are shared by all databases of a server."""
     if not _fetch_value(admin, "SELECT true FROM pg_shdepend WHERE refobjid = to_regrole(%s) LIMIT 1", Role.OWNER):
         return
     # After a connection to a missing database, PgBouncer delays further connections to it.
-    database = logins.database if _fetch_value(admin, _DATABASE_OWNER, logins.database) else admin.info.dbname
+    database = urls.database if _fetch_value(admin, _DATABASE_OWNER, urls.database) else admin.info.dbname
     try:
-        _connect(logins.role_urls[Role.OWNER], dbname=database).close()
+        _connect(urls.role_urls[Role.OWNER], dbname=database).close()
     except psycopg.OperationalError as error:
         if "password authentication failed" in str(error):  # libpq provides no SQLSTATE for connection errors.
             raise ProvisioningError(
@@ -195,10 +195,10 @@ def _ensure_database(admin: Connection[Any], name: str) -> list[str]:
     return [f"database {name} belonged to {previous_owner}" if previous_owner else f"database {name} did not exist"]
 
 
-def _ensure_schema(owner: Connection[Any], logins: Logins) -> list[str]:
+def _ensure_schema(owner: Connection[Any], urls: ConnectionUrls) -> list[str]:
     if _fetch_value(owner, _OWNS_SCHEMA):
         return []
-    with _connect(logins.admin_url, dbname=logins.database) as admin, _as_member_of_owner(admin):
+    with _connect(urls.admin_url, dbname=urls.database) as admin, _as_member_of_owner(admin):
         if _transfer(admin, sql.SQL("SCHEMA public")):
             return ["schema public did not belong to the database's owner"]
     if not _fetch_value(owner, _CAN_USE_SCHEMA):

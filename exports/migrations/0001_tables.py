@@ -1,7 +1,7 @@
-"""Every table of the project. Until the first release, change a table here, not by a further migration.
+"""Create all tables. Until the first release, edit this migration instead of adding another.
 
-The five tables of the reference are plain SQL, so that their columns, constraints and indexes have exactly its
-names; `state_operations` says the same to Django. Indexes named ix_x_… and the other tables are this project's.
+The five protocol tables are defined in SQL, because Django cannot express their composite foreign keys.
+`state_operations` describes them to Django. Indexes named ix_x_… only speed up queries.
 """
 
 import uuid
@@ -21,7 +21,7 @@ NOW = ClockTimestamp()
 
 
 def choices_of(values: Iterable[StrEnum]) -> list[tuple[str, str]]:
-    """Return what the models say of a column that holds one of `values`."""
+    """Return field choices for the members of an enum."""
     return [(each.value, each.value) for each in values]
 
 
@@ -82,8 +82,7 @@ CREATE UNIQUE INDEX uq_export_jobs_one_replacement ON export_jobs (tenant_id, re
 CREATE INDEX ix_export_jobs_lease ON export_jobs (lease_expires_at) WHERE status IN ('Running', 'Delivering');
 CREATE INDEX ix_export_jobs_woken ON export_jobs (woken_at) WHERE status = 'Queued';
 
--- Lists, newest first: of one tenant; of several tenants; in one status; of one creator; to one destination. Where the
--- tenant stands last, it is no part of the order, but other tenants' exports are passed by without reading their rows.
+-- Export lists, newest first. A trailing tenant_id lets a scan skip other tenants' exports without reading the table.
 CREATE INDEX ix_x_export_jobs_list ON export_jobs (tenant_id, created_at DESC, id DESC);
 CREATE INDEX ix_x_export_jobs_recent ON export_jobs (created_at DESC, id DESC);
 CREATE INDEX ix_x_export_jobs_status ON export_jobs (status, created_at DESC, id DESC, tenant_id);
@@ -93,19 +92,19 @@ CREATE INDEX ix_x_export_jobs_dated ON export_jobs (expected_file_name)
     WHERE position(delivery_key IN expected_file_name) = 0;
 CREATE INDEX ix_x_export_jobs_replaces ON export_jobs (replaces_job_id) WHERE replaces_job_id IS NOT NULL;
 
--- What failed or may not have arrived, oldest first.
+-- Failures and unknown outcomes, oldest first.
 CREATE INDEX ix_x_export_jobs_attention ON export_jobs (created_at, id, tenant_id)
     WHERE status IN ('Failed', 'OutcomeUnknown');
 
--- For one destination: attempts that run, attempts by when they were authorized, exports that wait, unknown outcomes.
+-- Per-destination lookups of running, authorized, queued and unknown exports.
 CREATE INDEX ix_x_export_jobs_running ON export_jobs (destination_id) WHERE status IN ('Running', 'Delivering');
-CREATE INDEX ix_x_export_jobs_pace ON export_jobs (destination_id, delivery_authorized_at)
+CREATE INDEX ix_x_export_jobs_authorized ON export_jobs (destination_id, delivery_authorized_at)
     WHERE delivery_authorized_at IS NOT NULL;
 CREATE INDEX ix_x_export_jobs_waiting ON export_jobs (destination_id, woken_at) WHERE status = 'Queued';
 CREATE INDEX ix_x_export_jobs_unknown ON export_jobs (destination_id, delivery_authorized_at, id)
     WHERE status = 'OutcomeUnknown';
 
--- Without it the planner takes exports that failed for one reason for a handful, and sorts them all.
+-- Without these statistics, the planner underestimates the exports with a given failure reason and sorts them all.
 CREATE STATISTICS st_x_export_jobs_failures (mcv) ON status, failure_reason FROM export_jobs;
 """
 
@@ -136,14 +135,14 @@ CREATE UNIQUE INDEX uq_attempt_transition ON export_attempt_events (job_id, atte
     WHERE kind <> 'DeliveryEvidence';
 CREATE INDEX ix_x_attempt_events_job ON export_attempt_events (job_id, id);
 
--- Whose attempt a file belongs to that was left at a partner.
+-- Finds the export for a leftover file on a partner's server, whose name contains the attempt ID.
 CREATE INDEX ix_x_attempt_events_claimed ON export_attempt_events (attempt_id) WHERE kind = 'Claimed';
 
--- Events of a rare kind; the frequent ones are found by walking the newest.
+-- Rare event kinds. Frequent kinds are found quickly enough by scanning the newest events.
 CREATE INDEX ix_x_attempt_events_rare ON export_attempt_events (kind, id)
     WHERE kind NOT IN ('Claimed', 'DeliveryAuthorized', 'Finished', 'DeliveryEvidence');
 
--- What ended within an hour. Rows come in the order of time, so ranges of pages serve at a thousandth of a B-tree's size.
+-- Recent events, for metrics. Rows are inserted in time order, so a small BRIN index is sufficient.
 CREATE INDEX ix_x_attempt_events_time ON export_attempt_events USING brin (recorded_at)
     WITH (pages_per_range = 32, autosummarize = on);
 
@@ -181,7 +180,7 @@ CREATE INDEX ix_x_cancellation_requests_job ON cancellation_requests (job_id, re
 CREATE INDEX ix_x_cancellation_requests_recent ON cancellation_requests (recorded_at DESC, id DESC, tenant_id);
 """
 
-# The tenant is this project's: one index then finds each tenant's oldest wake-up. The reference's statements name none.
+# tenant_id lets the dispatcher find each tenant's oldest wake-up through an index.
 OUTBOX = """
 CREATE TABLE outbox (
     message_id    uuid PRIMARY KEY,
@@ -191,11 +190,11 @@ CREATE TABLE outbox (
     published_at  timestamptz,
     tenant_id     uuid NOT NULL DEFAULT '00000000-0000-0000-0000-000000000000'
 );
-CREATE INDEX ix_x_outbox_rounds ON outbox (tenant_id, created_at) WHERE published_at IS NULL;
+CREATE INDEX ix_x_outbox_unpublished ON outbox (tenant_id, created_at) WHERE published_at IS NULL;
 CREATE INDEX ix_x_outbox_job ON outbox (job_id, created_at);
 """
 
-# Who decided about a contract is compared with who is on record as its author, not with a name that came along.
+# Ties proposed_by to the contract's recorded author, so that the two-person check cannot be bypassed.
 CONTRACT_AUTHOR = """
 ALTER TABLE destination_contracts ADD CONSTRAINT uq_destination_contracts_author UNIQUE (id, created_by);
 ALTER TABLE contract_decisions ADD CONSTRAINT fk_contract_decisions_author
@@ -220,7 +219,7 @@ CREATE INDEX ix_x_overwrite_agreements_audit ON overwrite_agreements (recorded_a
 """
 HOLDS = "CREATE INDEX ix_x_holds_recent ON holds (created_at DESC, id DESC)"
 
-# Worth nothing after a crash of the server; unlogged, they cost no write-ahead log.
+# Progress is useless after a server crash, so it needs no write-ahead log.
 ATTEMPT_PROGRESS = "ALTER TABLE attempt_progress SET UNLOGGED"
 
 
@@ -231,7 +230,7 @@ class Migration(migrations.Migration):
     ]
 
     operations = [
-        # Tenants, who may see them, and the client systems that act for them
+        # Tenants, members and API clients
         migrations.CreateModel(
             name="Tenant",
             fields=[
@@ -315,7 +314,7 @@ class Migration(migrations.Migration):
             name="ClientToken",
             fields=[
                 ("digest", models.CharField(primary_key=True, max_length=64, serialize=False)),
-                ("beginning", models.CharField(max_length=8)),
+                ("prefix", models.CharField(max_length=8)),
                 ("client", models.ForeignKey("exports.client", models.PROTECT, related_name="tokens")),
                 ("approver", models.ForeignKey(settings.AUTH_USER_MODEL, models.PROTECT, null=True, related_name="+")),
                 ("request_id", models.UUIDField(unique=True)),
@@ -395,9 +394,7 @@ class Migration(migrations.Migration):
             ],
             options={
                 "db_table": "destination_contracts",
-                "permissions": (
-                    ("confirm_destinationcontract", "Can confirm or decline what another person has agreed"),
-                ),
+                "permissions": (("confirm_destinationcontract", "Can approve or decline a contract"),),
                 "constraints": [
                     models.UniqueConstraint(fields=("destination", "version"), name="uq_destination_contracts_version")
                 ],
@@ -426,7 +423,7 @@ class Migration(migrations.Migration):
                 ("decision", models.TextField(choices=choices_of(Approval))),
                 ("proposed_by", models.TextField()),
                 ("decided_by", models.TextField()),
-                ("is_one_person", models.BooleanField(default=False)),
+                ("is_self_approved", models.BooleanField(default=False)),
                 ("baseline", models.TextField(null=True)),
                 ("reason", models.TextField()),
                 ("decided_at", models.DateTimeField(db_default=NOW)),
@@ -441,11 +438,11 @@ class Migration(migrations.Migration):
                     models.CheckConstraint(
                         condition=models.Q(
                             ("decision", "Declined"),
-                            ("is_one_person", True),
+                            ("is_self_approved", True),
                             models.Q(("decided_by", models.F("proposed_by")), _negated=True),
                             _connector="OR",
                         ),
-                        name="ck_contract_decisions_two_persons",
+                        name="ck_contract_decisions_two_person_rule",
                     ),
                 ],
             },
@@ -681,7 +678,7 @@ class Migration(migrations.Migration):
         ),
         # Compressing a file that is read once or twice would take longer than importing it.
         migrations.RunSQL("ALTER TABLE contact_import_chunks ALTER data SET STORAGE EXTERNAL"),
-        # People who may be in no export any more
+        # Privacy requests and suppressions
         migrations.CreateModel(
             name="PrivacyRequest",
             fields=[
@@ -768,7 +765,7 @@ class Migration(migrations.Migration):
                 "indexes": [models.Index(fields=["tenant", "last_revision"], name="ix_x_former_identifiers")],
             },
         ),
-        # The five tables of the reference
+        # The five protocol tables
         migrations.RunSQL(
             EXPORTS,
             state_operations=[
@@ -809,10 +806,10 @@ class Migration(migrations.Migration):
                         "permissions": (
                             ("cancel_exportjob", "Can cancel an export"),
                             ("change_terms_exportjob", "Can move a queued export to another destination"),
-                            ("replace_exportjob", "Can decide to deliver again by a replacement"),
-                            ("reconcile_exportjob", "Can settle an unknown outcome with evidence"),
+                            ("replace_exportjob", "Can replace an export"),
+                            ("reconcile_exportjob", "Can reconcile an unknown outcome"),
                             ("correct_exportjob", "Can correct a recorded outcome"),
-                            ("dismiss_exportjob", "Can set a failed export aside"),
+                            ("dismiss_exportjob", "Can dismiss a failed export"),
                         ),
                         "default_permissions": ("add", "view"),
                     },
@@ -931,7 +928,7 @@ class Migration(migrations.Migration):
             ],
             options={"db_table": "selections", "default_permissions": ()},
         ),
-        # History beside them: written by the same statement as the change it explains
+        # History tables, written by the same statement as the change that they record
         migrations.CreateModel(
             name="CreationRequest",
             fields=[
@@ -1092,7 +1089,7 @@ class Migration(migrations.Migration):
                 ],
             },
         ),
-        # Working state, no history
+        # Operational state
         migrations.CreateModel(
             name="Hold",
             fields=[
@@ -1121,7 +1118,7 @@ class Migration(migrations.Migration):
             ],
             options={
                 "db_table": "holds",
-                "permissions": (("release_guard", "Can let a guarded version of an export go on"),),
+                "permissions": (("release_guard", "Can release an export held by a safety check"),),
                 "indexes": [
                     models.Index(
                         condition=models.Q(("ended_at", None)),
@@ -1264,7 +1261,7 @@ class Migration(migrations.Migration):
                 "db_table": "process_heartbeats",
             },
         ),
-        # What people decide about exports that need somebody
+        # Dismissals and bulk actions
         migrations.CreateModel(
             name="Dismissal",
             fields=[
@@ -1344,7 +1341,7 @@ class Migration(migrations.Migration):
                 "constraints": [models.UniqueConstraint(fields=("action", "job"), name="uq_bulk_action_items_job")],
             },
         ),
-        # Exports that start by themselves
+        # Schedules
         migrations.CreateModel(
             name="Schedule",
             fields=[
@@ -1380,7 +1377,7 @@ class Migration(migrations.Migration):
                 "constraints": [models.UniqueConstraint(fields=("schedule", "due_at"), name="uq_schedule_runs_due")],
             },
         ),
-        # What people and client systems are told of
+        # Notifications
         migrations.CreateModel(
             name="FeedEvent",
             fields=[
@@ -1431,7 +1428,7 @@ class Migration(migrations.Migration):
                 ("due_at", models.DateTimeField(db_default=NOW, editable=False)),
                 ("lease_expires_at", models.DateTimeField(editable=False, null=True)),
                 ("failing_since", models.DateTimeField(editable=False, null=True)),
-                ("last_tries", models.JSONField(default=list, editable=False)),
+                ("recent_attempts", models.JSONField(default=list, editable=False)),
             ],
             options={
                 "verbose_name": "notification",

@@ -1,18 +1,24 @@
-"""Triggers that refuse what the tables of states and roles do not allow, whoever tries (I2, I5, I10).
+"""Create the triggers and functions that enforce the protocol in the database (I2, I5, I10).
 
-Each refusal has an SQLSTATE of its own: XJ001 a creation, XJ002 a transition this role may not make, XJ003 a
-transition whose condition does not hold, XJ004 a column that may not change so, XJ005 an event of this kind by this
-role, XJ006 a change committed without its proof, XJ007 a contract in force that nobody confirmed.
+Each kind of violation has its own SQLSTATE:
 
-The owner passes: it builds data sets and fixtures. Any login that is none of our roles may do nothing here, not
-even a superuser. Tables are named with their schema, because a session could put a temporary table of the same name
-in front. No trigger has a WHEN: its text is parsed anew by every statement, which costs more than it spares.
+- XJ001: invalid creation of an export
+- XJ002: transition not allowed for this role
+- XJ003: precondition of the transition not met
+- XJ004: column may not change in this transition
+- XJ005: event kind not allowed for this role
+- XJ006: change committed without its required history record or wake-up
+- XJ007: contract activated without approval
+
+The table owner is exempt, so that it can load fixtures. Unknown roles are rejected, including superusers. Table names
+are schema-qualified so that temporary tables cannot shadow them. Triggers have no WHEN clause, because parsing it for
+every statement costs more than it saves.
 """
 
 from django.db import migrations
 
 CREATION = """
-CREATE FUNCTION export_jobs_birth() RETURNS trigger LANGUAGE plpgsql AS $guard$
+CREATE FUNCTION export_jobs_creation() RETURNS trigger LANGUAGE plpgsql AS $guard$
 BEGIN
     IF current_user = 'exports_owner' THEN
         RETURN NEW;
@@ -25,21 +31,21 @@ BEGIN
                        NEW.cancellation_request_id, NEW.expected_file_name, NEW.expected_file_bytes,
                        NEW.expected_file_sha256, NEW.delivery_authorized_at) > 0 THEN
         RAISE EXCEPTION USING ERRCODE = 'XJ001',
-            MESSAGE = 'an export is born Queued, in version 1, with no attempt, request or expected file';
+            MESSAGE = 'a new export must be Queued, at version 1, with no attempt, request or expected file';
     END IF;
     RETURN NEW;
 END $guard$;
 
-CREATE TRIGGER tg_export_jobs_birth BEFORE INSERT ON export_jobs
-    FOR EACH ROW EXECUTE FUNCTION export_jobs_birth();
+CREATE TRIGGER tg_export_jobs_creation BEFORE INSERT ON export_jobs
+    FOR EACH ROW EXECUTE FUNCTION export_jobs_creation();
 """
 
 TRANSITIONS = """
-CREATE FUNCTION export_jobs_move() RETURNS trigger LANGUAGE plpgsql AS $guard$
+CREATE FUNCTION export_jobs_transition() RETURNS trigger LANGUAGE plpgsql AS $guard$
 DECLARE
-    allowed public.export_jobs := OLD;  -- the old row, plus every column this role may change in this move
+    allowed public.export_jobs := OLD;  -- the old row, plus every column this role may change in this transition
     rule text := 'nothing else may change';
-    holds boolean;
+    is_valid boolean;
 BEGIN
     IF current_user = 'exports_owner' THEN
         RETURN NEW;
@@ -48,61 +54,61 @@ BEGIN
     CASE current_user || ': ' || OLD.status || ' to ' || NEW.status
 
     WHEN 'exports_worker: Running to Running', 'exports_worker: Delivering to Delivering' THEN
-        rule := 'a lease is renewed or returned, never removed';
+        rule := 'a lease can be renewed or released, but not removed';
         allowed.lease_expires_at := NEW.lease_expires_at;
-        holds := NEW.lease_expires_at IS NOT NULL;
+        is_valid := NEW.lease_expires_at IS NOT NULL;
 
     WHEN 'exports_worker: Queued to Running' THEN
-        rule := 'a claim begins the next attempt, with an id, a worker and a lease';
+        rule := 'a claim must increment the attempt count and set an attempt ID, a worker and a lease';
         allowed.attempt_id := NEW.attempt_id;
         allowed.attempt_count := NEW.attempt_count;
         allowed.claimed_by := NEW.claimed_by;
         allowed.lease_expires_at := NEW.lease_expires_at;
-        holds := OLD.attempt_id IS NULL AND NEW.attempt_count = OLD.attempt_count + 1
+        is_valid := OLD.attempt_id IS NULL AND NEW.attempt_count = OLD.attempt_count + 1
                  AND num_nulls(NEW.attempt_id, NEW.claimed_by, NEW.lease_expires_at) = 0;
 
     WHEN 'exports_worker: Running to Delivering' THEN
-        rule := 'delivery is authorized with a current lease, without a stop request, before its original '
-                'completed, and with the whole expected file';
+        rule := 'authorization requires a current lease, no stop request, an original that has not '
+                'completed, and the name, size and digest of the file';
         allowed.expected_file_name := NEW.expected_file_name;
         allowed.expected_file_bytes := NEW.expected_file_bytes;
         allowed.expected_file_sha256 := NEW.expected_file_sha256;
         allowed.delivery_authorized_at := NEW.delivery_authorized_at;
-        -- The statement judges the lease after its last lock and records that moment. A clock read here would
-        -- be later still, and could contradict an answer that was right when it was given.
-        holds := OLD.stop_request_id IS NULL
+        -- The statement checks the lease after taking its last lock, and records that time. Reading the clock again
+        -- here could reject an authorization that was valid.
+        is_valid := OLD.stop_request_id IS NULL
                  AND num_nonnulls(OLD.expected_file_name, OLD.expected_file_bytes, OLD.expected_file_sha256,
                                   OLD.delivery_authorized_at) = 0
                  AND num_nulls(NEW.expected_file_name, NEW.expected_file_bytes, NEW.expected_file_sha256) = 0
                  AND NEW.delivery_authorized_at >= statement_timestamp()
                  AND NEW.delivery_authorized_at < OLD.lease_expires_at;
         IF NEW.replaces_job_id IS NOT NULL THEN
-            holds := holds AND NOT EXISTS (
+            is_valid := is_valid AND NOT EXISTS (
                 SELECT FROM public.export_jobs o WHERE o.id = NEW.replaces_job_id AND o.status = 'Completed');
         END IF;
 
     WHEN 'exports_worker: Delivering to Completed', 'exports_worker: Delivering to OutcomeUnknown' THEN
-        rule := 'the end of an attempt ends its lease';
+        rule := 'the lease must be cleared';
         allowed.lease_expires_at := NEW.lease_expires_at;
-        holds := NEW.lease_expires_at IS NULL;
+        is_valid := NEW.lease_expires_at IS NULL;
 
     WHEN 'exports_worker: Delivering to Failed' THEN
-        rule := 'a delivery fails because it was proved absent, its name was occupied, or (a replacement) its '
-                'original had delivered; the end of an attempt ends its lease';
+        rule := 'the failure reason must be NotDelivered, FinalNameOccupied or, for a replacement, '
+                'OriginalDelivered; the lease must be cleared';
         allowed.lease_expires_at := NEW.lease_expires_at;
         allowed.failure_reason := NEW.failure_reason;
-        holds := NEW.lease_expires_at IS NULL AND CASE NEW.failure_reason
+        is_valid := NEW.lease_expires_at IS NULL AND CASE NEW.failure_reason
             WHEN 'NotDelivered' THEN true
             WHEN 'FinalNameOccupied' THEN true
             WHEN 'OriginalDelivered' THEN NEW.replaces_job_id IS NOT NULL
-            ELSE NEW.failure_reason IS NULL END;  -- no reason at all is for ck_export_jobs_failure to refuse
+            ELSE NEW.failure_reason IS NULL END;  -- ck_export_jobs_failure rejects a missing reason
 
     WHEN 'exports_worker: Running to Failed' THEN
-        rule := 'an attempt fails by its build, an occupied name, (a replacement) a delivered original, or an '
-                'expired lease with nobody asking to stop; the end of an attempt ends its lease';
+        rule := 'the failure reason must be BuildFailed, FinalNameOccupied, OriginalDelivered (replacements only) or '
+                'AttemptsExhausted (expired lease and no stop request); the lease must be cleared';
         allowed.lease_expires_at := NEW.lease_expires_at;
         allowed.failure_reason := NEW.failure_reason;
-        holds := NEW.lease_expires_at IS NULL AND CASE NEW.failure_reason
+        is_valid := NEW.lease_expires_at IS NULL AND CASE NEW.failure_reason
             WHEN 'BuildFailed' THEN true
             WHEN 'FinalNameOccupied' THEN true
             WHEN 'OriginalDelivered' THEN NEW.replaces_job_id IS NOT NULL
@@ -111,82 +117,82 @@ BEGIN
             ELSE NEW.failure_reason IS NULL END;
 
     WHEN 'exports_worker: Running to Stopped' THEN
-        rule := 'an attempt is stopped only on a recorded request; its end ends its lease';
+        rule := 'stopping requires a recorded stop request; the lease must be cleared';
         allowed.lease_expires_at := NEW.lease_expires_at;
-        holds := OLD.stop_request_id IS NOT NULL AND NEW.lease_expires_at IS NULL;
+        is_valid := OLD.stop_request_id IS NOT NULL AND NEW.lease_expires_at IS NULL;
 
     WHEN 'exports_worker: Running to Queued' THEN
-        rule := 'a takeover needs an expired lease and no stop request, and leaves nothing of the attempt';
+        rule := 'a takeover needs an expired lease and no stop request, and must clear the attempt columns';
         allowed.attempt_id := NULL;
         allowed.claimed_by := NULL;
         allowed.lease_expires_at := NULL;
         allowed.woken_at := NEW.woken_at;
-        holds := OLD.lease_expires_at < clock_timestamp() AND OLD.stop_request_id IS NULL;
+        is_valid := OLD.lease_expires_at < clock_timestamp() AND OLD.stop_request_id IS NULL;
 
     WHEN 'exports_worker: Queued to Queued' THEN
-        rule := 'a wake-up is never earlier than the last; the sweeper counts its own one by one';
+        rule := 'woken_at must not decrease; sweep_count may only increase by one, with a new wake-up';
         allowed.woken_at := NEW.woken_at;
         allowed.sweep_count := NEW.sweep_count;
-        holds := NEW.woken_at >= OLD.woken_at AND (NEW.sweep_count = OLD.sweep_count
+        is_valid := NEW.woken_at >= OLD.woken_at AND (NEW.sweep_count = OLD.sweep_count
                  OR NEW.sweep_count = OLD.sweep_count + 1 AND NEW.woken_at > OLD.woken_at);
 
     WHEN 'exports_worker: Queued to Rejected' THEN
-        holds := true;
+        is_valid := true;
 
     WHEN 'exports_api: Queued to Queued' THEN
-        rule := 'an edit of the terms raises the version by one, and never moves a replacement';
+        rule := 'a change of terms must increment the version, and is not allowed for a replacement';
         allowed.destination_id := NEW.destination_id;
         allowed.version := NEW.version;
         allowed.woken_at := NEW.woken_at;
-        holds := NEW.version = OLD.version + 1 AND OLD.replaces_job_id IS NULL;
+        is_valid := NEW.version = OLD.version + 1 AND OLD.replaces_job_id IS NULL;
 
     WHEN 'exports_api: Queued to Canceled' THEN
-        rule := 'a cancellation names its request';
+        rule := 'a cancellation must reference its request';
         allowed.cancellation_request_id := NEW.cancellation_request_id;
-        holds := OLD.cancellation_request_id IS NULL AND NEW.cancellation_request_id IS NOT NULL;
+        is_valid := OLD.cancellation_request_id IS NULL AND NEW.cancellation_request_id IS NOT NULL;
 
     WHEN 'exports_api: Running to Running' THEN
-        rule := 'the first stop request stands';
+        rule := 'a stop request cannot be replaced or withdrawn';
         allowed.stop_request_id := NEW.stop_request_id;
-        holds := OLD.stop_request_id IS NULL AND NEW.stop_request_id IS NOT NULL;
+        is_valid := OLD.stop_request_id IS NULL AND NEW.stop_request_id IS NOT NULL;
 
     WHEN 'exports_reconciler: OutcomeUnknown to Completed', 'exports_acknowledger: OutcomeUnknown to Completed' THEN
-        holds := true;
+        is_valid := true;
 
     WHEN 'exports_reconciler: OutcomeUnknown to Failed' THEN
-        rule := 'an unknown outcome fails only as not delivered';
+        rule := 'the failure reason must be NotDelivered';
         allowed.failure_reason := NEW.failure_reason;
-        holds := coalesce(NEW.failure_reason, 'NotDelivered') = 'NotDelivered';
+        is_valid := coalesce(NEW.failure_reason, 'NotDelivered') = 'NotDelivered';
 
     WHEN 'exports_reconciler: Completed to Failed' THEN
-        rule := 'only an authorized delivery is corrected, to not delivered or (a replacement) to its original''s';
+        rule := 'only an authorized delivery can be corrected, to NotDelivered or, for a replacement, OriginalDelivered';
         allowed.failure_reason := NEW.failure_reason;
-        holds := NEW.delivery_authorized_at IS NOT NULL AND CASE NEW.failure_reason
+        is_valid := NEW.delivery_authorized_at IS NOT NULL AND CASE NEW.failure_reason
             WHEN 'NotDelivered' THEN true
             WHEN 'OriginalDelivered' THEN NEW.replaces_job_id IS NOT NULL
             ELSE NEW.failure_reason IS NULL END;
 
     WHEN 'exports_reconciler: Failed to Completed' THEN
-        rule := 'only an authorized delivery is corrected';
+        rule := 'only an authorized delivery can be corrected';
         allowed.failure_reason := NEW.failure_reason;
-        holds := NEW.delivery_authorized_at IS NOT NULL;
+        is_valid := NEW.delivery_authorized_at IS NOT NULL;
 
     ELSE
         IF OLD.status = NEW.status THEN
             RAISE EXCEPTION USING ERRCODE = 'XJ004',
-                MESSAGE = format('%s may change nothing of an export that stays %s', current_user, OLD.status);
+                MESSAGE = format('%s may not update an export in status %s', current_user, OLD.status);
         END IF;
         RAISE EXCEPTION USING ERRCODE = 'XJ002',
             MESSAGE = format('%s may not move an export from %s to %s', current_user, OLD.status, NEW.status);
     END CASE;
 
-    IF holds IS NOT TRUE THEN
+    IF is_valid IS NOT TRUE THEN
         RAISE EXCEPTION USING ERRCODE = 'XJ003', DETAIL = rule,
-            MESSAGE = format('this export may not go from %s to %s so', OLD.status, NEW.status);
+            MESSAGE = format('the conditions for the transition from %s to %s are not met', OLD.status, NEW.status);
     END IF;
     IF allowed IS DISTINCT FROM NEW THEN
         RAISE EXCEPTION USING ERRCODE = 'XJ004', DETAIL = rule,
-            MESSAGE = format('%s may not change %s of an export going from %s to %s', current_user,
+            MESSAGE = format('%s may not change %s in the transition from %s to %s', current_user,
                 (SELECT string_agg(n.key, ', ' ORDER BY n.key)
                  FROM jsonb_each(to_jsonb(NEW)) n JOIN jsonb_each(to_jsonb(allowed)) a USING (key)
                  WHERE n.value <> a.value), OLD.status, NEW.status);
@@ -194,8 +200,8 @@ BEGIN
     RETURN NEW;
 END $guard$;
 
-CREATE TRIGGER tg_export_jobs_move BEFORE UPDATE ON export_jobs
-    FOR EACH ROW EXECUTE FUNCTION export_jobs_move();
+CREATE TRIGGER tg_export_jobs_transition BEFORE UPDATE ON export_jobs
+    FOR EACH ROW EXECUTE FUNCTION export_jobs_transition();
 """
 
 EVENT_KINDS = """
@@ -215,54 +221,54 @@ CREATE TRIGGER tg_export_attempt_events_kind BEFORE INSERT ON export_attempt_eve
     FOR EACH ROW EXECUTE FUNCTION export_attempt_events_kind();
 """
 
-WRITTEN_HERE = """
--- Whether a visible row was written by this transaction, a savepoint of it included. A savepoint has a later
--- number than its transaction; unfinished, and yet visible, it can only be one's own.
-CREATE FUNCTION exports_written_here(written_by xid) RETURNS boolean LANGUAGE plpgsql AS $guard$
+CURRENT_TRANSACTION = """
+-- Whether a visible row was written by the current transaction or one of its subtransactions. A subtransaction has a
+-- later ID than its parent, and a visible row whose transaction is still in progress must be our own.
+CREATE FUNCTION exports_is_own_xid(written_by xid) RETURNS boolean LANGUAGE plpgsql AS $guard$
 DECLARE
-    mine bigint;
+    current_id bigint;
     ahead bigint;
 BEGIN
     IF written_by = pg_current_xact_id()::xid THEN
         RETURN true;
     END IF;
-    mine := pg_current_xact_id()::text::bigint;
-    ahead := (written_by::text::bigint - mine % 4294967296 + 4294967296) % 4294967296;
-    IF ahead > 2147483647 OR written_by::text::bigint < 3 THEN  -- earlier than mine; below 3: frozen
+    current_id := pg_current_xact_id()::text::bigint;
+    ahead := (written_by::text::bigint - current_id % 4294967296 + 4294967296) % 4294967296;
+    IF ahead > 2147483647 OR written_by::text::bigint < 3 THEN  -- an earlier transaction, or a frozen row
         RETURN false;
     END IF;
-    RETURN pg_xact_status((mine + ahead)::text::xid8) = 'in progress';
+    RETURN pg_xact_status((current_id + ahead)::text::xid8) = 'in progress';
 END $guard$;
 """
 
-# The triggers that look for proof are deferred, because a cancellation records its request in a later statement than
-# its update.
+# The proof triggers require the matching history record and wake-up in the same transaction. They are deferred,
+# because a cancellation records its request after it updates the export.
 CREATION_PROOF = """
-CREATE FUNCTION export_jobs_birth_proof() RETURNS trigger LANGUAGE plpgsql AS $guard$
+CREATE FUNCTION export_jobs_creation_proof() RETURNS trigger LANGUAGE plpgsql AS $guard$
 BEGIN
     IF current_user = 'exports_owner' THEN
         RETURN NULL;
     END IF;
-    IF NOT EXISTS (SELECT FROM public.outbox o WHERE o.job_id = NEW.id AND public.exports_written_here(o.xmin)) THEN
-        RAISE EXCEPTION USING ERRCODE = 'XJ006', MESSAGE = 'an export is created together with its first wake-up';
+    IF NOT EXISTS (SELECT FROM public.outbox o WHERE o.job_id = NEW.id AND public.exports_is_own_xid(o.xmin)) THEN
+        RAISE EXCEPTION USING ERRCODE = 'XJ006', MESSAGE = 'an export must be created together with its first wake-up';
     END IF;
     IF NOT EXISTS (SELECT FROM public.creation_requests c
-                   WHERE c.job_id = NEW.id AND public.exports_written_here(c.xmin)) THEN
-        RAISE EXCEPTION USING ERRCODE = 'XJ006', MESSAGE = 'an export is created together with its creation request';
+                   WHERE c.job_id = NEW.id AND public.exports_is_own_xid(c.xmin)) THEN
+        RAISE EXCEPTION USING ERRCODE = 'XJ006', MESSAGE = 'an export must be created together with its creation request';
     END IF;
     RETURN NULL;
 END $guard$;
 
-CREATE CONSTRAINT TRIGGER tg_export_jobs_birth_proof AFTER INSERT ON export_jobs
-    DEFERRABLE INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION export_jobs_birth_proof();
+CREATE CONSTRAINT TRIGGER tg_export_jobs_creation_proof AFTER INSERT ON export_jobs
+    DEFERRABLE INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION export_jobs_creation_proof();
 """
 
-# The columns named are those of which a change needs proof: a renewal sets none of them and is never looked at again.
+# The trigger lists only the columns whose changes need proof, so lease renewals do not fire it.
 TRANSITION_PROOF = """
 CREATE FUNCTION export_jobs_proof() RETURNS trigger LANGUAGE plpgsql AS $guard$
 DECLARE
-    wanted text;
-    or_wanted text;
+    required_kind text;
+    alternative_kind text;
     proof text;
     proven boolean := true;
 BEGIN
@@ -271,67 +277,67 @@ BEGIN
         RETURN NULL;
     END IF;
     CASE OLD.status || ' to ' || NEW.status
-    WHEN 'Queued to Running' THEN wanted := 'Claimed';
-    WHEN 'Running to Delivering' THEN wanted := 'DeliveryAuthorized';
+    WHEN 'Queued to Running' THEN required_kind := 'Claimed';
+    WHEN 'Running to Delivering' THEN required_kind := 'DeliveryAuthorized';
     WHEN 'Delivering to Completed', 'Delivering to OutcomeUnknown' THEN
-        wanted := 'Finished';
-        or_wanted := 'ResolvedByRecovery';
+        required_kind := 'Finished';
+        alternative_kind := 'ResolvedByRecovery';
     WHEN 'Delivering to Failed' THEN
-        wanted := 'Finished';
+        required_kind := 'Finished';
         IF NEW.failure_reason = 'NotDelivered' AND NOT public.exports_about_to_publish(NEW.id, NEW.attempt_id) THEN
-            or_wanted := 'ResolvedByRecovery';
+            alternative_kind := 'ResolvedByRecovery';
         END IF;
     WHEN 'Running to Stopped' THEN
-        wanted := 'Stopped';
-        or_wanted := 'StoppedByRecovery';
-    WHEN 'Running to Queued' THEN wanted := 'RequeuedByRecovery';
+        required_kind := 'Stopped';
+        alternative_kind := 'StoppedByRecovery';
+    WHEN 'Running to Queued' THEN required_kind := 'RequeuedByRecovery';
     WHEN 'Running to Failed' THEN
-        wanted := CASE NEW.failure_reason WHEN 'AttemptsExhausted' THEN 'AttemptsExhausted' ELSE 'Failed' END;
-    WHEN 'OutcomeUnknown to Completed', 'OutcomeUnknown to Failed' THEN wanted := 'Reconciled';
-    WHEN 'Completed to Failed', 'Failed to Completed' THEN wanted := 'Corrected';
+        required_kind := CASE NEW.failure_reason WHEN 'AttemptsExhausted' THEN 'AttemptsExhausted' ELSE 'Failed' END;
+    WHEN 'OutcomeUnknown to Completed', 'OutcomeUnknown to Failed' THEN required_kind := 'Reconciled';
+    WHEN 'Completed to Failed', 'Failed to Completed' THEN required_kind := 'Corrected';
     WHEN 'Queued to Canceled' THEN
-        proof := 'a cancellation request that canceled it';
+        proof := 'a CanceledWhileQueued cancellation request';
         proven := EXISTS (
             SELECT FROM public.cancellation_requests c
             WHERE c.tenant_id = NEW.tenant_id AND c.id = NEW.cancellation_request_id AND c.job_id = NEW.id
-              AND c.outcome = 'CanceledWhileQueued' AND public.exports_written_here(c.xmin));
+              AND c.outcome = 'CanceledWhileQueued' AND public.exports_is_own_xid(c.xmin));
     WHEN 'Queued to Rejected' THEN
         proof := 'a rejection with its reasons';
         proven := EXISTS (
             SELECT FROM public.export_rejections r
-            WHERE r.job_id = NEW.id AND r.version = NEW.version AND public.exports_written_here(r.xmin));
-    WHEN 'Running to Running' THEN  -- of what brings a row here, only the first stop request can have changed
-        proof := 'a cancellation request that asked to stop';
+            WHERE r.job_id = NEW.id AND r.version = NEW.version AND public.exports_is_own_xid(r.xmin));
+    WHEN 'Running to Running' THEN  -- only stop_request_id can have changed
+        proof := 'a StopRequested cancellation request';
         proven := EXISTS (
             SELECT FROM public.cancellation_requests c
             WHERE c.tenant_id = NEW.tenant_id AND c.id = NEW.stop_request_id AND c.job_id = NEW.id
-              AND c.outcome = 'StopRequested' AND public.exports_written_here(c.xmin));
+              AND c.outcome = 'StopRequested' AND public.exports_is_own_xid(c.xmin));
     ELSE NULL;
     END CASE;
 
-    IF wanted IS NOT NULL THEN
-        -- Two scalars: for an array the planner makes a new plan at every call, which costs three times the look.
+    IF required_kind IS NOT NULL THEN
+        -- Two scalars rather than an array, which would be planned again on every call.
         proven := EXISTS (
             SELECT FROM public.export_attempt_events e
             WHERE e.job_id = NEW.id AND e.attempt_id = coalesce(NEW.attempt_id, OLD.attempt_id)
-              AND e.kind IN (wanted, or_wanted) AND e.kind <> 'DeliveryEvidence' AND public.exports_written_here(e.xmin));
+              AND e.kind IN (required_kind, alternative_kind) AND e.kind <> 'DeliveryEvidence' AND public.exports_is_own_xid(e.xmin));
     END IF;
     IF proven AND NEW.version <> OLD.version THEN
         proof := 'a record of the change of its terms';
         proven := EXISTS (
             SELECT FROM public.terms_changes t
-            WHERE t.job_id = NEW.id AND t.version = NEW.version AND public.exports_written_here(t.xmin));
+            WHERE t.job_id = NEW.id AND t.version = NEW.version AND public.exports_is_own_xid(t.xmin));
     END IF;
     IF proven AND NEW.status = 'Queued' THEN
         proof := 'a wake-up';
         proven := EXISTS (
-            SELECT FROM public.outbox o WHERE o.job_id = NEW.id AND public.exports_written_here(o.xmin));
+            SELECT FROM public.outbox o WHERE o.job_id = NEW.id AND public.exports_is_own_xid(o.xmin));
     END IF;
 
     IF NOT proven THEN
         RAISE EXCEPTION USING ERRCODE = 'XJ006', MESSAGE = format(
             'export %s went from %s to %s without %s in the same transaction', NEW.id, OLD.status, NEW.status,
-            coalesce(proof, format('an event of kind %s of its attempt', concat_ws(' or ', wanted, or_wanted))));
+            coalesce(proof, format('an event of kind %s of its attempt', concat_ws(' or ', required_kind, alternative_kind))));
     END IF;
     RETURN NULL;
 END $guard$;
@@ -340,8 +346,8 @@ CREATE CONSTRAINT TRIGGER tg_export_jobs_proof AFTER UPDATE OF status, version, 
     DEFERRABLE INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION export_jobs_proof();
 """
 
-# A destination's contract is replaced only by a later version of its own that was confirmed.
-CONTRACT_IN_FORCE = """
+# Only a later, approved version of a destination's own contract can become active.
+ACTIVE_CONTRACT = """
 CREATE FUNCTION destinations_active_contract() RETURNS trigger LANGUAGE plpgsql AS $guard$
 BEGIN
     IF current_user = 'exports_owner' THEN
@@ -362,15 +368,15 @@ BEGIN
         RETURN NEW;
     END IF;
     RAISE EXCEPTION USING ERRCODE = 'XJ007',
-        MESSAGE = format('destination %s: a contract is in force only once it is confirmed', NEW.id);
+        MESSAGE = format('destination %s: only a later, approved contract version can become active', NEW.id);
 END $guard$;
 CREATE TRIGGER tg_destinations_active BEFORE INSERT OR UPDATE ON destinations
     FOR EACH ROW EXECUTE FUNCTION destinations_active_contract();
 """
 
-# What the statements ask once they hold the row. A statement sees what was committed when it began, a VOLATILE function
-# what is committed when it is called: also what came while the row was waited for.
-ASKED_UNDER_LOCK = """
+# Functions that statements call while holding a row lock. They are VOLATILE so that they take a new snapshot, which
+# includes the changes committed while the statement waited for the lock.
+READS_UNDER_LOCK = """
 CREATE FUNCTION exports_frozen() RETURNS boolean LANGUAGE plpgsql VOLATILE AS $frozen$
 BEGIN
     RETURN EXISTS (SELECT FROM public.holds h
@@ -598,8 +604,7 @@ CREATE TRIGGER tg_export_attempt_events_rejection AFTER INSERT ON export_attempt
     FOR EACH ROW EXECUTE FUNCTION export_attempt_events_rejection();
 """
 
-# Which open holds apply to an export; without an export, to every one at a destination. The planner puts its text in
-# place of each call.
+# The open holds that apply to an export or, if `export` is NULL, to a whole destination. The planner inlines this.
 APPLICABLE_HOLDS = """
 CREATE FUNCTION exports_holds_on(export uuid, terms integer, destination uuid, tenant uuid) RETURNS SETOF holds
 LANGUAGE sql STABLE AS $holds$
@@ -701,7 +706,7 @@ BEGIN
         RETURNING 1)
     SELECT 'outbox', count(*) FROM pruned;
 
-    -- The audit rule feed_misses_end uses the same period.
+    -- The audit rule feed_outcome_mismatch uses the same period.
     DELETE FROM refused_events WHERE due_at IS NULL AND since < now() - interval '90 days';
     RETURN QUERY WITH pruned AS (
         DELETE FROM feed_events f
@@ -760,20 +765,19 @@ BEGIN
 END $retention$;
 """
 
-# A process writes its own role's rows alone, with or without the prefix of our logins. All may read them; a worker
-# removes those of processes that are gone.
+# Each role may write only its own heartbeats. All roles may read them, and the worker deletes stale ones.
 HEARTBEATS = """
 ALTER TABLE process_heartbeats ENABLE ROW LEVEL SECURITY;
 CREATE POLICY heartbeats_read ON process_heartbeats FOR SELECT USING (true);
-CREATE POLICY heartbeats_begin ON process_heartbeats FOR INSERT
+CREATE POLICY heartbeats_insert ON process_heartbeats FOR INSERT
     WITH CHECK (role IN (current_user, replace(current_user, 'exports_', '')));
-CREATE POLICY heartbeats_beat ON process_heartbeats FOR UPDATE
+CREATE POLICY heartbeats_update ON process_heartbeats FOR UPDATE
     USING (role IN (current_user, replace(current_user, 'exports_', '')));
-CREATE POLICY heartbeats_end ON process_heartbeats FOR DELETE USING (current_user = 'exports_worker');
+CREATE POLICY heartbeats_delete ON process_heartbeats FOR DELETE USING (current_user = 'exports_worker');
 """
 
-# What happened is told in the same transaction, or not at all. It is the owner who writes, so that no process can claim
-# what did not happen.
+# Feed events are written in the same transaction as the change. The trigger runs as the owner, so the roles that cause
+# events need no privilege on the feed.
 FEED = """
 CREATE FUNCTION feed_events_write() RETURNS trigger LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog AS $feed$
 BEGIN
@@ -982,7 +986,7 @@ CREATE FUNCTION exports_remove_expired() RETURNS TABLE (lists bigint, evidence b
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog AS $retention$
 BEGIN
     IF session_user <> 'exports_retention' THEN
-        RAISE EXCEPTION USING ERRCODE = '42501', MESSAGE = format('%s may not remove what has expired', session_user);
+        RAISE EXCEPTION USING ERRCODE = '42501', MESSAGE = format('%s may not remove expired records', session_user);
     END IF;
     PERFORM public.exports_compact_baseline(id) FROM public.destinations;
     RETURN QUERY
@@ -1037,11 +1041,11 @@ class Migration(migrations.Migration):
         migrations.RunSQL(CREATION),
         migrations.RunSQL(TRANSITIONS),
         migrations.RunSQL(EVENT_KINDS),
-        migrations.RunSQL(WRITTEN_HERE),
+        migrations.RunSQL(CURRENT_TRANSACTION),
         migrations.RunSQL(CREATION_PROOF),
         migrations.RunSQL(TRANSITION_PROOF),
-        migrations.RunSQL(CONTRACT_IN_FORCE),
-        migrations.RunSQL(ASKED_UNDER_LOCK),
+        migrations.RunSQL(ACTIVE_CONTRACT),
+        migrations.RunSQL(READS_UNDER_LOCK),
         migrations.RunSQL(SEQUENCES),
         migrations.RunSQL(BASELINES),
         migrations.RunSQL(REJECTIONS),

@@ -1,4 +1,4 @@
-"""The five tables of the reference, and what this project adds beside them."""
+"""The application's models. `exports.models.exports` has the five tables of the export protocol."""
 
 from exports.models.audit import AuditEntry
 from exports.models.contacts import Contact, ContactField, ContactStore

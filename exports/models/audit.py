@@ -45,7 +45,7 @@ def _get_key(target: models.Model) -> str:
 
 
 class AuditEntry(models.Model):
-    """Who did what to which object. Append-only: no database role may update or delete a row."""
+    """An action that a user or API client performed on an object. Append-only."""
 
     tenant = unconstrained_foreign_key("exports.Tenant", null=True)
     actor = models.TextField()

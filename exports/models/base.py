@@ -1,4 +1,4 @@
-"""What the models of statement-owned tables share."""
+"""Base classes, fields and database functions shared by the models."""
 
 from typing import Any, NoReturn
 
@@ -9,7 +9,7 @@ from exports.errors import DirectWriteError
 
 
 class ClockTimestamp(Func):
-    """The database's clock at the moment of evaluation, as the column default (STYLE: time is the database's)."""
+    """PostgreSQL's `clock_timestamp()`. Unlike `now()`, it advances during a transaction."""
 
     function = "clock_timestamp"
     arity = 0
@@ -25,25 +25,25 @@ class EvidenceJSON(Func):
 
 
 class StatementOwned(models.Model):
-    """A row that only the statements of exports/sql and reconciliation/sql write (I1, I2).
+    """Base class for tables that only the protocol statements may write (I1, I2).
 
-    Raising here is a courtesy to whoever types save(); the database's grants and triggers decide (I7, I10).
+    Grants and triggers enforce the protocol (I7, I10). This class only makes an accidental `save()` fail clearly.
     """
 
     class Meta:
         abstract = True
 
     def save(self, *_: Any, **__: Any) -> NoReturn:
-        """Refuse: raise DirectWriteError."""
+        """Raise DirectWriteError, because only protocol statements may write this table."""
         raise DirectWriteError
 
     def delete(self, *_: Any, **__: Any) -> NoReturn:
-        """Refuse: raise DirectWriteError."""
+        """Raise DirectWriteError, because only protocol statements may write this table."""
         raise DirectWriteError
 
 
 def unconstrained_foreign_key(to: str, **options: Any) -> Any:
-    """Return a foreign key for the ORM's joins only: constraint and index are the SQL's own business."""
+    """Return a foreign key for ORM joins only. Any constraint or index is defined separately in SQL."""
     return models.ForeignKey(
         to, on_delete=models.DO_NOTHING, db_constraint=False, db_index=False, related_name="+", **options
     )

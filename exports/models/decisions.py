@@ -1,4 +1,4 @@
-"""What people decide about exports that need somebody: setting failures aside, and acting on many at once."""
+"""Dismissals of failed exports, and bulk actions."""
 
 import uuid
 
@@ -9,9 +9,9 @@ from exports.models.base import ClockTimestamp, unconstrained_foreign_key
 
 
 class Dismissal(models.Model):
-    """Somebody has seen that an export failed, or may not have arrived, and nothing more needs doing. Append-only.
+    """A user's decision that a failed or unknown export needs no further action. Append-only.
 
-    The latest row of an export counts; `is_undone` takes the one before it back.
+    Only an export's latest row applies. A row with `is_undone` reverses the previous dismissal.
     """
 
     id = models.BigAutoField(primary_key=True)
@@ -31,10 +31,10 @@ class Dismissal(models.Model):
 
 
 class BulkAction(models.Model):
-    """One decision about many exports, carried out one by one by the maintenance worker.
+    """An action on many exports, which a background worker applies to one export at a time.
 
-    `chosen_by` names the filters that chose them, None where each was ticked. `lease_expires_at` keeps a second
-    worker away; after it, any worker continues.
+    `chosen_by` lists the filters that selected the exports, or is None if they were selected individually. Another
+    worker may resume the action after `lease_expires_at`.
     """
 
     id = models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False)
@@ -64,9 +64,9 @@ class BulkAction(models.Model):
 
 
 class BulkActionItem(models.Model):
-    """One export of a bulk action, in the order of its turn, and what became of it.
+    """One export in a bulk action, with its outcome. Items run in ID order.
 
-    `proposal` is what was shown to the person who decided, where exports are decided differently.
+    `proposal` is the per-export decision that was shown to the user, if the action has one.
     """
 
     id = models.BigAutoField(primary_key=True)

@@ -1,4 +1,4 @@
-"""Where exports go: destinations, their versioned contracts and credentials, and what connection tests found."""
+"""Destinations and their contract versions, credentials and connection tests."""
 
 import uuid
 
@@ -10,9 +10,9 @@ from exports.states import Approval
 
 
 class Destination(models.Model):
-    """A partner's place to receive a tenant's exports, judged by its active contract.
+    """A partner that receives a tenant's exports under its active contract.
 
-    A disabled destination refuses new work by policy; one without an active contract holds it.
+    Exports to a disabled destination are rejected. Exports to a destination without an active contract wait.
     """
 
     id = models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False)
@@ -23,7 +23,7 @@ class Destination(models.Model):
         "exports.DestinationContract", on_delete=models.PROTECT, related_name="+", null=True, blank=True
     )
     polled_at = models.DateTimeField(null=True, editable=False)
-    """When somebody last looked for acknowledgments and left files there."""
+    """When the partner's server was last polled for acknowledgments and leftover files."""
     wake_requested_at = models.DateTimeField(null=True, editable=False)
     """If set, the maintenance worker must wake the exports that were queued at this time (I5)."""
 
@@ -37,7 +37,7 @@ class Destination(models.Model):
 
 
 class DestinationSecret(models.Model):
-    """A partner's credential, encrypted with the credential keyring; only workers and collectors may read it."""
+    """An encrypted SFTP credential. Only the worker and acknowledger roles can read the ciphertext."""
 
     id = models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False)
     destination = models.ForeignKey(Destination, on_delete=models.PROTECT, related_name="secrets")
@@ -55,11 +55,10 @@ class DestinationSecret(models.Model):
 
 
 class DestinationContract(models.Model):
-    """One version of what was agreed with the partner; append-only. In force once a second person has confirmed it.
+    """An immutable version of a partner's contract. It becomes active when it is approved.
 
-    `terms` is the JSON of exports.contracts.Contract; its auth.secret_id names the destination's secret. The
-    claim records this row's id in its event, and the whole attempt, its recovery and its reconciliation judge by
-    that version.
+    `terms` is the JSON of `exports.contracts.contract.Contract`. Each claim records the version that it used, and that
+    version also governs the attempt's recovery and reconciliation.
     """
 
     id = models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False)
@@ -72,7 +71,7 @@ class DestinationContract(models.Model):
 
     class Meta:
         db_table = "destination_contracts"
-        permissions = (("confirm_destinationcontract", "Can confirm or decline what another person has agreed"),)
+        permissions = (("confirm_destinationcontract", "Can approve or decline a contract"),)
         constraints = (
             models.UniqueConstraint(fields=("destination", "version"), name="uq_destination_contracts_version"),
         )
@@ -103,10 +102,9 @@ class ContractDraft(models.Model):
 
 
 class ContractDecision(models.Model):
-    """What a second person decided about a proposed version; append-only, one for a version.
+    """The decision to approve or decline a contract version. Append-only, with at most one row per version.
 
-    Only a confirmed version can become a destination's active one. `is_one_person`: who confirmed it had
-    written it, or a version it builds upon, which a setting allowed.
+    `is_self_approved` means that the approver wrote this version, or an unapproved version that it builds on.
     """
 
     contract = models.OneToOneField(
@@ -115,7 +113,7 @@ class ContractDecision(models.Model):
     decision = models.TextField(choices=[(each.value, each.value) for each in Approval])
     proposed_by = models.TextField()
     decided_by = models.TextField()
-    is_one_person = models.BooleanField(default=False)
+    is_self_approved = models.BooleanField(default=False)
     baseline = models.TextField(null=True)
     """The approver's BaselineChoice, if the change required one."""
     reason = models.TextField()
@@ -129,9 +127,9 @@ class ContractDecision(models.Model):
             ),
             models.CheckConstraint(
                 condition=models.Q(decision=Approval.DECLINED.value)
-                | models.Q(is_one_person=True)
+                | models.Q(is_self_approved=True)
                 | ~models.Q(decided_by=models.F("proposed_by")),
-                name="ck_contract_decisions_two_persons",
+                name="ck_contract_decisions_two_person_rule",
             ),
         )
 
@@ -140,10 +138,9 @@ class ContractDecision(models.Model):
 
 
 class ConnectionTest(models.Model):
-    """One test of a contract version at the partner's server.
+    """A test of a contract version against the partner's server.
 
-    `id` is the request's own, so that a double click is one test. `report` is the JSON of
-    exports.contracts.connection_report.ConnectionReport; it grows with every step, so that a page can show them live,
+    `id` is the request's idempotency key. `report` is the JSON of a `ConnectionReport`. It is updated after every step,
     and is complete once `finished_at` is set.
     """
 
@@ -157,7 +154,7 @@ class ConnectionTest(models.Model):
 
     class Meta:
         db_table = "connection_tests"
-        default_permissions = ()  # whoever may change a destination may test it
+        default_permissions = ()  # covered by the permission to change a destination
         indexes = (
             models.Index(
                 fields=("requested_at",), name="ix_x_connection_tests_open", condition=models.Q(finished_at=None)
@@ -169,7 +166,7 @@ class ConnectionTest(models.Model):
 
 
 class OverwriteAgreement(models.Model):
-    """Who at the partner agreed to an overwrite, when, and under which contract; append-only."""
+    """A partner's consent to having a file overwritten by a replacement. Append-only."""
 
     pk = models.CompositePrimaryKey("tenant_id", "ref")
     ref = models.TextField()

@@ -1,6 +1,7 @@
-"""The five tables of the reference, and the history that this project keeps beside them.
+"""The five tables of the export protocol and their supporting history tables.
 
-All of them are written by the statements of exports/sql and reconciliation/sql alone.
+The protocol tables are export_jobs, deliveries, export_attempt_events, cancellation_requests and outbox. Only the
+statements in exports/sql and reconciliation/sql write to them.
 """
 
 from datetime import datetime
@@ -15,11 +16,10 @@ from exports.states import EventKind, Status
 
 
 class ExportJob(StatementOwned):
-    """One export of one tenant's contacts to one destination.
+    """An export of a tenant's contacts to a destination.
 
-    Columns, constraints and indexes are the reference's, under its names, created by the first migration;
-    created_at is this project's addition. `version` counts the edits of the terms (destination_id);
-    `lease_expires_at` makes an attempt eligible for takeover, a committed takeover ends it (I3).
+    The constraints and indexes are defined in SQL, in the first migration. `version` increases whenever the destination
+    is changed. An expired lease allows a takeover, but only the committed takeover ends the attempt (I3).
     """
 
     id = models.UUIDField(primary_key=True)
@@ -62,15 +62,15 @@ class ExportJob(StatementOwned):
     class Meta:
         db_table = "export_jobs"
         verbose_name = "export"
-        # Never changed or deleted as a row; the verbs have a permission each.
+        # Each action has its own permission in place of "change" and "delete".
         default_permissions = ("add", "view")
         permissions = (
             ("cancel_exportjob", "Can cancel an export"),
             ("change_terms_exportjob", "Can move a queued export to another destination"),
-            ("replace_exportjob", "Can decide to deliver again by a replacement"),
-            ("reconcile_exportjob", "Can settle an unknown outcome with evidence"),
+            ("replace_exportjob", "Can replace an export"),
+            ("reconcile_exportjob", "Can reconcile an unknown outcome"),
             ("correct_exportjob", "Can correct a recorded outcome"),
-            ("dismiss_exportjob", "Can set a failed export aside"),
+            ("dismiss_exportjob", "Can dismiss a failed export"),
         )
 
     def __str__(self) -> str:
@@ -89,7 +89,7 @@ class ExportJob(StatementOwned):
 
 
 class Delivery(StatementOwned):
-    """A delivery key and the original export that minted it; written once with that export, never changed."""
+    """A delivery key and the original export that created it. Immutable."""
 
     pk = models.CompositePrimaryKey("tenant_id", "delivery_key")
     tenant = unconstrained_foreign_key("exports.Tenant")
@@ -105,7 +105,7 @@ class Delivery(StatementOwned):
 
 
 class ExportAttemptEvent(StatementOwned):
-    """One fact about one attempt: a transition (once per attempt and kind) or a piece of delivery evidence."""
+    """An entry in an attempt's history: a state transition or a record of delivery evidence."""
 
     id = models.BigAutoField(primary_key=True)
     job = unconstrained_foreign_key("exports.ExportJob")
@@ -128,7 +128,7 @@ class ExportAttemptEvent(StatementOwned):
 
 
 class CancellationRequest(StatementOwned):
-    """One click: the client's request id, who, why, what it found and what came of it. Append-only."""
+    """A request to cancel an export, with its outcome and the export's state at the time. Append-only."""
 
     pk = models.CompositePrimaryKey("tenant_id", "id")
     tenant = unconstrained_foreign_key("exports.Tenant")
@@ -154,13 +154,13 @@ class CancellationRequest(StatementOwned):
 
 
 NO_TENANT = UUID(int=0)
-"""The tenant of wake-ups that name none, as the reference's own statements write them."""
+"""The tenant ID of outbox messages that were inserted without one. It sorts before all other IDs."""
 
 
 class OutboxMessage(StatementOwned):
-    """One wake-up for one job, with an id of its own; the dispatcher sets published_at and nothing else.
+    """A wake-up for an export, in the transactional outbox. The dispatcher changes only `published_at`.
 
-    The tenant is the job's; it stands here so that one index finds each tenant's oldest wake-up.
+    `tenant_id` is copied from the export, so that an index can find each tenant's oldest message.
     """
 
     message_id = models.UUIDField(primary_key=True)
@@ -181,9 +181,9 @@ class OutboxMessage(StatementOwned):
 
 
 class CreationRequest(StatementOwned):
-    """The first terms asked for under a client's id, so that an honest retry gets the same export.
+    """The original parameters of a request to create an export, kept to recognize idempotent replays.
 
-    `web_request_id` names the web request that asked, as the log lines of the web process do.
+    `web_request_id` links the export to the log entries of the HTTP request.
     """
 
     job_id = models.UUIDField(primary_key=True)
@@ -204,7 +204,7 @@ class CreationRequest(StatementOwned):
 
 
 class TermsChange(StatementOwned):
-    """Who moved a queued export to another destination, and why."""
+    """The record of a queued export being moved to another destination."""
 
     id = models.BigAutoField(primary_key=True)
     job = unconstrained_foreign_key("exports.ExportJob")
@@ -224,7 +224,7 @@ class TermsChange(StatementOwned):
 
 
 class ExportRejection(StatementOwned):
-    """Why policy refused an export, for the version it evaluated."""
+    """The policy's reasons for rejecting a version of an export."""
 
     id = models.BigAutoField(primary_key=True)
     job = unconstrained_foreign_key("exports.ExportJob")
@@ -241,9 +241,9 @@ class ExportRejection(StatementOwned):
 
 
 class ExportedContacts(models.Model):
-    """Some of the contacts in an attempt's file, a bit each (exports.files.contact_set); append-only.
+    """One part of the bitmap of the contacts in an attempt's file. Append-only.
 
-    Written before cutoff 2. It counts only together with the attempt's AuthorizedFile.
+    Parts can be written before delivery authorization, so they count only if the attempt has an `AuthorizedFile`.
     """
 
     pk = models.CompositePrimaryKey("part", "attempt_id")
@@ -260,7 +260,7 @@ class ExportedContacts(models.Model):
 
 
 class AuthorizedFile(StatementOwned):
-    """How many contacts the file had that cutoff 2 let an attempt deliver; the export's page tells."""
+    """The row count and build statistics of a file that was authorized for delivery."""
 
     attempt_id = models.UUIDField(primary_key=True)
     job = unconstrained_foreign_key("exports.ExportJob")

@@ -1,4 +1,4 @@
-"""The feed of events, and who is told of which."""
+"""The event feed and its subscriptions."""
 
 import uuid
 from urllib.parse import urlsplit
@@ -12,10 +12,10 @@ from exports.states import FeedKind
 
 
 class FeedEvent(models.Model):
-    """Something that happened, for people and client systems to hear of; written in the transaction in which it did.
+    """An event in the notification feed, written in the same transaction as the change that it reports.
 
-    `number` is given once that is committed, in the order of the feed. It is the event's id for everybody outside,
-    is never given twice, and grows even over the restore of a backup.
+    `number` is assigned after the commit. It is the event's public ID, defines the feed's order, and keeps increasing
+    even after a database restore.
     """
 
     id = models.BigAutoField(primary_key=True)
@@ -55,7 +55,7 @@ class Channel(models.TextChoices):
 
 
 class Interval(models.IntegerChoices):
-    """How many seconds events are collected for after a message; the first after a while is sent at once."""
+    """The minimum number of seconds between two messages. Events in between are batched."""
 
     MINUTE = 60, "Once a minute"
     HOUR = 3600, "Once an hour"
@@ -63,10 +63,10 @@ class Interval(models.IntegerChoices):
 
 
 class Subscription(models.Model):
-    """Which events of a tenant a person or another system is told of.
+    """A subscription of a user or an external system to some of a tenant's events.
 
-    Events up to `cursor` have been sent; `newest` is the last one to send, so that equal means: nothing waits.
-    `lease_expires_at` keeps a second sender away, and tells whether a sender may still record what it did.
+    Events up to `cursor` have been sent, and events up to `newest` are due. `lease_expires_at` excludes other senders
+    and serves as the current sender's fencing token.
     """
 
     tenant = models.ForeignKey("exports.Tenant", on_delete=models.PROTECT, related_name="+")
@@ -76,7 +76,7 @@ class Subscription(models.Model):
     kinds = models.JSONField("events", default=list)
     channel = models.TextField("send by", default=Channel.MAIL.value)
     user = models.ForeignKey(settings.AUTH_USER_MODEL, on_delete=models.PROTECT, related_name="+", null=True)
-    """Who gets the mails; null for what belongs to the tenant."""
+    """The email recipient, or None for a webhook or chat subscription."""
     url = models.TextField("address", blank=True)
     interval_seconds = models.PositiveIntegerField("messages, at most", default=Interval.HOUR.value)
     is_active = models.BooleanField("enabled", default=True)
@@ -87,13 +87,13 @@ class Subscription(models.Model):
     due_at = models.DateTimeField(db_default=ClockTimestamp(), editable=False)
     lease_expires_at = models.DateTimeField(null=True, editable=False)
     failing_since = models.DateTimeField(null=True, editable=False)
-    last_tries = models.JSONField(default=list, editable=False)
-    """The latest first: `at`, `number` of the first event, `count`, and the `problem` if there was one."""
+    recent_attempts = models.JSONField(default=list, editable=False)
+    """Recent send attempts, newest first, each with its time, first event, event count and any error."""
 
     class Meta:
         db_table = "subscriptions"
         verbose_name = "notification"
-        default_permissions = ()  # whoever sees exports may be told of them
+        default_permissions = ()  # covered by the permission to view exports
         constraints = (
             models.CheckConstraint(
                 condition=Q(channel="mail", user__isnull=False, url="")
@@ -108,14 +108,14 @@ class Subscription(models.Model):
 
     @property
     def host(self) -> str:
-        """Where it is sent. The rest of the address is kept from lists and logs: with Slack, it is the password."""
+        """The URL's host. The full URL is never listed or logged, because it can contain a secret."""
         return urlsplit(self.url).netloc.rpartition("@")[2]
 
 
 class RefusedEvent(models.Model):
-    """An event that a webhook's receiver did not accept: tried again by itself, so that later ones need not wait.
+    """An event that a webhook receiver rejected. It is retried separately, so that it does not block later events.
 
-    Without `due_at` it is given up, until somebody sends it again.
+    `due_at` is None once automatic retries have ended.
     """
 
     subscription = models.ForeignKey(Subscription, on_delete=models.PROTECT, related_name="refused")
@@ -134,9 +134,9 @@ class RefusedEvent(models.Model):
 
 
 class SubscriptionSecret(models.Model):
-    """A secret that signs webhooks, encrypted with the credential keyring; only workers may read it.
+    """An encrypted webhook signing secret. Only the worker role can read the ciphertext.
 
-    A new one does not end the others at once: until `ends_at` a webhook is signed with each.
+    After a rotation, webhooks are also signed with the old secret until its `ends_at`.
     """
 
     id = models.BigAutoField(primary_key=True)

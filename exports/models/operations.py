@@ -1,4 +1,4 @@
-"""Working state that is not history: holds, progress of attempts, and which processes are alive."""
+"""Operational state: holds, attempt progress and process heartbeats."""
 
 import uuid
 from typing import ClassVar
@@ -11,11 +11,10 @@ from exports.states import AUTOMATIC_HOLDS, HoldCause
 
 
 class Hold(models.Model):
-    """Why queued work waits without a wake-up (I5): one export, a destination, a tenant, or everything (all null).
+    """A recorded reason why queued exports wait (I5).
 
-    `until` is when it ends by itself; an UNREACHABLE one is prolonged as long as nobody lets us in. What ends it
-    writes the wake-ups of all it held; `released_at` says that the last of them is written. A GUARD hold is on one
-    version of one export, and once ended lets that pass.
+    A hold applies to an export, a destination or a tenant, or to all exports if none of these is set. It expires at
+    `until`. After it ends, its exports are woken, and `released_at` is set when all wake-ups have been written.
     """
 
     id = models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False)
@@ -41,7 +40,7 @@ class Hold(models.Model):
 
     class Meta:
         db_table = "holds"
-        permissions = (("release_guard", "Can let a guarded version of an export go on"),)
+        permissions = (("release_guard", "Can release an export held by a safety check"),)
         indexes = (
             models.Index(
                 fields=("destination", "tenant", "job_id"), name="ix_x_holds_open", condition=models.Q(ended_at=None)
@@ -50,7 +49,7 @@ class Hold(models.Model):
             models.Index(fields=("job_id", "version"), name="ix_x_holds_job", condition=models.Q(job_id__isnull=False)),
         )
         constraints = (
-            # Two workers that find the same cap reached record one hold.
+            # Concurrent workers that detect the same condition share one hold.
             models.UniqueConstraint(
                 fields=("destination", "cause"),
                 condition=models.Q(ended_at=None, cause__in=sorted(cause.value for cause in AUTOMATIC_HOLDS)),
@@ -63,9 +62,9 @@ class Hold(models.Model):
 
 
 class AttemptProgress(models.Model):
-    """How far a running attempt is, as its worker counts; unlogged, and gone with a crash of the database.
+    """The progress of a running attempt. The table is unlogged, so a database crash empties it.
 
-    `phase_seconds` is how long the phase had taken by the worker's own clock when it had counted so far.
+    `phase_seconds` is the elapsed time of the current phase, measured by the worker.
     """
 
     attempt_id = models.UUIDField(primary_key=True)
@@ -85,7 +84,7 @@ class AttemptProgress(models.Model):
 
 
 class ProcessHeartbeat(models.Model):
-    """When a process of a role was last seen; each process upserts its own row."""
+    """The latest heartbeat of a process. Each process upserts its own row."""
 
     process_id = models.TextField(primary_key=True)
     role = models.TextField()

@@ -17,24 +17,27 @@ CRON_FIELDS = 5
 
 
 def due_times(cron_line: str, time_zone: str, after: datetime) -> Iterator[datetime]:
-    """Yield when a cron line is due after a moment, in UTC; CronSimError for what is none, or for a day there is never.
+    """Yield the UTC times after `after` that match a cron expression.
 
-    A time that the clock skips in spring is due right after the change, one that it shows twice in autumn only once.
+    A time skipped by daylight saving is due right after the clock change. A repeated time is due only once.
+
+    Raises:
+        CronSimError: The expression is invalid or names a date that does not exist.
     """
     if len(cron_line.split()) != CRON_FIELDS:  # the library also takes seconds
         raise CronSimError("Wrong number of fields")
     for found in CronSim(cron_line, after.astimezone(ZoneInfo(time_zone))):
         due_at = found.astimezone(UTC)
-        if due_at > after:  # several times that the clock skips fall together, and one shown twice may be over
+        if due_at > after:  # daylight saving changes can produce duplicate or past times
             yield due_at
             after = due_at
 
 
 class Schedule(models.Model):
-    """Starts exports to a destination at the times of a cron line; `next_run_at` is None while it is off.
+    """A cron schedule of exports to a destination. `next_run_at` is None while the schedule is disabled.
 
-    A run that could not start in time still starts within `window_hours`. `waits`: a run waits up to as long for the
-    export before it; else it is skipped when that has not ended.
+    A run may start up to `window_hours` late. If the previous export is unfinished, the run waits for it when `waits`
+    is set, and is skipped otherwise.
     """
 
     id = models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False)
@@ -54,20 +57,20 @@ class Schedule(models.Model):
 
     @property
     def actor(self) -> str:
-        """Who its exports are created by."""
+        """The `created_by` value of this schedule's exports."""
         return f"schedule:{self.id}"
 
     def export_id(self, due_at: datetime) -> uuid.UUID:
-        """Return the id of the export of a run: the same whoever starts it, and how often."""
+        """Return the deterministic export ID for a due time, which prevents duplicate runs."""
         return derive_id(self.id, due_at.astimezone(UTC).isoformat())
 
     def due_times(self, after: datetime) -> Iterator[datetime]:
-        """Yield when it is due after a moment, in UTC."""
+        """Yield this schedule's due times after `after`, in UTC."""
         return due_times(self.cron_line, self.time_zone, after)
 
 
 class RunOutcome(models.TextChoices):
-    """What became of a run."""
+    """The outcome of a scheduled run."""
 
     STARTED = "Started", gettext_lazy("Started")
     MISSED = "Missed", gettext_lazy("Missed: not started within the maximum delay")

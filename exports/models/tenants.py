@@ -34,7 +34,7 @@ class Tenant(models.Model):
 
 
 class Membership(models.Model):
-    """A person's access to one tenant; superusers see all without one."""
+    """A user's access to a tenant. Superusers can access all tenants without a membership."""
 
     user = models.ForeignKey(settings.AUTH_USER_MODEL, on_delete=models.CASCADE, related_name="memberships")
     tenant = models.ForeignKey(Tenant, on_delete=models.CASCADE, related_name="memberships")
@@ -121,8 +121,8 @@ class ClientToken(models.Model):
     """An API token, stored as a hash. It can be shown only when it is issued."""
 
     digest = models.CharField(primary_key=True, max_length=64)
-    beginning = models.CharField(max_length=8)
-    """The prefix that identifies the token in the console."""
+    prefix = models.CharField(max_length=8)
+    """The first characters, which identify the token in the console."""
     client = models.ForeignKey(Client, on_delete=models.PROTECT, related_name="tokens")
     approver = models.ForeignKey(settings.AUTH_USER_MODEL, on_delete=models.PROTECT, related_name="+", null=True)
     """The user who issued the token, if they allowed it to replace exports in their name."""
@@ -139,7 +139,7 @@ class ClientToken(models.Model):
         ordering = ("-created_at",)
 
     def __str__(self) -> str:
-        return f"{self.beginning}…"
+        return f"{self.prefix}…"
 
     @property
     def has_expired(self) -> bool:
@@ -148,15 +148,17 @@ class ClientToken(models.Model):
 
     @staticmethod
     def digest_of(token: str) -> str:
-        """Return the hash a token is found by; its 256 random bits need no salt."""
+        """Return a token's lookup hash. No salt is needed, because a token has 256 random bits."""
         return sha256(token.encode()).hexdigest()
 
     @classmethod
-    def issue(cls, client: Client, life: timedelta, request_id: uuid.UUID, approver: User | None = None) -> str | None:
+    def issue(
+        cls, client: Client, lifetime: timedelta, request_id: uuid.UUID, approver: User | None = None
+    ) -> str | None:
         """Return a new token, or None if `request_id` has already issued one."""
         token = secrets.token_hex(32)
-        values = {"digest": cls.digest_of(token), "beginning": token[:8], "client": client, "approver": approver}
+        values = {"digest": cls.digest_of(token), "prefix": token[:8], "client": client, "approver": approver}
         _, is_new = cls.objects.get_or_create(
-            request_id=request_id, defaults={**values, "expires_at": timezone.now() + life}
+            request_id=request_id, defaults={**values, "expires_at": timezone.now() + lifetime}
         )
         return token if is_new else None

@@ -155,5 +155,7 @@ def _record(subscription: Subscription, events: Sequence[FeedEvent], problem: st
             else handle_failure(subscription, events, problem, now)
         )
         leased.update(
-            lease_expires_at=None, last_tries=[*tries, *subscription.last_tries][:MAX_LOGGED_ATTEMPTS], **changes
+            lease_expires_at=None,
+            recent_attempts=[*tries, *subscription.recent_attempts][:MAX_LOGGED_ATTEMPTS],
+            **changes,
         )

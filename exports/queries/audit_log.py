@@ -172,7 +172,7 @@ def _list_contract_sources() -> Iterator[QuerySet[Any]]:
         who="decided_by",
         what=Case(
             When(decision=Approval.DECLINED, then=Value("Declined contract")),
-            When(is_one_person=True, then=Value("Approved own contract")),
+            When(is_self_approved=True, then=Value("Approved own contract")),
             default=Value("Approved contract"),
         ),
         subject=_join("contract__destination__name", Value(", version "), "contract__version"),

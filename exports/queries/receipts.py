@@ -56,7 +56,7 @@ class ReceiptContractSerializer(_Serializer):
     proposed_at = serializers.DateTimeField(source="created_at", format=None)
     approved_by = serializers.CharField(source="decision.decided_by", allow_null=True)
     approved_at = serializers.DateTimeField(source="decision.decided_at", allow_null=True, format=None)
-    self_approved = serializers.BooleanField(source="decision.is_one_person", allow_null=True)
+    self_approved = serializers.BooleanField(source="decision.is_self_approved", allow_null=True)
 
 
 class ReceiptRecordSerializer(_Serializer):

@@ -1,8 +1,8 @@
--- Transition: nothing; adds one piece of delivery evidence, whoever owns the job now (I6).
--- Guard: the attempt once claimed this job.
--- Locks: none beyond the foreign key's, which waits for no click and no takeover.
+-- Transition: none; appends delivery evidence, even if the attempt no longer owns the job (I6).
+-- Guard: the attempt has claimed this job at some time.
+-- Locks: only the foreign key's FOR KEY SHARE, which does not conflict with cancellations or takeovers.
 -- Role: exports_worker, exports_acknowledger, exports_reconciler
--- Returns: one row: the event's id; no row for an attempt this job never had.
+-- Returns: one row: the event's ID; no row for an attempt this job never had.
 INSERT INTO export_attempt_events (job_id, attempt_id, kind, observed_by, detail, recorded_at)
 SELECT claimed.job_id, claimed.attempt_id, 'DeliveryEvidence', %(observed_by)s::text, %(detail)s::text,
        clock_timestamp()

@@ -1,45 +1,45 @@
--- Transition: Running → Delivering: cutoff 2, with the expected file, whom it holds, and its DeliveryAuthorized event (I2, I4).
--- Guard: this attempt, no stop request, original not Completed, not frozen, none of these contacts suppressed meanwhile,
--- contract still active (for a replacement or a sequential destination), the name belongs to this delivery key,
--- lease current by a clock read under every lock.
--- Locks: the job's row FOR NO KEY UPDATE, then its original's FOR SHARE, then its reserved name; each lock feeds the next.
+-- Transition: Running → Delivering; records the expected file, its contacts and a DeliveryAuthorized event (I2, I4).
+-- Guard: the attempt owns the job; no stop request; the original is not Completed; no freeze; the contract is still
+-- active (reordinalments and sequential destinations only); the name belongs to this delivery key; no contact was
+-- suppressed since the build; the lease is current, by a clock read after the job and its original are locked.
+-- Locks: the job's row FOR NO KEY UPDATE, then its original's FOR SHARE, then its reserved name; each CTE depends on the last.
 -- Role: exports_worker
--- Returns: one row, one word: Authorized, StopRecorded, OriginalCompleted, Frozen, ContractChanged, NameNotReserved,
+-- Returns: one result code: Authorized, StopRecorded, OriginalCompleted, Frozen, ContractChanged, NameNotReserved,
 -- ContactSuppressed, LeaseLapsed or NotOwner.
 WITH locked AS MATERIALIZED (
-    SELECT id, tenant_id, status, attempt_id, stop_request_id, lease_expires_at, replaces_job_id
+    SELECT id, tenant_id, status, attempt_id, stop_request_id, lease_expires_at, reordinals_job_id
     FROM export_jobs
     WHERE id = %(job_id)s::uuid
     FOR NO KEY UPDATE),
 original AS MATERIALIZED (
     SELECT o.status
-    FROM locked JOIN export_jobs o ON o.tenant_id = locked.tenant_id AND o.id = locked.replaces_job_id
+    FROM locked JOIN export_jobs o ON o.tenant_id = locked.tenant_id AND o.id = locked.reordinals_job_id
     FOR SHARE OF o),
 held AS MATERIALIZED (
-    SELECT locked.*, original.status AS original_status, clock_timestamp() AS judged_at
+    SELECT locked.*, original.status AS original_status, clock_timestamp() AS evaluated_at
     FROM locked LEFT JOIN original ON true),
-judged AS MATERIALIZED (
-    SELECT id, judged_at,
+evaluated AS MATERIALIZED (
+    SELECT id, evaluated_at,
            CASE
                WHEN attempt_id IS DISTINCT FROM %(attempt_id)s::uuid THEN 'NotOwner'
                WHEN status <> 'Running' THEN 'NotOwner'
                WHEN stop_request_id IS NOT NULL THEN 'StopRecorded'
                WHEN original_status = 'Completed' THEN 'OriginalCompleted'
                WHEN exports_frozen() THEN 'Frozen'
-               WHEN exports_contract_changed(id, attempt_id, replaces_job_id) THEN 'ContractChanged'
-               WHEN NOT exports_may_use_name(id, attempt_id, replaces_job_id, %(final_name)s::text) THEN 'NameNotReserved'
+               WHEN exports_contract_changed(id, attempt_id, reordinals_job_id) THEN 'ContractChanged'
+               WHEN NOT exports_may_use_name(id, attempt_id, reordinals_job_id, %(final_name)s::text) THEN 'NameNotReserved'
                WHEN exports_contains_suppressed(tenant_id, %(revision)s::bigint, %(parts)s::int[], %(members)s::bytea) THEN 'ContactSuppressed'
-               WHEN lease_expires_at > judged_at THEN 'Authorized'
+               WHEN lease_expires_at > evaluated_at THEN 'Authorized'
                ELSE 'LeaseLapsed'
-           END AS word
+           END AS result
     FROM held),
 authorized AS (
     UPDATE export_jobs j
     SET status = 'Delivering',
         expected_file_name = %(final_name)s::text, expected_file_bytes = %(file_bytes)s::bigint,
-        expected_file_sha256 = %(file_sha256)s::bytea, delivery_authorized_at = judged.judged_at
-    FROM judged
-    WHERE j.id = judged.id AND judged.word = 'Authorized'
+        expected_file_sha256 = %(file_sha256)s::bytea, delivery_authorized_at = evaluated.evaluated_at
+    FROM evaluated
+    WHERE j.id = evaluated.id AND evaluated.result = 'Authorized'
     RETURNING j.id, j.attempt_id, j.delivery_authorized_at),
 consumed AS (
     UPDATE file_names n SET is_consumed = true
@@ -50,9 +50,9 @@ event AS (
     SELECT id, attempt_id, 'DeliveryAuthorized', %(final_name)s::text, delivery_authorized_at FROM authorized),
 recipients AS (
     INSERT INTO exported_contacts (attempt_id, part, members)
-    SELECT attempt_id, part, substring(%(members)s::bytea FROM 8192 * (place - 1)::int + 1 FOR 8192)
-    FROM authorized, unnest(%(parts)s::int[]) WITH ORDINALITY AS held (part, place)),
+    SELECT attempt_id, part, substring(%(members)s::bytea FROM 8192 * (ordinal - 1)::int + 1 FOR 8192)
+    FROM authorized, unnest(%(parts)s::int[]) WITH ORDINALITY AS held (part, ordinal)),
 file AS (
     INSERT INTO authorized_files (attempt_id, job_id, rows, counts, revision)
     SELECT attempt_id, id, %(file_rows)s::bigint, %(counts)s::jsonb, %(revision)s::bigint FROM authorized)
-SELECT coalesce((SELECT word FROM judged), 'NotOwner') AS word;
+SELECT coalesce((SELECT result FROM evaluated), 'NotOwner') AS result;

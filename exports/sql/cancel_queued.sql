@@ -1,8 +1,8 @@
--- Transition: Queued → Canceled, naming the request that did it; its cancellation_requests row is in the transaction.
--- Guard: this tenant's job, still Queued (held under the locking read; the condition is defence in depth).
--- Locks: the job's row, already held.
+-- Transition: Queued → Canceled; the same transaction must record the cancellation request.
+-- Guard: the tenant's job is Queued. The caller has checked this under the lock, so it is defense in depth.
+-- Locks: the job's row, already locked by the caller.
 -- Role: exports_api
--- Returns: one row: the job's id.
+-- Returns: one row: the job's ID.
 UPDATE export_jobs
 SET status = 'Canceled', cancellation_request_id = %(request_id)s::uuid
 WHERE id = %(job_id)s::uuid AND tenant_id = %(tenant_id)s::uuid AND status || '' = 'Queued'

@@ -1,8 +1,9 @@
--- Transition: nothing; a queued export gets another destination, a new version, a record of it and a new wake-up.
--- Guard: this tenant's job, Queued, in the version looked at, no replacement, to an enabled own destination.
+-- Transition: none; changes a queued export's destination, increments its version, and writes a record and a wake-up.
+-- Guard: the tenant's job is Queued at the expected version and is not a replacement; the new destination is enabled
+-- and belongs to the tenant.
 -- Locks: the job's row.
 -- Role: exports_api
--- Returns: one row: the new version; no row when it started, ended, was edited, or may not move.
+-- Returns: one row: the new version; no row if the guard fails.
 WITH target AS (
     SELECT id FROM destinations
     WHERE id = %(destination_id)s::uuid AND tenant_id = %(tenant_id)s::uuid AND is_enabled),

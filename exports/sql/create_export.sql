@@ -1,9 +1,9 @@
--- Transition: (born) → Queued, with its delivery key, its creation request and its first wake-up (I2, I5).
+-- Transition: (new) → Queued, with its delivery key, its creation request and its first wake-up (I2, I5).
 -- A future start time or a cancellation window adds a hold, whose end wakes the export again.
--- Guard: none to lose a race on; a taken id or key is a unique violation and writes nothing.
--- Locks: none waited for beyond the unique indexes.
+-- Guard: none; a duplicate ID or delivery key raises a unique violation.
+-- Locks: only unique index entries.
 -- Role: exports_api
--- Returns: one row: the job's id.
+-- Returns: one row: the job's ID.
 WITH delivery AS (
     INSERT INTO deliveries (tenant_id, delivery_key, original_job_id)
     VALUES (%(tenant_id)s::uuid, %(delivery_key)s::text, %(job_id)s::uuid)),

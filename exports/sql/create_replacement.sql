@@ -1,10 +1,11 @@
--- Transition: (born) → Queued as the replacement of an original, carrying its delivery key (I8) and selection (I11).
+-- Transition: (new) → Queued as the replacement of an original, carrying its delivery key (I8) and selection (I11).
 -- A cancellation window adds a hold, whose end wakes the export again.
--- Guard: the original is an original of this tenant, and OutcomeUnknown or Failed without having finalized.
--- Locks: the original FOR NO KEY UPDATE: a correction of it commits first or waits, evidence of it never does;
--- then the unique index.
+-- Guard: the replaced job belongs to the tenant, is not itself a replacement, and is OutcomeUnknown or Failed without
+-- having published a file.
+-- Locks: the original FOR NO KEY UPDATE, which serializes with corrections but not with evidence; then the unique
+-- index.
 -- Role: exports_api
--- Returns: one row, the replacement's id; no row when the original may not be replaced.
+-- Returns: one row, the replacement's ID; no row when the original may not be replaced.
 WITH original AS (
     SELECT id, tenant_id, destination_id, delivery_key
     FROM export_jobs

@@ -1,8 +1,8 @@
--- Transition: Delivering → Completed, Failed or OutcomeUnknown, with its Finished event and the evidence seen last, if any.
--- Guard: this attempt.
+-- Transition: Delivering → Completed, Failed or OutcomeUnknown, with its Finished event and optional evidence.
+-- Guard: the attempt owns the job.
 -- Locks: the job's row.
 -- Role: exports_worker
--- Returns: one row: the attempt's id; no row when the attempt no longer owns the job.
+-- Returns: one row: the attempt's ID; no row when the attempt no longer owns the job.
 WITH finished AS (
     UPDATE export_jobs
     SET status = %(outcome)s::text, failure_reason = %(failure_reason)s::text, lease_expires_at = NULL

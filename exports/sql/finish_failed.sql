@@ -1,8 +1,8 @@
--- Transition: Running → Failed with its code, with its Failed event; nothing has left the process.
--- Guard: this attempt.
+-- Transition: Running → Failed, with a failure reason and a Failed event. Nothing has been sent.
+-- Guard: the attempt owns the job.
 -- Locks: the job's row.
 -- Role: exports_worker
--- Returns: one row: the attempt's id; no row when the attempt no longer owns the job.
+-- Returns: one row: the attempt's ID; no row when the attempt no longer owns the job.
 WITH failed AS (
     UPDATE export_jobs
     SET status = 'Failed', failure_reason = %(failure_reason)s::text, lease_expires_at = NULL

@@ -1,8 +1,8 @@
 -- Transition: Running → Stopped, with its Stopped event.
--- Guard: this attempt, and a recorded stop request.
+-- Guard: the attempt owns the job, and a recorded stop request.
 -- Locks: the job's row.
 -- Role: exports_worker
--- Returns: one row: the attempt's id; no row when the attempt no longer owns the job or nobody asked to stop.
+-- Returns: one row: the attempt's ID; no row when the attempt no longer owns the job or there is no stop request.
 WITH stopped AS (
     UPDATE export_jobs
     SET status = 'Stopped', lease_expires_at = NULL

@@ -1,4 +1,4 @@
--- Transition: nothing; the locking read under which a cancellation is decided.
+-- Transition: none; locks and reads the job, so that the caller can decide a cancellation's outcome.
 -- Guard: this tenant's job.
 -- Locks: the job's row FOR NO KEY UPDATE: blocks every writer of the row, but not the insert of evidence.
 -- Role: exports_api

@@ -1,6 +1,6 @@
--- Transition: nothing; marks wake-ups that the broker accepted.
+-- Transition: none; marks wake-ups that the broker accepted.
 -- Guard: not yet published.
--- Locks: the outbox rows, already held.
+-- Locks: the outbox rows, already locked by the caller.
 -- Role: exports_dispatcher
 -- Returns: one row per wake-up marked: message_id.
 UPDATE outbox SET published_at = clock_timestamp()

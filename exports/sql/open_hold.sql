@@ -1,8 +1,8 @@
--- Transition: nothing; records why a destination's exports wait, by the system's own judgement (I5).
--- Guard: one open hold for each cause and destination; a repeat extends that hold and updates its reason.
+-- Transition: none; opens an automatic hold on a destination (I5).
+-- Guard: if the destination has an open hold with this cause, that hold is extended instead.
 -- Locks: the open hold's row, where there is one.
 -- Role: exports_worker
--- Returns: one row: the hold's id.
+-- Returns: one row: the hold's ID.
 INSERT INTO holds (id, tenant_id, destination_id, cause, reason, created_by, created_at, until, has_new_host_key)
 SELECT gen_random_uuid(), tenant_id, id, %(cause)s::text, %(reason)s::text, %(created_by)s::text, clock_timestamp(),
        clock_timestamp() + make_interval(secs => %(for_seconds)s::float8), %(has_new_host_key)s::boolean

@@ -1,6 +1,6 @@
--- Transition: nothing; records the click, what it found and its outcome (I9).
--- Guard: the request id is new in this tenant, else a unique violation and nothing is written.
--- Locks: the job's row, already held.
+-- Transition: none; records a cancellation request, its outcome and the job's state at the time (I9).
+-- Guard: none; a request ID that the tenant has already used raises a unique violation.
+-- Locks: the job's row, already locked by the caller.
 -- Role: exports_api
 -- Returns: one row: every column of the record.
 INSERT INTO cancellation_requests (tenant_id, id, job_id, requested_by, reason, outcome, found_status,

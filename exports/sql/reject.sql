@@ -1,8 +1,8 @@
--- Transition: Queued → Rejected, with policy's reasons.
+-- Transition: Queued → Rejected, with the policy's reasons.
 -- Guard: still Queued, in the version that was evaluated.
 -- Locks: the job's row.
 -- Role: exports_worker
--- Returns: one row: the job's id; no row when another writer was first.
+-- Returns: one row: the job's ID; no row if the guard fails.
 WITH rejected AS (
     UPDATE export_jobs
     SET status = 'Rejected'

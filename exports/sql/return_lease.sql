@@ -1,8 +1,8 @@
--- Transition: nothing; gives the lease back, so that recovery requeues the attempt as returned, not as burnt.
--- Guard: this attempt, still Running: nothing has left the process.
+-- Transition: none; releases the lease, so that recovery requeues the job without counting the attempt.
+-- Guard: the attempt owns the job, which is still Running.
 -- Locks: the job's row.
 -- Role: exports_worker
--- Returns: one row: the attempt's id; no row when the attempt no longer owns the job.
+-- Returns: one row: the attempt's ID; no row when the attempt no longer owns the job.
 UPDATE export_jobs
 SET lease_expires_at = 'epoch'
 WHERE id = %(job_id)s::uuid AND attempt_id = %(attempt_id)s::uuid AND status || '' = 'Running'

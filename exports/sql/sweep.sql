@@ -1,10 +1,9 @@
--- Transition: nothing; a queued export whose last wake-up is old gets a new one (I5).
--- Guard: still Queued, last woken longer ago than the bound, and under no open hold: whatever ends one wakes. The
--- clock is read once for the batch: so the index is read only as far as the bound, and not over all that is queued.
--- Locks: at most the batch's rows FOR NO KEY UPDATE: evidence neither waits nor keeps a row from being swept;
--- those held by others are left to the next sweep.
+-- Transition: none; writes a new wake-up for queued exports whose last wake-up may have been lost (I5).
+-- Guard: the job is Queued, has no open hold, and was last woken over sweep_after_seconds ago. The clock is read in a
+-- subquery, so that the comparison can be an index condition.
+-- Locks: up to `batch` jobs FOR NO KEY UPDATE. Locked jobs are left for the next sweep.
 -- Role: exports_worker
--- Returns: one row per wake-up: the job's id.
+-- Returns: one row per wake-up: the job's ID.
 WITH due AS (
     SELECT j.id FROM export_jobs j
     WHERE j.status = 'Queued'

@@ -1,9 +1,8 @@
--- Transition: nothing; queued exports of one destination get a wake-up because a hold ended or there is room (I5).
--- Guard: still Queued, last woken before the moment given, under no open hold of their own or wider than it.
--- Locks: at most the batch's rows FOR NO KEY UPDATE: evidence neither waits nor keeps a row from being woken;
--- those held by others are left to the next round.
+-- Transition: none; wakes a destination's queued exports after a hold ends or a slot becomes free (I5).
+-- Guard: the job is Queued, was last woken before woken_before, and has no open hold other than Full.
+-- Locks: up to `batch` jobs FOR NO KEY UPDATE. Locked jobs are left for the next run.
 -- Role: exports_worker
--- Returns: one row per wake-up: the job's id.
+-- Returns: one row per wake-up: the job's ID.
 WITH due AS (
     SELECT j.id FROM export_jobs j
     WHERE j.status = 'Queued' AND j.destination_id = %(destination_id)s::uuid

@@ -1,14 +1,14 @@
 -- Transition: OutcomeUnknown → Completed by the acknowledgment rule, with the attempt's one Reconciled event.
--- Guard: this tenant's job, this attempt, still OutcomeUnknown, and no evidence beside that which was judged.
--- Locks: the job's row; what is committed while it is waited for counts.
+-- Guard: the tenant's job is OutcomeUnknown in this attempt, and no evidence has arrived since it was evaluated.
+-- Locks: the job's row. The guard includes events committed during the wait for the lock.
 -- Role: exports_acknowledger
--- Returns: one row: the attempt's id; no row when it was settled already or other evidence has come.
+-- Returns: one row: the attempt's ID; no row if the guard fails.
 WITH locked AS MATERIALIZED (
     SELECT id, status, attempt_id
     FROM export_jobs
     WHERE id = %(job_id)s::uuid AND tenant_id = %(tenant_id)s::uuid
     FOR NO KEY UPDATE),
-judged AS MATERIALIZED (
+evaluated AS MATERIALIZED (
     SELECT id
     FROM locked
     WHERE status = 'OutcomeUnknown' AND attempt_id = %(attempt_id)s::uuid
@@ -17,8 +17,8 @@ judged AS MATERIALIZED (
 completed AS (
     UPDATE export_jobs j
     SET status = 'Completed'
-    FROM judged
-    WHERE j.id = judged.id
+    FROM evaluated
+    WHERE j.id = evaluated.id
     RETURNING j.id, j.attempt_id, j.status)
 INSERT INTO export_attempt_events (job_id, attempt_id, kind, observed_by, detail, recorded_at)
 SELECT id, attempt_id, 'Reconciled', %(reconciled_by)s::text,

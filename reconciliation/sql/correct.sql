@@ -1,15 +1,15 @@
 -- Transition: Completed ↔ Failed, with the attempt's one Corrected event.
--- Guard: this tenant's job, this attempt, the recorded status looked at, not to the same, and no evidence beside
--- that which was looked at; not by the person who reconciled it unless that is allowed.
--- Locks: the job's row; what is committed while it is waited for counts.
+-- Guard: the tenant's job has recorded_status in this attempt; the status changes; no evidence has arrived since it was
+-- evaluated; the user did not reconcile this attempt, unless allow_same_person is set.
+-- Locks: the job's row. The guard includes events committed during the wait for the lock.
 -- Role: exports_reconciler
--- Returns: one row: the attempt's id; no row when the record or its evidence is no longer what was looked at.
+-- Returns: one row: the attempt's ID; no row if the guard fails.
 WITH locked AS MATERIALIZED (
     SELECT id, status, attempt_id, delivery_authorized_at
     FROM export_jobs
     WHERE id = %(job_id)s::uuid AND tenant_id = %(tenant_id)s::uuid
     FOR NO KEY UPDATE),
-judged AS MATERIALIZED (
+evaluated AS MATERIALIZED (
     SELECT id
     FROM locked
     WHERE status = %(recorded_status)s::text AND status IN ('Completed', 'Failed')
@@ -25,8 +25,8 @@ corrected AS (
     UPDATE export_jobs j
     SET status = %(corrected_status)s::text,
         failure_reason = CASE WHEN %(corrected_status)s::text = 'Failed' THEN %(failure_reason)s::text END
-    FROM judged
-    WHERE j.id = judged.id
+    FROM evaluated
+    WHERE j.id = evaluated.id
     RETURNING j.id, j.attempt_id, j.status)
 INSERT INTO export_attempt_events (job_id, attempt_id, kind, observed_by, detail, recorded_at)
 SELECT id, attempt_id, 'Corrected', %(corrected_by)s::text,

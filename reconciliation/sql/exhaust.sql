@@ -1,9 +1,9 @@
 -- Transition: Running → Failed (AttemptsExhausted) by takeover, with its event.
--- Guard: this attempt, lease expired, no stop request, no attempts left (those given back do not count, up to
--- ten times the cap).
+-- Guard: the attempt's lease has expired; no stop request; no attempts are left. Released attempts do not count until
+-- the total reaches ten times max_attempts.
 -- Locks: the job's row.
 -- Role: exports_worker
--- Returns: one row: the attempt's id; no row when the attempt renewed, moved on, or is somebody else's case.
+-- Returns: one row: the attempt's ID; no row if the guard fails.
 WITH before AS (
     SELECT id, lease_expires_at FROM export_jobs WHERE id = %(job_id)s::uuid FOR NO KEY UPDATE),
 exhausted AS (

@@ -1,14 +1,14 @@
 -- Transition: OutcomeUnknown → Completed or Failed (NotDelivered), with the attempt's one Reconciled event.
--- Guard: this tenant's job, this attempt, still OutcomeUnknown, and no evidence beside that which was looked at.
--- Locks: the job's row; what is committed while it is waited for counts.
+-- Guard: the tenant's job is OutcomeUnknown in this attempt, and no evidence has arrived since it was evaluated.
+-- Locks: the job's row. The guard includes events committed during the wait for the lock.
 -- Role: exports_reconciler
--- Returns: one row: the attempt's id; no row when it was settled already, is another attempt's, or other evidence has come.
+-- Returns: one row: the attempt's ID; no row if the guard fails.
 WITH locked AS MATERIALIZED (
     SELECT id, status, attempt_id
     FROM export_jobs
     WHERE id = %(job_id)s::uuid AND tenant_id = %(tenant_id)s::uuid
     FOR NO KEY UPDATE),
-judged AS MATERIALIZED (
+evaluated AS MATERIALIZED (
     SELECT id
     FROM locked
     WHERE status = 'OutcomeUnknown' AND attempt_id = %(attempt_id)s::uuid
@@ -19,8 +19,8 @@ reconciled AS (
     UPDATE export_jobs j
     SET status = %(resolution)s::text,
         failure_reason = CASE WHEN %(resolution)s::text = 'Failed' THEN 'NotDelivered' END
-    FROM judged
-    WHERE j.id = judged.id
+    FROM evaluated
+    WHERE j.id = evaluated.id
     RETURNING j.id, j.attempt_id, j.status)
 INSERT INTO export_attempt_events (job_id, attempt_id, kind, observed_by, detail, recorded_at)
 SELECT id, attempt_id, 'Reconciled', %(reconciled_by)s::text,

@@ -1,9 +1,9 @@
 -- Transition: Running → Queued by takeover, with its RequeuedByRecovery event and a new wake-up (I2, I3, I5).
--- Guard: this attempt, lease expired, no stop request, attempts left. Attempts given back do not count, but
--- ten times the cap ends any job.
+-- Guard: the attempt's lease has expired; no stop request; attempts are left. Released attempts do not count until the
+-- total reaches ten times max_attempts.
 -- Locks: the job's row.
 -- Role: exports_worker
--- Returns: one row: the job's id; no row when the attempt renewed, moved on, or is somebody else's case.
+-- Returns: one row: the job's ID; no row if the guard fails.
 WITH before AS (
     SELECT id, lease_expires_at FROM export_jobs WHERE id = %(job_id)s::uuid FOR NO KEY UPDATE),
 requeued AS (

@@ -1,8 +1,8 @@
 -- Transition: Running → Stopped by takeover, with its StoppedByRecovery event.
--- Guard: this attempt, lease expired, a stop request recorded.
+-- Guard: the attempt owns the job, lease expired, a stop request recorded.
 -- Locks: the job's row.
 -- Role: exports_worker
--- Returns: one row: the attempt's id; no row when the attempt renewed, moved on, or is somebody else's case.
+-- Returns: one row: the attempt's ID; no row if the guard fails.
 WITH stopped AS (
     UPDATE export_jobs
     SET status = 'Stopped', lease_expires_at = NULL

@@ -95,7 +95,7 @@ class SubscriptionView(AddSubscriptionView):
             is_webhook=subscription.channel == Channel.WEBHOOK,
             attempts=[
                 attempt | {"at": datetime.fromisoformat(attempt["at"]), "title": _get_title(attempt["kind"])}
-                for attempt in subscription.last_tries
+                for attempt in subscription.recent_attempts
             ],
             undelivered=[(_get_title(each.event.kind), each) for each in refused],
             history=AuditEntry.objects.about(subscription),

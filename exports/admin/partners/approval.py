@@ -229,7 +229,7 @@ class VersionView(PartnerMixin, ConsoleFormView):
         if decision := get_decision(self.version):
             tone, verb = ("green", "approved") if decision.decision == Approval.CONFIRMED else ("grey", "declined")
             baseline = (_BASELINE_LABELS[BaselineChoice(decision.baseline)],) if decision.baseline else ()
-            self_approval = ("They also wrote it.",) if decision.is_one_person else ()
+            self_approval = ("They also wrote it.",) if decision.is_self_approved else ()
             return Notice(
                 tone,
                 f"{name_actor(decision.decided_by)} {verb} this version.",

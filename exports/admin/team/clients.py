@@ -259,7 +259,7 @@ class RevokeTokenView(BaseClientView):
     @cached_property
     def token(self) -> ClientToken:
         """The token in the URL."""
-        return get_object_or_404(self.client.tokens, beginning=self.kwargs["beginning"])
+        return get_object_or_404(self.client.tokens, prefix=self.kwargs["prefix"])
 
     def get_title(self) -> str:
         """Return a title with the token's prefix."""
@@ -290,7 +290,7 @@ class ClientAdmin(ConsoleAdmin):
             path("add/", view(AddClientView.as_view()), name="exports_client_add"),
             path("<int:client_id>/change/", view(ClientView.as_view()), name="exports_client_change"),
             path("<int:client_id>/tokens/issue/", view(IssueTokenView.as_view()), name="exports_client_issue"),
-            path("<int:client_id>/tokens/<slug:beginning>/revoke/", revoke, name="exports_client_revoke"),
+            path("<int:client_id>/tokens/<slug:prefix>/revoke/", revoke, name="exports_client_revoke"),
             *super().get_urls(),
         ]
 

@@ -41,7 +41,9 @@ class Command(BaseCommand):
         report = {
             "violations": violations,
             "findings": [_serialize(finding) for finding in findings],
-            "rules": [{"rule": rule.name, "promise": rule.promise, "words": rule.words} for rule in RULES],
+            "rules": [
+                {"rule": rule.name, "invariant": rule.invariant, "description": rule.description} for rule in RULES
+            ],
         }
         self.stdout.write(json.dumps(report, indent=2))
         return violations
@@ -49,9 +51,9 @@ class Command(BaseCommand):
 
 def _serialize(finding: Finding) -> dict[str, Any]:
     return {
-        "promise": finding.rule.promise,
+        "invariant": finding.rule.invariant,
         "rule": finding.rule.name,
         "violation": finding.rule.is_violation,
         "subject": finding.subject,
-        "found": finding.found,
+        "message": finding.message,
     }

@@ -29,7 +29,7 @@ class Command(BaseCommand):
         """Print each difference found."""
         urls = {Role(f"exports_{role}"): url for role, url in settings.ROLE_DATABASE_URLS.items() if url}
         try:
-            logins = provisioning.Logins(settings.ADMIN_DATABASE_URL, urls)
+            logins = provisioning.ConnectionUrls(settings.ADMIN_DATABASE_URL, urls)
             if print_owner:
                 self.stdout.write(logins.role_urls[Role.OWNER])
                 return

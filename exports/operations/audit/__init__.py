@@ -1,7 +1,7 @@
-"""An fsck for exports: what can be checked of the promises over a live database, a rule a file.
+"""Check the invariants against a live database, without writing to it.
 
-A rule is one SELECT under the promise it checks; every row it finds is a violation, or, where its header says so, a
-notice: something odd that the evidence explains. Nothing here writes.
+Each file in sql/ is one rule: a SELECT whose header names its invariant. Every row that it returns is a violation, or a
+notice for an anomaly that the evidence explains.
 """
 
 import re
@@ -11,62 +11,64 @@ from pathlib import Path
 
 from django.db import connection, transaction
 
-HEADER = re.compile(r"Promise:\s+(?P<promise>I\d+)\s+(?P<kind>Violation|Notice):\s+(?P<words>.+)")
-RULE_SECONDS = 600
-"""A rule reads each of its tables about once; one that takes ten minutes meets a database that is ill otherwise."""
-ROWS_AT_A_TIME = 1000
-"""A million findings need no more memory than a thousand."""
+from exports.sql import read_header, strip_header
+
+HEADER = re.compile(r"Invariant:\s+(?P<invariant>I\d+)\s+(?P<kind>Violation|Notice):\s+(?P<description>.+)")
+RULE_TIMEOUT_SECONDS = 600
+"""The statement timeout for each rule. A rule scans each of its tables about once."""
+FETCH_SIZE = 1000
+"""Findings are streamed in batches of this size to limit memory use."""
 
 
 @dataclass(frozen=True, slots=True)
 class Rule:
-    """One question over the whole database; its rows are (subject, what was found)."""
+    """An audit query that returns one (subject, message) row per finding."""
 
     name: str
-    promise: str
+    invariant: str
     is_violation: bool
-    words: str
-    question: str
+    description: str
+    query: str
 
 
 @dataclass(frozen=True, slots=True)
 class Finding:
-    """One row a rule found."""
+    """A violation or notice reported by an audit rule."""
 
     rule: Rule
     subject: str
-    found: str
+    message: str
 
     def __str__(self) -> str:
-        return f"{self.rule.promise} {self.rule.name}: {self.subject} {self.found}"
+        return f"{self.rule.invariant} {self.rule.name}: {self.subject} {self.message}"
 
 
 def load(path: Path) -> Rule:
-    """Read one rule; raise ValueError when its header does not say promise and meaning."""
-    lines = path.read_text(encoding="utf-8").splitlines()
-    header = HEADER.fullmatch(" ".join(line[2:].strip() for line in lines if line.startswith("--")))
+    """Parse an audit rule file. Raise ValueError if its header is incomplete."""
+    source = path.read_text(encoding="utf-8")
+    header = HEADER.fullmatch(read_header(source))
     if header is None:
-        raise ValueError(f"{path.name}: the header must state Promise, then Violation or Notice")
-    question = "\n".join(line for line in lines if not line.startswith("--"))
-    return Rule(path.stem, header["promise"], header["kind"] == "Violation", header["words"], question)
+        raise ValueError(f"{path.name}: the header must state Invariant, then Violation or Notice")
+    query = strip_header(source)
+    return Rule(path.stem, header["invariant"], header["kind"] == "Violation", header["description"], query)
 
 
 RULES = sorted(
-    map(load, (Path(__file__).parent / "sql").glob("*.sql")), key=lambda rule: (int(rule.promise[1:]), rule.name)
+    map(load, (Path(__file__).parent / "sql").glob("*.sql")), key=lambda rule: (int(rule.invariant[1:]), rule.name)
 )
-"""Every rule, in the order of the promises."""
+"""All audit rules, ordered by invariant."""
 
 
 def audit(rules: Sequence[Rule] = RULES) -> Iterator[Finding]:
-    """Yield what the rules find, each in a snapshot of its own; one that exceeds its bound is an OperationalError."""
+    """Yield the findings of the rules. Each rule runs in its own snapshot, and raises OperationalError on timeout."""
     for rule in rules:
         with transaction.atomic(), connection.chunked_cursor() as cursor:
             with connection.cursor() as settings:
-                # Every row is wanted: a plan made for the first few would look up the rest one by one.
+                # All rows are fetched, so the planner should not optimize for the first few.
                 settings.execute(
                     "SET TRANSACTION READ ONLY; SET LOCAL cursor_tuple_fraction = 1;"
-                    f" SET LOCAL statement_timeout = '{RULE_SECONDS}s'"
+                    f" SET LOCAL statement_timeout = '{RULE_TIMEOUT_SECONDS}s'"
                 )
-            cursor.execute(rule.question)
-            while rows := cursor.fetchmany(ROWS_AT_A_TIME):
-                yield from (Finding(rule, str(subject), str(found)) for subject, found in rows)
+            cursor.execute(rule.query)
+            while rows := cursor.fetchmany(FETCH_SIZE):
+                yield from (Finding(rule, str(subject), str(message)) for subject, message in rows)

@@ -127,7 +127,7 @@ PLANTED: dict[str, list[tuple[History, str]]] = {
             f"{EVENT} VALUES (%(job)s, gen_random_uuid(), 'DeliveryAuthorized', NULL, clock_timestamp())",
         ),
     ],
-    "born_without_request": [
+    "created_without_request": [
         (valid_histories.queued, "DELETE FROM creation_requests WHERE job_id = %(job)s"),
     ],
     "claimed_in_another_version": [
@@ -158,7 +158,7 @@ PLANTED: dict[str, list[tuple[History, str]]] = {
             f"{EVENT} VALUES (%(job)s, %(attempt)s, 'Stopped', NULL, clock_timestamp())",
         ),
     ],
-    "event_of_no_attempt": [
+    "event_without_claim": [
         (
             valid_histories.running,
             f"{EVENT} VALUES (%(job)s, gen_random_uuid(), 'DeliveryEvidence', NULL, clock_timestamp())",
@@ -219,14 +219,14 @@ PLANTED: dict[str, list[tuple[History, str]]] = {
         (valid_histories.queued, event("Stopped", SOMEBODY)),
         (valid_histories.completed, event("Stopped")),
     ],
-    "kept_too_long": [
+    "retention_overdue": [
         (
             valid_histories.completed,
             """UPDATE export_attempt_events SET recorded_at = recorded_at - interval '1100 days'
            WHERE job_id = %(job)s""",
         ),
     ],
-    "key_minted_twice": [
+    "delivery_key_mismatch": [
         (
             valid_histories.queued,
             """UPDATE deliveries d SET original_job_id = other.id FROM export_jobs other, export_jobs j
@@ -244,7 +244,7 @@ PLANTED: dict[str, list[tuple[History, str]]] = {
             ),
         ),
     ],
-    "outcome_not_of_what_was_found": [
+    "cancellation_outcome_invalid": [
         (
             valid_histories.cancelled,
             "UPDATE cancellation_requests SET found_status = 'Delivering' WHERE job_id = %(job)s",
@@ -299,7 +299,7 @@ PLANTED: dict[str, list[tuple[History, str]]] = {
         (valid_histories.corrected_twice_over, status("Failed", "'NotDelivered'")),
         (valid_histories.corrected_to_failed, status("Completed")),
     ],
-    "row_not_allowed": [
+    "columns_invalid_for_status": [
         (valid_histories.queued, "UPDATE export_jobs SET claimed_by = 'nobody' WHERE id = %(job)s"),
         (valid_histories.queued, row("version = 0")),
         (valid_histories.queued, row("attempt_count = -1")),
@@ -319,24 +319,24 @@ PLANTED: dict[str, list[tuple[History, str]]] = {
         (valid_histories.delivering, row("attempt_id = NULL")),
         (valid_histories.completed, row(f"stop_request_id = {SOMEBODY}")),
     ],
-    "settled_past_its_contract": [
+    "invalid_automatic_reconciliation": [
         (
             valid_histories.reconciled,
             """UPDATE export_attempt_events SET observed_by = 'rule:acknowledgment'
            WHERE job_id = %(job)s AND kind = 'Reconciled'""",
         ),
     ],
-    "feed_not_told": [
+    "subscription_missed_event": [
         (
             valid_histories.completed,
             """WITH told AS (UPDATE feed_events SET number = 7 WHERE job_id = %(job)s)
             INSERT INTO subscriptions (tenant_id, kinds, channel, url, interval_seconds, is_active, unsubscribe_key,
-                                       cursor, newest, last_tries)
+                                       cursor, newest, recent_attempts)
             SELECT tenant_id, '["export.Completed"]', 'slack', 'x', 60, true, gen_random_uuid(), 6, 6, '[]'
             FROM export_jobs WHERE id = %(job)s""",
         ),
     ],
-    "feed_misses_end": [
+    "feed_outcome_mismatch": [
         (
             valid_histories.reconciled,
             "DELETE FROM feed_events WHERE job_id = %(job)s AND kind = 'export.OutcomeUnknown'",
@@ -360,7 +360,7 @@ PLANTED: dict[str, list[tuple[History, str]]] = {
     "terms_without_record": [
         (valid_histories.queued, "UPDATE export_jobs SET version = 2 WHERE id = %(job)s"),
     ],
-    "cancellation_answer_wrong": [
+    "cancellation_contradicts_export": [
         (
             valid_histories.cancelled,
             "UPDATE export_jobs SET status = 'Queued', cancellation_request_id = NULL WHERE id = %(job)s",
@@ -393,9 +393,9 @@ PLANTED_IN_THE_CATALOGUE: dict[str, tuple[str, str]] = {
         "GRANT exports_owner TO exports_worker",
         "REVOKE exports_owner FROM exports_worker",
     ),
-    "guard_off": (
-        "ALTER TABLE export_jobs DISABLE TRIGGER tg_export_jobs_move",
-        "ALTER TABLE export_jobs ENABLE TRIGGER tg_export_jobs_move",
+    "trigger_disabled": (
+        "ALTER TABLE export_jobs DISABLE TRIGGER tg_export_jobs_transition",
+        "ALTER TABLE export_jobs ENABLE TRIGGER tg_export_jobs_transition",
     ),
 }
 """Rule name to what an administrator does to the schema, and how it is undone."""
@@ -425,7 +425,7 @@ def test_histories_that_the_product_wrote_violate_no_rule(exports: dict[str, Exp
 
 def test_every_rule_has_a_planted_violation() -> None:
     assert PLANTED.keys() | PLANTED_IN_THE_CATALOGUE.keys() == {rule.name for rule in RULES if rule.is_violation}
-    assert {rule.promise for rule in RULES} >= {f"I{number}" for number in (*range(1, 13), 14)}
+    assert {rule.invariant for rule in RULES} >= {f"I{number}" for number in (*range(1, 13), 14)}
 
 
 @pytest.mark.parametrize(

@@ -56,7 +56,7 @@ def test_approval_by_second_user_activates_version(destination: Destination) -> 
     assert get_active_version_id(destination) == first.id
     decision = ContractDecision.objects.get()
     assert (decision.decision, decision.proposed_by, decision.decided_by) == (Approval.CONFIRMED, ANN, BOB)
-    assert (decision.is_one_person, decision.reason) == (False, "as in the letter")
+    assert (decision.is_self_approved, decision.reason) == (False, "as in the letter")
     assert load_versions(destination).proposed is None
 
 
@@ -110,10 +110,10 @@ def test_self_approval_requires_setting_and_is_recorded(destination: Destination
     second = propose(destination, BOB)
 
     assert confirm(second, ANN, allow_same_person=True) is ApprovalResult.RECORDED
-    assert ContractDecision.objects.get().is_one_person
+    assert ContractDecision.objects.get().is_self_approved
     third = propose(destination, ANN)
     assert confirm(third, BOB, allow_same_person=True) is ApprovalResult.RECORDED
-    assert not ContractDecision.objects.get(contract=third).is_one_person
+    assert not ContractDecision.objects.get(contract=third).is_self_approved
 
 
 def test_approval_requires_successful_connection_test(destination: Destination) -> None:
@@ -221,7 +221,7 @@ def test_second_concurrent_decision_is_refused(destination: Destination, first: 
         waiting = Background(lambda: second(version, CID))
         wait_until_blocked_by(connection)
         connection.execute(
-            "INSERT INTO contract_decisions (contract_id, decision, proposed_by, decided_by, is_one_person, reason)"
+            "INSERT INTO contract_decisions (contract_id, decision, proposed_by, decided_by, is_self_approved, reason)"
             " VALUES (%s, %s, %s, %s, false, 'x')",
             [version.id, first.value, ANN, BOB],
         )
@@ -265,7 +265,7 @@ def test_approval_lock_does_not_block_export_creation(destination: Destination) 
     ids=["self-approval", "wrong author", "invalid decision"],
 )
 def test_database_rejects_self_approval_and_invalid_decisions(destination: Destination, overrides: Any) -> None:
-    self_approval = {"decision": "Confirmed", "decided_by": ANN, "is_one_person": False, "reason": "x"}
+    self_approval = {"decision": "Confirmed", "decided_by": ANN, "is_self_approved": False, "reason": "x"}
 
     with pytest.raises(IntegrityError), transaction.atomic():
         ContractDecision.objects.create(contract=propose(destination, ANN), **self_approval | overrides)

@@ -17,12 +17,12 @@ GENERATED_ALWAYS = "428C9"
 
 FORBIDDEN = [
     "SET session_replication_role = replica",
-    "ALTER TABLE export_jobs DISABLE TRIGGER tg_export_jobs_move",
+    "ALTER TABLE export_jobs DISABLE TRIGGER tg_export_jobs_transition",
     "ALTER TABLE export_jobs DISABLE TRIGGER ALL",
     "DROP TRIGGER tg_export_jobs_proof ON export_jobs",
     "ALTER TABLE export_jobs DROP CONSTRAINT ck_export_jobs_failure",
-    "CREATE OR REPLACE FUNCTION export_jobs_move() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END'",
-    "ALTER FUNCTION export_jobs_move() SET search_path = pg_temp",
+    "CREATE OR REPLACE FUNCTION export_jobs_transition() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END'",
+    "ALTER FUNCTION export_jobs_transition() SET search_path = pg_temp",
     "CREATE TABLE mine (id int)",
     "CREATE TEMPORARY TABLE outbox (job_id uuid)",
     "CREATE SCHEMA mine",

@@ -17,7 +17,7 @@ from config.dev.postgres import NON_DURABLE_OPTIONS
 from config.dev.stack import Stack
 from exports.database import roles
 from exports.database.grant_check import apply_grants, find_differences
-from exports.database.provisioning import Logins, ProvisioningError, check, provision
+from exports.database.provisioning import ConnectionUrls, ProvisioningError, check, provision
 from exports.states import Role
 
 DATABASE = "exports"
@@ -41,10 +41,10 @@ def server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
 
 
 @pytest.fixture
-def logins(server: Stack) -> Iterator[Logins]:
+def urls(server: Stack) -> Iterator[ConnectionUrls]:
     """Return addresses on a server that has neither roles nor database, and take both away afterwards."""
     url = server.postgres.url
-    yield Logins(url(), {role: url(role, DATABASE) for role in Role})
+    yield ConnectionUrls(url(), {role: url(role, DATABASE) for role in Role})
     with connect(url()) as admin:
         admin.execute(f"DROP DATABASE IF EXISTS {DATABASE} WITH (FORCE)")
         for role in (*Role, MANAGER):
@@ -52,10 +52,10 @@ def logins(server: Stack) -> Iterator[Logins]:
 
 
 @pytest.fixture
-def ready(logins: Logins) -> Logins:
+def ready(urls: ConnectionUrls) -> ConnectionUrls:
     """Return addresses on a server that has been provisioned once."""
-    provision(logins)
-    return logins
+    provision(urls)
+    return urls
 
 
 def connect(url: str) -> psycopg.Connection[Any]:
@@ -69,37 +69,37 @@ def value(url: str, query: str) -> Any:
     return row[0]
 
 
-def disorder(logins: Logins, statement: str, database: str = "postgres") -> None:
-    with connect(make_conninfo(logins.admin_url, dbname=database)) as admin:
+def disorder(urls: ConnectionUrls, statement: str, database: str = "postgres") -> None:
+    with connect(make_conninfo(urls.admin_url, dbname=database)) as admin:
         admin.execute(statement)
 
 
-def test_a_server_that_was_set_up_without_a_locale_is_provisioned_too(logins: Logins) -> None:
-    with connect(logins.admin_url) as admin:  # its sessions begin as those of a database in SQL_ASCII do
+def test_a_server_that_was_set_up_without_a_locale_is_provisioned_too(urls: ConnectionUrls) -> None:
+    with connect(urls.admin_url) as admin:  # its sessions begin as those of a database in SQL_ASCII do
         admin.execute("ALTER ROLE CURRENT_USER SET client_encoding = 'SQL_ASCII'")
     try:
-        provision(logins)
-        assert check(logins) == []
+        provision(urls)
+        assert check(urls) == []
     finally:
-        disorder(logins, "ALTER ROLE CURRENT_USER RESET client_encoding")
+        disorder(urls, "ALTER ROLE CURRENT_USER RESET client_encoding")
 
 
-def test_from_nothing_it_makes_all_logins_and_the_owners_database(logins: Logins) -> None:
-    output = provision(logins)
+def test_from_nothing_it_makes_all_logins_and_the_owners_database(urls: ConnectionUrls) -> None:
+    output = provision(urls)
     assert [f"role {role} does not exist" for role in Role] == output[: len(Role)]
     assert f"database {DATABASE} did not exist" in output
-    for role, url in logins.role_urls.items():
+    for role, url in urls.role_urls.items():
         assert value(url, "SELECT current_user") == role
     owner = "SELECT pg_get_userbyid(datdba) || ' ' || pg_encoding_to_char(encoding) FROM pg_database"
-    assert value(logins.admin_url, f"{owner} WHERE datname = '{DATABASE}'") == "exports_owner UTF8"
+    assert value(urls.admin_url, f"{owner} WHERE datname = '{DATABASE}'") == "exports_owner UTF8"
 
 
-def test_a_second_run_finds_nothing_to_do(ready: Logins) -> None:
+def test_a_second_run_finds_nothing_to_do(ready: ConnectionUrls) -> None:
     assert provision(ready) == []
     assert check(ready) == []
 
 
-def test_the_owner_may_create_tables_and_the_others_may_not(ready: Logins) -> None:
+def test_the_owner_may_create_tables_and_the_others_may_not(ready: ConnectionUrls) -> None:
     for role, url in ready.role_urls.items():
         with connect(url) as session:
             session.execute("SET default_transaction_read_only = off")
@@ -110,7 +110,7 @@ def test_the_owner_may_create_tables_and_the_others_may_not(ready: Logins) -> No
                     session.execute("CREATE TABLE theirs (id int)")
 
 
-def test_nobody_else_may_connect_to_the_database(ready: Logins) -> None:
+def test_nobody_else_may_connect_to_the_database(ready: ConnectionUrls) -> None:
     disorder(ready, f"CREATE ROLE {MANAGER} LOGIN PASSWORD 'secret'")
     parts = urlsplit(ready.admin_url)
     url = f"postgresql://{MANAGER}:secret@{parts.hostname}:{parts.port}/{DATABASE}"
@@ -126,7 +126,7 @@ BOUNDS = {
 }
 
 
-def test_every_session_starts_with_its_roles_bounds(ready: Logins) -> None:
+def test_every_session_starts_with_its_roles_bounds(ready: ConnectionUrls) -> None:
     for role, url in ready.role_urls.items():
         with connect(url) as session:
             query = "SELECT name, setting, unit FROM pg_settings WHERE source = 'user'"
@@ -161,7 +161,7 @@ WRONG = {
 }
 
 
-def test_each_disorder_is_found_by_name_and_all_are_put_right(ready: Logins) -> None:
+def test_each_disorder_is_found_by_name_and_all_are_put_right(ready: ConnectionUrls) -> None:
     for statement in WRONG:
         disorder(ready, statement)
     for found in (check(ready), provision(ready)):
@@ -169,7 +169,7 @@ def test_each_disorder_is_found_by_name_and_all_are_put_right(ready: Logins) -> 
     assert check(ready) == []
 
 
-def test_a_membership_somebody_else_granted_is_ended_too(ready: Logins) -> None:
+def test_a_membership_somebody_else_granted_is_ended_too(ready: ConnectionUrls) -> None:
     disorder(ready, f"CREATE ROLE {MANAGER} CREATEROLE; GRANT exports_owner TO {MANAGER} WITH ADMIN OPTION")
     disorder(ready, f"SET ROLE {MANAGER}; GRANT exports_owner TO exports_api")
     provision(ready)
@@ -177,7 +177,7 @@ def test_a_membership_somebody_else_granted_is_ended_too(ready: Logins) -> None:
     disorder(ready, f"DROP OWNED BY {MANAGER}; REVOKE exports_owner FROM {MANAGER}")
 
 
-def test_a_role_that_was_dropped_comes_back_with_its_rights(ready: Logins) -> None:
+def test_a_role_that_was_dropped_comes_back_with_its_rights(ready: ConnectionUrls) -> None:
     disorder(ready, "DROP OWNED BY exports_auditor", DATABASE)
     disorder(ready, f"REVOKE ALL ON DATABASE {DATABASE} FROM exports_auditor; DROP ROLE exports_auditor")
     assert "role exports_auditor does not exist" in check(ready)
@@ -186,7 +186,7 @@ def test_a_role_that_was_dropped_comes_back_with_its_rights(ready: Logins) -> No
     assert value(ready.role_urls[Role.AUDITOR], "SELECT current_user") == Role.AUDITOR
 
 
-def test_a_changed_password_is_the_one_in_the_address(ready: Logins) -> None:
+def test_a_changed_password_is_the_one_in_the_address(ready: ConnectionUrls) -> None:
     disorder(ready, "ALTER ROLE exports_api PASSWORD 'another'")
     with pytest.raises(psycopg.OperationalError):
         connect(ready.role_urls[Role.API])
@@ -194,7 +194,7 @@ def test_a_changed_password_is_the_one_in_the_address(ready: Logins) -> None:
     assert value(ready.role_urls[Role.API], "SELECT 1") == 1
 
 
-def test_a_role_without_an_address_is_made_and_keeps_its_password(ready: Logins) -> None:
+def test_a_role_without_an_address_is_made_and_keeps_its_password(ready: ConnectionUrls) -> None:
     fewer = replace(
         ready, role_urls={role: url for role, url in ready.role_urls.items() if role is not Role.RECONCILER}
     )
@@ -202,13 +202,13 @@ def test_a_role_without_an_address_is_made_and_keeps_its_password(ready: Logins)
     assert value(ready.role_urls[Role.RECONCILER], "SELECT 1") == 1
 
 
-def test_a_database_of_somebody_else_is_given_to_the_owner(logins: Logins) -> None:
-    disorder(logins, f"CREATE DATABASE {DATABASE}")
-    assert f"database {DATABASE} belonged to postgres" in provision(logins)
-    assert check(logins) == []
+def test_a_database_of_somebody_else_is_given_to_the_owner(urls: ConnectionUrls) -> None:
+    disorder(urls, f"CREATE DATABASE {DATABASE}")
+    assert f"database {DATABASE} belonged to postgres" in provision(urls)
+    assert check(urls) == []
 
 
-def test_a_schema_from_before_postgresql_15_is_given_to_the_databases_owner(ready: Logins) -> None:
+def test_a_schema_from_before_postgresql_15_is_given_to_the_databases_owner(ready: ConnectionUrls) -> None:
     disorder(ready, "ALTER SCHEMA public OWNER TO postgres; GRANT CREATE ON SCHEMA public TO PUBLIC", DATABASE)
     output = provision(ready)
     assert "schema public did not belong to the database's owner" in output
@@ -216,41 +216,41 @@ def test_a_schema_from_before_postgresql_15_is_given_to_the_databases_owner(read
     assert check(ready) == []
 
 
-def test_an_administrator_who_is_no_superuser_is_enough(logins: Logins) -> None:
-    disorder(logins, f"CREATE ROLE {MANAGER} LOGIN CREATEROLE CREATEDB PASSWORD 'secret'")
-    parts = urlsplit(logins.admin_url)
-    managed = replace(logins, admin_url=f"postgresql://{MANAGER}:secret@{parts.hostname}:{parts.port}/postgres")
+def test_an_administrator_who_is_no_superuser_is_enough(urls: ConnectionUrls) -> None:
+    disorder(urls, f"CREATE ROLE {MANAGER} LOGIN CREATEROLE CREATEDB PASSWORD 'secret'")
+    parts = urlsplit(urls.admin_url)
+    managed = replace(urls, admin_url=f"postgresql://{MANAGER}:secret@{parts.hostname}:{parts.port}/postgres")
     provision(managed)
     assert check(managed) == []
     assert provision(managed) == []
     member = f"pg_has_role('{MANAGER}', '{Role.OWNER}', 'USAGE')"
-    assert value(logins.admin_url, f"SELECT {member}") is False
-    disorder(logins, f"DROP DATABASE {DATABASE} WITH (FORCE)")
-    disorder(logins, f"REASSIGN OWNED BY {MANAGER} TO postgres; DROP OWNED BY {MANAGER}")
+    assert value(urls.admin_url, f"SELECT {member}") is False
+    disorder(urls, f"DROP DATABASE {DATABASE} WITH (FORCE)")
+    disorder(urls, f"REASSIGN OWNED BY {MANAGER} TO postgres; DROP OWNED BY {MANAGER}")
     for role in Role:
-        disorder(logins, f"DROP ROLE {role}")
+        disorder(urls, f"DROP ROLE {role}")
 
 
-def as_manager(logins: Logins, attributes: str) -> Logins:
-    disorder(logins, f"CREATE ROLE {MANAGER} LOGIN {attributes} PASSWORD 'secret'")
-    return replace(logins, admin_url=make_conninfo(logins.admin_url, user=MANAGER, password="secret", dbname=DATABASE))
+def as_manager(urls: ConnectionUrls, attributes: str) -> ConnectionUrls:
+    disorder(urls, f"CREATE ROLE {MANAGER} LOGIN {attributes} PASSWORD 'secret'")
+    return replace(urls, admin_url=make_conninfo(urls.admin_url, user=MANAGER, password="secret", dbname=DATABASE))
 
 
 @pytest.mark.parametrize(("attribute", "missing"), [("CREATEDB", "CREATEROLE"), ("CREATEROLE", "CREATEDB")])
-def test_missing_privilege_fails_before_any_change(logins: Logins, attribute: str, missing: str) -> None:
+def test_missing_privilege_fails_before_any_change(urls: ConnectionUrls, attribute: str, missing: str) -> None:
     with pytest.raises(ProvisioningError, match=f"lacks {missing}"):
-        provision(as_manager(logins, attribute))
-    assert value(logins.admin_url, "SELECT to_regrole('exports_owner')") is None
+        provision(as_manager(urls, attribute))
+    assert value(urls.admin_url, "SELECT to_regrole('exports_owner')") is None
 
 
-def test_database_is_created_while_postgres_database_is_closed(logins: Logins) -> None:
-    managed = as_manager(logins, "CREATEROLE CREATEDB")
-    disorder(logins, "REVOKE CONNECT ON DATABASE postgres FROM PUBLIC")
+def test_database_is_created_while_postgres_database_is_closed(urls: ConnectionUrls) -> None:
+    managed = as_manager(urls, "CREATEROLE CREATEDB")
+    disorder(urls, "REVOKE CONNECT ON DATABASE postgres FROM PUBLIC")
     try:
         provision(managed)
         assert provision(managed) == []
     finally:
-        disorder(logins, "GRANT CONNECT ON DATABASE postgres TO PUBLIC")
+        disorder(urls, "GRANT CONNECT ON DATABASE postgres TO PUBLIC")
 
 
 @pytest.mark.parametrize("attributes", ["CREATEROLE", "CREATEROLE CREATEDB"])
@@ -263,40 +263,40 @@ def test_database_is_created_while_postgres_database_is_closed(logins: Logins) -
         "OWNER TO postgres; GRANT ALL ON SCHEMA public TO PUBLIC",
     ],
 )
-def test_database_created_by_provider_is_usable(logins: Logins, attributes: str, schema: str) -> None:
-    managed = as_manager(logins, attributes)
-    disorder(logins, f"CREATE DATABASE {DATABASE} OWNER {MANAGER}")
-    disorder(logins, f"ALTER SCHEMA public {schema}", DATABASE)
+def test_database_created_by_provider_is_usable(urls: ConnectionUrls, attributes: str, schema: str) -> None:
+    managed = as_manager(urls, attributes)
+    disorder(urls, f"CREATE DATABASE {DATABASE} OWNER {MANAGER}")
+    disorder(urls, f"ALTER SCHEMA public {schema}", DATABASE)
 
     provision(managed)
 
-    with connect(logins.role_urls[Role.OWNER]) as owner:
+    with connect(urls.role_urls[Role.OWNER]) as owner:
         owner.execute("CREATE TABLE public.mine (); GRANT SELECT ON mine TO exports_worker")
-    assert value(logins.role_urls[Role.WORKER], "SELECT count(*) FROM mine") == 0
+    assert value(urls.role_urls[Role.WORKER], "SELECT count(*) FROM mine") == 0
     assert provision(managed) == []
 
 
-def test_inaccessible_schema_error_names_a_working_fix(logins: Logins) -> None:
-    managed = as_manager(logins, "CREATEROLE CREATEDB")
-    disorder(logins, f"CREATE DATABASE {DATABASE} OWNER {MANAGER}")
-    disorder(logins, "ALTER SCHEMA public OWNER TO postgres; REVOKE ALL ON SCHEMA public FROM PUBLIC", DATABASE)
+def test_inaccessible_schema_error_names_a_working_fix(urls: ConnectionUrls) -> None:
+    managed = as_manager(urls, "CREATEROLE CREATEDB")
+    disorder(urls, f"CREATE DATABASE {DATABASE} OWNER {MANAGER}")
+    disorder(urls, "ALTER SCHEMA public OWNER TO postgres; REVOKE ALL ON SCHEMA public FROM PUBLIC", DATABASE)
     with pytest.raises(ProvisioningError) as raised:
         provision(managed)
 
-    disorder(logins, str(raised.value).partition("run: ")[2], DATABASE)
+    disorder(urls, str(raised.value).partition("run: ")[2], DATABASE)
 
     provision(managed)
     assert check(managed) == []
 
 
-def test_database_of_another_application_is_not_taken_over(logins: Logins) -> None:
-    disorder(logins, f"CREATE DATABASE {DATABASE}")
-    disorder(logins, "CREATE TABLE invoices ()", DATABASE)
+def test_database_of_another_application_is_not_taken_over(urls: ConnectionUrls) -> None:
+    disorder(urls, f"CREATE DATABASE {DATABASE}")
+    disorder(urls, "CREATE TABLE invoices ()", DATABASE)
     with pytest.raises(ProvisioningError, match="invoices"):
-        provision(logins)
+        provision(urls)
 
 
-def test_other_secret_does_not_lock_out_existing_installation(ready: Logins) -> None:
+def test_other_secret_does_not_lock_out_existing_installation(ready: ConnectionUrls) -> None:
     changed = replace(
         ready, role_urls={role: make_conninfo(url, password="new") for role, url in ready.role_urls.items()}
     )
@@ -308,18 +308,18 @@ def test_other_secret_does_not_lock_out_existing_installation(ready: Logins) -> 
     assert value(changed.role_urls[Role.API], "SELECT 1") == 1
 
 
-def test_an_address_that_names_another_role_is_refused(logins: Logins) -> None:
+def test_an_address_that_names_another_role_is_refused(urls: ConnectionUrls) -> None:
     with pytest.raises(ProvisioningError, match="exports_api is fixed"):
-        replace(logins, role_urls=dict(logins.role_urls) | {Role.API: logins.role_urls[Role.WORKER]})
+        replace(urls, role_urls=dict(urls.role_urls) | {Role.API: urls.role_urls[Role.WORKER]})
 
 
 @pytest.mark.parametrize("missing", [{"admin_url": ""}, {"role_urls": {}}], ids=["administrator", "owner"])
-def test_without_administrator_or_owner_it_says_what_it_needs(logins: Logins, missing: dict[str, Any]) -> None:
+def test_without_administrator_or_owner_it_says_what_it_needs(urls: ConnectionUrls, missing: dict[str, Any]) -> None:
     with pytest.raises(ProvisioningError, match="ADMIN_DATABASE_URL and MIGRATION_DATABASE_URL"):
-        replace(logins, **missing)
+        replace(urls, **missing)
 
 
-def test_the_command_prints_what_differed_and_check_fails(ready: Logins, settings: Any) -> None:
+def test_the_command_prints_what_differed_and_check_fails(ready: ConnectionUrls, settings: Any) -> None:
     settings.ADMIN_DATABASE_URL = ready.admin_url
     settings.ROLE_DATABASE_URLS = {role.removeprefix("exports_"): url for role, url in ready.role_urls.items()}
     disorder(ready, "ALTER ROLE exports_api CREATEDB")
@@ -331,15 +331,15 @@ def test_the_command_prints_what_differed_and_check_fails(ready: Logins, setting
     call_command("provision_roles", check=True, stdout=io.StringIO())
 
 
-def test_a_server_that_does_not_answer_is_one_clear_sentence(logins: Logins, settings: Any) -> None:
-    nowhere = urlsplit(logins.admin_url)._replace(netloc="postgres:x@127.0.0.1:1").geturl()
+def test_a_server_that_does_not_answer_is_one_clear_sentence(urls: ConnectionUrls, settings: Any) -> None:
+    nowhere = urlsplit(urls.admin_url)._replace(netloc="postgres:x@127.0.0.1:1").geturl()
     settings.ADMIN_DATABASE_URL = nowhere
-    settings.ROLE_DATABASE_URLS = {"owner": logins.role_urls[Role.OWNER]}
+    settings.ROLE_DATABASE_URLS = {"owner": urls.role_urls[Role.OWNER]}
     with pytest.raises(CommandError, match="Connection refused"):
         call_command("provision_roles", stdout=io.StringIO())
 
 
-def test_no_password_reaches_the_servers_log(server: Stack, ready: Logins) -> None:
+def test_no_password_reaches_the_servers_log(server: Stack, ready: ConnectionUrls) -> None:
     disorder(ready, "ALTER SYSTEM SET log_statement = 'all'")
     disorder(ready, "SELECT pg_reload_conf()")
     provision(ready)
@@ -350,11 +350,11 @@ def test_no_password_reaches_the_servers_log(server: Stack, ready: Logins) -> No
     assert not [role for role in Role if ready.passwords[role] in log]
 
 
-def test_a_migration_before_all_roles_exist_grants_to_those_that_do(logins: Logins) -> None:
-    password = logins.passwords[Role.OWNER]
-    disorder(logins, f"CREATE ROLE exports_owner LOGIN PASSWORD '{password}'; CREATE ROLE exports_worker")
-    disorder(logins, f"CREATE DATABASE {DATABASE} OWNER exports_owner")
-    with connect(logins.role_urls[Role.OWNER]) as owner:
+def test_a_migration_before_all_roles_exist_grants_to_those_that_do(urls: ConnectionUrls) -> None:
+    password = urls.passwords[Role.OWNER]
+    disorder(urls, f"CREATE ROLE exports_owner LOGIN PASSWORD '{password}'; CREATE ROLE exports_worker")
+    disorder(urls, f"CREATE DATABASE {DATABASE} OWNER exports_owner")
+    with connect(urls.role_urls[Role.OWNER]) as owner:
         owner.execute("CREATE TABLE tenants (id uuid)")
         apply_grants(owner)
         granted = "SELECT has_table_privilege('exports_worker', 'tenants', 'SELECT')"

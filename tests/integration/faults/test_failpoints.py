@@ -121,7 +121,7 @@ def fail_at(case: tuple[Scenario, str], job_id: UUID, action: Callable[[], None]
             action()
 
     failpoints.arm(point, once)
-    with suppress(failpoints.Crashed, DatabaseError, InterfaceError):
+    with suppress(failpoints.FailpointError, DatabaseError, InterfaceError):
         scenario.act(job_id, scenario.role)
     failpoints.disarm()
     assert reached == [point]

@@ -39,12 +39,12 @@ def test_invariants_hold_after_two_consecutive_crashes(
     job_id = scenario.arrange(recipient)
 
     failpoints.arm_from(f"{first}=raise")
-    with suppress(failpoints.Crashed, DatabaseError, InterfaceError):
+    with suppress(failpoints.FailpointError, DatabaseError, InterfaceError):
         wake(job_id, "worker")
     failpoints.disarm()
     failpoints.arm_from(f"{second}=raise")
     for _ in range(RECOVERY_STEPS):
-        with suppress(failpoints.Crashed, DatabaseError, InterfaceError):
+        with suppress(failpoints.FailpointError, DatabaseError, InterfaceError):
             advance(scenario, job_id)
     failpoints.disarm()
 

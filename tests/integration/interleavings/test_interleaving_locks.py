@@ -35,7 +35,7 @@ EARLY_CLOCK = STATEMENTS["authorize_delivery"].text.replace(
     "stop_request_id, lease_expires_at, replaces_job_id\n",
     "stop_request_id, lease_expires_at, replaces_job_id, clock_timestamp() AS read_at\n",
 )
-EARLY_CLOCK = EARLY_CLOCK.replace("clock_timestamp() AS judged_at", "read_at AS judged_at")
+EARLY_CLOCK = EARLY_CLOCK.replace("clock_timestamp() AS evaluated_at", "read_at AS evaluated_at")
 """Ours, but with the clock read under the first lock: early for a replacement, that has to wait for a second one."""
 
 HOLDERS = [
@@ -158,6 +158,6 @@ def test_control_a_cutoff_2_that_takes_the_original_first_deadlocks_with_the_for
 
 
 def test_the_clock_of_the_control_is_read_under_the_first_lock() -> None:
-    assert "read_at AS judged_at" in EARLY_CLOCK
+    assert "read_at AS evaluated_at" in EARLY_CLOCK
     assert EARLY_CLOCK.count("clock_timestamp()") == 1
     assert replace(STATEMENTS["authorize_delivery"], text=EARLY_CLOCK) != STATEMENTS["authorize_delivery"]

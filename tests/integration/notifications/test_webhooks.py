@@ -71,7 +71,7 @@ def test_events_are_delivered_in_order_with_valid_signatures(
 
     assert get_export_ids(receiver) == [str(job.id) for job in reversed(jobs)]
     assert {event["type"] for event in receiver.events} == {"export.Canceled"}
-    assert [each["problem"] for each in refresh(webhook).last_tries] == [None] * 3
+    assert [each["problem"] for each in refresh(webhook).recent_attempts] == [None] * 3
 
 
 def test_subscription_filters_by_kind_and_destination(
@@ -106,7 +106,7 @@ def test_previous_secret_is_valid_until_overlap_ends(
     cancel(ExportFactory.create(destination=destination))
     send_all()
     assert len(receiver.events) == 2
-    assert "No matching signature" in refresh(webhook).last_tries[0]["problem"]
+    assert "No matching signature" in refresh(webhook).recent_attempts[0]["problem"]
 
 
 class RedirectHandler(BaseHTTPRequestHandler):
@@ -171,8 +171,8 @@ def test_redirect_error_or_timeout_schedules_retry(  # noqa: PLR0917 - parameter
         assert "/elsewhere" not in bad.events
 
     after = refresh(subscription)
-    assert message in after.last_tries[0]["problem"]
-    assert "\x1b" not in after.last_tries[0]["problem"]
+    assert message in after.recent_attempts[0]["problem"]
+    assert "\x1b" not in after.recent_attempts[0]["problem"]
     assert after.newest > after.cursor
     assert after.failing_since is not None
     assert after.due_at >= after.failing_since + timedelta(seconds=1)
@@ -186,7 +186,7 @@ def test_tls_delivery_requires_trusted_certificate(
     receiver.secret = run_as("api", issue_secret, subscription)
     job = cancel(ExportFactory.create(destination=destination)).job_id
     send_all()
-    assert "certificate verify failed" in refresh(subscription).last_tries[0]["problem"]
+    assert "certificate verify failed" in refresh(subscription).recent_attempts[0]["problem"]
     assert receiver.events == []
 
     monkeypatch.setenv("SSL_CERT_FILE", certificate)
@@ -205,7 +205,7 @@ def test_stalled_tls_handshake_times_out(
         )
         cancel(ExportFactory.create(destination=destination))
         assert send_all() == 1
-    assert "No complete response" in refresh(subscription).last_tries[0]["problem"]
+    assert "No complete response" in refresh(subscription).recent_attempts[0]["problem"]
 
 
 class SelectiveHandler(BaseHTTPRequestHandler):
@@ -354,7 +354,7 @@ def test_private_address_is_blocked(
         make_due(webhook, url=url)
         cancel(ExportFactory.create(destination=destination))
         send_all()
-        assert message in refresh(webhook).last_tries[0]["problem"]
+        assert message in refresh(webhook).recent_attempts[0]["problem"]
     assert receiver.events == []
 
 
@@ -418,4 +418,4 @@ def test_lease_excludes_concurrent_sender_and_fences_stale_sender(
     assert send_all() == 1
 
     assert results == [False, True]
-    assert len(refresh(webhook).last_tries) == 1
+    assert len(refresh(webhook).recent_attempts) == 1

@@ -185,7 +185,7 @@ def test_batch_query_reads_few_rows_of_a_large_outbox(recipient: Recipient) -> N
         ((plan,),) = cursor.fetchall()
     scans = [node for node in flatten_plan(plan[0]["Plan"]) if node.get("Relation Name") == "outbox"]
     assert {node["Node Type"] for node in scans} <= {"Index Scan", "Index Only Scan"}
-    assert {node["Index Name"] for node in scans} == {"ix_x_outbox_rounds"}
+    assert {node["Index Name"] for node in scans} == {"ix_x_outbox_unpublished"}
     assert sum(node["Actual Rows"] * node["Actual Loops"] for node in scans) < 50
 
 

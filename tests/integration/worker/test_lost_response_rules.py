@@ -115,7 +115,7 @@ def test_error_on_a_closed_connection_is_classified_as_no_response() -> None:
 
     connections["worker"].connection.close()
 
-    assert classify_failure(refusal.value, "worker") is Failure.NO_ANSWER
+    assert classify_failure(refusal.value, "worker") is Failure.NO_RESPONSE
 
 
 @pytest.mark.parametrize("fault", [Fault.CUT_REPLY, Fault.DROP_REQUEST])

@@ -179,7 +179,7 @@ def _records(tenant: Tenant) -> Iterator[tuple[str, str]]:
         yield "subscription again", reverse("admin:exports_subscription_again", args=[keys["subscription"], number])
     token = ClientToken.objects.filter(client_id=keys["client"]).first()
     if token is not None:
-        yield "client revoke", reverse("admin:exports_client_revoke", args=[keys["client"], token.beginning])
+        yield "client revoke", reverse("admin:exports_client_revoke", args=[keys["client"], token.prefix])
 
 
 def _keys(tenant: Tenant) -> dict[str, Any]:

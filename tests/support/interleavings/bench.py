@@ -45,9 +45,9 @@ FROM export_jobs WHERE id {THE_BYSTANDERS}
 # The audit's rules about exports, but for what no statement asks: the worker appends evidence before it concludes.
 # Rules about roles and triggers have the same answer after every schedule.
 _AUDIT = " UNION ALL ".join(
-    f"SELECT '{rule.name}: ' || subject || ' ' || found FROM ({rule.question.strip(' ;')}) AS rule (subject, found)"
+    f"SELECT '{rule.name}: ' || subject || ' ' || found FROM ({rule.query.strip(' ;')}) AS rule (subject, found)"
     for rule in RULES
-    if rule.is_violation and "pg_" not in rule.question and rule.name != "concluded_without_evidence"
+    if rule.is_violation and "pg_" not in rule.query and rule.name != "concluded_without_evidence"
 )
 _PREPARE = f"""
 SET jit = off; SET plan_cache_mode = force_generic_plan; SET enable_hashjoin = off; SET enable_mergejoin = off;

@@ -1,4 +1,4 @@
--- Promise: I3
+-- Invariant: I3
 -- Violation: an attempt wrote to its export after a takeover had ended its ownership.
 SELECT t.job_id, 'attempt ' || t.attempt_id || ' recorded ' || e.kind || ' after ' || t.kind
 FROM export_attempt_events t JOIN export_attempt_events e

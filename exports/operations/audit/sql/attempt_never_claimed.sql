@@ -1,5 +1,5 @@
--- Promise: I2
--- Violation: the row names an attempt that is not the last one claimed.
+-- Invariant: I2
+-- Violation: an export's current attempt is not its most recently claimed attempt.
 WITH last_claim AS (
     SELECT DISTINCT ON (job_id) job_id, attempt_id
     FROM export_attempt_events

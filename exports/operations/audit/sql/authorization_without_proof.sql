@@ -1,6 +1,6 @@
--- Promise: I2
--- Violation: the expected file of cutoff 2 and its event do not stand together.
-SELECT j.id, 'expects ' || coalesce(quote_literal(j.expected_file_name), 'no file') || ', authorized was '
+-- Invariant: I2
+-- Violation: an export's expected file does not match its DeliveryAuthorized event.
+SELECT j.id, 'expects ' || coalesce(quote_literal(j.expected_file_name), 'no file') || ', but the event has '
              || coalesce(quote_literal(e.detail), 'none')
 FROM export_jobs j LEFT JOIN export_attempt_events e
   ON e.job_id = j.id AND e.attempt_id = j.attempt_id AND e.kind = 'DeliveryAuthorized'

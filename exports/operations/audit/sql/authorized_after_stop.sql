@@ -1,4 +1,4 @@
--- Promise: I4
+-- Invariant: I4
 -- Violation: delivery was authorized although a stop request was recorded.
 SELECT id, 'has stop request ' || stop_request_id || ' and was authorized at ' || delivery_authorized_at
 FROM export_jobs

@@ -1,5 +1,5 @@
--- Promise: I8
--- Violation: one export passed cutoff 2 more than once.
+-- Invariant: I8
+-- Violation: an export was authorized for delivery more than once.
 SELECT job_id, 'was authorized for delivery ' || count(*) || ' times'
 FROM export_attempt_events
 WHERE kind = 'DeliveryAuthorized'

@@ -1,4 +1,4 @@
--- Promise: I11
+-- Invariant: I11
 -- Violation: a delta baseline has keys of another field or format than the active contract's key column, so removal
 -- rows would disclose them.
 WITH key_column AS (

@@ -1,5 +1,5 @@
--- Promise: I1
--- Violation: the attempt works on terms that policy evaluated in another version.
+-- Invariant: I1
+-- Violation: an export's version differs from the version at which its attempt was claimed.
 SELECT j.id, 'is in version ' || j.version || ', its attempt was claimed in version '
              || coalesce(e.version::text, 'none')
 FROM export_jobs j JOIN export_attempt_events e

@@ -1,4 +1,4 @@
--- Promise: I1
+-- Invariant: I1
 -- Violation: an attempt was claimed while an earlier one still owned the export, or had ended it.
 WITH chain AS (
     SELECT job_id, attempt_id, kind, lag(kind) OVER (PARTITION BY job_id ORDER BY id) AS before

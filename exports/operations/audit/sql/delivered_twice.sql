@@ -1,5 +1,5 @@
--- Promise: I8
--- Violation: two exports of one delivery key are Completed, and no later settling of the original
+-- Invariant: I8
+-- Violation: two exports of one delivery key are Completed, and no later reconciliation of the original
 -- explains it.
 WITH pairs AS (
     SELECT o.tenant_id, o.delivery_key, o.id AS original, r.id AS other, r.replaces_job_id = o.id AS replaced
@@ -8,8 +8,8 @@ WITH pairs AS (
     WHERE o.status = 'Completed' AND r.status = 'Completed' AND r.replaces_job_id IS NOT NULL
       AND (o.replaces_job_id IS NULL OR o.id < r.id)),
 dated AS (
-    SELECT pairs.*, settled.kind, settled.detail, settled.observed_by,
-           coalesce(pairs.replaced AND settled.recorded_at > authorized.recorded_at, false) AS explained
+    SELECT pairs.*, decision.kind, decision.detail, decision.observed_by,
+           coalesce(pairs.replaced AND decision.recorded_at > authorized.recorded_at, false) AS explained
     FROM pairs
     LEFT JOIN export_attempt_events authorized
       ON authorized.job_id = pairs.other AND authorized.kind = 'DeliveryAuthorized'
@@ -18,7 +18,7 @@ dated AS (
         FROM export_attempt_events e
         WHERE e.job_id = pairs.original AND e.kind IN ('Reconciled', 'Corrected')
         ORDER BY e.id DESC
-        LIMIT 1) settled ON true)
+        LIMIT 1) decision ON true)
 
 SELECT original, 'and ' || other || ' both completed delivery key ' || delivery_key
 FROM dated

@@ -1,4 +1,4 @@
--- Promise: I14
+-- Invariant: I14
 -- Violation: within its retention period, a file's disclosure records do not have one contact for each data row.
 SELECT f.job_id, 'has ' || f.rows || ' rows, but records of ' || coalesce(recorded.contacts, 0) || ' contacts'
 FROM authorized_files f

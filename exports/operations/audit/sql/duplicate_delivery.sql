@@ -1,6 +1,6 @@
--- Promise: I8
--- Notice: the original was settled as Completed after its replacement had been authorized: the
--- partner has the delivery twice, and the evidence says so.
+-- Invariant: I8
+-- Notice: the original was reconciled as Completed after its replacement had been authorized: the
+-- partner received the file twice.
 WITH pairs AS (
     SELECT o.tenant_id, o.delivery_key, o.id AS original, r.id AS other, r.replaces_job_id = o.id AS replaced
     FROM export_jobs o JOIN export_jobs r
@@ -8,8 +8,8 @@ WITH pairs AS (
     WHERE o.status = 'Completed' AND r.status = 'Completed' AND r.replaces_job_id IS NOT NULL
       AND (o.replaces_job_id IS NULL OR o.id < r.id)),
 dated AS (
-    SELECT pairs.*, settled.kind, settled.detail, settled.observed_by,
-           coalesce(pairs.replaced AND settled.recorded_at > authorized.recorded_at, false) AS explained
+    SELECT pairs.*, decision.kind, decision.detail, decision.observed_by,
+           coalesce(pairs.replaced AND decision.recorded_at > authorized.recorded_at, false) AS explained
     FROM pairs
     LEFT JOIN export_attempt_events authorized
       ON authorized.job_id = pairs.other AND authorized.kind = 'DeliveryAuthorized'
@@ -18,9 +18,9 @@ dated AS (
         FROM export_attempt_events e
         WHERE e.job_id = pairs.original AND e.kind IN ('Reconciled', 'Corrected')
         ORDER BY e.id DESC
-        LIMIT 1) settled ON true)
+        LIMIT 1) decision ON true)
 
 SELECT original, 'and its replacement ' || other || ' both completed delivery key ' || delivery_key || '; ' || kind
-                 || ' by ' || coalesce(observed_by, 'nobody') || ': ' || coalesce(left(detail, 200), '')
+                 || ' by ' || coalesce(observed_by, 'unknown') || ': ' || coalesce(left(detail, 200), '')
 FROM dated
 WHERE explained;

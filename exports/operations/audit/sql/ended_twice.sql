@@ -1,5 +1,5 @@
--- Promise: I1
--- Violation: one attempt has two ends, so a writer did not check the state it relied on.
+-- Invariant: I1
+-- Violation: an attempt has more than one terminal event.
 SELECT job_id, 'attempt ' || attempt_id || ' ended as ' || string_agg(kind, ' and ' ORDER BY id)
 FROM export_attempt_events
 WHERE kind IN ('Stopped', 'Failed', 'Finished', 'RequeuedByRecovery', 'StoppedByRecovery', 'AttemptsExhausted',

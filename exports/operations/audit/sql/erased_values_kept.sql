@@ -1,4 +1,4 @@
--- Promise: I11
+-- Invariant: I11
 -- Violation: an erased contact has values, or has former identifiers although its erasure is complete.
 SELECT r.id, 'left values of contact ' || c.id
 FROM privacy_requests r

@@ -1,5 +1,5 @@
--- Promise: I6
--- Violation: the failure code claims more than the last event proves.
+-- Invariant: I6
+-- Violation: an export's failure reason is not supported by its last event.
 WITH last AS (
     SELECT DISTINCT ON (e.job_id) e.job_id, e.kind
     FROM export_attempt_events e JOIN export_jobs j ON j.id = e.job_id AND j.status = 'Failed'

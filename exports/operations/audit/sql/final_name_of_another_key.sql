@@ -1,4 +1,4 @@
--- Promise: I8
+-- Invariant: I8
 -- Violation: a name that must be unique neither contains the export's delivery key nor was reserved for it.
 SELECT j.id, 'has key ' || j.delivery_key || ' and final name ' || quote_literal(j.expected_file_name)
 FROM export_jobs j

@@ -1,5 +1,5 @@
--- Promise: I10
--- Violation: two events follow each other that no allowed transition leads between.
+-- Invariant: I10
+-- Violation: two consecutive events do not correspond to an allowed transition.
 WITH chain AS (
     SELECT job_id, attempt_id, kind, lag(kind) OVER job AS before, lag(attempt_id) OVER job AS before_attempt
     FROM export_attempt_events

@@ -1,4 +1,4 @@
--- Promise: I8
+-- Invariant: I8
 -- Violation: a replacement was authorized with another name, server or folder than an earlier export of its key.
 SELECT r.id, 'was authorized as ' || quote_literal(r.expected_file_name) || ', in conflict with ' || earlier.id
 FROM export_jobs r

@@ -1,4 +1,4 @@
--- Promise: I6
+-- Invariant: I6
 -- Violation: recovery concluded that nothing was delivered, though the attempt had recorded that it is about to publish.
 SELECT r.job_id, 'attempt ' || r.attempt_id || ' was about to publish at ' || p.recorded_at
 FROM export_attempt_events r JOIN export_attempt_events p

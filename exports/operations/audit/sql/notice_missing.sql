@@ -1,4 +1,4 @@
--- Promise: I14
+-- Invariant: I14
 -- Violation: a processed privacy request has no notice for an export that may have delivered one of its contacts.
 SELECT DISTINCT j.id, 'has no notice for privacy request ' || r.id
 FROM privacy_requests r

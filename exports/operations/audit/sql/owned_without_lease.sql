@@ -1,5 +1,5 @@
--- Promise: I3
--- Violation: an export is owned without a lease, or keeps one that nobody owns.
+-- Invariant: I3
+-- Violation: an active export has no lease or attempt, or an inactive export has a lease.
 SELECT id, 'is ' || status || ' with lease ' || coalesce(lease_expires_at::text, 'none') || ' and attempt '
            || coalesce(attempt_id::text, 'none')
 FROM export_jobs

@@ -1,5 +1,5 @@
--- Promise: I7
--- Violation: a process logs in as somebody who can lift every rule of the database.
+-- Invariant: I7
+-- Violation: an application role has owner or superuser privileges, so it can bypass the triggers.
 SELECT r.rolname, 'is a superuser or acts as exports_owner'
 FROM pg_roles r
 WHERE starts_with(r.rolname, 'exports_') AND r.rolname <> 'exports_owner'

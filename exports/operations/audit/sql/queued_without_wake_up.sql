@@ -1,6 +1,6 @@
--- Promise: I5
+-- Invariant: I5
 -- Violation: a queued export has no wake-up since the write that left it queued.
-SELECT j.id, 'is Queued since ' || j.woken_at || ' without a wake-up of its own'
+SELECT j.id, 'has been Queued since ' || j.woken_at || ' without a wake-up'
 FROM export_jobs j
 WHERE j.status = 'Queued'
   AND NOT EXISTS (

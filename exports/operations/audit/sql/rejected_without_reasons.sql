@@ -1,5 +1,5 @@
--- Promise: I2
--- Violation: a refusal by policy and its recorded reasons do not stand together.
+-- Invariant: I2
+-- Violation: a rejected export has no recorded reasons, or reasons exist for an export that is not rejected.
 SELECT coalesce(j.id, r.job_id), 'is ' || coalesce(j.status, 'missing') || ', reasons are recorded for version '
                                  || coalesce(r.version::text, 'none')
 FROM (SELECT id, status, version FROM export_jobs WHERE status = 'Rejected') j

@@ -1,6 +1,6 @@
--- Promise: I4
--- Violation: a replacement passed cutoff 2 although its original was recorded as
--- Completed by then. Both hold the original's row, so the recorded times are in the order of their commits.
+-- Invariant: I4
+-- Violation: a replacement was authorized although its original was recorded as
+-- Completed by then. Both writes lock the original's row, so the recorded times are in the order of their commits.
 SELECT r.id, 'was authorized at ' || a.recorded_at || ', its original ' || r.replaces_job_id || ' was Completed at '
              || o.recorded_at
 FROM export_jobs r

@@ -1,4 +1,4 @@
--- Promise: I8
+-- Invariant: I8
 -- Violation: the database was restored or failed over, so its history may be incomplete, and the review is not finished.
 SELECT 'database', 'may have lost changes between ' || r.lost_from || ' and ' || r.detected_at
 FROM database_rewinds r JOIN holds h ON h.id = r.hold_id

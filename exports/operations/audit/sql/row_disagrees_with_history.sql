@@ -1,5 +1,5 @@
--- Promise: I2
--- Violation: the row's status is not the one its last event proves.
+-- Invariant: I2
+-- Violation: an export's status does not match its last event.
 WITH last AS (
     SELECT DISTINCT ON (job_id) job_id, kind, detail
     FROM export_attempt_events

@@ -1,4 +1,4 @@
--- Promise: I12
+-- Invariant: I12
 -- Violation: a file at a sequential destination was authorized before the previous delivery had completed or been
 -- fenced, or with a lower sequence number.
 WITH delivery AS (

@@ -1,4 +1,4 @@
--- Promise: I12
+-- Invariant: I12
 -- Violation: a replacement was authorized under a contract for deltas or reusable names.
 SELECT j.id, 'replaces ' || j.replaces_job_id || ' at a sequential destination'
 FROM export_jobs j

@@ -1,4 +1,4 @@
--- Promise: I11
+-- Invariant: I11
 -- Violation: a file was authorized while one of its contacts was suppressed (allowing a minute for the request's commit).
 SELECT DISTINCT j.id, 'contains contact ' || contact.id || ' despite privacy request ' || r.id
 FROM privacy_requests r

@@ -1,11 +1,11 @@
--- Promise: I7
--- Violation: a process may do more to the outbox than add to it and mark what was published.
-SELECT r.rolname, 'may ' || may.words
+-- Invariant: I7
+-- Violation: an application role can delete outbox messages or update a column other than published_at.
+SELECT r.rolname, 'may ' || may.action
 FROM pg_roles r
 CROSS JOIN LATERAL (
-    SELECT verb.word || ' outbox' AS words
-    FROM (VALUES ('DELETE'), ('TRUNCATE')) verb (word)
-    WHERE has_table_privilege(r.oid, 'outbox'::regclass, verb.word)
+    SELECT privilege.name || ' outbox' AS action
+    FROM (VALUES ('DELETE'), ('TRUNCATE')) privilege (name)
+    WHERE has_table_privilege(r.oid, 'outbox'::regclass, privilege.name)
     UNION ALL
     SELECT 'UPDATE outbox.' || a.attname
     FROM pg_attribute a

@@ -1,7 +1,7 @@
--- Promise: I9
--- Violation: the events feed misses an end of an export, or tells of one that did not happen. Exports older than
+-- Invariant: I9
+-- Violation: the event feed lacks an export's outcome, or reports an outcome that did not occur. Exports older than
 -- 90 days are exempt, because retention prunes their events.
-SELECT j.id, 'is ' || j.status || ', the feed says ' || coalesce(feed.events, 'nothing')
+SELECT j.id, 'is ' || j.status || ', the feed has ' || coalesce(feed.events, 'nothing')
 FROM export_jobs j
 CROSS JOIN LATERAL (
     SELECT count(*) AS ends, string_agg(f.kind, ', ' ORDER BY f.id) AS events,

@@ -1,5 +1,5 @@
--- Promise: I8
--- Violation: a delivery key has not exactly the one original that its delivery names.
+-- Invariant: I8
+-- Violation: an export and its delivery key refer to different originals.
 SELECT j.id, 'is an original of key ' || j.delivery_key || ', its delivery names '
              || coalesce(d.original_job_id::text, 'none')
 FROM export_jobs j LEFT JOIN deliveries d ON d.tenant_id = j.tenant_id AND d.delivery_key = j.delivery_key

@@ -1,6 +1,6 @@
--- Promise: I9
--- Violation: what a click was answered is not what became of the export.
-SELECT j.id, 'request ' || r.id || ' was answered ' || r.outcome || ', the export is ' || j.status
+-- Invariant: I9
+-- Violation: a cancellation request's outcome contradicts the export's state.
+SELECT j.id, 'request ' || r.id || ' has outcome ' || r.outcome || ', the export is ' || j.status
 FROM cancellation_requests r JOIN export_jobs j ON j.tenant_id = r.tenant_id AND j.id = r.job_id
 WHERE NOT CASE r.outcome
               WHEN 'CanceledWhileQueued' THEN j.status = 'Canceled'

@@ -1,5 +1,5 @@
--- Promise: I7
--- Violation: evidence is kept longer than its contract says; does the daily remove_expired run?
+-- Invariant: I7
+-- Violation: evidence has outlived its contract's retention period. Check that remove_expired runs daily.
 SELECT DISTINCT e.job_id, 'has evidence of attempt ' || e.attempt_id || ' after ' || (c.terms ->> 'keep_days') || ' days'
 FROM export_attempt_events e
 JOIN destination_contracts c ON c.id::text = e.detail

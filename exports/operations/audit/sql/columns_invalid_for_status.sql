@@ -1,5 +1,5 @@
--- Promise: I10
--- Violation: the row has columns that its status does not allow.
+-- Invariant: I10
+-- Violation: an export has column values that its status does not allow.
 SELECT id, 'is ' || status || ' with attempt ' || coalesce(attempt_id::text, 'none') || ', stop '
            || coalesce(stop_request_id::text, 'none') || ', cancellation '
            || coalesce(cancellation_request_id::text, 'none') || ', authorized '

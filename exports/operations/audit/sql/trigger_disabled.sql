@@ -1,8 +1,8 @@
--- Promise: I10
--- Violation: a trigger that refuses what is not allowed, or tells of what happened, is missing or off.
-SELECT guard.on_table, 'has no trigger ' || guard.name || ' that is on'
-FROM (VALUES ('export_jobs', 'tg_export_jobs_birth'), ('export_jobs', 'tg_export_jobs_birth_proof'),
-             ('export_jobs', 'tg_export_jobs_move'), ('export_jobs', 'tg_export_jobs_proof'),
+-- Invariant: I10
+-- Violation: a required trigger is missing or disabled.
+SELECT guard.on_table, 'has no enabled trigger ' || guard.name
+FROM (VALUES ('export_jobs', 'tg_export_jobs_creation'), ('export_jobs', 'tg_export_jobs_creation_proof'),
+             ('export_jobs', 'tg_export_jobs_transition'), ('export_jobs', 'tg_export_jobs_proof'),
              ('export_attempt_events', 'tg_export_attempt_events_kind'), ('export_jobs', 'tg_export_jobs_feed'),
              ('export_attempt_events', 'tg_export_attempt_events_rejection'),
              ('contacts', 'tg_contacts_identifiers'), ('export_jobs', 'tg_export_jobs_reopen_requests'),

@@ -1,6 +1,6 @@
--- Promise: I6
--- Violation: the acknowledgment rule settled what its contract does not let it settle, or without evidence.
-SELECT e.job_id, 'attempt ' || e.attempt_id || ' was settled by the rule: ' || coalesce(left(e.detail, 80), 'without words')
+-- Invariant: I6
+-- Violation: an export was reconciled automatically without evidence, or although its contract forbids that.
+SELECT e.job_id, 'attempt ' || e.attempt_id || ' was reconciled by the rule: ' || coalesce(left(e.detail, 80), 'no detail')
 FROM export_attempt_events e
 WHERE e.kind = 'Reconciled' AND e.observed_by = 'rule:acknowledgment'
   AND NOT (

@@ -1,6 +1,6 @@
--- Promise: I9
--- Violation: a click was answered an outcome that does not follow from what it found.
-SELECT job_id, 'request ' || id || ' found ' || found_status || ' and was answered ' || outcome
+-- Invariant: I9
+-- Violation: a cancellation request's outcome does not match the status that it recorded.
+SELECT job_id, 'request ' || id || ' found ' || found_status || ' and has outcome ' || outcome
 FROM cancellation_requests
 WHERE NOT CASE outcome
               WHEN 'CanceledWhileQueued' THEN found_status = 'Queued' AND found_attempt_id IS NULL

@@ -1,6 +1,0 @@
--- Promise: I9
--- Violation: an event of the feed passed somebody by who had asked to be told of it.
-SELECT coalesce(f.job_id, f.destination_id, f.tenant_id), f.kind || ' ' || f.number || ' passed subscription ' || s.id
-FROM subscriptions s
-JOIN feed_events f ON f.tenant_id = s.tenant_id AND f.number > s.newest AND s.kinds ? f.kind
-                      AND (s.destination_id IS NULL OR s.destination_id = f.destination_id);
