@@ -10,7 +10,6 @@ from django.contrib.auth.models import User
 from playwright.sync_api import sync_playwright
 
 from tests.support.browser.chromium import find_chromium
-from tests.support.browser.live_server import address
 from tests.support.browser.visitor import Visitor
 from tests.support.factories import UserFactory
 
@@ -20,8 +19,6 @@ if TYPE_CHECKING:
     from playwright.sync_api import Browser
 
     from exports.models import Tenant
-
-__all__ = ["address"]
 
 
 def _require_chromium() -> str:

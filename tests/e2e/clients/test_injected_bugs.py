@@ -18,7 +18,6 @@ from config.dev.partner import PartnerAccount
 from exports.actions import request_cancellation as action
 from exports.api import exports, serializers
 from exports.models import ClientScope
-from tests.support.browser.live_server import address
 from tests.support.clients.checker import (
     Response,
     find_contradictions,
@@ -27,8 +26,6 @@ from tests.support.clients.http import Endpoint, Operation, call_api, send_with_
 from tests.support.clients.workload import take_snapshot
 from tests.support.factories import CallerFactory, RecipientFactory
 from tests.support.queries import get_export
-
-__all__ = ["address"]
 
 
 def respond_before_commit(patch: pytest.MonkeyPatch, _: Path) -> None:

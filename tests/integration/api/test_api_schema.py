@@ -20,7 +20,6 @@ from schemathesis.specs.openapi import checks
 
 from exports.api.imports import MEDIA_TYPES
 from exports.models import ClientScope
-from tests.support.browser.live_server import address
 from tests.support.factories import (
     Caller,
     CallerFactory,
@@ -39,7 +38,6 @@ if TYPE_CHECKING:
 
     from exports.models import Destination, Tenant
 
-__all__ = ["address"]
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 

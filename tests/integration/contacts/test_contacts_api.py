@@ -14,13 +14,11 @@ from config.dev.processes import PROJECT
 from exports.contacts.imports import import_file
 from exports.contacts.store import changing_contacts
 from exports.models import ClientScope, Contact, ContactImport, ImportMode, Tenant
-from tests.support.browser.live_server import address
 from tests.support.contacts import read_values, run_imports
 from tests.support.docs.pages import blocks
 from tests.support.factories import Caller, CallerFactory, ContactFactory, ImportFactory, TenantFactory
 from tests.support.routing import RoleClient
 
-__all__ = ["address"]
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
 
 JSON_LINES = "application/x-ndjson"

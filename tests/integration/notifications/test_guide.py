@@ -15,14 +15,12 @@ from exports.models import Destination, Tenant
 from exports.notifications import sending
 from exports.notifications.feed import number_events
 from exports.notifications.subscribe import issue_secret
-from tests.support.browser.live_server import address
 from tests.support.docs.pages import block_with, blocks
 from tests.support.factories import CallerFactory, ExportFactory, SubscriptionFactory
 from tests.support.routing import run_as
 from tests.support.subscriptions import send_all
 from tests.support.transitions import cancel
 
-__all__ = ["address"]
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 SECRET = "whsec_c2VjcmV0IHdpdGggYSBudWxsIABieXRl"
 READ_FEED, SEND_TEST = blocks(PROJECT / "docs/integrating.md", "bash")
