@@ -162,10 +162,10 @@ def _is_due() -> Q:
     outages = _find_outages(OuterRef("pk"))
     interval_elapsed = (
         Q(polled_at=None)
-        | Q(visited_at__lt=now - IDLE_POLL_INTERVAL)
-        | Q(active_contract__terms__acknowledgment_name__gt="", visited_at__lt=now - RESPONSE_POLL_INTERVAL)
-        | Q(active_contract__terms__rejection_name__gt="", visited_at__lt=now - RESPONSE_POLL_INTERVAL)
-        | Q(Exists(find_waiting_exports(OuterRef("pk"))), visited_at__lt=now - POLL_INTERVAL)
+        | Q(polled_at__lt=now - IDLE_POLL_INTERVAL)
+        | Q(active_contract__terms__acknowledgment_name__gt="", polled_at__lt=now - RESPONSE_POLL_INTERVAL)
+        | Q(active_contract__terms__rejection_name__gt="", polled_at__lt=now - RESPONSE_POLL_INTERVAL)
+        | Q(Exists(find_waiting_exports(OuterRef("pk"))), polled_at__lt=now - POLL_INTERVAL)
     )
     # During a manual hold or a freeze, only connection tests and rewind scans contact the partner.
     is_active = Q(is_enabled=True, tenant__is_active=True, active_contract__isnull=False)
