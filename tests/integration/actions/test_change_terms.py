@@ -128,7 +128,7 @@ def edited(destination: Destination) -> ExportJob:
     return job
 
 
-@pytest.mark.parametrize("how", [valid_histories.running, cancelled, edited])
+@pytest.mark.parametrize("prepare", [valid_histories.running, cancelled, edited])
 def test_stale_edit_is_rejected_with_current_state(
     destination: Destination, other_destination: Destination, prepare: Callable[[Destination], ExportJob]
 ) -> None:
@@ -173,7 +173,7 @@ def test_replacement_destination_cannot_be_changed(destination: Destination, oth
     assert reload(replacement).destination_id == destination.id
 
 
-@pytest.mark.parametrize("whose", ["missing", "another tenant's"])
+@pytest.mark.parametrize("case", ["missing", "another tenant's"])
 def test_edit_of_missing_or_other_tenants_export_is_not_found(
     destination: Destination, other_destination: Destination, case: str
 ) -> None:

@@ -245,7 +245,7 @@ def test_change_under_lock_is_logged_as_critical_and_rolled_back(
 
 
 @pytest.mark.parametrize(
-    "refusal",
+    "failure",
     ["lock timeout", "statement cancelled"],
 )
 def test_aborted_statement_returns_busy_and_records_nothing(

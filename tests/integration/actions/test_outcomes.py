@@ -143,7 +143,7 @@ def test_request_ids_are_independent_across_tenants() -> None:
     assert reload(other_job).status == Status.CANCELED
 
 
-@pytest.mark.parametrize("whose", ["missing", "another tenant's"])
+@pytest.mark.parametrize("case", ["missing", "another tenant's"])
 def test_inaccessible_export_is_logged_and_not_found(case: str, caplog: pytest.LogCaptureFixture) -> None:
     job = ExportFactory.create()
     inaccessible = ExportFactory.create()

@@ -83,7 +83,7 @@ def test_request_id_of_another_export_returns_409(destination: Destination, call
     assert reload(other).status == Status.QUEUED
 
 
-@pytest.mark.parametrize("whose", ["missing", "another tenant's", "malformed"])
+@pytest.mark.parametrize("case", ["missing", "another tenant's", "malformed"])
 def test_inaccessible_export_returns_404(caller: Caller, case: str) -> None:
     inaccessible: ExportJob = ExportFactory.create()
     requested_id = {"missing": uuid.uuid4(), "another tenant's": inaccessible.id, "malformed": "x"}[case]

@@ -143,7 +143,7 @@ class EndlessHeaderHandler(RedirectHandler):
 
 @pytest.mark.parametrize("is_secure", [False, True])
 @pytest.mark.parametrize(
-    ("handler", "words"),
+    ("handler", "message"),
     [
         (RedirectHandler, "307, a redirect"),
         (ErrorHandler, "returned 500"),
