@@ -56,7 +56,7 @@ class PartResult:
 
     def get_rows(self) -> list[tuple[str, ...]]:
         """Return the part's table rows."""
-        rows = [(self.part, *figure.get_cells()) for figure in self.figures]
+        rows: list[tuple[str, ...]] = [(self.part, *figure.get_cells()) for figure in self.figures]
         if self.skipped or self.failed:
             rows.append((self.part, "skipped" if self.skipped else "FAILED", "", "", "", self.skipped or self.failed))
         return rows
