@@ -1,19 +1,19 @@
 -- Transition: Running → Delivering; records the expected file, its contacts and a DeliveryAuthorized event (I2, I4).
 -- Guard: the attempt owns the job; no stop request; the original is not Completed; no freeze; the contract is still
--- active (reordinalments and sequential destinations only); the name belongs to this delivery key; no contact was
+-- active (replacements and sequential destinations only); the name belongs to this delivery key; no contact was
 -- suppressed since the build; the lease is current, by a clock read after the job and its original are locked.
 -- Locks: the job's row FOR NO KEY UPDATE, then its original's FOR SHARE, then its reserved name; each CTE depends on the last.
 -- Role: exports_worker
 -- Returns: one result code: Authorized, StopRecorded, OriginalCompleted, Frozen, ContractChanged, NameNotReserved,
 -- ContactSuppressed, LeaseLapsed or NotOwner.
 WITH locked AS MATERIALIZED (
-    SELECT id, tenant_id, status, attempt_id, stop_request_id, lease_expires_at, reordinals_job_id
+    SELECT id, tenant_id, status, attempt_id, stop_request_id, lease_expires_at, replaces_job_id
     FROM export_jobs
     WHERE id = %(job_id)s::uuid
     FOR NO KEY UPDATE),
 original AS MATERIALIZED (
     SELECT o.status
-    FROM locked JOIN export_jobs o ON o.tenant_id = locked.tenant_id AND o.id = locked.reordinals_job_id
+    FROM locked JOIN export_jobs o ON o.tenant_id = locked.tenant_id AND o.id = locked.replaces_job_id
     FOR SHARE OF o),
 held AS MATERIALIZED (
     SELECT locked.*, original.status AS original_status, clock_timestamp() AS evaluated_at
@@ -26,8 +26,8 @@ evaluated AS MATERIALIZED (
                WHEN stop_request_id IS NOT NULL THEN 'StopRecorded'
                WHEN original_status = 'Completed' THEN 'OriginalCompleted'
                WHEN exports_frozen() THEN 'Frozen'
-               WHEN exports_contract_changed(id, attempt_id, reordinals_job_id) THEN 'ContractChanged'
-               WHEN NOT exports_may_use_name(id, attempt_id, reordinals_job_id, %(final_name)s::text) THEN 'NameNotReserved'
+               WHEN exports_contract_changed(id, attempt_id, replaces_job_id) THEN 'ContractChanged'
+               WHEN NOT exports_may_use_name(id, attempt_id, replaces_job_id, %(final_name)s::text) THEN 'NameNotReserved'
                WHEN exports_contains_suppressed(tenant_id, %(revision)s::bigint, %(parts)s::int[], %(members)s::bytea) THEN 'ContactSuppressed'
                WHEN lease_expires_at > evaluated_at THEN 'Authorized'
                ELSE 'LeaseLapsed'
