@@ -11,7 +11,11 @@ from hypothesis import HealthCheck, settings
 from config import startup
 from tests.support.database.cleanup import empty_tables
 
-pytest_plugins = ["tests.support.plugins.fixtures", "tests.support.browser.live_server"]
+pytest_plugins = [
+    "tests.support.plugins.fixtures",
+    "tests.support.interleavings.fixtures",
+    "tests.support.browser.live_server",
+]
 
 # Hypothesis's deadlines would fail tests merely because the machine is busy.
 settings.register_profile("shared machine", deadline=None, suppress_health_check=[HealthCheck.too_slow])

@@ -1,4 +1,4 @@
-"""Exports with every history the product can write, each by its own statements under its own role."""
+"""Exports with every kind of valid history, written by the real statements under their production roles."""
 
 from collections.abc import Callable
 
@@ -28,8 +28,8 @@ def delivering(destination: Destination) -> ExportJob:
     return ExportFactory.create(destination=destination, delivering=True)
 
 
-def cancelled(destination: Destination) -> ExportJob:
-    """Cancel while queued, and click on once more."""
+def canceled(destination: Destination) -> ExportJob:
+    """Create an export that was canceled while queued, and received a second cancellation request."""
     job = ExportFactory.create(destination=destination)
     submit(build_cancellation(job))
     submit(build_cancellation(job))
@@ -37,14 +37,14 @@ def cancelled(destination: Destination) -> ExportJob:
 
 
 def rejected(destination: Destination) -> ExportJob:
-    """Refuse by policy, with reasons."""
+    """Create an export that the policy rejected."""
     job = ExportFactory.create(destination=destination)
     ExportJob.objects.db_manager("worker").reject(job_id=job.id, checked_version=1, reasons=["test"])
     return reload(job)
 
 
 def stop_requested(destination: Destination) -> ExportJob:
-    """Ask a running export to stop, twice."""
+    """Create a running export with two stop requests."""
     job = ExportFactory.create(destination=destination, running=True)
     submit(build_cancellation(job))
     submit(build_cancellation(job))
@@ -52,7 +52,7 @@ def stop_requested(destination: Destination) -> ExportJob:
 
 
 def stopped(destination: Destination) -> ExportJob:
-    """Stop by its own worker."""
+    """Create an export that its worker stopped on request."""
     job = stop_requested(destination)
     ExportJob.objects.db_manager("worker").finish_stopped(
         job_id=job.id, attempt_id=get_attempt_id(job), worker_id="worker:test", stop_point="while building"
@@ -62,7 +62,7 @@ def stopped(destination: Destination) -> ExportJob:
 
 
 def build_failed(destination: Destination) -> ExportJob:
-    """Fail before anything leaves the process."""
+    """Create an export whose build failed."""
     job = ExportFactory.create(destination=destination, running=True)
     ExportJob.objects.db_manager("worker").finish_failed(
         job_id=job.id,
@@ -75,7 +75,7 @@ def build_failed(destination: Destination) -> ExportJob:
 
 
 def requeued(destination: Destination) -> ExportJob:
-    """Take over, claim again, and take over once more."""
+    """Create an export that recovery requeued twice."""
     job = ExportFactory.create(destination=destination)
     for _ in range(2):
         claim(reload(job), destination)
@@ -85,7 +85,7 @@ def requeued(destination: Destination) -> ExportJob:
 
 
 def stopped_by_recovery(destination: Destination) -> ExportJob:
-    """Ask to stop, and find it expired."""
+    """Create an export that recovery stopped after its lease expired."""
     job = stop_requested(destination)
     expire_lease(job)
     recover()
@@ -93,7 +93,7 @@ def stopped_by_recovery(destination: Destination) -> ExportJob:
 
 
 def exhausted(destination: Destination) -> ExportJob:
-    """Use up every attempt."""
+    """Create an export that failed after using all its attempts."""
     job = ExportFactory.create(destination=destination)
     for _ in range(5):
         claim(reload(job), destination)
@@ -103,19 +103,19 @@ def exhausted(destination: Destination) -> ExportJob:
 
 
 def completed(destination: Destination) -> ExportJob:
-    """Deliver, and click too late."""
+    """Create a completed export with a cancellation request that came too late."""
     job = finish(ExportFactory.create(destination=destination, delivering=True))
     submit(build_cancellation(job))
     return reload(job)
 
 
 def unknown(destination: Destination) -> ExportJob:
-    """End by its worker without knowing."""
+    """Create an export whose worker recorded an unknown outcome."""
     return finish(ExportFactory.create(destination=destination, delivering=True), Status.OUTCOME_UNKNOWN)
 
 
 def unknown_by_recovery(destination: Destination) -> ExportJob:
-    """Find it expired after it was announced, with a partner that does not answer."""
+    """Create an export that recovery marked as OutcomeUnknown because the partner was unreachable."""
     job = ExportFactory.create(destination=destination, delivering=True)
     append_evidence(job, about_to_publish(job))
     expire_lease(job, seconds=10_000)
@@ -124,14 +124,14 @@ def unknown_by_recovery(destination: Destination) -> ExportJob:
 
 
 def failed_by_recovery(destination: Destination) -> ExportJob:
-    """Find it expired after cutoff 2, before anything was announced."""
+    """Create an authorized export that recovery failed because it never started publishing."""
     job = ExportFactory.create(destination=destination, delivering=True)
     expire_lease(job)
     recover()
     return reload(job)
 
 
-def settle(job: ExportJob, resolution: Status) -> ExportJob:
+def reconcile(job: ExportJob, resolution: Status) -> ExportJob:
     """Reconcile an unknown outcome."""
     written = outcomes.db_manager("reconciliation").reconcile(
         tenant_id=job.tenant_id,
@@ -148,7 +148,7 @@ def settle(job: ExportJob, resolution: Status) -> ExportJob:
 
 
 def correct(job: ExportJob, to: Status) -> ExportJob:
-    """Correct a record that turned out wrong."""
+    """Correct an export's outcome to the given status."""
     written = outcomes.db_manager("reconciliation").correct(
         tenant_id=job.tenant_id,
         job_id=job.id,
@@ -167,22 +167,22 @@ def correct(job: ExportJob, to: Status) -> ExportJob:
 
 
 def reconciled(destination: Destination) -> ExportJob:
-    """Settle as never delivered."""
-    return settle(unknown(destination), Status.FAILED)
+    """Create an export whose unknown outcome was reconciled as not delivered."""
+    return reconcile(unknown(destination), Status.FAILED)
 
 
-def corrected_twice_over(destination: Destination) -> ExportJob:
-    """Settle as never delivered, then correct to delivered."""
+def corrected_to_completed(destination: Destination) -> ExportJob:
+    """Create an export that was reconciled as not delivered and then corrected to Completed."""
     return correct(reconciled(destination), Status.COMPLETED)
 
 
 def corrected_to_failed(destination: Destination) -> ExportJob:
-    """Record as delivered, then correct it."""
+    """Create a completed export that was corrected to Failed."""
     return correct(completed(destination), Status.FAILED)
 
 
 def delivering_replacement(destination: Destination) -> ExportJob:
-    """Bring a replacement of a lost delivery past cutoff 2."""
+    """Create a replacement that is authorized for delivery."""
     job = ExportFactory.create(original=reconciled(destination))
     claim(job, destination)
     assert authorize(reload(job), destination) is Authorization.AUTHORIZED
@@ -190,13 +190,13 @@ def delivering_replacement(destination: Destination) -> ExportJob:
 
 
 def replaced(destination: Destination) -> ExportJob:
-    """Deliver a replacement of a lost delivery."""
+    """Create a completed replacement of an undelivered export."""
     return finish(delivering_replacement(destination))
 
 
 HISTORIES: tuple[Callable[[Destination], ExportJob], ...] = (
     queued,
-    cancelled,
+    canceled,
     rejected,
     running,
     stop_requested,
@@ -211,7 +211,7 @@ HISTORIES: tuple[Callable[[Destination], ExportJob], ...] = (
     unknown_by_recovery,
     failed_by_recovery,
     reconciled,
-    corrected_twice_over,
+    corrected_to_completed,
     corrected_to_failed,
     replaced,
 )

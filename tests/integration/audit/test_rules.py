@@ -1,6 +1,6 @@
-"""Every rule of the audit: histories that the product wrote violate none, and each thing a rule asks finds its own.
+"""Valid histories pass the audit, and each condition of each rule detects its violation.
 
-A violation is planted by the owner, past every grant and trigger, into one healthy export, and rolled back.
+Each violation is injected into a valid export as the owner, who bypasses grants and triggers, and is rolled back.
 """
 
 from collections.abc import Callable, Iterator
@@ -20,7 +20,7 @@ from tests.support.factories import DestinationFactory
 History = Callable[[Destination], ExportJob]
 
 EVENT = "INSERT INTO export_attempt_events (job_id, attempt_id, kind, detail, recorded_at)"
-SOMEBODY = "gen_random_uuid()"
+RANDOM_ID = "gen_random_uuid()"
 AUTHORIZED = (
     "expected_file_name = delivery_key, expected_file_bytes = 1, expected_file_sha256 = 'x',"
     " delivery_authorized_at = clock_timestamp()"
@@ -42,18 +42,18 @@ def event(kind: str, attempt: str = "%(attempt)s") -> str:
     )
 
 
-def click(outcome: str, changes: str) -> str:
+def update_request(outcome: str, changes: str) -> str:
     return f"UPDATE cancellation_requests SET {changes} WHERE job_id = %(job)s AND outcome = '{outcome}'"
 
 
-def only_click(outcome: str, changes: str) -> str:
-    """Leave one click on record, and change the row."""
+def keep_only_request(outcome: str, changes: str) -> str:
+    """Return SQL that updates the job and deletes its cancellation requests with any other outcome."""
     others = f"DELETE FROM cancellation_requests WHERE job_id = %(job)s AND outcome <> '{outcome}'"
     return f"WITH others AS ({others}) {row(changes)}"
 
 
 def claimed_under(terms: str) -> str:
-    """Give the export's attempt a contract version of its own, with these JSON terms changed."""
+    """Return SQL that links the attempt to a copy of its contract with the given JSON terms changed."""
     return f"""WITH changed AS (
         INSERT INTO destination_contracts (id, destination_id, version, terms, reason, created_by)
         SELECT gen_random_uuid(), destination_id, 99, terms || '{terms}', reason, created_by
@@ -62,11 +62,11 @@ def claimed_under(terms: str) -> str:
         WHERE job_id = %(job)s AND kind = 'Claimed'"""
 
 
-THE_SECOND = "(SELECT id FROM cancellation_requests WHERE job_id = %(job)s AND outcome = 'StopAlreadyRequested')"
+SECOND_REQUEST = "(SELECT id FROM cancellation_requests WHERE job_id = %(job)s AND outcome = 'StopAlreadyRequested')"
 
 
 def privacy_request(kind: str) -> str:
-    """Put a contact into the export's file, and record an earlier, processed request for it under the export's ID."""
+    """Return SQL that adds a contact to the export's file and records an earlier privacy request for that contact."""
     return f"""
     WITH contact AS (
         INSERT INTO contacts (id, tenant_id, external_id, id_hash)
@@ -77,7 +77,7 @@ def privacy_request(kind: str) -> str:
     SELECT %(job)s, tenant_id, '{kind}', ARRAY[id], '2000-01-01', NULL, '', '', '', '{{}}', '', '' FROM contact"""
 
 
-PLANTED: dict[str, list[tuple[History, str]]] = {
+VIOLATIONS: dict[str, list[tuple[History, str]]] = {
     "acted_after_takeover": [
         (
             valid_histories.requeued,
@@ -215,8 +215,8 @@ PLANTED: dict[str, list[tuple[History, str]]] = {
         (valid_histories.running, event("Finished")),
         (valid_histories.running, event("ResolvedByRecovery")),
         (valid_histories.running, event("Corrected")),
-        (valid_histories.running, event("DeliveryAuthorized", SOMEBODY)),
-        (valid_histories.queued, event("Stopped", SOMEBODY)),
+        (valid_histories.running, event("DeliveryAuthorized", RANDOM_ID)),
+        (valid_histories.queued, event("Stopped", RANDOM_ID)),
         (valid_histories.completed, event("Stopped")),
     ],
     "retention_overdue": [
@@ -246,17 +246,17 @@ PLANTED: dict[str, list[tuple[History, str]]] = {
     ],
     "cancellation_outcome_invalid": [
         (
-            valid_histories.cancelled,
+            valid_histories.canceled,
             "UPDATE cancellation_requests SET found_status = 'Delivering' WHERE job_id = %(job)s",
         ),
-        (valid_histories.stop_requested, click("StopRequested", "found_status = 'Queued'")),
-        (valid_histories.stop_requested, click("StopAlreadyRequested", "found_status = 'Queued'")),
-        (valid_histories.cancelled, click("AlreadyCanceled", "found_status = 'Queued'")),
-        (valid_histories.cancelled, click("CanceledWhileQueued", f"found_attempt_id = {SOMEBODY}")),
-        (valid_histories.cancelled, click("CanceledWhileQueued", "outcome = 'Gone'")),
-        (valid_histories.stopped, click("AlreadyEnded", "found_status = 'Running'")),
-        (valid_histories.completed, click("TooLate", "found_status = 'Queued'")),
-        (valid_histories.completed, click("TooLate", "found_delivery_authorized_at = NULL")),
+        (valid_histories.stop_requested, update_request("StopRequested", "found_status = 'Queued'")),
+        (valid_histories.stop_requested, update_request("StopAlreadyRequested", "found_status = 'Queued'")),
+        (valid_histories.canceled, update_request("AlreadyCanceled", "found_status = 'Queued'")),
+        (valid_histories.canceled, update_request("CanceledWhileQueued", f"found_attempt_id = {RANDOM_ID}")),
+        (valid_histories.canceled, update_request("CanceledWhileQueued", "outcome = 'Gone'")),
+        (valid_histories.stopped, update_request("AlreadyEnded", "found_status = 'Running'")),
+        (valid_histories.completed, update_request("TooLate", "found_status = 'Queued'")),
+        (valid_histories.completed, update_request("TooLate", "found_delivery_authorized_at = NULL")),
     ],
     "owned_without_lease": [
         (valid_histories.running, "UPDATE export_jobs SET lease_expires_at = NULL WHERE id = %(job)s"),
@@ -296,7 +296,7 @@ PLANTED: dict[str, list[tuple[History, str]]] = {
         (valid_histories.completed, status("Delivering")),
         (valid_histories.unknown_by_recovery, status("Completed")),
         (valid_histories.reconciled, status("Completed")),
-        (valid_histories.corrected_twice_over, status("Failed", "'NotDelivered'")),
+        (valid_histories.corrected_to_completed, status("Failed", "'NotDelivered'")),
         (valid_histories.corrected_to_failed, status("Completed")),
     ],
     "columns_invalid_for_status": [
@@ -304,11 +304,11 @@ PLANTED: dict[str, list[tuple[History, str]]] = {
         (valid_histories.queued, row("version = 0")),
         (valid_histories.queued, row("attempt_count = -1")),
         (valid_histories.queued, row("sweep_count = -1")),
-        (valid_histories.queued, row(f"attempt_id = {SOMEBODY}")),
-        (valid_histories.queued, row(f"stop_request_id = {SOMEBODY}")),
+        (valid_histories.queued, row(f"attempt_id = {RANDOM_ID}")),
+        (valid_histories.queued, row(f"stop_request_id = {RANDOM_ID}")),
         (valid_histories.queued, row(AUTHORIZED)),
-        (valid_histories.queued, row(f"cancellation_request_id = {SOMEBODY}")),
-        (valid_histories.cancelled, row("cancellation_request_id = NULL")),
+        (valid_histories.queued, row(f"cancellation_request_id = {RANDOM_ID}")),
+        (valid_histories.canceled, row("cancellation_request_id = NULL")),
         (valid_histories.completed, row("expected_file_bytes = NULL")),
         (valid_histories.stopped, row("stop_request_id = NULL")),
         (valid_histories.stopped, row("attempt_id = NULL")),
@@ -317,7 +317,7 @@ PLANTED: dict[str, list[tuple[History, str]]] = {
         (valid_histories.running, row(AUTHORIZED)),
         (valid_histories.build_failed, row("attempt_id = NULL")),
         (valid_histories.delivering, row("attempt_id = NULL")),
-        (valid_histories.completed, row(f"stop_request_id = {SOMEBODY}")),
+        (valid_histories.completed, row(f"stop_request_id = {RANDOM_ID}")),
     ],
     "invalid_automatic_reconciliation": [
         (
@@ -354,29 +354,32 @@ PLANTED: dict[str, list[tuple[History, str]]] = {
             valid_histories.running,
             "UPDATE export_jobs SET stop_request_id = gen_random_uuid() WHERE id = %(job)s",
         ),
-        (valid_histories.cancelled, row(f"cancellation_request_id = {SOMEBODY}")),
-        (valid_histories.stop_requested, row(f"stop_request_id = {THE_SECOND}")),
+        (valid_histories.canceled, row(f"cancellation_request_id = {RANDOM_ID}")),
+        (valid_histories.stop_requested, row(f"stop_request_id = {SECOND_REQUEST}")),
     ],
     "terms_without_record": [
         (valid_histories.queued, "UPDATE export_jobs SET version = 2 WHERE id = %(job)s"),
     ],
     "cancellation_contradicts_export": [
         (
-            valid_histories.cancelled,
+            valid_histories.canceled,
             "UPDATE export_jobs SET status = 'Queued', cancellation_request_id = NULL WHERE id = %(job)s",
         ),
-        (valid_histories.stop_requested, row(f"stop_request_id = {SOMEBODY}")),
-        (valid_histories.stop_requested, only_click("StopAlreadyRequested", f"stop_request_id = {THE_SECOND}")),
-        (valid_histories.stop_requested, only_click("StopAlreadyRequested", "stop_request_id = NULL")),
-        (valid_histories.cancelled, row(f"cancellation_request_id = {SOMEBODY}")),
-        (valid_histories.cancelled, only_click("AlreadyCanceled", "status = 'Queued'")),
-        (valid_histories.stopped, only_click("AlreadyEnded", "status = 'Completed'")),
+        (valid_histories.stop_requested, row(f"stop_request_id = {RANDOM_ID}")),
+        (
+            valid_histories.stop_requested,
+            keep_only_request("StopAlreadyRequested", f"stop_request_id = {SECOND_REQUEST}"),
+        ),
+        (valid_histories.stop_requested, keep_only_request("StopAlreadyRequested", "stop_request_id = NULL")),
+        (valid_histories.canceled, row(f"cancellation_request_id = {RANDOM_ID}")),
+        (valid_histories.canceled, keep_only_request("AlreadyCanceled", "status = 'Queued'")),
+        (valid_histories.stopped, keep_only_request("AlreadyEnded", "status = 'Completed'")),
         (valid_histories.completed, row("delivery_authorized_at = NULL")),
         (valid_histories.completed, row("attempt_count = 0")),
     ],
 }
 
-PLANTED_IN_THE_CATALOGUE: dict[str, tuple[str, str]] = {
+SCHEMA_VIOLATIONS: dict[str, tuple[str, str]] = {
     "history_can_be_changed": (
         "GRANT UPDATE (detail) ON export_attempt_events TO exports_worker",
         "REVOKE UPDATE (detail) ON export_attempt_events FROM exports_worker",
@@ -398,15 +401,15 @@ PLANTED_IN_THE_CATALOGUE: dict[str, tuple[str, str]] = {
         "ALTER TABLE export_jobs ENABLE TRIGGER tg_export_jobs_transition",
     ),
 }
-"""Rule name to what an administrator does to the schema, and how it is undone."""
+"""For each rule about the schema, the SQL that violates the rule and the SQL that undoes the violation."""
 
 
-CASES = [(rule, history, plant) for rule, plants in PLANTED.items() for history, plant in plants]
+CASES = [(rule, history, statement) for rule, cases in VIOLATIONS.items() for history, statement in cases]
 
 
 @pytest.fixture(scope="module")
-def exports(shared_rows: None) -> dict[str, ExportJob]:  # noqa: ARG001 - where they are written
-    """Return an export of every history, by the history's name."""
+def exports(shared_rows: None) -> dict[str, ExportJob]:  # noqa: ARG001 - commits and cleans up the rows
+    """Create one export for each valid history, keyed by the history's name."""
     destination = DestinationFactory.create(approved=True)
     return {
         history.__name__: history(destination)
@@ -414,43 +417,43 @@ def exports(shared_rows: None) -> dict[str, ExportJob]:  # noqa: ARG001 - where 
     }
 
 
-def find(using: str = "auditor") -> set[tuple[str, str]]:
-    return {(finding.rule.name, finding.subject) for finding in run_audit(using) if finding.rule.is_violation}
+def find_violations() -> set[tuple[str, str]]:
+    return {(finding.rule.name, finding.subject) for finding in run_audit() if finding.rule.is_violation}
 
 
-def test_histories_that_the_product_wrote_violate_no_rule(exports: dict[str, ExportJob]) -> None:
+def test_valid_histories_have_no_violations(exports: dict[str, ExportJob]) -> None:
     assert {job.status for job in exports.values()} == set(Status)
-    assert find() == set()
+    assert find_violations() == set()
 
 
-def test_every_rule_has_a_planted_violation() -> None:
-    assert PLANTED.keys() | PLANTED_IN_THE_CATALOGUE.keys() == {rule.name for rule in RULES if rule.is_violation}
+def test_every_rule_has_violation_case() -> None:
+    assert VIOLATIONS.keys() | SCHEMA_VIOLATIONS.keys() == {rule.name for rule in RULES if rule.is_violation}
     assert {rule.invariant for rule in RULES} >= {f"I{number}" for number in (*range(1, 13), 14)}
 
 
 @pytest.mark.parametrize(
-    ("rule", "history", "plant"), CASES, ids=lambda part: getattr(part, "__name__", str(part))[:80]
+    ("rule", "history", "statement"), CASES, ids=lambda part: getattr(part, "__name__", str(part))[:80]
 )
-def test_each_part_of_a_rule_finds_its_own_violation(
-    exports: dict[str, ExportJob], rule: str, history: History, plant: str
+def test_rule_detects_injected_violation(
+    exports: dict[str, ExportJob], rule: str, history: History, statement: str
 ) -> None:
     job = exports[history.__name__]
-    (asked,) = [each for each in RULES if each.name == rule]
+    (selected,) = [each for each in RULES if each.name == rule]
     with transaction.atomic():
         with connections["default"].cursor() as cursor:
-            cursor.execute(plant, {"job": job.id, "attempt": job.attempt_id})
-        found = {finding.subject for finding in run_audit("default", [asked])}
+            cursor.execute(statement, {"job": job.id, "attempt": job.attempt_id})
+        found = {finding.subject for finding in run_audit("default", [selected])}
         transaction.set_rollback(True)
     assert found
     assert found <= {str(job.id), str(job.replaces_job_id)}
 
 
 @contextmanager
-def administered(admin_url: str, plant: str, undo: str) -> Iterator[None]:
-    """Do something to the test database's schema as its administrator, and undo it."""
+def changed_schema(admin_url: str, statement: str, undo: str) -> Iterator[None]:
+    """Run a statement as the superuser, and run `undo` on exit."""
     database = connections["default"].settings_dict["NAME"]
     with psycopg.connect(admin_url, dbname=database, autocommit=True) as admin:
-        admin.execute(plant.encode())
+        admin.execute(statement.encode())
         try:
             yield
         finally:
@@ -458,8 +461,8 @@ def administered(admin_url: str, plant: str, undo: str) -> Iterator[None]:
 
 
 @pytest.mark.usefixtures("exports")
-@pytest.mark.parametrize("rule", PLANTED_IN_THE_CATALOGUE)
-def test_a_rule_finds_what_was_done_to_the_schema(rule: str, admin_url: str) -> None:
-    with administered(admin_url, *PLANTED_IN_THE_CATALOGUE[rule]):
-        assert {name for name, _ in find()} == {rule}
-    assert find() == set()
+@pytest.mark.parametrize("rule", SCHEMA_VIOLATIONS)
+def test_rule_detects_schema_change(rule: str, admin_url: str) -> None:
+    with changed_schema(admin_url, *SCHEMA_VIOLATIONS[rule]):
+        assert {name for name, _ in find_violations()} == {rule}
+    assert find_violations() == set()

@@ -1,7 +1,8 @@
-"""Batches over large tables go through their partial indexes, however many finished exports lie beside them."""
+"""Queries on a large export table use the intended indexes."""
 
 import re
 from collections.abc import Iterator
+from dataclasses import replace
 
 import psycopg
 import pytest
@@ -10,7 +11,7 @@ from django.test.utils import CaptureQueriesContext
 
 from config.dev.stack import Stack
 from exports.conf import get_settings
-from exports.sql import STATEMENTS
+from exports.sql import STATEMENTS, Statement
 from reconciliation.recovery import find_expired_attempts
 from tests.support.export_history import fill_jobs
 from tests.support.routing import run_as
@@ -25,8 +26,8 @@ HALF_DELIVERING = """
 
 
 @pytest.fixture(autouse=True)
-def owner(stack: Stack, transactional_db: None) -> Iterator[psycopg.Connection]:  # noqa: ARG001 - the database exists first
-    """Fill the tables as the benchmark does: past the guards, which only a superuser may send away."""
+def superuser(stack: Stack, transactional_db: None) -> Iterator[psycopg.Connection]:  # noqa: ARG001 - needs the database
+    """Fill the tables as the superuser with triggers disabled, and yield that connection."""
     url = stack.postgres.url(database=connections["default"].settings_dict["NAME"])
     with psycopg.connect(url, autocommit=True) as session:
         session.execute("SET session_replication_role = replica")
@@ -36,29 +37,35 @@ def owner(stack: Stack, transactional_db: None) -> Iterator[psycopg.Connection]:
         yield session
 
 
-def test_one_export_is_found_by_its_id_however_many_have_come_since_the_last_statistics(
-    owner: psycopg.Connection,
+def test_single_export_statements_use_id_index_despite_stale_statistics(
+    superuser: psycopg.Connection,
 ) -> None:
-    owner.execute("DELETE FROM export_jobs WHERE status <> 'Completed'")
-    owner.execute("VACUUM ANALYZE export_jobs")
-    owner.execute("SET plan_cache_mode = force_generic_plan")
-    about_one = [
+    superuser.execute("DELETE FROM export_jobs WHERE status <> 'Completed'")
+    superuser.execute("VACUUM ANALYZE export_jobs")
+    superuser.execute("SET plan_cache_mode = force_generic_plan")
+    names = [
         name for name, each in STATEMENTS.items() if "job_id" in each.parameters and "batch" not in each.parameters
     ]
-    read = {name: _find_indexes(owner, name) for name in about_one}
+    read = {name: _find_indexes(superuser, STATEMENTS[name]) for name in names}
     assert {name: found for name, found in read.items() if not found <= BY_ID} == {}
 
+    claim = STATEMENTS["claim"]
+    without_hint = replace(claim, name="without_hint", text=claim.text.replace(" || ''", ""))
+    assert _find_indexes(superuser, without_hint) - BY_ID, "the planner no longer needs the hint"
 
-def _find_indexes(owner: psycopg.Connection, name: str) -> set[str]:
-    """Return by what a statement that is planned for any parameters reads exports."""
-    names = sorted(STATEMENTS[name].parameters)
-    text = re.sub(r"%\((\w+)\)s", lambda match: f"${names.index(match[1]) + 1}", STATEMENTS[name].text)
-    owner.execute(f"PREPARE {name} AS {text}".encode())
-    plan = owner.execute(f"EXPLAIN EXECUTE {name} ({', '.join(['NULL'] * len(names))})".encode()).fetchall()
+
+def _find_indexes(superuser: psycopg.Connection, statement: Statement) -> set[str]:
+    """Return the export_jobs indexes, or the table itself, that a statement's generic plan scans."""
+    names = sorted(statement.parameters)
+    text = re.sub(r"%\((\w+)\)s", lambda match: f"${names.index(match[1]) + 1}", statement.text)
+    superuser.execute(f"PREPARE {statement.name} AS {text}".encode())
+    plan = superuser.execute(
+        f"EXPLAIN EXECUTE {statement.name} ({', '.join(['NULL'] * len(names))})".encode()
+    ).fetchall()
     return set(re.findall(r"Scan (?:using|on) (\w*export_jobs\w*)", "\n".join(row[0] for row in plan)))
 
 
-def test_a_sweep_reads_the_index_of_queued_exports_only_as_far_as_its_bound() -> None:
+def test_sweep_uses_range_scan_on_queued_index() -> None:
     params = {"sweep_after_seconds": get_settings().sweep_after_seconds, "batch": 100}
     with connections["worker"].cursor() as cursor:
         cursor.execute(f"EXPLAIN {STATEMENTS['sweep'].text}", params)
@@ -68,11 +75,11 @@ def test_a_sweep_reads_the_index_of_queued_exports_only_as_far_as_its_bound() ->
     assert "Seq Scan on export_jobs" not in plan
 
 
-def test_recovery_reads_an_index_of_those_that_run() -> None:
-    with CaptureQueriesContext(connections["worker"]) as asked:
+def test_recovery_uses_index_of_running_exports() -> None:
+    with CaptureQueriesContext(connections["worker"]) as queries:
         assert run_as("worker", find_expired_attempts)
     with connections["worker"].cursor() as cursor:
-        cursor.execute(f"EXPLAIN {asked[-1]['sql']}")
+        cursor.execute(f"EXPLAIN {queries[-1]['sql']}")
         plan = "\n".join(row[0] for row in cursor.fetchall())
     assert re.search("ix_export_jobs_lease|ix_x_export_jobs_running", plan)
     assert "Seq Scan on export_jobs" not in plan

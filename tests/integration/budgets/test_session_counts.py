@@ -1,4 +1,4 @@
-"""A worker's slot keeps its session of the database from one export to the next."""
+"""A worker thread reuses its database session between exports."""
 
 from pathlib import Path
 from typing import Any
@@ -26,11 +26,11 @@ EXPORTS = 4
 
 
 @pytest.mark.usefixtures("empty_broker")
-def test_exports_one_after_the_other_share_their_slots_session(
+def test_consecutive_exports_share_one_database_session(
     stack: Stack, spool: Path, recipient: Recipient, superuser_connection: psycopg.Connection[Any]
 ) -> None:
-    def sessions_of_slots() -> list[int]:
-        """Return the sessions whose last statement, after an export, woke those that wait."""
+    def get_worker_pids() -> list[int]:
+        """Return the PIDs of the worker sessions whose last query was the final step of an export."""
         return [
             row[0] for row in superuser_connection.execute(SESSIONS, [connections["default"].settings_dict["NAME"]])
         ]
@@ -41,6 +41,6 @@ def test_exports_one_after_the_other_share_their_slots_session(
             job = ExportFactory.create(destination=recipient.destination)
             run_as("dispatcher", dispatcher.run_once, 10)
             worker.until(lambda job=job: reload(job).status == "Completed")  # type: ignore[misc]
-            worker.until(lambda: len(sessions_of_slots()) == 1)
-            seen.update(sessions_of_slots())
+            worker.until(lambda: len(get_worker_pids()) == 1)
+            seen.update(get_worker_pids())
     assert len(seen) == 1

@@ -1,6 +1,6 @@
-"""A superuser's sandbox and real logins on the test database; no test here uses Django's own connections."""
+"""Fixtures that connect to the test database directly, as the superuser or as an application role."""
 
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from contextlib import ExitStack
 from pathlib import Path
 from typing import Any
@@ -10,27 +10,14 @@ import pytest
 from django.db import connections
 from psycopg.conninfo import conninfo_to_dict, make_conninfo
 
-from tests.support.database.guards import Sandbox
-
-Login = Callable[[str], psycopg.Connection[Any]]
-
-ALIAS = {
-    "exports_owner": "default",
-    "exports_api": "api",
-    "exports_worker": "worker",
-    "exports_dispatcher": "dispatcher",
-    "exports_acknowledger": "acknowledger",
-    "exports_reconciler": "reconciliation",
-    "exports_auditor": "auditor",
-    "exports_retention": "retention",
-}
-
+from tests.support.database.guards import Connect, Sandbox
+from tests.support.database.sessions import ALIAS_OF
 
 HERE = Path(__file__).parent
 
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    """Ask for the test database in every test of this directory; the hook is given those of all others too."""
+    """Apply the django_db marker to every test in this directory."""
     for item in items:
         if item.path.is_relative_to(HERE):
             item.add_marker(pytest.mark.django_db)
@@ -38,7 +25,7 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
 
 @pytest.fixture(scope="session")
 def database(request: pytest.FixtureRequest, admin_url: str) -> str:
-    """Return the superuser's login to the migrated test database."""
+    """Return the superuser's connection string for the test database."""
     request.getfixturevalue("django_db_setup")
     return make_conninfo(admin_url, dbname=connections["default"].settings_dict["NAME"])
 
@@ -57,40 +44,40 @@ def sandbox(_superuser: psycopg.Connection[Any]) -> Iterator[Sandbox]:
 
 
 @pytest.fixture
-def login(database: str) -> Iterator[Login]:
-    """Return a function that opens a real session of a role in `database`, one more at each call."""
+def connect_as(database: str) -> Iterator[Connect]:
+    """Return a function that opens a new connection as the given role."""
     with ExitStack() as opened:
         yield lambda role: opened.enter_context(_session(role, database))
 
 
-@pytest.fixture(scope="module")  # later files look for sessions that nobody should have left
-def resident(database: str) -> Iterator[Login]:
-    """Return a function that gives the one session of a role that a file's tests share; nothing is left in it."""
+@pytest.fixture(scope="module")  # other modules check for leaked sessions
+def shared_connection(database: str) -> Iterator[Connect]:
+    """Return a function that returns a role's connection, shared by all tests of the module."""
     with ExitStack() as opened:
-        sessions = {role: opened.enter_context(_session(role, database)) for role in ALIAS}
+        sessions = {role: opened.enter_context(_session(role, database)) for role in ALIAS_OF}
         sessions["exports_auditor"].execute("SET default_transaction_read_only = off")
         yield lambda role: sessions[role]
 
 
 def _session(role: str, database: str) -> psycopg.Connection[Any]:
     name = conninfo_to_dict(database)["dbname"]
-    return psycopg.connect(**_address(role), dbname=name, autocommit=True)
+    return psycopg.connect(**_get_credentials(role), dbname=name, autocommit=True)
 
 
-def _address(role: str) -> dict[str, Any]:
-    known = connections[ALIAS[role]].settings_dict
+def _get_credentials(role: str) -> dict[str, Any]:
+    settings = connections[ALIAS_OF[role]].settings_dict
     return {
-        "host": known["HOST"],
-        "port": known["PORT"],
-        "user": known["USER"],
-        "password": known["PASSWORD"],
+        "host": settings["HOST"],
+        "port": settings["PORT"],
+        "user": settings["USER"],
+        "password": settings["PASSWORD"],
     }
 
 
 @pytest.fixture
-def clean(login: Login) -> Iterator[None]:
-    """Empty the tables that a test with real commits wrote to, as only the owner can."""
+def truncate_after(connect_as: Connect) -> Iterator[None]:
+    """Empty the protocol tables after a test that commits."""
     yield
-    login("exports_owner").execute(
+    connect_as("exports_owner").execute(
         "TRUNCATE export_jobs, deliveries, export_attempt_events, cancellation_requests, outbox, creation_requests"
     )

@@ -1,142 +1,145 @@
-"""What must be true of a row for each move, beside who makes it: every condition broken alone."""
+"""The preconditions of each transition, violated one at a time."""
 
 import uuid
-from typing import Any
 
 import pytest
 
 from exports.states import TRANSITIONS, FailureReason, Role, Status
-from tests.integration.database.test_transitions import carried, start
-from tests.support.database.guards import CHECK_VIOLATED, CONDITION, OK, Sandbox
-from tests.support.database.initial_states import EPOCH, LAPSED, Row, ago, job, replacement
+from tests.support.database.guards import CHECK_VIOLATED, FAILED_CONDITION, OK, Sandbox
+from tests.support.database.initial_states import EPOCH, EXPIRED, Row, ago, changes_for, job, replacement, row_before
 
-Q, R, D, S, F, C, U = (
-    Status.QUEUED,
-    Status.RUNNING,
-    Status.DELIVERING,
-    Status.STOPPED,
-    Status.FAILED,
-    Status.COMPLETED,
-    Status.OUTCOME_UNKNOWN,
-)
-NOW, LATER, EARLIER = ago(), ago(hours=-2), ago(hours=2)
+NOW = ago()
+LATER = ago(hours=-2)
+EARLIER = ago(hours=2)
 
-# (from, to, what the row has instead, what the move carries instead)
+# (source status, target status, overrides for the row, overrides for the update)
 BROKEN: list[tuple[Status, Status, Row, Row]] = [
-    (Q, R, {}, {"attempt_count": 0}),
-    (Q, R, {}, {"attempt_count": 2}),
-    (Q, R, {}, {"attempt_id": None}),
-    (Q, R, {}, {"claimed_by": None}),
-    (Q, R, {}, {"lease_expires_at": None}),
-    (R, D, {"stop_request_id": uuid.uuid4()}, {}),
-    (R, D, {"lease_expires_at": ago() + LAPSED}, {}),
-    (R, D, {"lease_expires_at": EPOCH}, {}),
-    (R, D, {}, {"delivery_authorized_at": None}),
-    (R, D, {}, {"delivery_authorized_at": EARLIER}),
-    (R, D, {}, {"delivery_authorized_at": LATER}),
-    (R, D, {}, {"expected_file_name": None}),
-    (R, D, {}, {"expected_file_bytes": None}),
-    (R, D, {}, {"expected_file_sha256": None}),
-    (R, D, {"expected_file_name": "another"}, {}),
-    (R, D, {"delivery_authorized_at": EARLIER}, {}),
-    (R, S, {"stop_request_id": None}, {}),
-    (R, S, {}, {"lease_expires_at": NOW}),
-    (R, F, {}, {"lease_expires_at": NOW}),
-    (R, F, {}, {"failure_reason": FailureReason.NOT_DELIVERED}),
-    (R, F, {}, {"failure_reason": FailureReason.ORIGINAL_DELIVERED}),
-    (R, F, {}, {"failure_reason": FailureReason.ATTEMPTS_EXHAUSTED}),
+    (Status.QUEUED, Status.RUNNING, {}, {"attempt_count": 0}),
+    (Status.QUEUED, Status.RUNNING, {}, {"attempt_count": 2}),
+    (Status.QUEUED, Status.RUNNING, {}, {"attempt_id": None}),
+    (Status.QUEUED, Status.RUNNING, {}, {"claimed_by": None}),
+    (Status.QUEUED, Status.RUNNING, {}, {"lease_expires_at": None}),
+    (Status.RUNNING, Status.DELIVERING, {"stop_request_id": uuid.uuid4()}, {}),
+    (Status.RUNNING, Status.DELIVERING, {"lease_expires_at": ago() + EXPIRED}, {}),
+    (Status.RUNNING, Status.DELIVERING, {"lease_expires_at": EPOCH}, {}),
+    (Status.RUNNING, Status.DELIVERING, {}, {"delivery_authorized_at": None}),
+    (Status.RUNNING, Status.DELIVERING, {}, {"delivery_authorized_at": EARLIER}),
+    (Status.RUNNING, Status.DELIVERING, {}, {"delivery_authorized_at": LATER}),
+    (Status.RUNNING, Status.DELIVERING, {}, {"expected_file_name": None}),
+    (Status.RUNNING, Status.DELIVERING, {}, {"expected_file_bytes": None}),
+    (Status.RUNNING, Status.DELIVERING, {}, {"expected_file_sha256": None}),
+    (Status.RUNNING, Status.DELIVERING, {"expected_file_name": "another"}, {}),
+    (Status.RUNNING, Status.DELIVERING, {"delivery_authorized_at": EARLIER}, {}),
+    (Status.RUNNING, Status.STOPPED, {"stop_request_id": None}, {}),
+    (Status.RUNNING, Status.STOPPED, {}, {"lease_expires_at": NOW}),
+    (Status.RUNNING, Status.FAILED, {}, {"lease_expires_at": NOW}),
+    (Status.RUNNING, Status.FAILED, {}, {"failure_reason": FailureReason.NOT_DELIVERED}),
+    (Status.RUNNING, Status.FAILED, {}, {"failure_reason": FailureReason.ORIGINAL_DELIVERED}),
+    (Status.RUNNING, Status.FAILED, {}, {"failure_reason": FailureReason.ATTEMPTS_EXHAUSTED}),
     (
-        R,
-        F,
-        {"lease_expires_at": ago() + LAPSED, "stop_request_id": uuid.uuid4()},
+        Status.RUNNING,
+        Status.FAILED,
+        {"lease_expires_at": ago() + EXPIRED, "stop_request_id": uuid.uuid4()},
         {"failure_reason": FailureReason.ATTEMPTS_EXHAUSTED},
     ),
-    (R, Q, {"lease_expires_at": LATER}, {}),
-    (R, Q, {"stop_request_id": uuid.uuid4()}, {}),
-    (D, C, {}, {"lease_expires_at": NOW}),
-    (D, U, {}, {"lease_expires_at": NOW}),
-    (D, F, {}, {"lease_expires_at": NOW}),
-    (D, F, {}, {"failure_reason": FailureReason.BUILD_FAILED}),
-    (D, F, {}, {"failure_reason": FailureReason.ATTEMPTS_EXHAUSTED}),
-    (D, F, {}, {"failure_reason": FailureReason.ORIGINAL_DELIVERED}),
-    (U, F, {}, {"failure_reason": FailureReason.ORIGINAL_DELIVERED}),
-    (U, F, {}, {"failure_reason": FailureReason.FINAL_NAME_OCCUPIED}),
-    (C, F, {}, {"failure_reason": FailureReason.ORIGINAL_DELIVERED}),
-    (C, F, {}, {"failure_reason": FailureReason.BUILD_FAILED}),
-    (C, F, {"delivery_authorized_at": None}, {}),
-    (F, C, {"delivery_authorized_at": None}, {}),
+    (Status.RUNNING, Status.QUEUED, {"lease_expires_at": LATER}, {}),
+    (Status.RUNNING, Status.QUEUED, {"stop_request_id": uuid.uuid4()}, {}),
+    (Status.DELIVERING, Status.COMPLETED, {}, {"lease_expires_at": NOW}),
+    (Status.DELIVERING, Status.OUTCOME_UNKNOWN, {}, {"lease_expires_at": NOW}),
+    (Status.DELIVERING, Status.FAILED, {}, {"lease_expires_at": NOW}),
+    (Status.DELIVERING, Status.FAILED, {}, {"failure_reason": FailureReason.BUILD_FAILED}),
+    (Status.DELIVERING, Status.FAILED, {}, {"failure_reason": FailureReason.ATTEMPTS_EXHAUSTED}),
+    (Status.DELIVERING, Status.FAILED, {}, {"failure_reason": FailureReason.ORIGINAL_DELIVERED}),
+    (Status.OUTCOME_UNKNOWN, Status.FAILED, {}, {"failure_reason": FailureReason.ORIGINAL_DELIVERED}),
+    (Status.OUTCOME_UNKNOWN, Status.FAILED, {}, {"failure_reason": FailureReason.FINAL_NAME_OCCUPIED}),
+    (Status.COMPLETED, Status.FAILED, {}, {"failure_reason": FailureReason.ORIGINAL_DELIVERED}),
+    (Status.COMPLETED, Status.FAILED, {}, {"failure_reason": FailureReason.BUILD_FAILED}),
+    (Status.COMPLETED, Status.FAILED, {"delivery_authorized_at": None}, {}),
+    (Status.FAILED, Status.COMPLETED, {"delivery_authorized_at": None}, {}),
 ]
 REASONS: dict[tuple[Status, Status], set[FailureReason]] = {
-    (R, F): {FailureReason.BUILD_FAILED, FailureReason.FINAL_NAME_OCCUPIED, FailureReason.ORIGINAL_DELIVERED},
-    (D, F): {FailureReason.NOT_DELIVERED, FailureReason.FINAL_NAME_OCCUPIED, FailureReason.ORIGINAL_DELIVERED},
-    (U, F): {FailureReason.NOT_DELIVERED},
-    (C, F): {FailureReason.NOT_DELIVERED, FailureReason.ORIGINAL_DELIVERED},
+    (Status.RUNNING, Status.FAILED): {
+        FailureReason.BUILD_FAILED,
+        FailureReason.FINAL_NAME_OCCUPIED,
+        FailureReason.ORIGINAL_DELIVERED,
+    },
+    (Status.DELIVERING, Status.FAILED): {
+        FailureReason.NOT_DELIVERED,
+        FailureReason.FINAL_NAME_OCCUPIED,
+        FailureReason.ORIGINAL_DELIVERED,
+    },
+    (Status.OUTCOME_UNKNOWN, Status.FAILED): {FailureReason.NOT_DELIVERED},
+    (Status.COMPLETED, Status.FAILED): {FailureReason.NOT_DELIVERED, FailureReason.ORIGINAL_DELIVERED},
 }
-"""Why a replacement may fail in each move; an original's file is the original's only for a replacement."""
+"""The failure reasons that each transition allows for a replacement."""
 
 
-def _role(found: Status, wanted: Status) -> Role:
-    return next(iter(TRANSITIONS[found, wanted]))
+def _role(source: Status, target: Status) -> Role:
+    return next(iter(TRANSITIONS[source, target]))
 
 
-@pytest.mark.parametrize(("found", "wanted", "row_has", "move_carries"), BROKEN)
-def test_a_move_is_refused_when_one_condition_is_broken(
-    sandbox: Sandbox, found: Status, wanted: Status, row_has: Row, move_carries: Row
+@pytest.mark.parametrize(("source", "target", "row_overrides", "update_overrides"), BROKEN)
+def test_transition_is_rejected_if_one_condition_fails(
+    sandbox: Sandbox, source: Status, target: Status, row_overrides: Row, update_overrides: Row
 ) -> None:
-    row = start(found, wanted) | row_has
+    row = row_before(source, target) | row_overrides
     sandbox.seed(row)
-    sound = start(found, wanted)
-    sandbox.seed(sound)
-    assert sandbox.update(_role(found, wanted), sound, carried(found, wanted)) == OK
-    changes = carried(found, wanted) | move_carries
-    assert sandbox.update(_role(found, wanted), row, changes) == CONDITION
+    valid_row = row_before(source, target)
+    sandbox.seed(valid_row)
+    assert sandbox.update(_role(source, target), valid_row, changes_for(source, target)) == OK
+    changes = changes_for(source, target) | update_overrides
+    assert sandbox.update(_role(source, target), row, changes) == FAILED_CONDITION
 
 
 @pytest.mark.parametrize("reason", FailureReason)
-@pytest.mark.parametrize("move", REASONS)
-def test_each_failure_belongs_to_its_moves(
-    sandbox: Sandbox, move: tuple[Status, Status], reason: FailureReason
+@pytest.mark.parametrize("transition", REASONS)
+def test_transition_accepts_only_its_failure_reasons(
+    sandbox: Sandbox, transition: tuple[Status, Status], reason: FailureReason
 ) -> None:
-    original = job(U)
-    row = replacement(original, move[0])
+    original = job(Status.OUTCOME_UNKNOWN)
+    row = replacement(original, transition[0])
     sandbox.seed(original, row)
-    changes = carried(*move) | {"failure_reason": reason}
-    assert sandbox.update(_role(*move), row, changes) == (OK if reason in REASONS[move] else CONDITION)
+    changes = changes_for(*transition) | {"failure_reason": reason}
+    assert sandbox.update(_role(*transition), row, changes) == (
+        OK if reason in REASONS[transition] else FAILED_CONDITION
+    )
 
 
-@pytest.mark.parametrize("move", REASONS)
-def test_failed_without_a_reason_is_refused_by_its_check(sandbox: Sandbox, move: tuple[Status, Status]) -> None:
-    row = start(*move)
+@pytest.mark.parametrize("transition", REASONS)
+def test_failed_status_requires_failure_reason(sandbox: Sandbox, transition: tuple[Status, Status]) -> None:
+    row = row_before(*transition)
     sandbox.seed(row)
-    changes = carried(*move) | {"failure_reason": None}
-    assert sandbox.update(_role(*move), row, changes) == CHECK_VIOLATED
+    changes = changes_for(*transition) | {"failure_reason": None}
+    assert sandbox.update(_role(*transition), row, changes) == CHECK_VIOLATED
 
 
-def test_completed_with_a_reason_is_refused_by_its_check(sandbox: Sandbox) -> None:
-    row = job(F)
+def test_completed_status_forbids_failure_reason(sandbox: Sandbox) -> None:
+    row = job(Status.FAILED)
     sandbox.seed(row)
-    assert sandbox.update(Role.RECONCILER, row, {"status": C}) == CHECK_VIOLATED
+    assert sandbox.update(Role.RECONCILER, row, {"status": Status.COMPLETED}) == CHECK_VIOLATED
 
 
-def test_attempts_are_exhausted_only_by_takeover(sandbox: Sandbox) -> None:
-    row = job(R, lease_expires_at=ago() + LAPSED)
+def test_expired_attempt_can_fail_as_exhausted(sandbox: Sandbox) -> None:
+    row = job(Status.RUNNING, lease_expires_at=ago() + EXPIRED)
     sandbox.seed(row)
-    changes = carried(R, F) | {"failure_reason": FailureReason.ATTEMPTS_EXHAUSTED}
+    changes = changes_for(Status.RUNNING, Status.FAILED) | {"failure_reason": FailureReason.ATTEMPTS_EXHAUSTED}
     assert sandbox.update(Role.WORKER, row, changes) == OK
 
 
-@pytest.mark.parametrize("of_original", Status)
-def test_a_replacement_is_not_authorized_once_its_original_completed(sandbox: Sandbox, of_original: Status) -> None:
-    original = job(of_original)
-    row = replacement(original, R)
+@pytest.mark.parametrize("original_status", Status)
+def test_replacement_is_not_authorized_after_original_completed(sandbox: Sandbox, original_status: Status) -> None:
+    original = job(original_status)
+    row = replacement(original, Status.RUNNING)
     sandbox.seed(original, row)
-    assert sandbox.update(Role.WORKER, row, carried(R, D)) == (CONDITION if of_original is C else OK)
+    assert sandbox.update(Role.WORKER, row, changes_for(Status.RUNNING, Status.DELIVERING)) == (
+        FAILED_CONDITION if original_status is Status.COMPLETED else OK
+    )
 
 
-def test_a_lease_that_lapses_before_the_moment_of_authorization_authorizes_nothing(sandbox: Sandbox) -> None:
-    moment: Any = ago(seconds=-10)
-    row = job(R, lease_expires_at=moment)
+def test_authorization_time_must_precede_lease_expiry(sandbox: Sandbox) -> None:
+    moment = ago(minutes=-10)
+    row = job(Status.RUNNING, lease_expires_at=moment)
     sandbox.seed(row)
-    for authorized_at, answer in ((moment, CONDITION), (ago(seconds=-5), OK)):
-        changes = carried(R, D) | {"delivery_authorized_at": authorized_at}
-        assert sandbox.update(Role.WORKER, row, changes) == answer
+    for authorized_at, result in ((moment, FAILED_CONDITION), (ago(minutes=-5), OK)):
+        changes = changes_for(Status.RUNNING, Status.DELIVERING) | {"delivery_authorized_at": authorized_at}
+        assert sandbox.update(Role.WORKER, row, changes) == result

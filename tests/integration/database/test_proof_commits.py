@@ -1,4 +1,4 @@
-"""Proof counts only when it was written by the transaction that moves the export; seen with real commits (I2)."""
+"""A transition commits only if the same transaction wrote its event (I2). These tests use real commits."""
 
 from __future__ import annotations
 
@@ -10,117 +10,123 @@ import pytest
 
 from exports.sql import STATEMENTS
 from exports.states import Role, Status
-from tests.integration.database.test_transitions import carried
-from tests.support.database.guards import PROOF, event_of, update_of
-from tests.support.database.initial_states import Row, insert, job
+from tests.support.database.guards import MISSING_PROOF, insert_event, update_job
+from tests.support.database.initial_states import Row, changes_for, insert, job
 
 if TYPE_CHECKING:
-    from tests.integration.database.conftest import Login
+    from tests.support.database.guards import Connect
 
-pytestmark = pytest.mark.usefixtures("clean")
+pytestmark = pytest.mark.usefixtures("truncate_after")
 
 
-def committed(login: Login, row: Row) -> Row:
-    with (owner := login(Role.OWNER)).transaction():
+def commit_job(connect_as: Connect, row: Row) -> Row:
+    with (owner := connect_as(Role.OWNER)).transaction():
         insert(owner, row)
     return row
 
 
-def status(login: Login, row: Row) -> Any:
-    found = login(Role.OWNER).execute("SELECT status FROM export_jobs WHERE id = %s", [row["id"]]).fetchone()
+def get_status(connect_as: Connect, row: Row) -> Any:
+    found = connect_as(Role.OWNER).execute("SELECT status FROM export_jobs WHERE id = %s", [row["id"]]).fetchone()
     assert found is not None
     return found[0]
 
 
-def finished(session: psycopg.Connection[Any], row: Row) -> None:
-    session.execute(*update_of(row, carried(Status.DELIVERING, Status.COMPLETED)))
+def mark_completed(session: psycopg.Connection[Any], row: Row) -> None:
+    session.execute(*update_job(row, changes_for(Status.DELIVERING, Status.COMPLETED)))
 
 
-def test_an_event_committed_earlier_proves_nothing_later(login: Login) -> None:
-    row, worker = committed(login, job(Status.DELIVERING)), login(Role.WORKER)
-    worker.execute(*event_of(row, "Finished"))
+def test_transition_rejects_event_from_earlier_transaction(connect_as: Connect) -> None:
+    row = commit_job(connect_as, job(Status.DELIVERING))
+    worker = connect_as(Role.WORKER)
+    worker.execute(*insert_event(row, "Finished"))
     with pytest.raises(psycopg.Error) as refused:
-        finished(worker, row)
-    assert refused.value.sqlstate == PROOF
-    assert status(login, row) == Status.DELIVERING
+        mark_completed(worker, row)
+    assert refused.value.sqlstate == MISSING_PROOF
+    assert get_status(connect_as, row) == Status.DELIVERING
 
 
-def test_an_event_another_session_committed_meanwhile_proves_nothing(login: Login) -> None:
-    row, worker, another = committed(login, job(Status.DELIVERING)), login(Role.WORKER), login(Role.WORKER)
+def test_transition_rejects_event_from_concurrent_transaction(connect_as: Connect) -> None:
+    row = commit_job(connect_as, job(Status.DELIVERING))
+    worker = connect_as(Role.WORKER)
+    another = connect_as(Role.WORKER)
     worker.execute("BEGIN")
     assert worker.execute("SELECT pg_current_xact_id()").fetchone()
-    another.execute(*event_of(row, "Finished"))  # its number is the later one, as a savepoint's would be
-    finished(worker, row)
+    another.execute(*insert_event(row, "Finished"))  # has a later transaction ID, like a subtransaction
+    mark_completed(worker, row)
     with pytest.raises(psycopg.Error) as refused:
         worker.execute("COMMIT")
-    assert refused.value.sqlstate == PROOF
-    assert status(login, row) == Status.DELIVERING
+    assert refused.value.sqlstate == MISSING_PROOF
+    assert get_status(connect_as, row) == Status.DELIVERING
 
 
 @pytest.mark.parametrize("isolation", ["READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE"])
 @pytest.mark.parametrize("savepoint", [False, True])
-def test_proof_of_the_same_transaction_counts_at_every_isolation(
-    login: Login,
+def test_transition_with_event_commits_at_every_isolation_level(
+    connect_as: Connect,
     isolation: str,
-    savepoint: bool,  # noqa: FBT001 - a parameter
+    savepoint: bool,  # noqa: FBT001 - passed by pytest
 ) -> None:
-    row, worker = committed(login, job(Status.DELIVERING)), login(Role.WORKER)
+    row = commit_job(connect_as, job(Status.DELIVERING))
+    worker = connect_as(Role.WORKER)
     worker.execute(f"BEGIN ISOLATION LEVEL {isolation}")
-    finished(worker, row)
+    mark_completed(worker, row)
     if savepoint:
         worker.execute("SAVEPOINT inner_one")
-    worker.execute(*event_of(row, "Finished"))
+    worker.execute(*insert_event(row, "Finished"))
     worker.execute("COMMIT")
-    assert status(login, row) == Status.COMPLETED
+    assert get_status(connect_as, row) == Status.COMPLETED
 
 
-def test_nothing_of_an_unproven_transaction_is_kept(login: Login) -> None:
-    row, api = committed(login, job(Status.QUEUED)), login(Role.API)
+def test_cancellation_without_request_is_rolled_back(connect_as: Connect) -> None:
+    row = commit_job(connect_as, job(Status.QUEUED))
+    api = connect_as(Role.API)
     names = {"tenant_id": row["tenant_id"], "job_id": row["id"], "request_id": uuid.uuid4()}
     api.execute("BEGIN")
     assert api.execute(STATEMENTS["cancel_queued"].text, names).fetchone() == (row["id"],)
     with pytest.raises(psycopg.Error) as refused:
         api.execute("COMMIT")
-    assert refused.value.sqlstate == PROOF
-    assert status(login, row) == Status.QUEUED
+    assert refused.value.sqlstate == MISSING_PROOF
+    assert get_status(connect_as, row) == Status.QUEUED
 
 
-def test_asking_early_brings_the_refusal_early_and_no_way_around_it(login: Login) -> None:
-    row, worker = committed(login, job(Status.DELIVERING)), login(Role.WORKER)
+def test_immediate_constraints_do_not_bypass_event_check(connect_as: Connect) -> None:
+    row = commit_job(connect_as, job(Status.DELIVERING))
+    worker = connect_as(Role.WORKER)
     worker.execute("BEGIN")
-    finished(worker, row)
+    mark_completed(worker, row)
     with pytest.raises(psycopg.Error) as refused:
         worker.execute("SET CONSTRAINTS tg_export_jobs_proof IMMEDIATE")
-    assert refused.value.sqlstate == PROOF
+    assert refused.value.sqlstate == MISSING_PROOF
     worker.execute("ROLLBACK")
 
 
-def test_a_superuser_who_holds_no_role_moves_nothing_and_an_owner_needs_no_proof(login: Login, database: str) -> None:
-    row = committed(login, job(Status.DELIVERING))
+def test_triggers_exempt_owner_but_not_superuser(connect_as: Connect, database: str) -> None:
+    row = commit_job(connect_as, job(Status.DELIVERING))
     with psycopg.connect(database, autocommit=True) as superuser, pytest.raises(psycopg.Error) as refused:
-        finished(superuser, row)
+        mark_completed(superuser, row)
     assert refused.value.sqlstate == "XJ002"
-    finished(login(Role.OWNER), row)
-    assert status(login, row) == Status.COMPLETED
+    mark_completed(connect_as(Role.OWNER), row)
+    assert get_status(connect_as, row) == Status.COMPLETED
 
 
-def test_many_moves_in_one_transaction_each_need_their_own_event(login: Login) -> None:
-    row, worker = committed(login, job(Status.RUNNING)), login(Role.WORKER)
-    both = [carried(Status.RUNNING, Status.DELIVERING), carried(Status.DELIVERING, Status.COMPLETED)]
-    for kinds, kept in (
+def test_each_transition_in_transaction_needs_its_own_event(connect_as: Connect) -> None:
+    row = commit_job(connect_as, job(Status.RUNNING))
+    worker = connect_as(Role.WORKER)
+    both = [changes_for(Status.RUNNING, Status.DELIVERING), changes_for(Status.DELIVERING, Status.COMPLETED)]
+    for kinds, commits in (
         (["DeliveryAuthorized"], False),
         (["Finished"], False),
         (["DeliveryAuthorized", "Finished"], True),
     ):
         worker.execute("BEGIN")
         for changes in both:
-            worker.execute(*update_of(row, changes))
+            worker.execute(*update_job(row, changes))
         for kind in kinds:
-            worker.execute(*event_of(row, kind))
-        if kept:
+            worker.execute(*insert_event(row, kind))
+        if commits:
             worker.execute("COMMIT")
         else:
             with pytest.raises(psycopg.Error) as refused:
                 worker.execute("COMMIT")
-            assert refused.value.sqlstate == PROOF
-    assert status(login, row) == Status.COMPLETED
+            assert refused.value.sqlstate == MISSING_PROOF
+    assert get_status(connect_as, row) == Status.COMPLETED

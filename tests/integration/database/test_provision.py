@@ -1,4 +1,4 @@
-"""provision_roles on a server of its own: from nothing, again, and from every kind of disorder."""
+"""Provisioning of roles, database and grants, on a dedicated PostgreSQL server."""
 
 import io
 import os
@@ -22,7 +22,7 @@ from exports.states import Role
 
 DATABASE = "exports"
 MANAGER = "a_manager"
-"""An administrator who may create roles and databases and is no superuser, as managed servers give one."""
+"""An administrator without superuser rights, as managed PostgreSQL services provide."""
 
 
 @pytest.fixture(scope="module")
@@ -42,7 +42,7 @@ def server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
 
 @pytest.fixture
 def urls(server: Stack) -> Iterator[ConnectionUrls]:
-    """Return addresses on a server that has neither roles nor database, and take both away afterwards."""
+    """Yield the URLs for an empty server, and drop the database and roles afterwards."""
     url = server.postgres.url
     yield ConnectionUrls(url(), {role: url(role, DATABASE) for role in Role})
     with connect(url()) as admin:
@@ -52,8 +52,8 @@ def urls(server: Stack) -> Iterator[ConnectionUrls]:
 
 
 @pytest.fixture
-def ready(urls: ConnectionUrls) -> ConnectionUrls:
-    """Return addresses on a server that has been provisioned once."""
+def provisioned(urls: ConnectionUrls) -> ConnectionUrls:
+    """Return the URLs for a provisioned server."""
     provision(urls)
     return urls
 
@@ -69,22 +69,22 @@ def value(url: str, query: str) -> Any:
     return row[0]
 
 
-def disorder(urls: ConnectionUrls, statement: str, database: str = "postgres") -> None:
+def execute_as_admin(urls: ConnectionUrls, statement: str, database: str = "postgres") -> None:
     with connect(make_conninfo(urls.admin_url, dbname=database)) as admin:
         admin.execute(statement)
 
 
-def test_a_server_that_was_set_up_without_a_locale_is_provisioned_too(urls: ConnectionUrls) -> None:
-    with connect(urls.admin_url) as admin:  # its sessions begin as those of a database in SQL_ASCII do
+def test_provisioning_supports_sql_ascii_server(urls: ConnectionUrls) -> None:
+    with connect(urls.admin_url) as admin:  # simulates a SQL_ASCII database
         admin.execute("ALTER ROLE CURRENT_USER SET client_encoding = 'SQL_ASCII'")
     try:
         provision(urls)
         assert check(urls) == []
     finally:
-        disorder(urls, "ALTER ROLE CURRENT_USER RESET client_encoding")
+        execute_as_admin(urls, "ALTER ROLE CURRENT_USER RESET client_encoding")
 
 
-def test_from_nothing_it_makes_all_logins_and_the_owners_database(urls: ConnectionUrls) -> None:
+def test_first_run_creates_roles_and_database(urls: ConnectionUrls) -> None:
     output = provision(urls)
     assert [f"role {role} does not exist" for role in Role] == output[: len(Role)]
     assert f"database {DATABASE} did not exist" in output
@@ -94,13 +94,13 @@ def test_from_nothing_it_makes_all_logins_and_the_owners_database(urls: Connecti
     assert value(urls.admin_url, f"{owner} WHERE datname = '{DATABASE}'") == "exports_owner UTF8"
 
 
-def test_a_second_run_finds_nothing_to_do(ready: ConnectionUrls) -> None:
-    assert provision(ready) == []
-    assert check(ready) == []
+def test_second_run_changes_nothing(provisioned: ConnectionUrls) -> None:
+    assert provision(provisioned) == []
+    assert check(provisioned) == []
 
 
-def test_the_owner_may_create_tables_and_the_others_may_not(ready: ConnectionUrls) -> None:
-    for role, url in ready.role_urls.items():
+def test_only_owner_can_create_tables(provisioned: ConnectionUrls) -> None:
+    for role, url in provisioned.role_urls.items():
         with connect(url) as session:
             session.execute("SET default_transaction_read_only = off")
             if role is Role.OWNER:
@@ -110,15 +110,15 @@ def test_the_owner_may_create_tables_and_the_others_may_not(ready: ConnectionUrl
                     session.execute("CREATE TABLE theirs (id int)")
 
 
-def test_nobody_else_may_connect_to_the_database(ready: ConnectionUrls) -> None:
-    disorder(ready, f"CREATE ROLE {MANAGER} LOGIN PASSWORD 'secret'")
-    parts = urlsplit(ready.admin_url)
+def test_unrelated_role_cannot_connect(provisioned: ConnectionUrls) -> None:
+    execute_as_admin(provisioned, f"CREATE ROLE {MANAGER} LOGIN PASSWORD 'secret'")
+    parts = urlsplit(provisioned.admin_url)
     url = f"postgresql://{MANAGER}:secret@{parts.hostname}:{parts.port}/{DATABASE}"
     with pytest.raises(psycopg.OperationalError, match="permission denied for database"):
         connect(url)
 
 
-BOUNDS = {
+TIMEOUTS = {
     "lock_timeout",
     "statement_timeout",
     "idle_in_transaction_session_timeout",
@@ -126,17 +126,17 @@ BOUNDS = {
 }
 
 
-def test_every_session_starts_with_its_roles_bounds(ready: ConnectionUrls) -> None:
-    for role, url in ready.role_urls.items():
+def test_sessions_start_with_role_timeouts(provisioned: ConnectionUrls) -> None:
+    for role, url in provisioned.role_urls.items():
         with connect(url) as session:
             query = "SELECT name, setting, unit FROM pg_settings WHERE source = 'user'"
             settings = {name: (setting, unit) for name, setting, unit in session.execute(query)}
         assert settings.keys() == roles.DEFAULTS[role].keys()
-        assert settings.keys() >= BOUNDS
-        assert all(int(settings[name][0]) > 0 and settings[name][1] == "ms" for name in BOUNDS)
+        assert settings.keys() >= TIMEOUTS
+        assert all(int(settings[name][0]) > 0 and settings[name][1] == "ms" for name in TIMEOUTS)
 
 
-def test_a_lock_wait_and_a_statement_end_before_a_lease_can_be_renewed() -> None:
+def test_worker_timeouts_are_shorter_than_renewal_interval() -> None:
     worker = roles.DEFAULTS[Role.WORKER]
     assert (worker["lock_timeout"], worker["statement_timeout"]) == ("5s", "15s")  # renewed every 20 s, lapses at 60 s
 
@@ -152,72 +152,76 @@ WRONG = {
     "ALTER ROLE exports_worker NOLOGIN": "role exports_worker should be LOGIN",
     "GRANT exports_owner TO exports_worker": "role exports_worker is a member of exports_owner",
     "GRANT pg_read_all_data TO exports_api": "role exports_api is a member of pg_read_all_data",
-    "ALTER ROLE exports_worker SET lock_timeout = 0": "role exports_worker starts with",
-    "ALTER ROLE exports_acknowledger SET search_path = mine": "role exports_acknowledger starts with",
-    "ALTER ROLE exports_reconciler RESET ALL": "role exports_reconciler starts with",
+    "ALTER ROLE exports_worker SET lock_timeout = 0": "role exports_worker has wrong session defaults",
+    "ALTER ROLE exports_acknowledger SET search_path = mine": "role exports_acknowledger has wrong session defaults",
+    "ALTER ROLE exports_reconciler RESET ALL": "role exports_reconciler has wrong session defaults",
     f"GRANT CONNECT, TEMPORARY ON DATABASE {DATABASE} TO PUBLIC": "excess: CONNECT ON DATABASE exports TO PUBLIC",
     f"GRANT CREATE ON DATABASE {DATABASE} TO exports_api": "excess: CREATE ON DATABASE exports TO exports_api",
     f"REVOKE CONNECT ON DATABASE {DATABASE} FROM exports_api": "missing: CONNECT ON DATABASE exports TO exports_api",
 }
 
 
-def test_each_disorder_is_found_by_name_and_all_are_put_right(ready: ConnectionUrls) -> None:
+def test_misconfigurations_are_reported_and_repaired(provisioned: ConnectionUrls) -> None:
     for statement in WRONG:
-        disorder(ready, statement)
-    for found in (check(ready), provision(ready)):
-        assert [sentence for sentence in WRONG.values() if not any(line.startswith(sentence) for line in found)] == []
-    assert check(ready) == []
+        execute_as_admin(provisioned, statement)
+    for found in (check(provisioned), provision(provisioned)):
+        assert [message for message in WRONG.values() if not any(line.startswith(message) for line in found)] == []
+    assert check(provisioned) == []
 
 
-def test_a_membership_somebody_else_granted_is_ended_too(ready: ConnectionUrls) -> None:
-    disorder(ready, f"CREATE ROLE {MANAGER} CREATEROLE; GRANT exports_owner TO {MANAGER} WITH ADMIN OPTION")
-    disorder(ready, f"SET ROLE {MANAGER}; GRANT exports_owner TO exports_api")
-    provision(ready)
-    assert check(ready) == []
-    disorder(ready, f"DROP OWNED BY {MANAGER}; REVOKE exports_owner FROM {MANAGER}")
+def test_membership_granted_by_another_role_is_revoked(provisioned: ConnectionUrls) -> None:
+    execute_as_admin(
+        provisioned, f"CREATE ROLE {MANAGER} CREATEROLE; GRANT exports_owner TO {MANAGER} WITH ADMIN OPTION"
+    )
+    execute_as_admin(provisioned, f"SET ROLE {MANAGER}; GRANT exports_owner TO exports_api")
+    provision(provisioned)
+    assert check(provisioned) == []
+    execute_as_admin(provisioned, f"DROP OWNED BY {MANAGER}; REVOKE exports_owner FROM {MANAGER}")
 
 
-def test_a_role_that_was_dropped_comes_back_with_its_rights(ready: ConnectionUrls) -> None:
-    disorder(ready, "DROP OWNED BY exports_auditor", DATABASE)
-    disorder(ready, f"REVOKE ALL ON DATABASE {DATABASE} FROM exports_auditor; DROP ROLE exports_auditor")
-    assert "role exports_auditor does not exist" in check(ready)
-    provision(ready)
-    assert check(ready) == []
-    assert value(ready.role_urls[Role.AUDITOR], "SELECT current_user") == Role.AUDITOR
+def test_dropped_role_is_recreated_with_privileges(provisioned: ConnectionUrls) -> None:
+    execute_as_admin(provisioned, "DROP OWNED BY exports_auditor", DATABASE)
+    execute_as_admin(provisioned, f"REVOKE ALL ON DATABASE {DATABASE} FROM exports_auditor; DROP ROLE exports_auditor")
+    assert "role exports_auditor does not exist" in check(provisioned)
+    provision(provisioned)
+    assert check(provisioned) == []
+    assert value(provisioned.role_urls[Role.AUDITOR], "SELECT current_user") == Role.AUDITOR
 
 
-def test_a_changed_password_is_the_one_in_the_address(ready: ConnectionUrls) -> None:
-    disorder(ready, "ALTER ROLE exports_api PASSWORD 'another'")
+def test_changed_password_is_reset_from_url(provisioned: ConnectionUrls) -> None:
+    execute_as_admin(provisioned, "ALTER ROLE exports_api PASSWORD 'another'")
     with pytest.raises(psycopg.OperationalError):
-        connect(ready.role_urls[Role.API])
-    provision(ready)
-    assert value(ready.role_urls[Role.API], "SELECT 1") == 1
+        connect(provisioned.role_urls[Role.API])
+    provision(provisioned)
+    assert value(provisioned.role_urls[Role.API], "SELECT 1") == 1
 
 
-def test_a_role_without_an_address_is_made_and_keeps_its_password(ready: ConnectionUrls) -> None:
+def test_role_without_url_keeps_its_password(provisioned: ConnectionUrls) -> None:
     fewer = replace(
-        ready, role_urls={role: url for role, url in ready.role_urls.items() if role is not Role.RECONCILER}
+        provisioned, role_urls={role: url for role, url in provisioned.role_urls.items() if role is not Role.RECONCILER}
     )
     provision(fewer)
-    assert value(ready.role_urls[Role.RECONCILER], "SELECT 1") == 1
+    assert value(provisioned.role_urls[Role.RECONCILER], "SELECT 1") == 1
 
 
-def test_a_database_of_somebody_else_is_given_to_the_owner(urls: ConnectionUrls) -> None:
-    disorder(urls, f"CREATE DATABASE {DATABASE}")
+def test_existing_database_is_transferred_to_owner(urls: ConnectionUrls) -> None:
+    execute_as_admin(urls, f"CREATE DATABASE {DATABASE}")
     assert f"database {DATABASE} belonged to postgres" in provision(urls)
     assert check(urls) == []
 
 
-def test_a_schema_from_before_postgresql_15_is_given_to_the_databases_owner(ready: ConnectionUrls) -> None:
-    disorder(ready, "ALTER SCHEMA public OWNER TO postgres; GRANT CREATE ON SCHEMA public TO PUBLIC", DATABASE)
-    output = provision(ready)
+def test_legacy_public_schema_is_transferred_to_owner(provisioned: ConnectionUrls) -> None:
+    execute_as_admin(
+        provisioned, "ALTER SCHEMA public OWNER TO postgres; GRANT CREATE ON SCHEMA public TO PUBLIC", DATABASE
+    )
+    output = provision(provisioned)
     assert "schema public did not belong to the database's owner" in output
     assert "excess: CREATE ON SCHEMA public TO PUBLIC" in output
-    assert check(ready) == []
+    assert check(provisioned) == []
 
 
-def test_an_administrator_who_is_no_superuser_is_enough(urls: ConnectionUrls) -> None:
-    disorder(urls, f"CREATE ROLE {MANAGER} LOGIN CREATEROLE CREATEDB PASSWORD 'secret'")
+def test_provisioning_does_not_require_superuser(urls: ConnectionUrls) -> None:
+    execute_as_admin(urls, f"CREATE ROLE {MANAGER} LOGIN CREATEROLE CREATEDB PASSWORD 'secret'")
     parts = urlsplit(urls.admin_url)
     managed = replace(urls, admin_url=f"postgresql://{MANAGER}:secret@{parts.hostname}:{parts.port}/postgres")
     provision(managed)
@@ -225,14 +229,14 @@ def test_an_administrator_who_is_no_superuser_is_enough(urls: ConnectionUrls) ->
     assert provision(managed) == []
     member = f"pg_has_role('{MANAGER}', '{Role.OWNER}', 'USAGE')"
     assert value(urls.admin_url, f"SELECT {member}") is False
-    disorder(urls, f"DROP DATABASE {DATABASE} WITH (FORCE)")
-    disorder(urls, f"REASSIGN OWNED BY {MANAGER} TO postgres; DROP OWNED BY {MANAGER}")
+    execute_as_admin(urls, f"DROP DATABASE {DATABASE} WITH (FORCE)")
+    execute_as_admin(urls, f"REASSIGN OWNED BY {MANAGER} TO postgres; DROP OWNED BY {MANAGER}")
     for role in Role:
-        disorder(urls, f"DROP ROLE {role}")
+        execute_as_admin(urls, f"DROP ROLE {role}")
 
 
 def as_manager(urls: ConnectionUrls, attributes: str) -> ConnectionUrls:
-    disorder(urls, f"CREATE ROLE {MANAGER} LOGIN {attributes} PASSWORD 'secret'")
+    execute_as_admin(urls, f"CREATE ROLE {MANAGER} LOGIN {attributes} PASSWORD 'secret'")
     return replace(urls, admin_url=make_conninfo(urls.admin_url, user=MANAGER, password="secret", dbname=DATABASE))
 
 
@@ -245,12 +249,12 @@ def test_missing_privilege_fails_before_any_change(urls: ConnectionUrls, attribu
 
 def test_database_is_created_while_postgres_database_is_closed(urls: ConnectionUrls) -> None:
     managed = as_manager(urls, "CREATEROLE CREATEDB")
-    disorder(urls, "REVOKE CONNECT ON DATABASE postgres FROM PUBLIC")
+    execute_as_admin(urls, "REVOKE CONNECT ON DATABASE postgres FROM PUBLIC")
     try:
         provision(managed)
         assert provision(managed) == []
     finally:
-        disorder(urls, "GRANT CONNECT ON DATABASE postgres TO PUBLIC")
+        execute_as_admin(urls, "GRANT CONNECT ON DATABASE postgres TO PUBLIC")
 
 
 @pytest.mark.parametrize("attributes", ["CREATEROLE", "CREATEROLE CREATEDB"])
@@ -265,8 +269,8 @@ def test_database_is_created_while_postgres_database_is_closed(urls: ConnectionU
 )
 def test_database_created_by_provider_is_usable(urls: ConnectionUrls, attributes: str, schema: str) -> None:
     managed = as_manager(urls, attributes)
-    disorder(urls, f"CREATE DATABASE {DATABASE} OWNER {MANAGER}")
-    disorder(urls, f"ALTER SCHEMA public {schema}", DATABASE)
+    execute_as_admin(urls, f"CREATE DATABASE {DATABASE} OWNER {MANAGER}")
+    execute_as_admin(urls, f"ALTER SCHEMA public {schema}", DATABASE)
 
     provision(managed)
 
@@ -278,51 +282,51 @@ def test_database_created_by_provider_is_usable(urls: ConnectionUrls, attributes
 
 def test_inaccessible_schema_error_names_a_working_fix(urls: ConnectionUrls) -> None:
     managed = as_manager(urls, "CREATEROLE CREATEDB")
-    disorder(urls, f"CREATE DATABASE {DATABASE} OWNER {MANAGER}")
-    disorder(urls, "ALTER SCHEMA public OWNER TO postgres; REVOKE ALL ON SCHEMA public FROM PUBLIC", DATABASE)
+    execute_as_admin(urls, f"CREATE DATABASE {DATABASE} OWNER {MANAGER}")
+    execute_as_admin(urls, "ALTER SCHEMA public OWNER TO postgres; REVOKE ALL ON SCHEMA public FROM PUBLIC", DATABASE)
     with pytest.raises(ProvisioningError) as raised:
         provision(managed)
 
-    disorder(urls, str(raised.value).partition("run: ")[2], DATABASE)
+    execute_as_admin(urls, str(raised.value).partition("run: ")[2], DATABASE)
 
     provision(managed)
     assert check(managed) == []
 
 
 def test_database_of_another_application_is_not_taken_over(urls: ConnectionUrls) -> None:
-    disorder(urls, f"CREATE DATABASE {DATABASE}")
-    disorder(urls, "CREATE TABLE invoices ()", DATABASE)
+    execute_as_admin(urls, f"CREATE DATABASE {DATABASE}")
+    execute_as_admin(urls, "CREATE TABLE invoices ()", DATABASE)
     with pytest.raises(ProvisioningError, match="invoices"):
         provision(urls)
 
 
-def test_other_secret_does_not_lock_out_existing_installation(ready: ConnectionUrls) -> None:
+def test_other_secret_does_not_lock_out_existing_installation(provisioned: ConnectionUrls) -> None:
     changed = replace(
-        ready, role_urls={role: make_conninfo(url, password="new") for role, url in ready.role_urls.items()}
+        provisioned, role_urls={role: make_conninfo(url, password="new") for role, url in provisioned.role_urls.items()}
     )
     with pytest.raises(ProvisioningError, match="--reset-passwords"):
         provision(changed)
-    assert value(ready.role_urls[Role.API], "SELECT 1") == 1
+    assert value(provisioned.role_urls[Role.API], "SELECT 1") == 1
 
     provision(changed, reset_passwords=True)
     assert value(changed.role_urls[Role.API], "SELECT 1") == 1
 
 
-def test_an_address_that_names_another_role_is_refused(urls: ConnectionUrls) -> None:
+def test_url_with_wrong_role_name_is_rejected(urls: ConnectionUrls) -> None:
     with pytest.raises(ProvisioningError, match="exports_api is fixed"):
         replace(urls, role_urls=dict(urls.role_urls) | {Role.API: urls.role_urls[Role.WORKER]})
 
 
 @pytest.mark.parametrize("missing", [{"admin_url": ""}, {"role_urls": {}}], ids=["administrator", "owner"])
-def test_without_administrator_or_owner_it_says_what_it_needs(urls: ConnectionUrls, missing: dict[str, Any]) -> None:
+def test_missing_url_error_names_required_settings(urls: ConnectionUrls, missing: dict[str, Any]) -> None:
     with pytest.raises(ProvisioningError, match="ADMIN_DATABASE_URL and MIGRATION_DATABASE_URL"):
         replace(urls, **missing)
 
 
-def test_the_command_prints_what_differed_and_check_fails(ready: ConnectionUrls, settings: Any) -> None:
-    settings.ADMIN_DATABASE_URL = ready.admin_url
-    settings.ROLE_DATABASE_URLS = {role.removeprefix("exports_"): url for role, url in ready.role_urls.items()}
-    disorder(ready, "ALTER ROLE exports_api CREATEDB")
+def test_command_reports_differences_and_check_option_fails(provisioned: ConnectionUrls, settings: Any) -> None:
+    settings.ADMIN_DATABASE_URL = provisioned.admin_url
+    settings.ROLE_DATABASE_URLS = {role.removeprefix("exports_"): url for role, url in provisioned.role_urls.items()}
+    execute_as_admin(provisioned, "ALTER ROLE exports_api CREATEDB")
     with pytest.raises(CommandError, match="1 differences"):
         call_command("provision_roles", check=True, stdout=io.StringIO())
     printed = io.StringIO()
@@ -331,29 +335,29 @@ def test_the_command_prints_what_differed_and_check_fails(ready: ConnectionUrls,
     call_command("provision_roles", check=True, stdout=io.StringIO())
 
 
-def test_a_server_that_does_not_answer_is_one_clear_sentence(urls: ConnectionUrls, settings: Any) -> None:
-    nowhere = urlsplit(urls.admin_url)._replace(netloc="postgres:x@127.0.0.1:1").geturl()
-    settings.ADMIN_DATABASE_URL = nowhere
+def test_unreachable_server_raises_command_error(urls: ConnectionUrls, settings: Any) -> None:
+    unreachable_url = urlsplit(urls.admin_url)._replace(netloc="postgres:x@127.0.0.1:1").geturl()
+    settings.ADMIN_DATABASE_URL = unreachable_url
     settings.ROLE_DATABASE_URLS = {"owner": urls.role_urls[Role.OWNER]}
     with pytest.raises(CommandError, match="Connection refused"):
         call_command("provision_roles", stdout=io.StringIO())
 
 
-def test_no_password_reaches_the_servers_log(server: Stack, ready: ConnectionUrls) -> None:
-    disorder(ready, "ALTER SYSTEM SET log_statement = 'all'")
-    disorder(ready, "SELECT pg_reload_conf()")
-    provision(ready)
-    disorder(ready, "ALTER SYSTEM RESET log_statement")
-    disorder(ready, "SELECT pg_reload_conf()")
+def test_passwords_do_not_appear_in_server_log(server: Stack, provisioned: ConnectionUrls) -> None:
+    execute_as_admin(provisioned, "ALTER SYSTEM SET log_statement = 'all'")
+    execute_as_admin(provisioned, "SELECT pg_reload_conf()")
+    provision(provisioned)
+    execute_as_admin(provisioned, "ALTER SYSTEM RESET log_statement")
+    execute_as_admin(provisioned, "SELECT pg_reload_conf()")
     log = (server.directory.path / "logs/postgres.log").read_text(encoding="utf-8")
     assert "ALTER ROLE" in log
-    assert not [role for role in Role if ready.passwords[role] in log]
+    assert not [role for role in Role if provisioned.passwords[role] in log]
 
 
-def test_a_migration_before_all_roles_exist_grants_to_those_that_do(urls: ConnectionUrls) -> None:
+def test_grants_skip_roles_that_do_not_exist(urls: ConnectionUrls) -> None:
     password = urls.passwords[Role.OWNER]
-    disorder(urls, f"CREATE ROLE exports_owner LOGIN PASSWORD '{password}'; CREATE ROLE exports_worker")
-    disorder(urls, f"CREATE DATABASE {DATABASE} OWNER exports_owner")
+    execute_as_admin(urls, f"CREATE ROLE exports_owner LOGIN PASSWORD '{password}'; CREATE ROLE exports_worker")
+    execute_as_admin(urls, f"CREATE DATABASE {DATABASE} OWNER exports_owner")
     with connect(urls.role_urls[Role.OWNER]) as owner:
         owner.execute("CREATE TABLE tenants (id uuid)")
         apply_grants(owner)

@@ -1,11 +1,11 @@
-"""The tables are the reference's, with additions; models, migrations and the queries that need an index agree."""
+"""The protocol tables keep their published schema, and the migrations match the models."""
 
 from django.core.management import call_command
 
 from tests.support.database.guards import Sandbox
 
-# As the reference states it, to the letter.
-REFERENCE = """
+# External clients rely on these columns, constraints and indexes. They may be added to, but not changed.
+PUBLISHED_SCHEMA = """
 CREATE TABLE export_jobs (
     id                       uuid PRIMARY KEY,
     tenant_id                uuid NOT NULL,
@@ -97,7 +97,7 @@ CREATE TABLE outbox (
 );
 """
 
-# With only one schema in the search path, both describe themselves in the same words.
+# With a single schema in the search path, the descriptions have no schema names and can be compared.
 _DESCRIPTION = """
 SELECT 'column', attrelid::regclass || '.' || attname, format_type(atttypid, atttypmod) || ' ' || attnotnull || ' '
        || attidentity::text || ' ' || coalesce(pg_get_expr(adbin, adrelid), '')
@@ -111,15 +111,17 @@ SELECT 'index', indexname, replace(indexdef, schemaname || '.', '') FROM pg_inde
 """
 
 
-def test_the_five_tables_are_the_references_with_additions(sandbox: Sandbox) -> None:
-    ours = set(sandbox.connection.execute(_DESCRIPTION).fetchall())
-    sandbox.connection.execute("CREATE SCHEMA reference; SET LOCAL search_path = reference")
-    sandbox.connection.execute(REFERENCE)
-    references = set(sandbox.connection.execute(_DESCRIPTION).fetchall())
-    assert references - ours == set()
-    unique = {name for kind, name, text in ours if kind == "index" and "UNIQUE" in text and " ON export_jobs " in text}
-    assert unique <= {name for _, name, _ in references}
+def test_protocol_tables_include_published_schema(sandbox: Sandbox) -> None:
+    actual = set(sandbox.connection.execute(_DESCRIPTION).fetchall())
+    sandbox.connection.execute("CREATE SCHEMA published; SET LOCAL search_path = published")
+    sandbox.connection.execute(PUBLISHED_SCHEMA)
+    published = set(sandbox.connection.execute(_DESCRIPTION).fetchall())
+    assert published - actual == set()
+    unique = {
+        name for kind, name, text in actual if kind == "index" and "UNIQUE" in text and " ON export_jobs " in text
+    }
+    assert unique <= {name for _, name, _ in published}
 
 
-def test_the_models_and_the_migrations_agree() -> None:
+def test_migrations_match_models() -> None:
     call_command("makemigrations", check=True, dry_run=True, verbosity=0)

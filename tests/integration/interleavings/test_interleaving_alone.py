@@ -1,15 +1,17 @@
-"""Everything that can be done, from every starting state, alone: what the pairs rest on."""
+"""Every action matches the model when it runs alone, from every initial state."""
 
 import pytest
 
-from tests.support.interleavings.bench import Connections
-from tests.support.interleavings.orders import Interleaving, expect_all
-from tests.support.interleavings.possible import actions_on
+from tests.support.interleavings.action_generator import actions_on
+from tests.support.interleavings.explorer import Interleaving, expect_all
+from tests.support.interleavings.harness import Harness
 from tests.support.interleavings.setups import SETUPS
+
+pytestmark = pytest.mark.django_db
 
 
 @pytest.mark.parametrize("name", SETUPS)
-def test_an_action_alone_does_what_the_table_says_and_keeps_every_promise(bench: Connections, name: str) -> None:
+def test_single_action_matches_model(harness: Harness, name: str) -> None:
     setup = SETUPS[name]
     for action in actions_on(setup):
-        expect_all(bench, Interleaving(setup, (action,)), "alone")
+        expect_all(harness, Interleaving(setup, (action,)), "alone")

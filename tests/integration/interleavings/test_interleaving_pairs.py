@@ -1,14 +1,17 @@
-"""Two statements meet on a row: every order of their steps, every wait that is due and none that is not.
+"""Every pair of conflicting actions, in every order of their statements, commits and rollbacks.
 
-The first commits, and again rolls back; then the second goes on. After each schedule the answers, the rows and the
-rules of the audit are checked.
+After each schedule, the results, lock waits and rows are compared with the model, and the audit rules are checked.
 """
 
-from tests.support.interleavings.bench import Connections
-from tests.support.interleavings.orders import expect_all
+import pytest
+
+from tests.support.interleavings.explorer import expect_all
+from tests.support.interleavings.harness import Harness
 from tests.support.interleavings.pairs import all_pairs
 
+pytestmark = pytest.mark.django_db
 
-def test_two_at_once_end_as_one_after_the_other_and_keep_every_promise(bench: Connections) -> None:
+
+def test_concurrent_action_pairs_match_model(harness: Harness) -> None:
     for pair in all_pairs():
-        expect_all(bench, pair, "pairs")
+        expect_all(harness, pair, "pairs")

@@ -1,4 +1,4 @@
-"""Each guard of names and sequences passes its check, and fails it when mutated."""
+"""Mutation tests for the guards on file names and sequential delivery."""
 
 from collections.abc import Callable
 from dataclasses import replace

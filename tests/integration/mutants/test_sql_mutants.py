@@ -1,8 +1,6 @@
-"""Every guard is taken away once, and something must notice: `make mutants` fails for each one that nobody misses.
+"""Mutation tests: removing any guard from a statement must make an interleaving test fail.
 
-A mutated statement runs through the schedules of tests/integration/interleavings as the owner, so that neither a grant
-nor a
-trigger refuses in its place.
+Mutants run as the owner, so that grants and triggers cannot compensate for the missing guard.
 """
 
 from collections.abc import Iterator
@@ -11,40 +9,37 @@ import pytest
 
 from exports.sql import STATEMENTS
 from exports.states import Role
-from tests.integration.interleavings.conftest import bench
-from tests.support.interleavings.bench import Connections
-from tests.support.interleavings.orders import Interleaving, explore
+from tests.support.interleavings.action_generator import actions_on
+from tests.support.interleavings.explorer import Interleaving, explore
+from tests.support.interleavings.harness import Harness
 from tests.support.interleavings.pairs import all_pairs
-from tests.support.interleavings.possible import actions_on
 from tests.support.interleavings.setups import SETUPS
 from tests.support.mutants.equivalent import EQUIVALENT
 from tests.support.mutants.sequence_guards import STATEMENT_GUARDS
 from tests.support.mutants.sql_mutants import Mutant, make_mutants
-
-__all__ = ["bench"]
 
 pytestmark = pytest.mark.django_db
 
 MUTANTS = [mutant for name, each in STATEMENTS.items() for mutant in make_mutants(name, each.text)]
 GUARDS = [mutant for mutant in MUTANTS if str(mutant) not in {*EQUIVALENT, *STATEMENT_GUARDS}]
 SAMPLE = {mutant.statement: mutant for mutant in GUARDS if "%(job_id)s" not in mutant.without}.values()
-"""One guard of each statement, for every run of the tests: the negative control of the interleavings."""
+"""One mutant per statement. These run in the regular suite, as negative controls for the interleaving tests."""
 
 
-def is_noticed(bench: Connections, mutant: Mutant) -> bool:
-    """Whether some schedule gives a wrong answer, wait or row, or violates a rule of the audit."""
+def is_detected(harness: Harness, mutant: Mutant) -> bool:
+    """Return whether the mutant makes any schedule deviate from the model or violate an audit rule."""
     texts = {mutant.statement: mutant.text}
     for scenario in find_scenarios(mutant.statement):
         changed = Interleaving(scenario.setup, scenario.actions, texts, Role.OWNER, with_rollbacks=False)
-        for outcome in explore(bench, changed):
-            assert "error 42" not in str(outcome), f"{mutant} is no statement: {outcome}"
+        for outcome in explore(harness, changed):
+            assert "error 42" not in str(outcome), f"{mutant} is invalid SQL: {outcome}"
             if not outcome.is_as_expected:
                 return True
     return False
 
 
 def find_scenarios(statement: str) -> Iterator[Interleaving]:
-    """Return every schedule that runs the statement, alone first."""
+    """Yield the scenarios that run a statement: first single actions, then pairs."""
     for setup in SETUPS.values():
         for action in actions_on(setup):
             if statement in action.statements:
@@ -53,14 +48,14 @@ def find_scenarios(statement: str) -> Iterator[Interleaving]:
 
 
 @pytest.mark.parametrize("mutant", SAMPLE, ids=str)
-def test_a_statement_without_one_of_its_guards_is_noticed(bench: Connections, mutant: Mutant) -> None:
-    assert is_noticed(bench, mutant)
+def test_sample_mutant_is_detected(harness: Harness, mutant: Mutant) -> None:
+    assert is_detected(harness, mutant)
 
 
 @pytest.mark.mutants
 @pytest.mark.parametrize("mutant", GUARDS, ids=str)
-def test_each_guard_of_each_statement_is_missed(bench: Connections, mutant: Mutant) -> None:
-    assert is_noticed(bench, mutant), f"nothing notices {mutant}"
+def test_every_mutant_is_detected(harness: Harness, mutant: Mutant) -> None:
+    assert is_detected(harness, mutant), f"no schedule detects {mutant}"
 
 
 def test_every_equivalent_mutant_exists() -> None:

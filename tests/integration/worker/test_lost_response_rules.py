@@ -63,14 +63,14 @@ def resolve_write(write: Any, *, seconds: float = 5.0, using: str = "worker") ->
     return write_or_reread(write, lambda: REREAD, unknown=UNKNOWN, give_up_at=time.monotonic() + seconds, using=using)
 
 
-@pytest.mark.parametrize("code", sorted(lost_response.NOT_APPLIED))
+@pytest.mark.parametrize("code", sorted(lost_response.TRANSIENT_SQLSTATES))
 def test_transient_error_is_retried_without_a_reread(code: str) -> None:
     write = Write(code, times=2)
     assert resolve_write(write) == APPLIED
     assert write.tries == 3
 
 
-@pytest.mark.parametrize("code", sorted(lost_response.NOT_APPLIED))
+@pytest.mark.parametrize("code", sorted(lost_response.TRANSIENT_SQLSTATES))
 def test_transient_error_at_the_deadline_causes_a_reread(code: str) -> None:
     write = Write(code, times=1_000)
     assert resolve_write(write, seconds=0.0) == REREAD

@@ -1,6 +1,7 @@
-"""Words for what the database answers, and a transaction in which any login can be tried and nothing stays."""
+"""SQLSTATE constants and a sandbox transaction for testing grants and triggers."""
 
-from collections.abc import Mapping, Sequence
+import uuid
+from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
 import psycopg
@@ -10,63 +11,77 @@ from exports.states import Role
 from tests.support.database.initial_states import Row, insert
 
 Step = str | tuple[Any, Any]
+Connect = Callable[[str], psycopg.Connection[Any]]
+"""Returns a connection that is authenticated as the given role."""
 OK = "ok"
 DENIED = "42501"
-BIRTH, MOVE, CONDITION, COLUMN, KIND, PROOF = "XJ001", "XJ002", "XJ003", "XJ004", "XJ005", "XJ006"
+INVALID_CREATION = "XJ001"
+FORBIDDEN_TRANSITION = "XJ002"
+FAILED_CONDITION = "XJ003"
+FORBIDDEN_COLUMN = "XJ004"
+FORBIDDEN_KIND = "XJ005"
+MISSING_PROOF = "XJ006"
 CHECK_VIOLATED = "23514"
 
-STRANGER = "a_stranger"
+UNRELATED_ROLE = "unrelated_role"
 SUPERUSER = "postgres"
-PEOPLE_AND_STRANGERS = (*(role.value for role in Role if role is not Role.OWNER), STRANGER, SUPERUSER)
-"""Every login but the owner's: the six, one the project does not know, and a superuser."""
+NON_OWNER_ROLES = (*(role.value for role in Role if role is not Role.OWNER), UNRELATED_ROLE, SUPERUSER)
+"""Every application role except the owner, plus an unrelated role and the superuser."""
+_GUARDED_TABLES = sql.SQL("export_jobs, deliveries, export_attempt_events, cancellation_requests, outbox")
 
 
 class Sandbox:
-    """One superuser's transaction: rows are made as the owner, tried as anybody, and rolled back."""
+    """A superuser transaction in which tests insert rows and run statements as any role. It is never committed."""
 
     def __init__(self, connection: psycopg.Connection[Any]) -> None:
         self.connection = connection
 
-    def become(self, role: str) -> None:
+    def set_role(self, role: str) -> None:
         self.connection.execute(sql.SQL("SET LOCAL ROLE {}").format(sql.Identifier(role)))
 
     def seed(self, *rows: Row) -> None:
-        """Insert rows as the owner, and have what is deferred about them judged now, still as the owner."""
-        self.become(Role.OWNER)
+        """Insert jobs as the owner, and run their deferred checks before the role changes."""
+        self.set_role(Role.OWNER)
         for row in rows:
             insert(self.connection, row)
         self.connection.execute("SET CONSTRAINTS ALL IMMEDIATE")
         self.connection.execute("SET CONSTRAINTS ALL DEFERRED")
-        self.become(SUPERUSER)
+        self.set_role(SUPERUSER)
 
-    def let_all_write(self) -> None:
-        """Give every login every right on the guarded tables, so that the triggers alone decide."""
-        self.connection.execute(f"CREATE ROLE {STRANGER}")
-        everybody = sql.SQL(", ").join(map(sql.Identifier, PEOPLE_AND_STRANGERS))
-        grant = "GRANT ALL ON ALL TABLES IN SCHEMA public TO {}; GRANT USAGE ON SCHEMA public TO {}"
-        self.connection.execute(sql.SQL(grant).format(everybody, everybody))
+    def grant_all(self) -> None:
+        """Grant every role all privileges on the protocol tables, so that only the triggers can reject a write."""
+        self.connection.execute(f"CREATE ROLE {UNRELATED_ROLE}")
+        roles = sql.SQL(", ").join(map(sql.Identifier, NON_OWNER_ROLES))
+        grant = "GRANT ALL ON {} TO {}; GRANT USAGE ON SCHEMA public TO {}"
+        self.connection.execute(sql.SQL(grant).format(_GUARDED_TABLES, roles, roles))
 
-    def attempt(self, role: str, *steps: Step, proven: bool = False) -> str:
-        """Do the steps as `role` and undo them; return OK or the SQLSTATE of the refusal.
+    def attempt(self, role: str, *steps: Step, check_deferred: bool = False) -> str:
+        """Run statements as `role` and roll them back. Return OK, or the SQLSTATE of the error.
 
-        With `proven`, what is judged at commit is judged as well.
+        With `check_deferred`, deferred constraints are checked too, as they would be at commit.
         """
         try:
             with self.connection.transaction(force_rollback=True):
-                self.become(role)
+                self.set_role(role)
                 for step in steps:
                     self.connection.execute(*(step if isinstance(step, tuple) else (step,)))
-                if proven:
+                if check_deferred:
                     self.connection.execute("SET CONSTRAINTS ALL IMMEDIATE")
         except psycopg.Error as error:
             return str(error.sqlstate)
         return OK
 
     def update(
-        self, role: str, row: Row, changes: Mapping[str, Any], extra: Sequence[Step] = (), *, proven: bool = False
+        self,
+        role: str,
+        row: Row,
+        changes: Mapping[str, Any],
+        extra: Sequence[Step] = (),
+        *,
+        check_deferred: bool = False,
     ) -> str:
-        """Try to change columns of a job as `role`, with further steps before the judgement at commit."""
-        return self.attempt(role, update_of(row, changes), *extra, proven=proven)
+        """Update a job as `role`, run the `extra` statements, and roll back. Return OK or the SQLSTATE."""
+        return self.attempt(role, update_job(row, changes), *extra, check_deferred=check_deferred)
 
     def value(self, query: str, *parameters: Any) -> Any:
         row = self.connection.execute(query, parameters).fetchone()
@@ -74,15 +89,15 @@ class Sandbox:
         return row[0]
 
 
-def update_of(row: Row, changes: Mapping[str, Any]) -> tuple[Any, list[Any]]:
+def update_job(row: Row, changes: Mapping[str, Any]) -> tuple[Any, list[Any]]:
     """Return the UPDATE of one job and its parameters."""
     assignments = sql.SQL(", ").join(sql.SQL("{} = %s").format(sql.Identifier(name)) for name in changes)
     statement = sql.SQL("UPDATE export_jobs SET {} WHERE id = %s").format(assignments)
     return statement, [*changes.values(), row["id"]]
 
 
-def event_of(row: Row, kind: str) -> tuple[str, list[Any]]:
-    """Return the INSERT of an event of the job's attempt."""
+def insert_event(row: Row, kind: str) -> tuple[str, list[Any]]:
+    """Return the INSERT of an event for the job's current attempt, and its parameters."""
     statement = (
         "INSERT INTO export_attempt_events (job_id, attempt_id, kind, recorded_at)"
         " VALUES (%s, %s, %s, clock_timestamp())"
@@ -90,10 +105,16 @@ def event_of(row: Row, kind: str) -> tuple[str, list[Any]]:
     return statement, [row["id"], row["attempt_id"], kind]
 
 
-def refusal(session: psycopg.Connection[Any], statement: Any) -> str:
-    """Return the SQLSTATE with which a real session is refused, or nothing: then it was done."""
+def get_sqlstate(session: psycopg.Connection[Any], statement: Any) -> str:
+    """Run a statement and return the SQLSTATE of its error, or an empty string on success."""
     try:
         session.execute(statement)
     except psycopg.Error as error:
         return str(error.sqlstate)
     return ""
+
+
+def insert_wake_up(row: Row) -> tuple[str, list[Any]]:
+    """Return the INSERT of a wake-up for the job, and its parameters."""
+    statement = "INSERT INTO outbox (message_id, kind, job_id, created_at) VALUES (%s, 'ExportReady', %s, now())"
+    return statement, [uuid.uuid4(), row["id"]]

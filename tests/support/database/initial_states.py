@@ -1,4 +1,4 @@
-"""Rows of export_jobs in every state an export can be in, each consistent in itself, to be inserted as owner."""
+"""Raw export_jobs rows for trigger tests, which need states that the factories cannot create."""
 
 from __future__ import annotations
 
@@ -17,7 +17,8 @@ if TYPE_CHECKING:
 
 Row = dict[str, Any]
 
-LAPSED, CURRENT = timedelta(hours=-1), timedelta(hours=1)
+EXPIRED = timedelta(hours=-1)
+CURRENT = timedelta(hours=1)
 EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 NEVER_AUTHORIZED = {FailureReason.BUILD_FAILED, FailureReason.ATTEMPTS_EXHAUSTED}
 
@@ -57,7 +58,7 @@ _OF_STATUS: dict[Status, Callable[[], Row]] = {
 
 
 def job(status: Status, **values: Any) -> Row:
-    """Return one job row of that status; `values` replace columns."""
+    """Return the column values of a job in the given status. `values` overrides individual columns."""
     key = uuid.uuid4()
     row: Row = {
         "id": key,
@@ -77,21 +78,23 @@ def job(status: Status, **values: Any) -> Row:
 
 
 def replacement(original: Row, status: Status, **values: Any) -> Row:
-    """Return a replacement of `original`: its tenant, key and destination, and a reason."""
-    carried = {name: original[name] for name in ("tenant_id", "delivery_key", "destination_id")}
-    return job(status, **carried, replaces_job_id=original["id"], replacement_reason="asked to", **values)
+    """Return the column values of a job that replaces `original`."""
+    inherited = {name: original[name] for name in ("tenant_id", "delivery_key", "destination_id")}
+    return job(status, **inherited, replaces_job_id=original["id"], replacement_reason="asked to", **values)
 
 
 def insert(connection: psycopg.Connection[Any], row: Row) -> None:
-    """Insert a job with its delivery key and the events its attempt must have had."""
+    """Insert a job with its delivery key and the events that its status implies."""
     if row.get("replaces_job_id") is None:
         connection.execute(
             "INSERT INTO deliveries (tenant_id, delivery_key, original_job_id) VALUES (%s, %s, %s)",
             [row["tenant_id"], row["delivery_key"], row["id"]],
         )
     names = sql.SQL(", ").join(map(sql.Identifier, row))
-    places = sql.SQL(", ").join([sql.Placeholder()] * len(row))
-    connection.execute(sql.SQL("INSERT INTO export_jobs ({}) VALUES ({})").format(names, places), list(row.values()))
+    placeholders = sql.SQL(", ").join([sql.Placeholder()] * len(row))
+    connection.execute(
+        sql.SQL("INSERT INTO export_jobs ({}) VALUES ({})").format(names, placeholders), list(row.values())
+    )
     for kind in past_events(row):
         connection.execute(
             "INSERT INTO export_attempt_events (job_id, attempt_id, kind, recorded_at)"
@@ -101,6 +104,47 @@ def insert(connection: psycopg.Connection[Any], row: Row) -> None:
 
 
 def past_events(row: Row) -> list[str]:
-    """Return the kinds that this state cannot be without."""
+    """Return the kinds of the events that a job in this state must have."""
     claimed = ["Claimed"] if row["attempt_id"] else []
     return claimed + (["DeliveryAuthorized"] if row.get("delivery_authorized_at") else [])
+
+
+ENDS_LEASE = {"lease_expires_at": None}
+FAILED = {"failure_reason": FailureReason.NOT_DELIVERED}
+
+
+def row_before(source: Status, target: Status) -> Row:
+    """Return a job that meets the preconditions of the given transition."""
+    values: dict[str, Any] = {}
+    if (source, target) == (Status.RUNNING, Status.QUEUED):
+        values["lease_expires_at"] = ago() + EXPIRED
+    if (source, target) == (Status.RUNNING, Status.STOPPED):
+        values["stop_request_id"] = uuid.uuid4()
+    return job(source, **values)
+
+
+def changes_for(source: Status, target: Status) -> dict[str, Any]:
+    """Return the column changes of a valid update for the given transition."""
+    changes: dict[str, Any] = {"status": target}
+    match source, target:
+        case Status.QUEUED, Status.RUNNING:
+            changes |= {"attempt_id": uuid.uuid4(), "attempt_count": 1, "claimed_by": "worker-2"}
+            changes |= {"lease_expires_at": ago(hours=-1)}
+        case Status.QUEUED, Status.CANCELED:
+            changes |= {"cancellation_request_id": uuid.uuid4()}
+        case Status.RUNNING, Status.DELIVERING:
+            changes |= {"expected_file_name": "f", "expected_file_bytes": 1, "expected_file_sha256": b"h"}
+            changes |= {"delivery_authorized_at": ago(minutes=-10)}
+        case Status.RUNNING, Status.QUEUED:
+            changes |= {"attempt_id": None, "claimed_by": None, "woken_at": ago(), **ENDS_LEASE}
+        case Status.RUNNING, Status.FAILED:
+            changes |= {"failure_reason": FailureReason.BUILD_FAILED, **ENDS_LEASE}
+        case ((Status.RUNNING | Status.DELIVERING), (Status.STOPPED | Status.COMPLETED | Status.OUTCOME_UNKNOWN)):
+            changes |= ENDS_LEASE
+        case Status.DELIVERING, Status.FAILED:
+            changes |= FAILED | ENDS_LEASE
+        case _, Status.FAILED:
+            changes |= FAILED
+        case Status.FAILED, _:
+            changes |= {"failure_reason": None}
+    return changes

@@ -1,4 +1,4 @@
-"""A database of its own on the running server, for what cannot be tried on the one all tests share."""
+"""Temporary databases for tests that cannot use the shared test database."""
 
 from __future__ import annotations
 
@@ -20,12 +20,12 @@ from config.dev.processes import PROJECT
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-_COMMAND_SECONDS = 120  # a command takes two seconds; two minutes on a machine that does much else
+_COMMAND_SECONDS = 120
 
 
 @dataclass(frozen=True)
 class Scratch:
-    """A database that does not exist until somebody makes it."""
+    """The name and connection settings of a temporary database, which the test must create."""
 
     name: str
     admin_url: str
@@ -34,7 +34,7 @@ class Scratch:
 
 @contextmanager
 def scratch_database(admin_url: str) -> Iterator[Scratch]:
-    """Yield the name and the addresses of a database; drop it afterwards, whoever is still connected."""
+    """Yield the settings for a temporary database, and drop the database afterwards."""
     name = f"scratch_{secrets.token_hex(4)}"
     urls = {key: _renamed(url, name) for key, url in os.environ.items() if key.endswith("_DATABASE_URL")}
     settings = {"DJANGO_SETTINGS_MODULE": "config.settings.local", "PATH": os.environ["PATH"]}
@@ -51,7 +51,7 @@ def _renamed(url: str, name: str) -> str:
 
 
 def manage(scratch: Scratch, *command: str, **changes: str) -> str:
-    """Run a command of manage.py against the database; return what it printed, or fail with what it said."""
+    """Run a management command against a temporary database, assert that it succeeds, and return its output."""
     done = subprocess.run(
         [sys.executable, "manage.py", *command],
         cwd=PROJECT,

@@ -1,4 +1,4 @@
-"""Sessions of one's own under a role, and waits observed in the server instead of slept for."""
+"""Extra database connections and background threads for concurrency tests."""
 
 from __future__ import annotations
 
@@ -11,17 +11,30 @@ import psycopg
 from django.db import connections
 
 from exports.sql import STATEMENTS
+from exports.states import Role
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
+ALIAS_OF: dict[str, str] = {
+    Role.OWNER: "default",
+    Role.API: "api",
+    Role.WORKER: "worker",
+    Role.DISPATCHER: "dispatcher",
+    Role.ACKNOWLEDGER: "acknowledger",
+    Role.RECONCILER: "reconciliation",
+    Role.AUDITOR: "auditor",
+    Role.RETENTION: "retention",
+}
+"""The database alias of each role in the test settings."""
+
 WAIT_SECONDS = 10.0
-"""A block that is due shows within milliseconds; ten seconds only keep a broken test from hanging."""
+"""The timeout that keeps a broken test from hanging."""
 
 
 @contextmanager
 def session(alias: str) -> Iterator[psycopg.Connection[Any]]:
-    """Open a connection of its own, in autocommit, as this alias's role."""
+    """Open a separate autocommit connection with the role of a database alias."""
     settings = connections[alias].get_connection_params()
     names = ("dbname", "user", "password", "host", "port")
     with psycopg.connect(**{name: settings[name] for name in names}, autocommit=True) as connection:
@@ -29,12 +42,12 @@ def session(alias: str) -> Iterator[psycopg.Connection[Any]]:
 
 
 def run(connection: psycopg.Connection[Any], name: str, **params: Any) -> list[tuple[Any, ...]]:
-    """Run a registered statement on a session of one's own."""
+    """Run a registered statement on the given connection and return its rows."""
     return connection.execute(STATEMENTS[name].text.encode(), params).fetchall()
 
 
 class Background:
-    """A call in a thread of its own; `result` waits for its end and raises what it raised."""
+    """Runs a function in a thread. `result()` waits for the function, and returns its value or raises its error."""
 
     def __init__(self, call: Callable[[], Any]) -> None:
         self._call = call
@@ -46,7 +59,7 @@ class Background:
     def _run(self) -> None:
         try:
             self._value = self._call()
-        except BaseException as error:  # noqa: BLE001 - raised again where it is awaited
+        except BaseException as error:  # noqa: BLE001 - re-raised by result()
             self._error = error
         finally:
             connections.close_all()
@@ -64,7 +77,7 @@ class Background:
 
 
 def wait_until_blocked_by(holder: psycopg.Connection[Any]) -> int:
-    """Wait until some session waits for this one, and return its process id."""
+    """Wait until another session is blocked by `holder`, and return that session's PID."""
     pid = holder.info.backend_pid
     deadline = time.monotonic() + WAIT_SECONDS
     with session("default") as observer:
@@ -74,4 +87,4 @@ def wait_until_blocked_by(holder: psycopg.Connection[Any]) -> int:
             ).fetchone()
             if row is not None:
                 return int(row[0])
-    raise AssertionError("nobody waits for the session that should be waited for")
+    raise AssertionError("no session was blocked by the lock holder")

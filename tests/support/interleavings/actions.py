@@ -1,4 +1,4 @@
-"""What a session of a schedule does: programs of one or more statements, their parameters, and what they answer."""
+"""The transactions that sessions run in a schedule, with their parameters and result codes."""
 
 from collections.abc import Callable, Generator, Mapping
 from dataclasses import dataclass, replace
@@ -13,25 +13,25 @@ from exports.actions.request_cancellation import decide
 from exports.models import ExportJob
 from exports.sql import STATEMENTS
 from exports.states import CancellationOutcome, Role, Status
-from tests.support.interleavings.exports import MAX_ATTEMPTS, uid
-from tests.support.interleavings.other_rules import EXPECTED
+from tests.support.interleavings.exports import ABOUT_TO_PUBLISH, MAX_ATTEMPTS, uid
+from tests.support.interleavings.other_rules import MODELS
 from tests.support.interleavings.rules import APPLIED, MISSING, REFUSED, SEEN, TAKEN, Call
 from tests.support.interleavings.sessions import Result, Session
 
 SWEEP_AFTER_SECONDS = 1800
-"""The sweeper's bound: starting states were woken a minute or three hours ago."""
+"""The sweep threshold. Exports in the initial states were woken either a minute or three hours ago."""
 
 
 LAST_TENANT = UUID(int=2**128 - 1)
-"""A dispatcher's round begins anew: with the seeded wake-ups, which name no tenant."""
+"""The highest UUID, which makes the dispatcher wrap around to the seeded wake-ups."""
 WOKEN_BEFORE = "woken before the moment given"
-"""Stands for a parameter that is the moment of the call: half a minute ago."""
+"""A placeholder that `compose` replaces with the time 30 seconds ago."""
 
 
 @cache
 def parameters(call: Call, index: int) -> dict[str, Any]:
-    """Return everything any statement could be given; `index` tells one session's own names from another's."""
-    return _identities(call) | _people(call, index) | _values(call) | _texts(call) | _found(call)
+    """Return values for the parameters of all statements. `index` makes worker names unique per session."""
+    return _identities(call) | _actors(call, index) | _values(call) | _texts(call) | _found(call)
 
 
 def _identities(call: Call) -> dict[str, Any]:
@@ -48,7 +48,7 @@ def _identities(call: Call) -> dict[str, Any]:
     }
 
 
-def _people(call: Call, index: int) -> dict[str, Any]:
+def _actors(call: Call, index: int) -> dict[str, Any]:
     people = "observed_by requested_by changed_by created_by reconciled_by corrected_by"
     return {
         "worker_id": f"worker-{index}",
@@ -67,7 +67,7 @@ def _values(call: Call) -> dict[str, Any]:
         "sweep_after_seconds": SWEEP_AFTER_SECONDS,
         "batch": 1,
         "after_tenant": LAST_TENANT,
-        "evidence_count": call.judged,
+        "evidence_count": call.evidence_count,
         "outcome": call.outcome or call.to.value,
         "resolution": call.to.value,
         "corrected_status": call.to.value,
@@ -90,7 +90,9 @@ def _values(call: Call) -> dict[str, Any]:
 
 def _texts(call: Call) -> dict[str, Any]:
     return {
-        "detail": f"{call.to.value}: {call.evidence}",
+        "detail": ABOUT_TO_PUBLISH
+        if call.evidence.startswith(ABOUT_TO_PUBLISH)
+        else f"{call.to.value}: {call.evidence}",
         "evidence_summary": call.evidence,
         "evidence_ref": call.evidence,
         "evidence": None,
@@ -103,8 +105,6 @@ def _texts(call: Call) -> dict[str, Any]:
         "window_seconds": 0,
         "overwrite_agreement_ref": None,
         "cause": "Full",
-        "name": "acknowledgment.csv",
-        "mark": "a mark",
         "stop_point": "before delivery",
         "delivery_key": f"key-{call.key}",
         "final_name": f"contacts-key-{call.key}.csv",
@@ -122,32 +122,32 @@ def _found(call: Call) -> dict[str, Any]:
 
 
 LOOK_UP = "SELECT job_id FROM cancellation_requests WHERE tenant_id = %(tenant_id)s AND id = %(request_id)s"
-"""The application's look for an earlier submission of the same click, under the row's lock."""
+"""The query that detects a repeated cancellation request."""
 UNIQUE_VIOLATION = "23505"
 
 
 @dataclass(frozen=True, slots=True)
 class StatementCall:
-    """One statement with what it is called with; one with a text of its own is no write and no turn by itself."""
+    """A statement and its arguments. `text` is set only for reads that are not in the registry."""
 
     statement: str
     call: Call
     text: str | None = None
 
-    def answer(self, result: Result) -> str:
-        """Return in one word what the statement answered."""
+    def code(self, result: Result) -> str:
+        """Convert the statement's response to a result code."""
         if result.sqlstate is not None:
             return TAKEN if result.sqlstate == UNIQUE_VIOLATION else f"error {result.sqlstate}: {result.error}"
-        return _ANSWERS.get(self.statement, _applied)(result.rows, self.call)
+        return _RESULT_CODES.get(self.statement, _applied)(result.rows, self.call)
 
 
 Rows = list[tuple[str | None, ...]]
 Program = Generator[StatementCall, "Result", None]
-Begins = Callable[["Call"], Program]
+ProgramFactory = Callable[["Call"], Program]
 
 
-def single(statement: str) -> Begins:
-    """Return the program that is this one statement."""
+def single(statement: str) -> ProgramFactory:
+    """Return a program that consists of a single statement."""
 
     def program(call: Call) -> Program:
         yield StatementCall(statement, call)
@@ -155,17 +155,17 @@ def single(statement: str) -> Begins:
     return program
 
 
-def click(call: Call) -> Program:
-    """Lock, look, decide with the application's own rule, apply, record: a click on cancel."""
+def cancel(call: Call) -> Program:
+    """Yield the statements of a cancellation request, using the application's own decision function."""
     locked = yield StatementCall("lock_for_cancellation", call)
     if len(locked.rows) != 1:
         return
-    if (yield StatementCall("look up the click", call, LOOK_UP)).rows:
+    if (yield StatementCall("look up the request", call, LOOK_UP)).rows:
         return
     job = _row(locked.rows[0])
     outcome = decide(Status(job.status), stop_requested=job.stop_request_id is not None)
     if outcome in _CHANGES and not (yield StatementCall(_CHANGES[outcome], call)).rows:
-        return  # the application raises ChangedUnderLockError; that the write was refused is already a wrong answer
+        return  # the model reports the refused write as a difference
     found = (job.status, job.attempt_id, job.attempt_count, job.delivery_authorized_at)
     yield StatementCall("record_cancellation", replace(call, outcome=outcome.value, found=found))
 
@@ -177,26 +177,26 @@ _CHANGES = {
 
 
 def dispatch(call: Call) -> Program:
-    """Take a batch, mark it: what a dispatcher does around its publishing."""
+    """Yield the statements that the dispatcher runs before and after publishing."""
     taken = yield StatementCall("take_outbox", call)
     if (str(uid(call.message)),) in {row[:1] for row in taken.rows}:
         yield StatementCall("mark_published", call)
 
 
-PROGRAMS: dict[str, tuple[Role, Begins, tuple[str, ...]]] = {
-    "cancel": (Role.API, click, ("lock_for_cancellation", "cancel_queued", "request_stop", "record_cancellation")),
+PROGRAMS: dict[str, tuple[Role, ProgramFactory, tuple[str, ...]]] = {
+    "cancel": (Role.API, cancel, ("lock_for_cancellation", "cancel_queued", "request_stop", "record_cancellation")),
     "dispatch": (Role.DISPATCHER, dispatch, ("take_outbox", "mark_published")),
 }
-"""Transactions of several statements: who runs them, how, and which statements they consist of."""
+"""The multi-statement transactions, each with its role, its generator and the statements that it can run."""
 
 
 def statements_of(program: str) -> tuple[str, ...]:
-    """Return the statements a program may run; any other name is a statement by itself."""
+    """Return the names of the statements that a program can run."""
     return PROGRAMS[program][2] if program in PROGRAMS else (program,)
 
 
 def _row(columns: tuple[Any, ...]) -> Any:
-    """Return the row as the application makes it of the locking read's columns."""
+    """Build an ExportJob from the columns that lock_for_cancellation returns."""
     model: Any = ExportJob
     return model(*columns)
 
@@ -205,7 +205,7 @@ def _applied(rows: Rows, _: Call) -> str:
     return {0: REFUSED, 1: APPLIED}.get(len(rows), f"{len(rows)} rows")
 
 
-def _word(rows: Rows, _: Call) -> str:
+def _first_value(rows: Rows, _: Call) -> str:
     return str(rows[0][0])
 
 
@@ -228,12 +228,12 @@ def _seen(rows: Rows, _: Call) -> str:
     return SEEN if rows else MISSING
 
 
-_ANSWERS: dict[str, Callable[[Rows, Call], str]] = {
-    "authorize_delivery": _word,
-    "claim": _word,
-    "record_publishing": _word,
+_RESULT_CODES: dict[str, Callable[[Rows, Call], str]] = {
+    "authorize_delivery": _first_value,
+    "claim": _first_value,
+    "record_publishing": _first_value,
     "lock_for_cancellation": _found_job,
-    "look up the click": _seen,
+    "look up the request": _seen,
     "sweep": _swept,
     "wake_waiting": _swept,
     "take_outbox": _handled,
@@ -242,11 +242,11 @@ _ANSWERS: dict[str, Callable[[Rows, Call], str]] = {
 
 
 _COMPOSED: dict[tuple[str, Call, int], str] = {}
-"""Statements with their parameters in them: the same few thousand in tens of thousands of schedules."""
+"""A cache of composed statements, which repeat across many schedules."""
 
 
 def compose(session: Session, text: str, call: Call, index: int) -> str:
-    """Return a statement with its parameters in it."""
+    """Return a statement with its parameter values inlined."""
     if (text, call, index) not in _COMPOSED:
         _COMPOSED[text, call, index] = session.compose(text, parameters(call, index))
     half_a_minute_ago = datetime.now(tz=UTC) - timedelta(seconds=30)
@@ -255,32 +255,32 @@ def compose(session: Session, text: str, call: Call, index: int) -> str:
 
 @dataclass(frozen=True, slots=True)
 class Action:
-    """One thing somebody does: a program, and what it is called with."""
+    """A named transaction: a program and its arguments."""
 
     name: str
     program: str
     call: Call
     is_edge: bool = False
-    """Whether it should never apply where it stands: another tenant's, another attempt's, a wrong request."""
+    """Whether this is an edge case, such as a wrong tenant or a stale attempt. Edge cases are not run in pairs."""
 
     @property
     def role(self) -> Role:
-        """The login under which it is done."""
-        return PROGRAMS[self.program][0] if self.program in PROGRAMS else EXPECTED[self.program].role
+        """The database role that runs the action."""
+        return PROGRAMS[self.program][0] if self.program in PROGRAMS else MODELS[self.program].role
 
     @property
     def statements(self) -> tuple[str, ...]:
-        """The statements it may run."""
+        """The names of the statements that the action can run."""
         return statements_of(self.program)
 
     def begin(self) -> Program:
-        """Return a fresh run of its program."""
+        """Start the action's program and return its generator."""
         return (PROGRAMS[self.program][1] if self.program in PROGRAMS else single(self.program))(self.call)
 
 
 @dataclass
 class Actor:
-    """One session in one schedule."""
+    """A database session that runs one action within a schedule."""
 
     name: str
     index: int
@@ -288,10 +288,10 @@ class Actor:
     session: Session
     texts: Mapping[str, str]
     step: StatementCall | None = None
-    """The statement that comes next, or that is under way."""
-    answers: tuple[str, ...] = ()
+    """The next or currently running statement."""
+    codes: tuple[str, ...] = ()
     is_blocked: bool = False
-    """Whether its statement is under way and has not answered."""
+    """Whether a statement has been sent and has not returned yet."""
     began: bool = False
     ended: bool = False
 
@@ -300,10 +300,10 @@ class Actor:
         self.step = next(self._program)
 
     def __str__(self) -> str:
-        return f"{self.name} {self.answers} {self.is_blocked} {self.ended}"
+        return f"{self.name} {self.codes} {self.is_blocked} {self.ended}"
 
     def send(self) -> None:
-        """Start the next statement, opening the transaction with the first."""
+        """Send the next statement, preceded by BEGIN if it is the first."""
         assert self.step is not None
         text = self.step.text or self.texts.get(self.step.statement) or STATEMENTS[self.step.statement].text
         statement = compose(self.session, text, self.step.call, self.index)
@@ -311,15 +311,15 @@ class Actor:
         self.began = self.is_blocked = True
 
     def receive(self, result: Result) -> str:
-        """Take the answer of the statement that was under way, and find out what comes next."""
+        """Process the running statement's response, advance the program, and return the result code."""
         assert self.step is not None
         self.is_blocked = False
-        answer = self.step.answer(result)
-        self.answers = (*self.answers, answer)
+        code = self.step.code(result)
+        self.codes = (*self.codes, code)
         self.step = None
         if result.sqlstate is None:
             self.step = self._next(result)
-        return answer
+        return code
 
     def _next(self, result: Result) -> StatementCall | None:
         try:

@@ -1,6 +1,6 @@
-"""The few facts about an export that decide what a statement does to it, and where they come from.
+"""An in-memory model of an export and its history.
 
-Everything here has a fixed name and a fixed identity, so that every schedule starts from the same rows.
+IDs are derived from names, so that every schedule starts from identical rows.
 """
 
 from dataclasses import dataclass, replace
@@ -18,15 +18,17 @@ SIBLING = "sibling"
 SUCCESSOR = "successor"
 """The replacement that a schedule itself creates."""
 
-OURS, THEIRS = "ours", "theirs"
+OURS = "ours"
+THEIRS = "theirs"
 MAX_ATTEMPTS = 2
-"""The cap every takeover is given: small, so that few rows of history reach it."""
+"""A low attempt limit, so that short histories can reach it."""
 
-ANNA, BERT = "user:anna", "user:bert"
-"""Anna settles the outcomes of starting states; Bert is somebody else."""
+ANNA = "user:anna"
+BERT = "user:bert"
+"""Anna reconciles the outcomes in the initial states. Bert is a second user."""
 
 ABOUT_TO_PUBLISH = '{"v":1,"kind":"about_to_publish"}'
-"""The detail by which recovery knows that something may have been published."""
+"""The evidence record of the intent to publish."""
 
 FREES_THE_SLOT = frozenset({Status.CANCELED, Status.REJECTED, Status.STOPPED, Status.FAILED})
 _NAMES = UUID("6f1d3d0c-3c50-4cf5-9d0e-0d8d5d0f4b11")
@@ -34,13 +36,13 @@ _NAMES = UUID("6f1d3d0c-3c50-4cf5-9d0e-0d8d5d0f4b11")
 
 @cache
 def uid(name: str) -> UUID:
-    """Return the identity behind a name, the same in every schedule."""
+    """Return a deterministic UUID for a name."""
     return uuid5(_NAMES, name)
 
 
-_CREATED = (SUCCESSOR, f"{SUCCESSOR} too", "newborn", "other newborn")
+_CREATED = (SUCCESSOR, f"{SUCCESSOR} too", "new export", "other new export")
 NAMES = {str(uid(name)): name for name in (ORIGINAL, REPLACEMENT, SIBLING, *_CREATED)}
-"""The exports that a schedule is about or creates, by their ids."""
+"""The names of the exports that schedules use or create, by ID."""
 
 
 def message_of(job_name: str, number: int) -> str:
@@ -49,28 +51,28 @@ def message_of(job_name: str, number: int) -> str:
 
 
 class Lease(Enum):
-    """What the lease of a row says at a moment far from its end."""
+    """The state of a lease. Each value is the SQL expression for `lease_expires_at`."""
 
     NONE = "NULL"
     CURRENT = "clock_timestamp() + interval '1 hour'"
-    LAPSED = "clock_timestamp() - interval '1 hour'"
-    GIVEN_BACK = "'epoch'"
-    LAPSING = "clock_timestamp() + interval '300 milliseconds'"
+    EXPIRED = "clock_timestamp() - interval '1 hour'"
+    RELEASED = "'epoch'"
+    EXPIRING = "clock_timestamp() + interval '300 milliseconds'"
 
     @property
     def is_over(self) -> bool:
         """Whether a takeover may happen."""
-        return self in {Lease.LAPSED, Lease.GIVEN_BACK}
+        return self in {Lease.EXPIRED, Lease.RELEASED}
 
 
 HOLD = "hold"
-"""The name under which a setup's hold stands among its rows."""
+"""The key of the hold in the model's rows."""
 
 
 class Hold(Enum):
-    """What keeps a setup waiting, and how it stands in the table.
+    """The hold in an initial state.
 
-    Cause, destination, tenant, version held; whether it has ended, until when it holds, whose version it holds.
+    Each value is (cause, destination, tenant, export version), optionally followed by (ended, duration, export name).
     """
 
     NONE = None
@@ -99,13 +101,13 @@ class Woken(Enum):
 
 @dataclass(frozen=True, slots=True)
 class Job:
-    """One row of export_jobs, as far as any guard asks."""
+    """The columns of an export that the statements' guards depend on."""
 
     name: str = ORIGINAL
     status: Status = Status.QUEUED
     attempt: str | None = None
     claims: int = 0
-    given_back: int = 0
+    released: int = 0
     lease: Lease = Lease.NONE
     stop: bool = False
     version: int = 1
@@ -120,24 +122,24 @@ class Job:
 
     @property
     def counted_attempts(self) -> int:
-        """Attempts that count against the cap: those given back do not, the current one included."""
-        return self.claims - self.given_back - (self.lease is Lease.GIVEN_BACK)
+        """The number of attempts that count toward the limit, which excludes attempts that released their lease."""
+        return self.claims - self.released - (self.lease is Lease.RELEASED)
 
     @property
-    def is_used_up(self) -> bool:
+    def is_exhausted(self) -> bool:
         """Whether there are no attempts left."""
         return self.claims >= 10 * MAX_ATTEMPTS or self.counted_attempts >= MAX_ATTEMPTS
 
     @property
     def holds_the_slot(self) -> bool:
-        """Whether this replacement keeps others from being created."""
+        """Whether this is a replacement that prevents another replacement of the same original."""
         free = self.status in FREES_THE_SLOT and self.reason is not FailureReason.ORIGINAL_DELIVERED
         return self.original is not None and not free
 
 
 @dataclass(frozen=True, slots=True)
 class Event:
-    """One row of the attempts' history."""
+    """A row of export_attempt_events."""
 
     attempt: str
     kind: EventKind
@@ -148,11 +150,11 @@ class Event:
 
 @dataclass(frozen=True, slots=True)
 class History:
-    """An export and how it came to be what it is; each method is one more thing that happened to it."""
+    """An immutable export with its events. Each method returns a copy with one more step applied."""
 
     job: Job = Job()
     events: tuple[Event, ...] = ()
-    clicks: tuple[tuple[str, str], ...] = ()
+    requests: tuple[tuple[str, str], ...] = ()
     edits: int = 0
     is_published: bool = True
 
@@ -164,84 +166,84 @@ class History:
         return self._with(Event(self.job.attempt, kind, ANNA, detail), **changes)
 
     def changed(self, **changes: object) -> Self:
-        """Return the same history with another row at its end; only for what leaves no trace in the history."""
+        """Return a copy with changed job columns and no new event."""
         return replace(self, job=replace(self.job, **changes))  # type: ignore[arg-type]
 
     def edited(self) -> Self:
-        """Return it after an edit of its terms."""
+        """Return a copy in which the export was moved to another destination."""
         changed = self.changed(version=self.job.version + 1, destination="second")
         return replace(changed, edits=self.edits + 1)
 
     def claimed(self) -> Self:
-        """Return it after a claim, with a current lease."""
+        """Return a copy in which a new attempt has claimed the export."""
         attempt = f"{self.job.name}.{self.job.claims + 1}"
         event = Event(attempt, EventKind.CLAIMED, version=self.job.version)
         return self._with(
             event, status=Status.RUNNING, attempt=attempt, claims=self.job.claims + 1, lease=Lease.CURRENT
         )
 
-    def lapsed(self) -> Self:
-        """Return it with its lease over."""
-        return self.changed(lease=Lease.LAPSED)
+    def expired(self) -> Self:
+        """Return a copy in which the lease has expired."""
+        return self.changed(lease=Lease.EXPIRED)
 
-    def requeued(self, *, given_back: bool = False) -> Self:
-        """Return it after a takeover that left it queued."""
-        detail = "returned" if given_back else None
-        done = self._ends(EventKind.REQUEUED_BY_RECOVERY, detail, given_back=self.job.given_back + given_back)
+    def requeued(self, *, released: bool = False) -> Self:
+        """Return a copy in which recovery has requeued the export."""
+        detail = "returned" if released else None
+        done = self._ends(EventKind.REQUEUED_BY_RECOVERY, detail, released=self.job.released + released)
         return done.changed(status=Status.QUEUED, attempt=None, lease=Lease.NONE)
 
-    def asked_to_stop(self) -> Self:
-        """Return it after a click that found it running."""
-        return replace(self.changed(stop=True), clicks=(*self.clicks, ("StopRequested", "Running")))
+    def stop_requested(self) -> Self:
+        """Return a copy in which the running export has a stop request."""
+        return replace(self.changed(stop=True), requests=(*self.requests, ("StopRequested", "Running")))
 
     def canceled(self) -> Self:
-        """Return it after a click that found it queued."""
+        """Return a copy in which the queued export was canceled."""
         canceled = self.changed(status=Status.CANCELED)
-        return replace(canceled, clicks=(*self.clicks, ("CanceledWhileQueued", "Queued")))
+        return replace(canceled, requests=(*self.requests, ("CanceledWhileQueued", "Queued")))
 
     def rejected(self) -> Self:
-        """Return it after policy refused it."""
+        """Return a copy in which the policy rejected the export."""
         return self.changed(status=Status.REJECTED)
 
     def authorized(self) -> Self:
-        """Return it past cutoff 2, with the first evidence of its delivery."""
+        """Return a copy in which delivery was authorized and one evidence record exists."""
         return self._ends(EventKind.DELIVERY_AUTHORIZED, status=Status.DELIVERING, authorized=True).observed("worker-0")
 
     def failed(self, reason: FailureReason) -> Self:
-        """Return it after its attempt failed before cutoff 2."""
+        """Return a copy in which the attempt failed before delivery authorization."""
         return self._ends(EventKind.FAILED, status=Status.FAILED, reason=reason, lease=Lease.NONE)
 
     def stopped(self) -> Self:
-        """Return it after its attempt obeyed a stop request."""
+        """Return a copy in which the worker stopped the export on request."""
         return self._ends(EventKind.STOPPED, status=Status.STOPPED, lease=Lease.NONE)
 
     def exhausted(self) -> Self:
-        """Return it after recovery gave it up."""
+        """Return a copy in which the export failed because it had no attempts left."""
         reason = FailureReason.ATTEMPTS_EXHAUSTED
         return self._ends(EventKind.ATTEMPTS_EXHAUSTED, status=Status.FAILED, reason=reason, lease=Lease.NONE)
 
     def finished(self, to: Status, reason: FailureReason | None = None) -> Self:
-        """Return it after its attempt's own terminal write past cutoff 2."""
+        """Return a copy in which the worker recorded the delivery's outcome."""
         return self._ends(EventKind.FINISHED, f"{to}: seen", status=to, reason=reason, lease=Lease.NONE)
 
     def resolved(self, to: Status) -> Self:
-        """Return it after recovery resolved it."""
+        """Return a copy in which recovery recorded the delivery's outcome."""
         return self._ends(EventKind.RESOLVED_BY_RECOVERY, f"{to}: seen", status=to, lease=Lease.NONE)
 
     def reconciled(self, to: Status, reason: FailureReason | None = None) -> Self:
-        """Return it after Anna settled its unknown outcome."""
+        """Return a copy in which the user ANNA reconciled the unknown outcome."""
         return self._ends(EventKind.RECONCILED, f"{to}: seen", status=to, reason=reason, reconciled_by=ANNA)
 
     def corrected(self, to: Status, reason: FailureReason | None = None) -> Self:
-        """Return it after Anna corrected its recorded outcome."""
+        """Return a copy in which the user ANNA corrected the outcome."""
         detail = f"{self.job.status} to {to}: seen"
         return self._ends(EventKind.CORRECTED, detail, status=to, reason=reason, corrected=True)
 
     def about_to_publish(self) -> Self:
-        """Return it after its attempt recorded that it is about to publish."""
+        """Return a copy in which the attempt recorded its intent to publish."""
         return self.observed("worker-0", ABOUT_TO_PUBLISH)
 
     def observed(self, by: str, detail: str = "seen") -> Self:
-        """Return it with evidence of its attempt."""
+        """Return a copy with one more evidence record for the current attempt."""
         assert self.job.attempt is not None
         return self._with(Event(self.job.attempt, EventKind.DELIVERY_EVIDENCE, by, detail))

@@ -1,7 +1,6 @@
-"""The expectation: what READ COMMITTED does with the rules when transactions hold rows and wait for them.
+"""A model of row locks and visibility under READ COMMITTED.
 
-It follows a schedule step by step. It says whether a statement must wait now, what it must answer once it waits
-no more, and what is committed in the end.
+The model follows a schedule step by step, and predicts lock waits, statement results and the committed rows.
 """
 
 from dataclasses import dataclass, field, replace
@@ -9,33 +8,36 @@ from typing import Any
 
 from tests.support.interleavings.actions import StatementCall
 from tests.support.interleavings.exports import Job, Lease
-from tests.support.interleavings.other_rules import EXPECTED, slot_of
+from tests.support.interleavings.other_rules import MODELS, slot_of
 from tests.support.interleavings.rules import TAKEN, Change, Lock, Mode, View, conflict
 
 
 @dataclass
 class Transaction:
-    """What one session has done and holds, and what it waits for."""
+    """A modeled transaction: its uncommitted changes, held locks and requested locks."""
 
     changes: Change = field(default_factory=dict)
     locks: list[Lock] = field(default_factory=list)
-    wants: list[Lock] = field(default_factory=list)
+    required_locks: list[Lock] = field(default_factory=list)
     snapshot: Change = field(default_factory=dict)
-    """The rows that were committed when its statement under way began."""
+    """The committed rows at the start of the running statement."""
 
     @property
-    def matters(self) -> bool:
-        """Whether its end makes a difference to anybody."""
+    def affects_others(self) -> bool:
+        """Whether the transaction has changes or locks that can affect other sessions."""
         return bool(self.changes or self.locks)
 
     def end(self) -> Change:
-        """Give up everything and return what was changed."""
-        changes, self.changes, self.locks, self.wants = self.changes, {}, [], []
+        """Release all locks and return the transaction's changes."""
+        changes = self.changes
+        self.changes = {}
+        self.locks = []
+        self.required_locks = []
         return changes
 
 
 class Transactions:
-    """The committed rows, and the transactions that are open on them; equal in words when they are equal."""
+    """The model's committed rows and open transactions. Equal states have equal string representations."""
 
     def __init__(self, rows: dict[str, Any], names: list[str]) -> None:
         self.committed = rows
@@ -45,52 +47,57 @@ class Transactions:
         return f"{self.committed} {self.open}"
 
     def start(self, name: str, step: StatementCall) -> None:
-        """Note what a statement will wait for, as it finds the rows now."""
+        """Record the snapshot and the required locks of a statement that is starting."""
         mine = self.open[name]
         mine.snapshot = self.committed
-        mine.wants = EXPECTED[step.statement].wants(self._view(name), step.call)
+        mine.required_locks = MODELS[step.statement].required_locks(self._view(name), step.call)
 
-    def waits_for(self, name: str, step: StatementCall, *, surely: bool = True) -> set[str]:
-        """Return the sessions that keep this one waiting now, or (not surely) that may; hold what is free."""
+    def waits_for(self, name: str, step: StatementCall, *, certain_only: bool = True) -> set[str]:
+        """Acquire a session's available locks, and return the names of the sessions that block the next lock.
+
+        With `certain_only` set to False, locks that depend on the query plan also count as blocking.
+        """
         mine = self.open[name]
-        for wanted in mine.wants:
-            if wanted is not mine.wants[0] and wanted not in EXPECTED[step.statement].wants(
+        for wanted in mine.required_locks:
+            if wanted is not mine.required_locks[0] and wanted not in MODELS[step.statement].required_locks(
                 self._view(name), step.call
             ):
-                continue  # what it waited for first has changed its mind
-            holders = {other for other in self.open if other != name and _holds(self.open[other], wanted, surely)}
-            if holders and (wanted.is_certain or not surely):
+                continue  # no longer needed after waiting for the first lock
+            holders = {other for other in self.open if other != name and _holds(self.open[other], wanted, certain_only)}
+            if holders and (wanted.is_certain or not certain_only):
                 return holders
             if wanted not in mine.locks:
                 mine.locks.append(wanted)
         return set()
 
     def complete(self, name: str, step: StatementCall) -> str:
-        """Do what the statement does, now that it waits no more, and return what it must answer."""
-        mine, view = self.open[name], self._view(name)
-        answer, changes = EXPECTED[step.statement].does(view, step.call)
-        mine.wants, mine.snapshot = [], {}
-        if answer == TAKEN:
-            mine.end()  # an error gives up every lock at once, not only at the rollback
+        """Apply an unblocked statement to the model and return its expected result code."""
+        mine = self.open[name]
+        view = self._view(name)
+        code, changes = MODELS[step.statement].apply(view, step.call)
+        mine.required_locks = []
+        mine.snapshot = {}
+        if code == TAKEN:
+            mine.end()  # an error releases locks immediately, before the rollback
         for row, after in changes.items():
             mine.locks += _locks_of_change(row, view.rows.get(row), after)
         mine.changes |= changes
-        return answer
+        return code
 
     def end(self, name: str, *, commit: bool) -> None:
-        """End a transaction: what it changed is what everybody sees, or nothing is."""
+        """Commit or roll back a session's transaction in the model."""
         changes = self.open[name].end()
         if commit:
             self.committed = self.committed | changes
 
-    def lapse(self) -> None:
-        """Let the leases be over that end soon."""
-        lapsing = {
-            name: replace(row, lease=Lease.LAPSED)
+    def expire(self) -> None:
+        """Mark the short leases as expired."""
+        expiring = {
+            name: replace(row, lease=Lease.EXPIRED)
             for name, row in self.committed.items()
-            if isinstance(row, Job) and row.lease is Lease.LAPSING
+            if isinstance(row, Job) and row.lease is Lease.EXPIRING
         }
-        self.committed = self.committed | lapsing
+        self.committed = self.committed | expiring
 
     def _view(self, name: str) -> View:
         others = [transaction for other, transaction in self.open.items() if other != name]
@@ -98,8 +105,8 @@ class Transactions:
         return View(self.committed | self.open[name].changes, frozenset(held))
 
 
-def _holds(transaction: Transaction, wanted: Lock, surely: bool) -> bool:  # noqa: FBT001 - passed on
-    held = [lock for lock in transaction.locks if lock.is_certain or not surely]
+def _holds(transaction: Transaction, wanted: Lock, certain_only: bool) -> bool:  # noqa: FBT001 - passed on
+    held = [lock for lock in transaction.locks if lock.is_certain or not certain_only]
     return any(lock.resource == wanted.resource and conflict(lock.mode, wanted.mode) for lock in held)
 
 

@@ -1,4 +1,4 @@
-"""The statements that concern more than one row, pass over held ones, or only read, add or lock."""
+"""Models of the statements that do not fit the single-row `Rule`."""
 
 from collections.abc import Callable
 from dataclasses import dataclass, replace
@@ -14,10 +14,10 @@ from tests.support.interleavings.rules import (
     TAKEN,
     Call,
     Change,
-    Expected,
     Lock,
     Mode,
     Rule,
+    StatementModel,
     View,
     publishing_of,
     slot_holder,
@@ -25,45 +25,45 @@ from tests.support.interleavings.rules import (
 
 
 def slot_of(original: str | None) -> str:
-    """Return the name of an original's entry in the index that allows one replacement."""
+    """Return the lock name of an original's entry in uq_export_jobs_one_replacement."""
     return f"the slot of {original}"
 
 
 class Correct(Rule):
-    """A correction, which a unique index lets happen once, and which may need its original's slot back."""
+    """Models correct.sql, including the unique indexes on corrections and on active replacements."""
 
-    def wants(self, view: View, call: Call) -> list[Lock]:
-        """Wait for the row, and for whoever changes the slot it moves into."""
+    def required_locks(self, view: View, call: Call) -> list[Lock]:
+        """Lock the job, and the replacement index entry if a replacement becomes Completed."""
         job = view.job(call.target)
-        locks = super().wants(view, call)
+        locks = super().required_locks(view, call)
         moves_in = job.original is not None and not job.holds_the_slot and call.to is Status.COMPLETED
         return (
             [*locks, Lock(slot_of(job.original), Mode.INSERT)] if moves_in and self.allows(job, call, view) else locks
         )
 
-    def does(self, view: View, call: Call) -> tuple[str, Change]:
-        """Change the record once; a second time is a unique violation."""
-        answer, changes = super().does(view, call)
-        return (TAKEN, {}) if answer == APPLIED and view.job(call.target).corrected else (answer, changes)
+    def apply(self, view: View, call: Call) -> tuple[str, Change]:
+        """Apply the correction. A second correction is a unique violation."""
+        code, changes = super().apply(view, call)
+        return (TAKEN, {}) if code == APPLIED and view.job(call.target).corrected else (code, changes)
 
 
 @dataclass(frozen=True)
 class Claim:
-    """Cutoff 1: the destination's gate first, then the row where there is room; here one export may run at each."""
+    """Models claim.sql with a concurrency limit of one."""
 
     role: Role = Role.WORKER
 
-    def wants(self, view: View, call: Call) -> list[Lock]:
-        """Wait for whoever claims there, and unless it is full then for whoever holds the row."""
-        row = [replace(lock, is_certain=not _is_full(view, call)) for lock in RULES["claim"].wants(view, call)]
+    def required_locks(self, view: View, call: Call) -> list[Lock]:
+        """Take the destination's advisory lock, then lock the job unless the destination is full."""
+        row = [replace(lock, is_certain=not _is_full(view, call)) for lock in RULES["claim"].required_locks(view, call)]
         return [Lock(f"gate of {call.destination}", Mode.CHANGE), *row]
 
-    def does(self, view: View, call: Call) -> tuple[str, Change]:
-        """Answer one word, from what is committed once the gate is passed."""
+    def apply(self, view: View, call: Call) -> tuple[str, Change]:
+        """Return Claimed, Lost or Full, with the changed rows."""
         if _is_full(view, call):
             return "Full", {}
-        answer, changes = RULES["claim"].does(view, call)
-        return {APPLIED: "Claimed", REFUSED: "Lost"}[answer], changes
+        code, changes = RULES["claim"].apply(view, call)
+        return {APPLIED: "Claimed", REFUSED: "Lost"}[code], changes
 
 
 def _is_full(view: View, call: Call) -> bool:
@@ -74,23 +74,23 @@ def _is_full(view: View, call: Call) -> bool:
 
 @dataclass(frozen=True)
 class Authorize:
-    """Cutoff 2: the row first, then its original, then the decision."""
+    """Models authorize_delivery.sql."""
 
     role: Role = Role.WORKER
 
-    def wants(self, view: View, call: Call) -> list[Lock]:
-        """Wait for the row whatever it says, and for the original of a replacement."""
+    def required_locks(self, view: View, call: Call) -> list[Lock]:
+        """Lock the job, then its original if the job is a replacement."""
         original = view.job(call.target).original
         return [Lock(call.target, Mode.CHANGE), *([Lock(original, Mode.SHARE)] if original else [])]
 
-    def does(self, view: View, call: Call) -> tuple[str, Change]:
-        """Answer one word, from the rows as they are held."""
+    def apply(self, view: View, call: Call) -> tuple[str, Change]:
+        """Return the authorization result, with the changed rows."""
         job = view.job(call.target)
-        word = self._word(job, view, call)
+        result = self._evaluate(job, view, call)
         authorized = replace(job, status=Status.DELIVERING, authorized=True)
-        return word.value, {job.name: authorized} if word is Authorization.AUTHORIZED else {}
+        return result.value, {job.name: authorized} if result is Authorization.AUTHORIZED else {}
 
-    def _word(self, job: Job, view: View, call: Call) -> Authorization:
+    def _evaluate(self, job: Job, view: View, call: Call) -> Authorization:
         if job.attempt != call.attempt or job.status is not Status.RUNNING:
             return Authorization.NOT_OWNER
         if job.stop:
@@ -104,16 +104,16 @@ class Authorize:
 
 @dataclass(frozen=True)
 class AppendEvidence:
-    """Evidence: whoever owns the row, and whoever holds it."""
+    """Models append_evidence.sql, which does not require ownership of the job."""
 
     role: Role = Role.WORKER
 
-    def wants(self, view: View, call: Call) -> list[Lock]:
-        """Wait for nothing but the row's disappearance, as every foreign key does."""
+    def required_locks(self, view: View, call: Call) -> list[Lock]:
+        """Take the foreign key's lock on the job."""
         return [Lock(call.target, Mode.KEY_SHARE)] if self._is_known(view, call) else []
 
-    def does(self, view: View, call: Call) -> tuple[str, Change]:
-        """Add to the history, change no row."""
+    def apply(self, view: View, call: Call) -> tuple[str, Change]:
+        """Add an evidence record if the attempt belongs to the job."""
         return (APPLIED, evidence_by(call)) if self._is_known(view, call) else (REFUSED, {})
 
     def _is_known(self, view: View, call: Call) -> bool:
@@ -123,16 +123,16 @@ class AppendEvidence:
 
 @dataclass(frozen=True)
 class RecordPublishing:
-    """The record that an attempt is about to publish: only in time, and only by who owns the row."""
+    """Models record_publishing.sql."""
 
     role: Role = Role.WORKER
 
-    def wants(self, _: View, call: Call) -> list[Lock]:
-        """Wait for the row whatever it says."""
+    def required_locks(self, _: View, call: Call) -> list[Lock]:
+        """Lock the job in any status."""
         return [Lock(call.target, Mode.CHANGE)]
 
-    def does(self, view: View, call: Call) -> tuple[str, Change]:
-        """Answer one word, from the row as it is held."""
+    def apply(self, view: View, call: Call) -> tuple[str, Change]:
+        """Record the intent to publish if the attempt owns the job and the deadline has not passed."""
         job = view.job(call.target)
         if job.attempt != call.attempt or job.status is not Status.DELIVERING:
             return PublishingRecord.NOT_OWNER.value, {}
@@ -142,22 +142,22 @@ class RecordPublishing:
 
 
 def evidence_by(call: Call) -> Change:
-    """Return one more piece of evidence."""
+    """Return the model row for the evidence that a call appends."""
     return {f"evidence of {call.attempt}: {call.evidence}": True}
 
 
 @dataclass(frozen=True)
 class LockForCancellation:
-    """The locking read of a click."""
+    """Models lock_for_cancellation.sql."""
 
     role: Role = Role.API
 
-    def wants(self, _: View, call: Call) -> list[Lock]:
-        """Wait for the tenant's row, whatever it says."""
+    def required_locks(self, _: View, call: Call) -> list[Lock]:
+        """Lock the job if it belongs to the caller's tenant."""
         return [Lock(call.target, Mode.CHANGE)] if call.tenant == OURS else []
 
-    def does(self, view: View, call: Call) -> tuple[str, Change]:
-        """Say what was found, and hold it."""
+    def apply(self, view: View, call: Call) -> tuple[str, Change]:
+        """Return the job's status and keep the job locked."""
         job = view.job(call.target)
         if call.tenant != OURS:
             return MISSING, {}
@@ -166,50 +166,50 @@ class LockForCancellation:
 
 @dataclass(frozen=True)
 class RecordCancellation:
-    """The record of a click, under an id that a tenant uses once."""
+    """Models record_cancellation.sql."""
 
     role: Role = Role.API
 
-    def wants(self, _: View, call: Call) -> list[Lock]:
-        """Wait for another click with the same id."""
-        return [Lock(f"click {call.request}", Mode.INSERT)]
+    def required_locks(self, _: View, call: Call) -> list[Lock]:
+        """Lock the unique index entry of the request ID."""
+        return [Lock(f"request {call.request}", Mode.INSERT)]
 
-    def does(self, view: View, call: Call) -> tuple[str, Change]:
-        """Add the record, or find the id taken."""
-        name = f"click {call.request}"
+    def apply(self, view: View, call: Call) -> tuple[str, Change]:
+        """Insert the cancellation request, or report a unique violation."""
+        name = f"request {call.request}"
         return (TAKEN, {}) if name in view.rows else (APPLIED, {name: True})
 
 
 @dataclass(frozen=True)
 class CreateExport:
-    """A birth, under an id and a key that exist once."""
+    """Models create_export.sql."""
 
     role: Role = Role.API
 
-    def wants(self, _: View, call: Call) -> list[Lock]:
-        """Wait for another birth with the same id or key."""
+    def required_locks(self, _: View, call: Call) -> list[Lock]:
+        """Lock the unique index entries of the export ID and the delivery key."""
         return [Lock(f"id {call.new}", Mode.INSERT), Lock(f"key {call.key}", Mode.INSERT)]
 
-    def does(self, view: View, call: Call) -> tuple[str, Change]:
-        """Add the export, or find its id or its key taken."""
+    def apply(self, view: View, call: Call) -> tuple[str, Change]:
+        """Insert the export, or report a unique violation."""
         names = {f"id {call.new}", f"key {call.key}"}
         return (TAKEN, {}) if names & view.rows.keys() else (APPLIED, dict.fromkeys(names, True))
 
 
 @dataclass(frozen=True)
 class CreateReplacement:
-    """The birth of a replacement: its original first, then the original's slot."""
+    """Models create_replacement.sql."""
 
     role: Role = Role.API
 
-    def wants(self, view: View, call: Call) -> list[Lock]:
-        """Wait for the original if it may be replaced, then for whoever changes its slot."""
+    def required_locks(self, view: View, call: Call) -> list[Lock]:
+        """Lock a replaceable original, then its entry in the replacement index."""
         if not self._may_be_replaced(view, call):
             return []
         return [Lock(call.target, Mode.CHANGE), Lock(slot_of(call.target), Mode.INSERT)]
 
-    def does(self, view: View, call: Call) -> tuple[str, Change]:
-        """Add a queued replacement, refuse, or find the slot taken."""
+    def apply(self, view: View, call: Call) -> tuple[str, Change]:
+        """Insert a replacement, unless the original is not replaceable or already has one."""
         if not self._may_be_replaced(view, call):
             return REFUSED, {}
         if slot_holder(view, call.target) is not None:
@@ -219,12 +219,12 @@ class CreateReplacement:
 
     def _may_be_replaced(self, view: View, call: Call) -> bool:
         job = view.job(call.target)
-        proves_nothing = job.status is Status.FAILED and job.reason in REPLACEABLE_FAILURES
+        is_unsent = job.status is Status.FAILED and job.reason in REPLACEABLE_FAILURES
         right_kind = job.original is None and call.tenant == OURS
-        return right_kind and (job.status is Status.OUTCOME_UNKNOWN or proves_nothing)
+        return right_kind and (job.status is Status.OUTCOME_UNKNOWN or is_unsent)
 
 
-_KEEPS_NOBODY = frozenset(
+_INAPPLICABLE_HOLDS = frozenset(
     {
         Hold.NONE,
         Hold.OTHER_DESTINATION,
@@ -239,18 +239,18 @@ _KEEPS_NOBODY = frozenset(
 
 @dataclass(frozen=True)
 class Sweep:
-    """The sweeper: a row that is due and not held."""
+    """Models sweep.sql."""
 
     role: Role = Role.WORKER
 
-    def wants(self, _: View, __: Call) -> list[Lock]:
-        """Wait for nothing."""
+    def required_locks(self, _: View, __: Call) -> list[Lock]:
+        """Return no locks, because the statement never blocks."""
         return []
 
-    def does(self, view: View, call: Call) -> tuple[str, Change]:
-        """Wake the export if it is due; pass it over if somebody holds it."""
+    def apply(self, view: View, call: Call) -> tuple[str, Change]:
+        """Wake the export if it is overdue, has no hold and is not locked."""
         job = view.job(call.target)
-        due = job.status is Status.QUEUED and job.woken is Woken.LONG_AGO and view.rows[HOLD] in _KEEPS_NOBODY
+        due = job.status is Status.QUEUED and job.woken is Woken.LONG_AGO and view.rows[HOLD] in _INAPPLICABLE_HOLDS
         if not due or job.name in view.held:
             return REFUSED, {}
         return APPLIED, {job.name: replace(job, woken=Woken.JUST_NOW, sweeps=job.sweeps + 1)}
@@ -258,19 +258,19 @@ class Sweep:
 
 @dataclass(frozen=True)
 class WakeWaiting:
-    """The waker: a row that waits under no hold any more, and that nobody holds."""
+    """Models wake_waiting.sql."""
 
     role: Role = Role.WORKER
 
-    def wants(self, _: View, __: Call) -> list[Lock]:
-        """Wait for nothing."""
+    def required_locks(self, _: View, __: Call) -> list[Lock]:
+        """Return no locks, because the statement never blocks."""
         return []
 
-    def does(self, view: View, call: Call) -> tuple[str, Change]:
-        """Wake the export, or pass it over."""
+    def apply(self, view: View, call: Call) -> tuple[str, Change]:
+        """Wake the export if it is queued, has no hold other than Full, and is not locked."""
         job = view.job(call.target)
         waits = job.status is Status.QUEUED and job.woken is not Woken.JUST_NOW and job.destination == call.destination
-        free = view.rows[HOLD] in _KEEPS_NOBODY | {Hold.FULL}  # a full destination's exports are its waker's to feed
+        free = view.rows[HOLD] in _INAPPLICABLE_HOLDS | {Hold.FULL}
         if not waits or not free or job.name in view.held:
             return REFUSED, {}
         return APPLIED, {job.name: replace(job, woken=Woken.JUST_NOW)}
@@ -278,75 +278,75 @@ class WakeWaiting:
 
 @dataclass(frozen=True)
 class OpenHold:
-    """The record of a full destination, once however many find it full."""
+    """Models open_hold.sql."""
 
     role: Role = Role.WORKER
 
-    def wants(self, _: View, call: Call) -> list[Lock]:
-        """Wait for whoever records the same."""
+    def required_locks(self, _: View, call: Call) -> list[Lock]:
+        """Lock the unique index entry of the destination's hold."""
         return [Lock(f"hold of {call.destination}", Mode.INSERT)]
 
-    def does(self, _: View, call: Call) -> tuple[str, Change]:
-        """Record it, or prolong what is recorded."""
+    def apply(self, _: View, call: Call) -> tuple[str, Change]:
+        """Open or extend the hold."""
         return APPLIED, {f"hold of {call.destination}": True}
 
 
 @dataclass(frozen=True)
 class TakeOutbox:
-    """A dispatcher's batch: unpublished wake-ups that no other dispatcher holds."""
+    """Models take_outbox.sql."""
 
     role: Role = Role.DISPATCHER
 
-    def wants(self, _: View, __: Call) -> list[Lock]:
-        """Wait for nothing."""
+    def required_locks(self, _: View, __: Call) -> list[Lock]:
+        """Return no locks, because the statement never blocks."""
         return []
 
-    def does(self, view: View, call: Call) -> tuple[str, Change]:
-        """Hold the wake-up, or pass it over."""
+    def apply(self, view: View, call: Call) -> tuple[str, Change]:
+        """Lock the wake-up, unless it is published or already locked."""
         free = not view.rows[call.message] and call.message not in view.held
         return (APPLIED, {call.message: False}) if free else (REFUSED, {})
 
 
 @dataclass(frozen=True)
 class MarkPublished:
-    """The mark on what was taken."""
+    """Models mark_published.sql."""
 
     role: Role = Role.DISPATCHER
 
-    def wants(self, _: View, call: Call) -> list[Lock]:
-        """Wait for nobody: the row is held already."""
+    def required_locks(self, _: View, call: Call) -> list[Lock]:
+        """Return the lock on the wake-up, which the transaction already holds."""
         return [Lock(call.message, Mode.CHANGE)]
 
-    def does(self, view: View, call: Call) -> tuple[str, Change]:
-        """Mark what is not marked yet."""
+    def apply(self, view: View, call: Call) -> tuple[str, Change]:
+        """Mark the wake-up as published, unless it already is."""
         return (REFUSED, {}) if view.rows[call.message] else (APPLIED, {call.message: True})
 
 
 @dataclass(frozen=True)
-class Look:
-    """A read between two writes: what it finds decides what comes next."""
+class Read:
+    """Models a plain read within a transaction."""
 
     finds: Callable[[View, Call], bool]
     role: Role = Role.WORKER
 
-    def wants(self, _: View, __: Call) -> list[Lock]:
-        """Wait for nothing."""
+    def required_locks(self, _: View, __: Call) -> list[Lock]:
+        """Return no locks, because the statement never blocks."""
         return []
 
-    def does(self, view: View, call: Call) -> tuple[str, Change]:
-        """Say whether there is something, and change nothing."""
+    def apply(self, view: View, call: Call) -> tuple[str, Change]:
+        """Return whether the read finds a row."""
         return (SEEN if self.finds(view, call) else MISSING), {}
 
 
-def _has_been_clicked(view: View, call: Call) -> bool:
-    return f"click {call.request}" in view.rows
+def _request_exists(view: View, call: Call) -> bool:
+    return f"request {call.request}" in view.rows
 
 
-LOOKS: dict[str, Expected] = {"look up the click": Look(_has_been_clicked)}
-"""What is read between writes; no statement of the registry."""
+READS: dict[str, StatementModel] = {"look up the request": Read(_request_exists)}
+"""The models of plain reads, which are not in the statement registry."""
 
 _corrections = RULES["correct"]
-EXPECTED: dict[str, Expected] = {
+MODELS: dict[str, StatementModel] = {
     **RULES,
     "correct": Correct(**vars(_corrections)),
     "claim": Claim(),
@@ -362,6 +362,6 @@ EXPECTED: dict[str, Expected] = {
     "open_hold": OpenHold(),
     "take_outbox": TakeOutbox(),
     "mark_published": MarkPublished(),
-    **LOOKS,
+    **READS,
 }
-"""What is expected of every statement of the registry, and of every look."""
+"""The model of every registered statement and plain read, by name."""

@@ -1,4 +1,4 @@
-"""The statements that change one row under one condition: from the table of transitions, and what else they ask."""
+"""Models of the statements that conditionally update a single export."""
 
 from dataclasses import replace
 
@@ -7,46 +7,52 @@ from tests.support.interleavings.exports import OURS, Job, Lease, Woken
 from tests.support.interleavings.rules import Call, Rule, View, evidence_of, publishing_of
 
 
-def _of(role: Role, *origins: Status, to: frozenset[Status] | None = None) -> frozenset[tuple[Status, Status]]:
-    """Return the moves the table of transitions allows this role from these statuses."""
-    moves = [move for move, roles in TRANSITIONS.items() if role in roles and move[0] in origins]
-    return frozenset((move[0], move[1]) for move in moves if move[0] and (to is None or move[1] in to))
+def _allowed(role: Role, *origins: Status, to: frozenset[Status] | None = None) -> frozenset[tuple[Status, Status]]:
+    """Return the transitions that a role may make from the given statuses, optionally limited to targets in `to`."""
+    transitions = [
+        transition for transition, roles in TRANSITIONS.items() if role in roles and transition[0] in origins
+    ]
+    return frozenset(
+        (transition[0], transition[1])
+        for transition in transitions
+        if transition[0] and (to is None or transition[1] in to)
+    )
 
 
 def _stay(*statuses: Status) -> frozenset[tuple[Status, Status]]:
     return frozenset((status, status) for status in statuses)
 
 
-def _ours(_: Job, call: Call, __: View) -> bool:
+def _same_tenant(_: Job, call: Call, __: View) -> bool:
     return call.tenant == OURS
 
 
-def _mine(job: Job, call: Call, _: View) -> bool:
+def _owns_job(job: Job, call: Call, _: View) -> bool:
     return job.attempt == call.attempt
 
 
-def _as_evaluated(job: Job, call: Call, _: View) -> bool:
+def _same_version(job: Job, call: Call, _: View) -> bool:
     return job.version == call.version
 
 
-def _over(job: Job, _: Call, __: View) -> bool:
+def _lease_expired(job: Job, _: Call, __: View) -> bool:
     return job.lease.is_over
 
 
-def _asked_to_stop(job: Job, _: Call, __: View) -> bool:
+def _stop_requested(job: Job, _: Call, __: View) -> bool:
     return job.stop
 
 
-def _not_asked_to_stop(job: Job, _: Call, __: View) -> bool:
+def _no_stop_request(job: Job, _: Call, __: View) -> bool:
     return not job.stop
 
 
-def _used_up(job: Job, _: Call, __: View) -> bool:
-    return job.is_used_up
+def _exhausted(job: Job, _: Call, __: View) -> bool:
+    return job.is_exhausted
 
 
-def _not_used_up(job: Job, _: Call, __: View) -> bool:
-    return not job.is_used_up
+def _has_attempts_left(job: Job, _: Call, __: View) -> bool:
+    return not job.is_exhausted
 
 
 def _an_original(job: Job, _: Call, __: View) -> bool:
@@ -57,7 +63,7 @@ def _to_an_own_enabled_destination(_: Job, call: Call, __: View) -> bool:
     return call.destination in {"first", "second"}
 
 
-def _recorded_as_said(job: Job, call: Call, _: View) -> bool:
+def _has_recorded_status(job: Job, call: Call, _: View) -> bool:
     return job.status is call.recorded
 
 
@@ -65,11 +71,11 @@ def _delivery_was_authorized(job: Job, _: Call, __: View) -> bool:
     return job.authorized
 
 
-def _four_eyes(job: Job, call: Call, _: View) -> bool:
+def _different_user(job: Job, call: Call, _: View) -> bool:
     return call.allow_same_person or job.reconciled_by != call.person
 
 
-def _begins_before_delivery(_: Job, call: Call, __: View) -> bool:
+def _valid_failure_reason(_: Job, call: Call, __: View) -> bool:
     proved = {FailureReason.BUILD_FAILED, FailureReason.FINAL_NAME_OCCUPIED, FailureReason.ORIGINAL_DELIVERED}
     return call.reason in proved
 
@@ -78,8 +84,8 @@ def _did_not_publish_if_failed(_: Job, call: Call, view: View) -> bool:
     return call.to is not Status.FAILED or publishing_of(call.attempt) not in view.rows
 
 
-def _all_evidence_was_judged(_: Job, call: Call, view: View) -> bool:
-    return evidence_of(view, call.attempt) == call.judged
+def _no_new_evidence(_: Job, call: Call, view: View) -> bool:
+    return evidence_of(view, call.attempt) == call.evidence_count
 
 
 def _ended(job: Job, call: Call) -> Job:
@@ -91,8 +97,8 @@ def _claimed(job: Job, call: Call) -> Job:
 
 
 def _requeued(job: Job, _: Call) -> Job:
-    given_back = job.given_back + (job.lease is Lease.GIVEN_BACK)
-    return replace(job, attempt=None, lease=Lease.NONE, given_back=given_back, woken=Woken.JUST_NOW)
+    released = job.released + (job.lease is Lease.RELEASED)
+    return replace(job, attempt=None, lease=Lease.NONE, released=released, woken=Woken.JUST_NOW)
 
 
 def _edited(job: Job, call: Call) -> Job:
@@ -100,16 +106,14 @@ def _edited(job: Job, call: Call) -> Job:
 
 
 def _reconciled(job: Job, call: Call) -> Job:
-    return replace(job, reason=_why_failed(job, FailureReason.NOT_DELIVERED), reconciled_by=call.person)
+    return replace(job, reason=_failure_reason(job, FailureReason.NOT_DELIVERED), reconciled_by=call.person)
 
 
-def _why_failed(job: Job, reason: FailureReason | None) -> FailureReason | None:
+def _failure_reason(job: Job, reason: FailureReason | None) -> FailureReason | None:
     return reason if job.status is Status.FAILED else None
 
 
-W, A, R = Role.WORKER, Role.API, Role.RECONCILER
-_Q, _RUN, _DEL, _UNK = Status.QUEUED, Status.RUNNING, Status.DELIVERING, Status.OUTCOME_UNKNOWN
-_SETTLED = frozenset({Status.COMPLETED, Status.FAILED})
+_DEFINITE = frozenset({Status.COMPLETED, Status.FAILED})
 _EXHAUSTED = FailureReason.ATTEMPTS_EXHAUSTED
 
 
@@ -118,63 +122,100 @@ def _only(to: Status) -> frozenset[Status]:
 
 
 RULES: dict[str, Rule] = {
-    "claim": Rule(W, _of(W, _Q, to=_only(_RUN)), (_as_evaluated,), _claimed),
-    "reject": Rule(W, _of(W, _Q, to=_only(Status.REJECTED)), (_as_evaluated,)),
-    "cancel_queued": Rule(A, _of(A, _Q), (_ours,)),
-    "request_stop": Rule(A, _stay(_RUN), (_ours, _not_asked_to_stop), lambda job, _: replace(job, stop=True)),
-    "change_terms": Rule(
-        A,
-        _stay(_Q),
-        (_ours, _as_evaluated, _an_original, _to_an_own_enabled_destination),
-        _edited,
-        later=(),  # it locks by the id, or finds out first that the row does not fit: the planner decides
+    "claim": Rule(
+        Role.WORKER, _allowed(Role.WORKER, Status.QUEUED, to=_only(Status.RUNNING)), (_same_version,), _claimed
     ),
-    "finish_failed": Rule(W, _of(W, _RUN, to=_only(Status.FAILED)), (_mine, _begins_before_delivery), _ended),
+    "reject": Rule(Role.WORKER, _allowed(Role.WORKER, Status.QUEUED, to=_only(Status.REJECTED)), (_same_version,)),
+    "cancel_queued": Rule(Role.API, _allowed(Role.API, Status.QUEUED), (_same_tenant,)),
+    "request_stop": Rule(
+        Role.API, _stay(Status.RUNNING), (_same_tenant, _no_stop_request), lambda job, _: replace(job, stop=True)
+    ),
+    "change_terms": Rule(
+        Role.API,
+        _stay(Status.QUEUED),
+        (_same_tenant, _same_version, _an_original, _to_an_own_enabled_destination),
+        _edited,
+        locked_conditions=(),  # the query plan determines whether a non-matching row is locked
+    ),
+    "finish_failed": Rule(
+        Role.WORKER,
+        _allowed(Role.WORKER, Status.RUNNING, to=_only(Status.FAILED)),
+        (_owns_job, _valid_failure_reason),
+        _ended,
+    ),
     "finish_stopped": Rule(
-        W,
-        _of(W, _RUN, to=_only(Status.STOPPED)),
-        (_mine, _asked_to_stop),
+        Role.WORKER,
+        _allowed(Role.WORKER, Status.RUNNING, to=_only(Status.STOPPED)),
+        (_owns_job, _stop_requested),
         lambda job, _: replace(job, lease=Lease.NONE),
     ),
-    "finish_delivery": Rule(W, _of(W, _DEL), (_mine,), _ended, chosen=True),
-    "renew_lease": Rule(W, _stay(_RUN, _DEL), (_mine,), lambda job, _: replace(job, lease=Lease.CURRENT)),
-    "return_lease": Rule(W, _stay(_RUN), (_mine,), lambda job, _: replace(job, lease=Lease.GIVEN_BACK)),
-    "requeue": Rule(W, _of(W, _RUN, to=_only(_Q)), (_mine, _not_asked_to_stop), _requeued, later=(_over, _not_used_up)),
+    "finish_delivery": Rule(
+        Role.WORKER, _allowed(Role.WORKER, Status.DELIVERING), (_owns_job,), _ended, caller_chooses_status=True
+    ),
+    "renew_lease": Rule(
+        Role.WORKER,
+        _stay(Status.RUNNING, Status.DELIVERING),
+        (_owns_job,),
+        lambda job, _: replace(job, lease=Lease.CURRENT),
+    ),
+    "return_lease": Rule(
+        Role.WORKER, _stay(Status.RUNNING), (_owns_job,), lambda job, _: replace(job, lease=Lease.RELEASED)
+    ),
+    "requeue": Rule(
+        Role.WORKER,
+        _allowed(Role.WORKER, Status.RUNNING, to=_only(Status.QUEUED)),
+        (_owns_job, _no_stop_request),
+        _requeued,
+        locked_conditions=(_lease_expired, _has_attempts_left),
+    ),
     "exhaust": Rule(
-        W,
-        _of(W, _RUN, to=_only(Status.FAILED)),
-        (_mine, _not_asked_to_stop),
+        Role.WORKER,
+        _allowed(Role.WORKER, Status.RUNNING, to=_only(Status.FAILED)),
+        (_owns_job, _no_stop_request),
         lambda job, _: replace(job, reason=_EXHAUSTED, lease=Lease.NONE),
-        later=(_over, _used_up),
+        locked_conditions=(_lease_expired, _exhausted),
     ),
     "stop_expired": Rule(
-        W,
-        _of(W, _RUN, to=_only(Status.STOPPED)),
-        (_mine, _over, _asked_to_stop),
+        Role.WORKER,
+        _allowed(Role.WORKER, Status.RUNNING, to=_only(Status.STOPPED)),
+        (_owns_job, _lease_expired, _stop_requested),
         lambda job, _: replace(job, lease=Lease.NONE),
     ),
     "resolve": Rule(
-        W,
-        _of(W, _DEL),
+        Role.WORKER,
+        _allowed(Role.WORKER, Status.DELIVERING),
         (),
-        lambda job, _: replace(job, reason=_why_failed(job, FailureReason.NOT_DELIVERED), lease=Lease.NONE),
-        chosen=True,
-        later=(_mine, _over, _did_not_publish_if_failed),
+        lambda job, _: replace(job, reason=_failure_reason(job, FailureReason.NOT_DELIVERED), lease=Lease.NONE),
+        caller_chooses_status=True,
+        locked_conditions=(_owns_job, _lease_expired, _did_not_publish_if_failed),
     ),
-    "reconcile": Rule(R, _of(R, _UNK), (_ours,), _reconciled, chosen=True, later=(_mine, _all_evidence_was_judged)),
+    "reconcile": Rule(
+        Role.RECONCILER,
+        _allowed(Role.RECONCILER, Status.OUTCOME_UNKNOWN),
+        (_same_tenant,),
+        _reconciled,
+        caller_chooses_status=True,
+        locked_conditions=(_owns_job, _no_new_evidence),
+    ),
     "complete_acknowledged": Rule(
         Role.ACKNOWLEDGER,
-        _of(Role.ACKNOWLEDGER, _UNK),
-        (_ours,),
+        _allowed(Role.ACKNOWLEDGER, Status.OUTCOME_UNKNOWN),
+        (_same_tenant,),
         lambda job, call: replace(job, reconciled_by=call.person),
-        later=(_mine, _all_evidence_was_judged),
+        locked_conditions=(_owns_job, _no_new_evidence),
     ),
     "correct": Rule(
-        R,
-        _of(R, *_SETTLED),
-        (_ours,),
-        lambda job, call: replace(job, reason=_why_failed(job, call.reason), corrected=True),
-        chosen=True,
-        later=(_mine, _recorded_as_said, _all_evidence_was_judged, _delivery_was_authorized, _four_eyes),
+        Role.RECONCILER,
+        _allowed(Role.RECONCILER, *_DEFINITE),
+        (_same_tenant,),
+        lambda job, call: replace(job, reason=_failure_reason(job, call.reason), corrected=True),
+        caller_chooses_status=True,
+        locked_conditions=(
+            _owns_job,
+            _has_recorded_status,
+            _no_new_evidence,
+            _delivery_was_authorized,
+            _different_user,
+        ),
     ),
 }

@@ -1,7 +1,7 @@
-"""What each statement is expected to lock and to do, stated a second time: from the table of transitions.
+"""The building blocks of the statement model.
 
-A rule knows nothing of SQL. It says from where the statement moves an export, what it asks beside the status, and
-which rows it waits for; the schedules hold the statements to it.
+The model specifies each statement's transitions, conditions and locks independently of its SQL. The interleaving tests
+compare the real statements with it.
 """
 
 from collections.abc import Callable, Mapping
@@ -12,12 +12,16 @@ from typing import Any, Protocol
 from exports.states import FailureReason, Role, Status
 from tests.support.interleavings.exports import BERT, OURS, Job
 
-APPLIED, REFUSED, TAKEN, SEEN, MISSING = "Applied", "Refused", "Taken", "Seen", "Missing"
-"""A conditional write's two answers, a unique violation, and the two of a look."""
+APPLIED = "Applied"
+REFUSED = "Refused"
+TAKEN = "Taken"
+"""The result code for a unique violation."""
+SEEN = "Seen"
+MISSING = "Missing"
 
 
 class Mode(Enum):
-    """How a row is held."""
+    """A lock mode."""
 
     KEY_SHARE = "FOR KEY SHARE"
     SHARE = "FOR SHARE"
@@ -25,28 +29,28 @@ class Mode(Enum):
     INSERT = "an entry in a unique index"
 
 
-_AGREE = {(Mode.KEY_SHARE, Mode.KEY_SHARE), (Mode.KEY_SHARE, Mode.SHARE), (Mode.KEY_SHARE, Mode.CHANGE)}
-_AGREE |= {(Mode.SHARE, Mode.SHARE)}
+_COMPATIBLE = {(Mode.KEY_SHARE, Mode.KEY_SHARE), (Mode.KEY_SHARE, Mode.SHARE), (Mode.KEY_SHARE, Mode.CHANGE)}
+_COMPATIBLE |= {(Mode.SHARE, Mode.SHARE)}
 
 
 def conflict(one: Mode, other: Mode) -> bool:
-    """Say whether two transactions cannot hold a row in these ways at once."""
-    return (one, other) not in _AGREE and (other, one) not in _AGREE
+    """Return whether two lock modes conflict."""
+    return (one, other) not in _COMPATIBLE and (other, one) not in _COMPATIBLE
 
 
 @dataclass(frozen=True, slots=True)
 class Lock:
-    """One thing a statement waits for."""
+    """A lock on a row, an index entry or an advisory key."""
 
     resource: str
     mode: Mode
     is_certain: bool = True
-    """Whether it is due; else the server may take it or find out first that there is nothing to do."""
+    """False if the query plan determines whether the lock is taken."""
 
 
 @dataclass(frozen=True, slots=True)
 class Call:
-    """What a statement is called with."""
+    """The arguments of a statement, with names in place of IDs."""
 
     target: str
     attempt: str = ""
@@ -62,12 +66,12 @@ class Call:
     key: str = "key"
     message: str = ""
     anyone: bool = False
-    """Whether the waker is asked for whoever waits at the destination, not for this export."""
+    """Whether wake_waiting targets any export of the destination instead of `target`."""
     evidence: str = "seen"
     deadline_seconds: float = 1e9
-    """For publishing, since the authorization; that of starting states is days ago."""
-    judged: int = 0
-    """How many pieces of evidence a verdict rests on."""
+    """The publishing deadline. The default is large because initial states were authorized days ago."""
+    evidence_count: int = 0
+    """The number of evidence records that the caller evaluated."""
     allow_same_person: bool = False
     outcome: str = ""
     found: tuple[Any, ...] = ()
@@ -75,7 +79,7 @@ class Call:
 
 @dataclass(frozen=True, slots=True)
 class View:
-    """What a statement sees: rows, and which of them other transactions hold."""
+    """The rows visible to a statement, and the names of those that other transactions have locked."""
 
     rows: Mapping[str, Any]
     held: frozenset[str] = frozenset()
@@ -87,58 +91,64 @@ class View:
 
 
 Change = dict[str, Any]
-"""Rows by name, as a statement leaves them: changed, or only held."""
+"""The rows that a statement changed or locked, by name."""
 
 
-class Expected(Protocol):
-    """What is expected of one statement."""
+class StatementModel(Protocol):
+    """The interface of a statement's model."""
 
     @property
     def role(self) -> Role:
-        """The login that runs it."""
+        """The database role that runs the statement."""
 
-    def wants(self, view: View, call: Call) -> list[Lock]:
-        """Return what it waits for, in order, as it finds the rows when it starts."""
+    def required_locks(self, view: View, call: Call) -> list[Lock]:
+        """Return the locks that the statement requests, in order, given the rows at its start."""
 
-    def does(self, view: View, call: Call) -> tuple[str, Change]:
-        """Return its answer once it waits no more, and the rows it leaves changed or held."""
+    def apply(self, view: View, call: Call) -> tuple[str, Change]:
+        """Return the statement's result code, and the rows that it changes or locks."""
 
 
 @dataclass(frozen=True)
 class Rule:
-    """One statement's effect on one export."""
+    """The model of a statement that conditionally updates one export."""
 
     role: Role
-    moves: frozenset[tuple[Status, Status]]
-    asks: tuple[Callable[[Job, Call, View], bool], ...] = ()
+    transitions: frozenset[tuple[Status, Status]]
+    conditions: tuple[Callable[[Job, Call, View], bool], ...] = ()
     sets: Callable[[Job, Call], Job] = lambda job, _: job
-    chosen: bool = False
-    """Whether the caller chooses where to."""
-    later: tuple[Callable[[Job, Call, View], bool], ...] | None = None
-    """What is asked of the row once it is locked by its id; None: the statement locks only what it changes."""
+    caller_chooses_status: bool = False
+    """Whether the caller chooses the target status."""
+    locked_conditions: tuple[Callable[[Job, Call, View], bool], ...] | None = None
+    """The conditions checked after locking the row by ID. None if the statement locks only rows that it changes."""
 
     def target(self, job: Job, call: Call) -> Status | None:
-        """Return where the statement would bring a row of this status, or None: nowhere."""
-        found = {to for origin, to in self.moves if origin is job.status and (not self.chosen or to is call.to)}
+        """Return the job's status after the statement, or None if no transition applies."""
+        found = {
+            to
+            for origin, to in self.transitions
+            if origin is job.status and (not self.caller_chooses_status or to is call.to)
+        }
         return found.pop() if len(found) == 1 else None
 
     def allows(self, job: Job, call: Call, view: View) -> bool:
-        """Say whether everything the statement asks holds."""
-        return self.nominates(job, call, view) and all(ask(job, call, view) for ask in self.later or ())
+        """Return whether all of the statement's conditions hold."""
+        return self.matches(job, call, view) and all(
+            condition(job, call, view) for condition in self.locked_conditions or ()
+        )
 
-    def nominates(self, job: Job, call: Call, view: View) -> bool:
-        """Say whether what it asks before any lock holds."""
-        return self.target(job, call) is not None and all(ask(job, call, view) for ask in self.asks)
+    def matches(self, job: Job, call: Call, view: View) -> bool:
+        """Return whether the conditions that are checked before locking hold."""
+        return self.target(job, call) is not None and all(condition(job, call, view) for condition in self.conditions)
 
-    def wants(self, view: View, call: Call) -> list[Lock]:
-        """Return what the statement locks, as it finds the rows when it starts."""
-        is_nominated = self.nominates(view.job(call.target), call, view)
-        is_theirs = call.tenant != OURS  # whoever asks for another tenant's export finds no row to wait for
-        locks_by_id = self.later is not None and not is_theirs
-        return [Lock(call.target, Mode.CHANGE, is_nominated)] if is_nominated or locks_by_id else []
+    def required_locks(self, view: View, call: Call) -> list[Lock]:
+        """Return the locks that the statement requests, given the rows at its start."""
+        is_match = self.matches(view.job(call.target), call, view)
+        is_theirs = call.tenant != OURS  # another tenant's row is never locked
+        locks_by_id = self.locked_conditions is not None and not is_theirs
+        return [Lock(call.target, Mode.CHANGE, is_match)] if is_match or locks_by_id else []
 
-    def does(self, view: View, call: Call) -> tuple[str, Change]:
-        """Return the answer, and the rows it leaves changed."""
+    def apply(self, view: View, call: Call) -> tuple[str, Change]:
+        """Return the statement's result code and the changed rows."""
         job = view.job(call.target)
         if not self.allows(job, call, view):
             return REFUSED, {}
@@ -156,11 +166,11 @@ def evidence_of(view: View, attempt: str) -> int:
 
 
 def publishing_of(attempt: str) -> str:
-    """Return the name of the record that an attempt is about to publish."""
+    """Return the model's row name for an attempt's intent to publish."""
     return f"publishing of {attempt}"
 
 
 def slot_holder(view: View, original: str | None) -> str | None:
-    """Return the replacement that keeps this original from another one."""
+    """Return the name of the replacement that prevents another replacement of `original`, if any."""
     jobs = (row for row in view.rows.values() if isinstance(row, Job))
     return next((job.name for job in jobs if job.original == original and job.holds_the_slot), None)

@@ -1,8 +1,4 @@
-"""Named sessions on real connections, and the one who sees who waits for whom.
-
-A statement is sent without waiting for its answer, so that a session may block while the others go on; texts are
-composed by the client, as the application's are, so that the server plans them the same way.
-"""
+"""Non-blocking database sessions, so that one thread can drive several transactions that block each other."""
 
 import select
 import time
@@ -14,26 +10,13 @@ import psycopg
 from psycopg.pq import DiagnosticField, ExecStatus, TransactionStatus
 from psycopg.pq.abc import PGresult
 
-from exports.states import Role
-
-ALIAS_OF = {
-    Role.OWNER: "default",
-    Role.API: "api",
-    Role.WORKER: "worker",
-    Role.DISPATCHER: "dispatcher",
-    Role.ACKNOWLEDGER: "acknowledger",
-    Role.RECONCILER: "reconciliation",
-    Role.AUDITOR: "auditor",
-}
-"""Under which alias of the settings each login is found."""
-
-ANSWER_SECONDS = 60.0
-"""What waits for nobody answers in milliseconds; a machine that does much else may take its time."""
+RESPONSE_TIMEOUT_SECONDS = 60.0
+"""The timeout for a statement that is not blocked by a lock."""
 
 
 @dataclass(frozen=True, slots=True)
 class Result:
-    """What a statement gave: rows of texts, or the database's refusal."""
+    """A statement's response: rows of text values, or an error."""
 
     rows: list[tuple[str | None, ...]] = field(default_factory=list)
     sqlstate: str | None = None
@@ -41,7 +24,7 @@ class Result:
 
 
 class Session:
-    """One login's connection."""
+    """A database connection that can send a statement without waiting for the response."""
 
     def __init__(self, parameters: Mapping[str, Any]) -> None:
         self._connection = psycopg.connect(**parameters, autocommit=True, cursor_factory=psycopg.ClientCursor)
@@ -51,22 +34,22 @@ class Session:
 
     @property
     def has_failed(self) -> bool:
-        """Whether an error has ended its transaction, so that only a rollback is left."""
+        """Whether an error has aborted the current transaction."""
         return self._libpq.transaction_status == TransactionStatus.INERROR
 
     def compose(self, text: str, parameters: Mapping[str, Any]) -> str:
-        """Return a statement with its parameters in it."""
+        """Return a statement with its parameter values inlined."""
         with self._connection.cursor() as cursor:
             assert isinstance(cursor, psycopg.ClientCursor)
             return cursor.mogrify(text, parameters)
 
     def send(self, text: str) -> None:
-        """Start a statement; the answer comes when it comes."""
+        """Send a statement without waiting for the response."""
         self._last = Result()
         self._libpq.send_query(text.encode())
 
     def receive(self) -> Result | None:
-        """Return what has been answered, or None: it is still under way."""
+        """Return the response, or None if the statement is still running."""
         self._libpq.consume_input()
         while not self._libpq.is_busy():
             result = self._libpq.get_result()
@@ -76,26 +59,26 @@ class Session:
         return None
 
     def finish(self, text: str) -> Result:
-        """Run a statement that waits for nobody to its end."""
+        """Run a statement and wait for its response."""
         self.send(text)
-        give_up_at = time.monotonic() + ANSWER_SECONDS
+        deadline = time.monotonic() + RESPONSE_TIMEOUT_SECONDS
         while (result := self.receive()) is None:
-            assert time.monotonic() < give_up_at, f"no answer to {text[:80]}"
-            wait_for_any([self], ANSWER_SECONDS)
+            assert time.monotonic() < deadline, f"no response to {text[:80]}"
+            wait_for_any([self], RESPONSE_TIMEOUT_SECONDS)
         return result
 
-    def do(self, text: str) -> list[tuple[str | None, ...]]:
-        """Run a statement that cannot fail, and return its last rows."""
+    def execute(self, text: str) -> list[tuple[str | None, ...]]:
+        """Run SQL, assert that it succeeds, and return the rows of its last statement."""
         result = self.finish(text)
         assert result.sqlstate is None, f"{result.error} in {text[:2000]}"
         return result.rows
 
     def waits(self, pids: Iterable[int]) -> dict[int, set[int]]:
-        """Return whom each of these sessions waits for, as the server sees it now."""
-        asked = ", ".join(f"({pid}, pg_blocking_pids({pid}))" for pid in pids)
+        """Return the blocking PIDs of each given session."""
+        values = ", ".join(f"({pid}, pg_blocking_pids({pid}))" for pid in pids)
         return {
             int(pid or 0): {int(blocker) for blocker in (blockers or "").strip("{}").split(",") if blocker}
-            for pid, blockers in self.do(f"VALUES {asked}")
+            for pid, blockers in self.execute(f"VALUES {values}")
         }
 
     def fileno(self) -> int:
@@ -108,7 +91,7 @@ class Session:
 
 
 def wait_for_any(sessions: Iterable[Session], seconds: float) -> None:
-    """Wait until one of them is sent something, at most so long."""
+    """Wait up to `seconds` until any of the sessions has data to read."""
     select.select(list(sessions), [], [], seconds)
 
 

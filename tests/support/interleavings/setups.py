@@ -1,4 +1,4 @@
-"""The states from which schedules start: each statement's homes, and what looks like one but is not."""
+"""The initial states from which schedules start."""
 
 from dataclasses import dataclass
 
@@ -23,17 +23,17 @@ from tests.support.interleavings.rules import publishing_of
 
 @dataclass(frozen=True, slots=True)
 class Setup:
-    """An original and perhaps one more: the rows that one schedule is about."""
+    """An initial state: an original export, and optionally a second export and a hold."""
 
     name: str
     original: History
     other: History | None = None
-    """Its replacement, or a sibling at the same destination."""
+    """A replacement of the original, or another export to the same destination."""
     hold: Hold = Hold.NONE
 
     @property
     def subject(self) -> History:
-        """The export the setup is named for: the replacement, where there is one."""
+        """The export under test: the second export if there is one, otherwise the original."""
         return self.other or self.original
 
     @property
@@ -43,7 +43,7 @@ class Setup:
 
     @property
     def rows(self) -> dict[str, object]:
-        """Everything a schedule starts from, by the names under which rules and transactions know it."""
+        """The model's initial rows, by name."""
         evidence = (
             f"evidence of {event.attempt}: {number}"
             for history in self.histories
@@ -61,125 +61,128 @@ class Setup:
 
     @property
     def histories(self) -> tuple[History, ...]:
-        """The original's history, then the other's."""
+        """The histories of all exports in this state, starting with the original."""
         return (self.original,) if self.other is None else (self.original, self.other)
 
 
 def _after_many(history: History, attempts: int) -> History:
-    """Claimed and given back again and again, and running once more."""
+    """Return a history with the given number of released attempts, followed by a running attempt."""
     for _ in range(attempts):
-        history = history.claimed().requeued(given_back=True)
+        history = history.claimed().requeued(released=True)
     return history.claimed()
 
 
-BORN = History()
-NEGLECTED = BORN.changed(woken=Woken.LONG_AGO)
-RUNNING = BORN.claimed()
-AGAIN = RUNNING.requeued().claimed()
-AGAIN_FOR_FREE = RUNNING.requeued(given_back=True).claimed()
+QUEUED = History()
+OVERDUE = QUEUED.changed(woken=Woken.LONG_AGO)
+RUNNING = QUEUED.claimed()
+SECOND_ATTEMPT = RUNNING.requeued().claimed()
+RUNNING_AFTER_RELEASE = RUNNING.requeued(released=True).claimed()
 DELIVERING = RUNNING.authorized()
 UNKNOWN = DELIVERING.finished(Status.OUTCOME_UNKNOWN)
 COMPLETED = DELIVERING.finished(Status.COMPLETED)
 NOT_DELIVERED = DELIVERING.finished(Status.FAILED, FailureReason.NOT_DELIVERED)
 
 _SINGLE = {
-    "queued": BORN.changed(),
+    "queued": QUEUED.changed(),
     "queued, not published": History(is_published=False),
-    "queued, not woken for long": NEGLECTED,
-    "queued, edited": BORN.edited(),
+    "queued, not woken for long": OVERDUE,
+    "queued, edited": QUEUED.edited(),
     "queued again": RUNNING.requeued(),
     "queued again, not woken for long": RUNNING.requeued().changed(woken=Woken.LONG_AGO),
     "running": RUNNING,
     "running, not woken for long": RUNNING.changed(woken=Woken.LONG_AGO),
-    "running, lapsed": RUNNING.lapsed(),
-    "running, given back": RUNNING.changed(lease=Lease.GIVEN_BACK),
-    "running, asked to stop": RUNNING.asked_to_stop(),
-    "running, lapsed, asked to stop": RUNNING.lapsed().asked_to_stop(),
-    "running, given back, asked to stop": RUNNING.changed(lease=Lease.GIVEN_BACK).asked_to_stop(),
-    "running again": AGAIN,
-    "running again, lapsed": AGAIN.lapsed(),
-    "running again, given back": AGAIN.changed(lease=Lease.GIVEN_BACK),
-    "running again, asked to stop": AGAIN.asked_to_stop(),
-    "running again, lapsed, asked to stop": AGAIN.lapsed().asked_to_stop(),
-    "running again, the first given back": AGAIN_FOR_FREE,
-    "running again, the first given back, lapsed": AGAIN_FOR_FREE.lapsed(),
-    "running, given back too often, lapsed": _after_many(BORN, 10 * MAX_ATTEMPTS - 1).lapsed(),
+    "running, expired": RUNNING.expired(),
+    "running, released": RUNNING.changed(lease=Lease.RELEASED),
+    "running, asked to stop": RUNNING.stop_requested(),
+    "running, expired, asked to stop": RUNNING.expired().stop_requested(),
+    "running, released, asked to stop": RUNNING.changed(lease=Lease.RELEASED).stop_requested(),
+    "running again": SECOND_ATTEMPT,
+    "running again, expired": SECOND_ATTEMPT.expired(),
+    "running again, released": SECOND_ATTEMPT.changed(lease=Lease.RELEASED),
+    "running again, asked to stop": SECOND_ATTEMPT.stop_requested(),
+    "running again, expired, asked to stop": SECOND_ATTEMPT.expired().stop_requested(),
+    "running again, the first released": RUNNING_AFTER_RELEASE,
+    "running again, the first released, expired": RUNNING_AFTER_RELEASE.expired(),
+    "running, released too often, expired": _after_many(QUEUED, 10 * MAX_ATTEMPTS - 1).expired(),
     "delivering": DELIVERING,
-    "delivering, lapsed": DELIVERING.lapsed(),
-    "delivering, about to publish, lapsed": DELIVERING.about_to_publish().lapsed(),
-    "delivering again": AGAIN.authorized(),
-    "delivering again, lapsed": AGAIN.authorized().lapsed(),
+    "delivering, expired": DELIVERING.expired(),
+    "delivering, about to publish, expired": DELIVERING.about_to_publish().expired(),
+    "delivering again": SECOND_ATTEMPT.authorized(),
+    "delivering again, expired": SECOND_ATTEMPT.authorized().expired(),
     "unknown": UNKNOWN,
-    "unknown, resolved": DELIVERING.lapsed().resolved(Status.OUTCOME_UNKNOWN),
-    "unknown again": AGAIN.authorized().finished(Status.OUTCOME_UNKNOWN),
+    "unknown, resolved": DELIVERING.expired().resolved(Status.OUTCOME_UNKNOWN),
+    "unknown again": SECOND_ATTEMPT.authorized().finished(Status.OUTCOME_UNKNOWN),
     "unknown again, the first observed too": (
         RUNNING.observed(BERT).requeued().claimed().authorized().finished(Status.OUTCOME_UNKNOWN)
     ),
     "completed": COMPLETED,
-    "completed, settled": UNKNOWN.reconciled(Status.COMPLETED),
-    "completed, settled, observed by another": UNKNOWN.observed(BERT).reconciled(Status.COMPLETED),
-    "completed again": AGAIN.authorized().finished(Status.COMPLETED),
+    "completed, reconciled": UNKNOWN.reconciled(Status.COMPLETED),
+    "completed, reconciled, observed by another": UNKNOWN.observed(BERT).reconciled(Status.COMPLETED),
+    "completed again": SECOND_ATTEMPT.authorized().finished(Status.COMPLETED),
     "completed again, the first observed too": (
         RUNNING.observed(BERT).requeued().claimed().authorized().finished(Status.COMPLETED)
     ),
     "completed, corrected": NOT_DELIVERED.corrected(Status.COMPLETED),
     "not delivered": NOT_DELIVERED,
-    "not delivered, settled": UNKNOWN.reconciled(Status.FAILED, FailureReason.NOT_DELIVERED),
+    "not delivered, reconciled": UNKNOWN.reconciled(Status.FAILED, FailureReason.NOT_DELIVERED),
     "name occupied": DELIVERING.finished(Status.FAILED, FailureReason.FINAL_NAME_OCCUPIED),
     "build failed": RUNNING.failed(FailureReason.BUILD_FAILED),
-    "attempts exhausted": AGAIN.lapsed().exhausted(),
-    "stopped": RUNNING.asked_to_stop().stopped(),
-    "canceled": BORN.canceled(),
-    "rejected": BORN.rejected(),
+    "attempts exhausted": SECOND_ATTEMPT.expired().exhausted(),
+    "stopped": RUNNING.stop_requested().stopped(),
+    "canceled": QUEUED.canceled(),
+    "rejected": QUEUED.rejected(),
 }
 
-_COPY = History(job=Job(name=REPLACEMENT, original=ORIGINAL))
-_COPY_RUNNING = _COPY.claimed()
-_COPY_DELIVERING = _COPY_RUNNING.authorized()
-_COPY_DONE = {
-    "queued": _COPY.changed(),
-    "queued, not woken for long": _COPY.changed(woken=Woken.LONG_AGO),
-    "running": _COPY_RUNNING,
-    "running, lapsed": _COPY_RUNNING.lapsed(),
-    "running, asked to stop": _COPY_RUNNING.asked_to_stop(),
-    "running again": _COPY_RUNNING.requeued().claimed(),
-    "delivering": _COPY_DELIVERING,
-    "delivering, lapsed": _COPY_DELIVERING.lapsed(),
-    "unknown": _COPY_DELIVERING.finished(Status.OUTCOME_UNKNOWN),
-    "completed": _COPY_DELIVERING.finished(Status.COMPLETED),
-    "not delivered": _COPY_DELIVERING.finished(Status.FAILED, FailureReason.NOT_DELIVERED),
-    "original delivered": _COPY_RUNNING.failed(FailureReason.ORIGINAL_DELIVERED),
-    "build failed": _COPY_RUNNING.failed(FailureReason.BUILD_FAILED),
-    "canceled": _COPY.canceled(),
+_REPLACEMENT = History(job=Job(name=REPLACEMENT, original=ORIGINAL))
+_REPLACEMENT_RUNNING = _REPLACEMENT.claimed()
+_REPLACEMENT_DELIVERING = _REPLACEMENT_RUNNING.authorized()
+_REPLACEMENT_DONE = {
+    "queued": _REPLACEMENT.changed(),
+    "queued, not woken for long": _REPLACEMENT.changed(woken=Woken.LONG_AGO),
+    "running": _REPLACEMENT_RUNNING,
+    "running, expired": _REPLACEMENT_RUNNING.expired(),
+    "running, asked to stop": _REPLACEMENT_RUNNING.stop_requested(),
+    "running again": _REPLACEMENT_RUNNING.requeued().claimed(),
+    "delivering": _REPLACEMENT_DELIVERING,
+    "delivering, expired": _REPLACEMENT_DELIVERING.expired(),
+    "unknown": _REPLACEMENT_DELIVERING.finished(Status.OUTCOME_UNKNOWN),
+    "completed": _REPLACEMENT_DELIVERING.finished(Status.COMPLETED),
+    "not delivered": _REPLACEMENT_DELIVERING.finished(Status.FAILED, FailureReason.NOT_DELIVERED),
+    "original delivered": _REPLACEMENT_RUNNING.failed(FailureReason.ORIGINAL_DELIVERED),
+    "build failed": _REPLACEMENT_RUNNING.failed(FailureReason.BUILD_FAILED),
+    "canceled": _REPLACEMENT.canceled(),
 }
-_BEHIND = {
+_ORIGINALS = {
     "an original not delivered": NOT_DELIVERED,
     "a corrected original": NOT_DELIVERED.corrected(Status.COMPLETED),
 }
-_COPIES = [
-    *(Setup(f"replacement of an unknown original: {name}", UNKNOWN, history) for name, history in _COPY_DONE.items()),
+_REPLACEMENTS = [
     *(
-        Setup(f"replacement of {behind}: {name}", original, _COPY_DONE[name])
-        for behind, original in _BEHIND.items()
+        Setup(f"replacement of an unknown original: {name}", UNKNOWN, history)
+        for name, history in _REPLACEMENT_DONE.items()
+    ),
+    *(
+        Setup(f"replacement of {label}: {name}", original, _REPLACEMENT_DONE[name])
+        for label, original in _ORIGINALS.items()
         for name in ("queued", "running")
     ),
 ]
 
 _HELD = {
-    "queued, its destination paused": (NEGLECTED, Hold.PAUSED),
-    "queued, its destination full": (NEGLECTED, Hold.FULL),
-    "queued, its tenant paused": (NEGLECTED, Hold.TENANT),
-    "queued, another destination paused": (NEGLECTED, Hold.OTHER_DESTINATION),
-    "queued, another tenant paused": (NEGLECTED, Hold.OTHER_TENANT),
-    "queued, another export guarded": (NEGLECTED, Hold.OTHER_GUARDED),
-    "queued, guarded": (NEGLECTED, Hold.GUARDED),
-    "queued, guarded in another version": (NEGLECTED, Hold.GUARDED_BEFORE),
-    "queued, paused for an hour": (NEGLECTED, Hold.FOR_AN_HOUR),
-    "queued, a pause over": (NEGLECTED, Hold.OVER),
-    "queued, a pause ended": (NEGLECTED, Hold.ENDED),
-    "queued, everything frozen": (NEGLECTED, Hold.FROZEN),
+    "queued, its destination paused": (OVERDUE, Hold.PAUSED),
+    "queued, its destination full": (OVERDUE, Hold.FULL),
+    "queued, its tenant paused": (OVERDUE, Hold.TENANT),
+    "queued, another destination paused": (OVERDUE, Hold.OTHER_DESTINATION),
+    "queued, another tenant paused": (OVERDUE, Hold.OTHER_TENANT),
+    "queued, another export guarded": (OVERDUE, Hold.OTHER_GUARDED),
+    "queued, guarded": (OVERDUE, Hold.GUARDED),
+    "queued, guarded in another version": (OVERDUE, Hold.GUARDED_BEFORE),
+    "queued, paused for an hour": (OVERDUE, Hold.FOR_AN_HOUR),
+    "queued, a pause over": (OVERDUE, Hold.OVER),
+    "queued, a pause ended": (OVERDUE, Hold.ENDED),
+    "queued, everything frozen": (OVERDUE, Hold.FROZEN),
     "running, everything frozen": (RUNNING, Hold.FROZEN),
-    "running, lapsed, everything frozen": (RUNNING.lapsed(), Hold.FROZEN),
+    "running, expired, everything frozen": (RUNNING.expired(), Hold.FROZEN),
 }
 _SIBLING = History(job=Job(name=SIBLING, woken=Woken.LONG_AGO))
 SETUPS = {
@@ -187,14 +190,16 @@ SETUPS = {
     for setup in (
         *(Setup(name, history) for name, history in _SINGLE.items()),
         *(Setup(name, history, hold=hold) for name, (history, hold) in _HELD.items()),
-        Setup("two queued at one destination", BORN, _SIBLING),
-        *_COPIES,
+        Setup("two queued at one destination", QUEUED, _SIBLING),
+        *_REPLACEMENTS,
     )
 }
 """Every starting state by its name."""
 
-LAPSING = {
-    "running": Setup("running, about to lapse", RUNNING.changed(lease=Lease.LAPSING)),
-    "replacement": Setup("replacement running, about to lapse", UNKNOWN, _COPY_RUNNING.changed(lease=Lease.LAPSING)),
+EXPIRING = {
+    "running": Setup("running, about to expire", RUNNING.changed(lease=Lease.EXPIRING)),
+    "replacement": Setup(
+        "replacement running, about to expire", UNKNOWN, _REPLACEMENT_RUNNING.changed(lease=Lease.EXPIRING)
+    ),
 }
-"""States for schedules in which time matters."""
+"""Initial states whose lease expires during the schedule."""

@@ -1,21 +1,21 @@
-"""Guards whose absence changes nothing that could be noticed: something else stands behind each of them."""
+"""Mutants that the interleavings cannot detect, because the guard is redundant or is tested elsewhere."""
 
-_ONE_ATTEMPT = "an attempt's id is minted once, and the condition on it finds the one export that ever had it"
-_LOCKED = "the row is held by then, and whoever holds it has looked at its last version"
-_TURN = "says whose turn it is, not what may be taken; queue/test_fair_dispatch.py shows it with many tenants"
-_PEOPLE = "concerns the contacts in a file; the tests in tests/integration/privacy fail without it"
-_JUDGED = "the row is the one that was judged, and the same statement answers with one word only"
+_ONE_ATTEMPT = "attempt IDs are unique, so the condition on the attempt already identifies the export"
+_LOCKED = "the condition was already checked under the row lock"
+_FAIRNESS = "affects only fairness between tenants, which queue/test_fair_dispatch.py covers"
+_PRIVACY = "concerns the contacts in a file; the tests in tests/integration/privacy fail without it"
+_EVALUATED = "only the evaluated row is updated, and the statement returns a single result code"
 
 _REASONS: dict[str, dict[str, str]] = {
     "authorize_delivery": {
-        "id = %(job_id)s::uuid": _JUDGED,
+        "id = %(job_id)s::uuid": _EVALUATED,
         "o.tenant_id = locked.tenant_id": "a foreign key lets a replacement name only an original of its own tenant",
-        "o.id = locked.replaces_job_id": _JUDGED,
-        "exports_contains_suppressed(tenant_id, %(revision)s::bigint, %(parts)s::int[], %(members)s::bytea)": _PEOPLE,
-        "its row in exported_contacts": _PEOPLE,
+        "o.id = locked.replaces_job_id": _EVALUATED,
+        "exports_contains_suppressed(tenant_id, %(revision)s::bigint, %(parts)s::int[], %(members)s::bytea)": _PRIVACY,
+        "its row in exported_contacts": _PRIVACY,
     },
     "cancel_queued": {
-        "tenant_id = %(tenant_id)s::uuid": "the locking read has asked for the tenant's own",
+        "tenant_id = %(tenant_id)s::uuid": "the locking read has already checked the tenant",
         "status || '' = 'Queued'": _LOCKED,
     },
     "change_terms": {
@@ -27,7 +27,7 @@ _REASONS: dict[str, dict[str, str]] = {
     },
     "exhaust": {
         "j.id = before.id": _ONE_ATTEMPT,
-        "e.kind = 'RequeuedByRecovery'": "no other event has that word for its detail",
+        "e.kind = 'RequeuedByRecovery'": "no other event kind has this detail",
     },
     "finish_delivery": {"id = %(job_id)s::uuid": _ONE_ATTEMPT},
     "finish_failed": {"id = %(job_id)s::uuid": _ONE_ATTEMPT},
@@ -35,13 +35,13 @@ _REASONS: dict[str, dict[str, str]] = {
     "mark_published": {"published_at IS NULL": _LOCKED},
     "renew_lease": {"id = %(job_id)s::uuid": _ONE_ATTEMPT},
     "request_stop": {
-        "tenant_id = %(tenant_id)s::uuid": "the locking read has asked for the tenant's own",
+        "tenant_id = %(tenant_id)s::uuid": "the locking read has already checked the tenant",
         "status || '' = 'Running'": _LOCKED,
         "stop_request_id IS NULL": _LOCKED,
     },
     "requeue": {
         "j.id = before.id": _ONE_ATTEMPT,
-        "e.kind = 'RequeuedByRecovery'": "no other event has that word for its detail",
+        "e.kind = 'RequeuedByRecovery'": "no other event kind has this detail",
     },
     "return_lease": {"id = %(job_id)s::uuid": _ONE_ATTEMPT},
     "stop_expired": {
@@ -50,16 +50,16 @@ _REASONS: dict[str, dict[str, str]] = {
     },
     "sweep": {"j.status || '' = 'Queued'": _LOCKED},
     "take_outbox": {
-        "published_at IS NULL": _TURN,
-        "tenant_id > %(after_tenant)s::uuid": _TURN,
-        "published_at IS NULL (2)": _TURN,
-        "tenant_id IS NOT NULL": _TURN,
-        "published_at IS NULL (3)": _TURN,
-        "tenant_id > turn.tenant_id": _TURN,
-        "published_at IS NULL (4)": _TURN,
-        "turn.place < %(batch)s::int": _TURN,
-        "following.tenant_id <> first_tenant.tenant_id": _TURN,
-        "tenant_id = turn.tenant_id": _TURN,
+        "published_at IS NULL": _FAIRNESS,
+        "tenant_id > %(after_tenant)s::uuid": _FAIRNESS,
+        "published_at IS NULL (2)": _FAIRNESS,
+        "tenant_id IS NOT NULL": _FAIRNESS,
+        "published_at IS NULL (3)": _FAIRNESS,
+        "tenant_id > turn.tenant_id": _FAIRNESS,
+        "published_at IS NULL (4)": _FAIRNESS,
+        "turn.place < %(batch)s::int": _FAIRNESS,
+        "following.tenant_id <> first_tenant.tenant_id": _FAIRNESS,
+        "tenant_id = turn.tenant_id": _FAIRNESS,
     },
     "wake_waiting": {"j.status || '' = 'Queued'": _LOCKED},
 }
@@ -68,4 +68,4 @@ EQUIVALENT = {
     for statement, reasons in _REASONS.items()
     for guard, reason in reasons.items()
 }
-"""The mutant, and what stands behind the guard."""
+"""The reason why each mutant is exempt, by mutant name."""

@@ -1,4 +1,4 @@
-"""A pytest plugin that replaces the proof rules module with the file named in EXPORT_TEST_VERDICT_TABLE."""
+"""A pytest plugin that replaces the proof_rules module with the file named by EXPORT_TEST_VERDICT_TABLE."""
 
 import importlib.util
 import os

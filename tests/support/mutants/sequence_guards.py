@@ -5,7 +5,6 @@ Each check returns whether the database behaved correctly.
 
 import uuid
 from collections.abc import Callable
-from dataclasses import replace
 from typing import Any
 
 from exports.files.names import reserve_name
@@ -17,7 +16,9 @@ from tests.support.queries import get_attempt_id, get_terms
 from tests.support.recovery import requeue
 from tests.support.routing import run_as
 
-FIXED, KEYED, NUMBERED = "people.csv", "contacts-{key}.csv", "c_{n}.csv"
+FIXED = "people.csv"
+KEYED = "contacts-{key}.csv"
+NUMBERED = "c_{n}.csv"
 
 
 def activate(destination: Destination, **changes: Any) -> Destination:
@@ -25,7 +26,7 @@ def activate(destination: Destination, **changes: Any) -> Destination:
     version = ContractFactory.create(destination=destination, version=2, terms=contract.model_dump(mode="json"))
     destination.active_contract = version
     destination.save()
-    return replace(destination, contract_id=version.id, contract=contract)
+    return destination
 
 
 def reserve(destination: Destination) -> ExportJob:
@@ -49,8 +50,9 @@ def sequential_attempt_runs_alone() -> bool:
 def contract_change_restarts_only_sequential_attempts() -> bool:
     results = []
     for old, new in ((FIXED, KEYED), (KEYED, FIXED), (KEYED, KEYED)):
+        destination = DestinationFactory.create(approved=True, terms={"file_name": old})
         job = ExportFactory.create(
-            destination=(destination := DestinationFactory.create(approved=True, terms={"file_name": old})),
+            destination=destination,
             running=True,
         )
         activate(destination, file_name=new)
@@ -59,22 +61,16 @@ def contract_change_restarts_only_sequential_attempts() -> bool:
 
 
 def contract_change_restarts_replacement() -> bool:
-    job = ExportFactory.create(
-        original=ExportFactory.create(
-            destination=(destination := DestinationFactory.create(approved=True)), unknown=True
-        )
-    )
+    destination = DestinationFactory.create(approved=True)
+    job = ExportFactory.create(original=ExportFactory.create(destination=destination, unknown=True))
     attempt_id = transitions.claim(job, destination)
     activate(destination, folder="/new")
     return transitions.authorize(job, destination, attempt_id=attempt_id) is Authorization.CONTRACT_CHANGED
 
 
 def replacement_cannot_change_name() -> bool:
-    job = ExportFactory.create(
-        original=ExportFactory.create(
-            destination=(destination := DestinationFactory.create(approved=True)), unknown=True
-        )
-    )
+    destination = DestinationFactory.create(approved=True)
+    job = ExportFactory.create(original=ExportFactory.create(destination=destination, unknown=True))
     destination = activate(destination, file_name="new-{key}.csv")
     return (
         transitions.authorize(job, destination, attempt_id=transitions.claim(job, destination))
@@ -83,9 +79,8 @@ def replacement_cannot_change_name() -> bool:
 
 
 def name_of_another_export_is_refused() -> bool:
-    reserve(
-        destination := DestinationFactory.create(approved=True, terms={"file_name": NUMBERED, "user": uuid.uuid4().hex})
-    )
+    destination = DestinationFactory.create(approved=True, terms={"file_name": NUMBERED, "user": uuid.uuid4().hex})
+    reserve(destination)
     return transitions.authorize(reserve(destination), destination) is Authorization.NAME_NOT_RESERVED
 
 

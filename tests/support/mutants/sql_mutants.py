@@ -1,4 +1,4 @@
-"""Makes mutants of SQL statements: each is the statement without one condition, one lock or one record."""
+"""Generate mutants of an SQL statement, each without one condition, lock or INSERT."""
 
 import re
 from collections import Counter
@@ -44,46 +44,49 @@ class Mutant:
 
 @dataclass(frozen=True, slots=True)
 class _Token:
-    word: str
+    text: str
     start: int
     end: int
     depth: int
 
 
 def make_mutants(statement: str, text: str) -> list[Mutant]:
-    """Return the statement once for each of its guards, without it; a guard that is repeated is numbered."""
-    found, times = [], Counter[str]()
+    """Return one mutant for each guard in a statement. Repeated guards get a number in their name."""
+    found = []
+    occurrences = Counter[str]()
     for without, mutated in (*_without_conditions(text), *_without_locks(text), *_without_records(text)):
         name = " ".join(without.split())
-        times[name] += 1
-        found.append(Mutant(statement, name if times[name] == 1 else f"{name} ({times[name]})", mutated))
+        occurrences[name] += 1
+        found.append(Mutant(statement, name if occurrences[name] == 1 else f"{name} ({occurrences[name]})", mutated))
     return found
 
 
 def _without_conditions(text: str) -> Iterator[tuple[str, str]]:
-    """Leave out each part of a conjunction, each alternative, and each arm of a decision in words."""
+    """Yield (removed text, mutated SQL) for each AND operand, OR operand and CASE branch."""
     tokens = _read_tokens(text)
     for index, (before, token) in enumerate(pairwise(tokens), 1):
-        opens_group = token.word == "(" and before.word in {"WHERE", "AND", "OR"} and tokens[index + 1].word != "SELECT"
-        if token.word not in _BEGINS and not opens_group:
+        opens_group = token.text == "(" and before.text in {"WHERE", "AND", "OR"} and tokens[index + 1].text != "SELECT"
+        if token.text not in _BEGINS and not opens_group:
             continue
         depth = token.depth + opens_group
         part, end = _read_condition(tokens[index + 1 :], depth)
         is_single = opens_group and end not in {"AND", "OR"}
         names_an_index = any(target.start() < token.end < target.end() for target in _CONFLICT.finditer(text))
-        if not part or is_single or names_an_index or part[0].word == "true":
+        if not part or is_single or names_an_index or part[0].text == "true":
             continue
-        is_alternative = "OR" in {token.word, end} and "AND" not in {token.word, end}
-        grants = token.word == "WHEN" and text[part[-1].end :].lstrip().startswith(
+        is_alternative = "OR" in {token.text, end} and "AND" not in {token.text, end}
+        grants = token.text == "WHEN" and text[part[-1].end :].lstrip().startswith(
             ("THEN 'Authorized'", "THEN 'Recorded'")
         )
-        instead = "FALSE" if is_alternative or (token.word == "WHEN" and not grants) else "TRUE"
-        start, stop = part[0].start, part[-1].end
-        yield text[start:stop], text[:start] + instead + text[stop:]
+        constant = "FALSE" if is_alternative or (token.text == "WHEN" and not grants) else "TRUE"
+        start = part[0].start
+        stop = part[-1].end
+        yield text[start:stop], text[:start] + constant + text[stop:]
 
 
 def _read_tokens(text: str) -> list[_Token]:
-    depth, found = 0, []
+    depth = 0
+    found = []
     for match in _TOKEN.finditer(text):
         depth -= match[0] == ")"
         found.append(_Token(match[0], match.start(), match.end(), depth))
@@ -92,12 +95,12 @@ def _read_tokens(text: str) -> list[_Token]:
 
 
 def _read_condition(tokens: list[_Token], depth: int) -> tuple[list[_Token], str]:
-    """Return the tokens of one condition, and the word that ends it."""
+    """Return the tokens of the next condition, and the token that ends it."""
     for index, token in enumerate(tokens):
-        is_distinct_from = token.word == "FROM" and index > 0 and tokens[index - 1].word == "DISTINCT"
-        ends = token.depth < depth or (token.depth == depth and token.word in {*_ENDS, ","})
+        is_distinct_from = token.text == "FROM" and index > 0 and tokens[index - 1].text == "DISTINCT"
+        ends = token.depth < depth or (token.depth == depth and token.text in {*_ENDS, ","})
         if ends and not is_distinct_from:
-            return tokens[:index], token.word
+            return tokens[:index], token.text
     return tokens, ""
 
 
@@ -111,7 +114,7 @@ def _without_locks(text: str) -> Iterator[tuple[str, str]]:
 
 
 def _without_records(text: str) -> Iterator[tuple[str, str]]:
-    """Leave out each INSERT beside the change: an event, a wake-up, a record of who and why."""
+    """Yield (description, mutated SQL) for each INSERT of an event, wake-up or history record."""
     for record in _RECORD.finditer(text):
         if len(re.findall(rf"\b{record[1]}\b", text)) == 1:  # nothing reads from it
             end = next(token.end for token in _read_tokens(text) if token.start > record.end() and token.depth == 0)

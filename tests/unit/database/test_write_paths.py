@@ -1,4 +1,4 @@
-"""Nobody writes to the five tables but the registered statements: the whole tree is read, not trusted."""
+"""Scan the source code to verify that only registered statements write to the protocol tables."""
 
 from __future__ import annotations
 
@@ -17,15 +17,15 @@ if TYPE_CHECKING:
 
 PACKAGES = ("config", "exports", "reconciliation")
 
-FIVE = ("export_jobs", "deliveries", "export_attempt_events", "cancellation_requests", "outbox")
-COMPANIONS = ("creation_requests", "terms_changes", "export_rejections", "authorized_files")
+PROTOCOL_TABLES = ("export_jobs", "deliveries", "export_attempt_events", "cancellation_requests", "outbox")
+HISTORY_TABLES = ("creation_requests", "terms_changes", "export_rejections", "authorized_files")
 WRITES_SQL = re.compile(
     rf"\b(?:INSERT\s+INTO|UPDATE(?:\s+ONLY)?|DELETE\s+FROM|TRUNCATE(?:\s+TABLE)?|COPY|MERGE\s+INTO)\s+"
-    rf"(?:public\.)?\"?(?:{'|'.join(FIVE + COMPANIONS)})\b(?!\.)",
+    rf"(?:public\.)?\"?(?:{'|'.join(PROTOCOL_TABLES + HISTORY_TABLES)})\b(?!\.)",
     re.IGNORECASE,
 )
 RETENTION = re.compile(r"\$retention\$.*?\$retention\$", re.DOTALL)
-"""The function that deletes what has expired; tests/integration/operations/test_retention.py says what it may do."""
+"""Matches the retention functions, which are the only ones allowed to delete expired history."""
 DEMO_HISTORY = PROJECT / "config" / "dev" / "demo" / "backdate.sql"
 """Builds the demo's data set as the schema owner. It is excluded from the production image."""
 MODELS = {
@@ -67,12 +67,12 @@ def _without_comments(file: Path) -> str:
 
 
 def _names_a_model(node: ast.expr) -> bool:
-    """Whether an expression starts at one of the models, as ExportJob.objects.using("api").filter(…) does."""
+    """Return whether an expression refers to one of the protected models."""
     return any(isinstance(part, ast.Name) and part.id in MODELS for part in ast.walk(node))
 
 
 def orm_writes(tree: ast.AST) -> Iterator[int]:
-    """Yield the line of every call that would write one of the tables through Django."""
+    """Yield the line number of each ORM call that writes to a protected model."""
     for node in ast.walk(tree):
         if (
             isinstance(node, ast.Call)
@@ -89,7 +89,7 @@ def sql_in_strings(tree: ast.AST) -> Iterator[int]:
             yield node.lineno
 
 
-def test_no_python_writes_the_five_tables_past_the_statements() -> None:
+def test_python_code_does_not_write_protocol_tables_directly() -> None:
     found = []
     for file in python_files():
         if "migrations" not in file.parts:
@@ -98,12 +98,12 @@ def test_no_python_writes_the_five_tables_past_the_statements() -> None:
     assert found == []
 
 
-def test_only_registered_statements_write_the_five_tables() -> None:
+def test_only_registered_statements_write_protocol_tables() -> None:
     writing = {file.stem for file in sql_files() if file != DEMO_HISTORY and WRITES_SQL.search(_without_comments(file))}
     assert writing <= STATEMENTS.keys()
 
 
-def test_migrations_own_their_sql_and_write_no_rows_of_the_five_tables() -> None:
+def test_migrations_neither_import_statements_nor_write_protocol_tables() -> None:
     for file in PROJECT.glob("*/migrations/*.py"):
         text = file.read_text(encoding="utf-8")
         assert "exports.sql" not in text, file
@@ -123,19 +123,19 @@ def test_migrations_own_their_sql_and_write_no_rows_of_the_five_tables() -> None
         "cursor.execute('INSERT INTO terms_changes VALUES (1)')",
     ],
 )
-def test_the_rule_would_see_a_write(source: str) -> None:
+def test_scanner_detects_direct_write(source: str) -> None:
     tree = ast.parse(source)
     assert [*orm_writes(tree), *sql_in_strings(tree)] == [1]
 
 
 @pytest.mark.parametrize("source", ["seen.update(job_id=1)", "form.save()", "'SELECT 1 FROM export_jobs FOR UPDATE'"])
-def test_the_rule_leaves_other_things_alone(source: str) -> None:
+def test_scanner_ignores_unrelated_code(source: str) -> None:
     tree = ast.parse(source)
     assert [*orm_writes(tree), *sql_in_strings(tree)] == []
 
 
 @pytest.mark.parametrize("name", sorted(STATEMENTS))
-def test_a_statement_that_writes_a_terms_column_raises_the_version(name: str) -> None:
+def test_statement_that_changes_destination_increments_version(name: str) -> None:
     assignments = re.findall(r"\bSET\b(.*?)(?:\bFROM\b|\bWHERE\b)", STATEMENTS[name].text, re.DOTALL)
     for assigned in assignments:
         if re.search(r"\bdestination_id\s*=", assigned):
@@ -143,6 +143,6 @@ def test_a_statement_that_writes_a_terms_column_raises_the_version(name: str) ->
 
 
 @pytest.mark.parametrize("name", sorted(STATEMENTS))
-def test_a_statement_that_leaves_an_export_queued_writes_a_wake_up(name: str) -> None:
+def test_statement_that_queues_export_writes_wake_up(name: str) -> None:
     if re.search(r"\bwoken_at\s*=", STATEMENTS[name].text) or "created AS" in STATEMENTS[name].text:
         assert re.search(r"INSERT INTO outbox", STATEMENTS[name].text), name

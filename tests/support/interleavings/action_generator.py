@@ -1,4 +1,4 @@
-"""What can be done to the exports of a setup: by those it is for, and by those it is not."""
+"""Generate the valid and invalid actions for an initial state."""
 
 from collections.abc import Iterator
 from dataclasses import replace
@@ -16,7 +16,6 @@ from tests.support.interleavings.exports import (
     Woken,
     message_of,
 )
-from tests.support.interleavings.layout import key_of
 from tests.support.interleavings.rules import Call
 from tests.support.interleavings.setups import Setup
 
@@ -25,7 +24,7 @@ _FOREIGN = "another tenant's "
 
 
 def actions_on(setup: Setup) -> list[Action]:
-    """Return everything that can be done to a setup, in a fixed order; names are unique."""
+    """Return all actions for an initial state, in a fixed order and with unique names."""
     found = [action for history in setup.histories for action in _on_a_job(setup, history)]
     names = [action.name for action in found]
     assert len(set(names)) == len(names), "two actions have one name"
@@ -34,7 +33,7 @@ def actions_on(setup: Setup) -> list[Action]:
 
 def _on_a_job(setup: Setup, history: History) -> Iterator[Action]:
     job = history.job
-    call = Call(target=job.name, version=job.version, key=job.original or job.name, request=f"click on {job.name}")
+    call = Call(target=job.name, version=job.version, key=job.original or job.name, request=f"request on {job.name}")
     suffix = "" if len(setup.jobs) == 1 else f" ({job.name})"
     found = [*_without_attempt(job, call), *_with_attempts(history, call)]
     found += [*_of_the_sweeper(setup, job, call), *_on_an_original(setup, job, call)]
@@ -43,7 +42,8 @@ def _on_a_job(setup: Setup, history: History) -> Iterator[Action]:
 
 
 def _without_attempt(job: Job, call: Call) -> Iterator[Action]:
-    older, here = replace(call, version=job.version - 1), replace(call, destination=job.destination)
+    older = replace(call, version=job.version - 1)
+    here = replace(call, destination=job.destination)
     claim = replace(here, attempt=f"{job.name}.new")
     yield Action("claim", "claim", claim)
     yield Action("claim of an older version", "claim", replace(claim, version=older.version), is_edge=True)
@@ -52,7 +52,9 @@ def _without_attempt(job: Job, call: Call) -> Iterator[Action]:
     yield Action("cancel", "cancel", call)
     yield Action(f"{_FOREIGN}cancel", "cancel", replace(call, tenant=THEIRS), is_edge=True)
     if job.original:
-        yield Action("cancel under the original's click", "cancel", replace(call, request=f"click on {job.original}"))
+        yield Action(
+            "cancel under the original's request", "cancel", replace(call, request=f"request on {job.original}")
+        )
     yield from _edits(call, older)
     yield Action("wake", "wake_waiting", here)
     yield Action("wake elsewhere", "wake_waiting", replace(call, destination="elsewhere"), is_edge=True)
@@ -83,13 +85,13 @@ def _with_attempts(history: History, call: Call) -> Iterator[Action]:
     yield from _of_an_attempt("", replace(call, attempt=last), evidence, is_edge=False)
     if job.claims > 1:
         yield from _of_an_attempt("late ", replace(call, attempt=f"{job.name}.1"), evidence, is_edge=True)
-    uncounted = replace(call, attempt=last, judged=evidence + 1)
+    uncounted = replace(call, attempt=last, evidence_count=evidence + 1)
     for program in ("complete_acknowledged", "reconcile"):
         yield Action(f"{program} on other evidence", program, uncounted, is_edge=True)
     strange = replace(call, attempt="other bystander.1")
     yield Action("evidence of another export's attempt", "append_evidence", strange, is_edge=True)
-    yield from _misuses(replace(call, attempt=last, judged=evidence))
-    yield from _settling(job, replace(call, attempt=last, judged=evidence))
+    yield from _misuses(replace(call, attempt=last, evidence_count=evidence))
+    yield from _decisions(job, replace(call, attempt=last, evidence_count=evidence))
 
 
 def _of_an_attempt(prefix: str, call: Call, evidence: int, *, is_edge: bool) -> Iterator[Action]:
@@ -99,8 +101,8 @@ def _of_an_attempt(prefix: str, call: Call, evidence: int, *, is_edge: bool) -> 
     yield Action(f"{prefix}finish_failed", "finish_failed", build_failed, is_edge)
     for program in ("requeue", "exhaust", "stop_expired"):
         yield Action(prefix + program, program, call, is_edge)
-    judged = replace(call, judged=evidence)
-    yield Action(f"{prefix}complete_acknowledged", "complete_acknowledged", judged, is_edge)
+    counted = replace(call, evidence_count=evidence)
+    yield Action(f"{prefix}complete_acknowledged", "complete_acknowledged", counted, is_edge)
     for to, reason in _ENDS.items():
         yield Action(f"{prefix}finish as {to}", "finish_delivery", replace(call, to=to, reason=reason), is_edge)
     for to in _ENDS:
@@ -108,11 +110,11 @@ def _of_an_attempt(prefix: str, call: Call, evidence: int, *, is_edge: bool) -> 
     publishing = replace(call, evidence=ABOUT_TO_PUBLISH)
     yield Action(f"{prefix}record_publishing", "record_publishing", publishing, is_edge)
     for to in (Status.COMPLETED, Status.FAILED):
-        yield Action(f"{prefix}reconcile as {to}", "reconcile", replace(judged, to=to), is_edge)
+        yield Action(f"{prefix}reconcile as {to}", "reconcile", replace(counted, to=to), is_edge)
 
 
 def _misuses(call: Call) -> Iterator[Action]:
-    """Yield requests that no caller of the application makes, and that the statements refuse all the same."""
+    """Yield calls with invalid arguments, which the statements must refuse."""
     stopped = replace(call, to=Status.STOPPED)
     for program in ("finish_delivery", "resolve", "reconcile"):
         yield Action(f"{program} as Stopped", program, stopped, is_edge=True)
@@ -121,7 +123,7 @@ def _misuses(call: Call) -> Iterator[Action]:
     yield Action("finish_failed as NotDelivered", "finish_failed", unproved, is_edge=True)
 
 
-def _settling(job: Job, call: Call) -> Iterator[Action]:
+def _decisions(job: Job, call: Call) -> Iterator[Action]:
     foreign = replace(call, tenant=THEIRS)
     yield Action(f"{_FOREIGN}reconciliation", "reconcile", foreign, is_edge=True)
     yield Action(f"{_FOREIGN}acknowledgment", "complete_acknowledged", foreign, is_edge=True)
@@ -141,19 +143,19 @@ def _wrong_corrections(job: Job, call: Call) -> Iterator[Action]:
     calls = {
         f"{_FOREIGN}correction": replace(right, tenant=THEIRS),
         "correction of another attempt": replace(right, attempt=f"{job.name}.9"),
-        "correction on other evidence": replace(right, judged=right.judged + 1),
-        "correction by who settled it": replace(right, person=ANNA),
+        "correction on other evidence": replace(right, evidence_count=right.evidence_count + 1),
+        "correction by the reconciling user": replace(right, person=ANNA),
         "correction to the same": replace(right, to=job.status, reason=same_reason),
         "correction to Stopped": replace(right, to=Status.STOPPED, reason=None),
     }
     for name, wrong in calls.items():
         yield Action(name, "correct", wrong, is_edge=True)
     allowed = replace(right, person=ANNA, allow_same_person=True)
-    yield Action("correction by who settled it, allowed", "correct", allowed, is_edge=True)
+    yield Action("correction by the reconciling user, allowed", "correct", allowed, is_edge=True)
 
 
 def _of_the_sweeper(setup: Setup, job: Job, call: Call) -> Iterator[Action]:
-    """Let the sweeper choose for itself: what was not woken for long, if there is such an export."""
+    """Yield a sweep action if `job` is the export that the sweeper would select."""
     due = [each for each in setup.jobs.values() if each.woken is Woken.LONG_AGO] or [setup.subject.job]
     if job == due[0]:
         yield Action("sweep", "sweep", call)
@@ -167,15 +169,15 @@ def _on_an_original(setup: Setup, job: Job, call: Call) -> Iterator[Action]:
         yield Action("dispatch", "dispatch", replace(call, message=message_of(ORIGINAL, 0)))
     if setup.other is None:
         anyone = replace(call, destination=job.destination, anyone=True)
-        yield Action("wake whoever waits", "wake_waiting", anyone, is_edge=True)
+        yield Action("wake any export", "wake_waiting", anyone, is_edge=True)
     if setup.other is None and job.claims == 0:
-        born = Call(target="", new="newborn", key="newborn")
-        yield Action("create", "create_export", born)
-        yield Action("create with the same key", "create_export", replace(born, new="other newborn"))
+        creation = Call(target="", new="new export", key="new export")
+        yield Action("create", "create_export", creation)
+        yield Action("create with the same key", "create_export", replace(creation, new="other new export"))
 
 
-def twin(action: Action) -> Action:
-    """Return the same thing done by somebody else: another worker's attempt, another click, another birth."""
+def by_second_caller(action: Action) -> Action:
+    """Return a copy of an action with different IDs, as if a second caller performed it."""
     call = action.call
     if action.program == "claim":
         call = replace(call, attempt=f"{call.attempt} too")
@@ -186,8 +188,3 @@ def twin(action: Action) -> Action:
     if action.program == "create_replacement":
         call = replace(call, new=f"{call.new} too")
     return replace(action, call=call)
-
-
-def key(job: Job) -> str:
-    """Return the delivery key of a job."""
-    return key_of(job.original or job.name)

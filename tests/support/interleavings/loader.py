@@ -1,7 +1,7 @@
-"""The rows of a starting state, written as the owner in one go, with everything an earlier schedule left removed.
+"""Generate the SQL that loads an initial state.
 
-Beside the setup stand two bystanders that no statement is ever pointed at: one in the subject's own state, and
-one whose outcome is unknown. A guard that forgets which row it is about reaches one of them.
+Each state includes two bystander exports that no action targets: one in the same state as the subject, and one with an
+unknown outcome. A statement that lacks its ID condition changes a bystander, which fails the schedule.
 """
 
 from collections.abc import Iterable
@@ -9,7 +9,7 @@ from dataclasses import replace
 
 from exports.states import EventKind, FailureReason, Status
 from tests.support.interleavings.exports import ORIGINAL, OURS, THEIRS, Event, History, Job, Woken, message_of, uid
-from tests.support.interleavings.setups import AGAIN_FOR_FREE, Setup
+from tests.support.interleavings.setups import RUNNING_AFTER_RELEASE, Setup
 
 DESTINATIONS = {"elsewhere": OURS, "first": OURS, "second": OURS, "disabled": OURS, "foreign": THEIRS}
 
@@ -26,7 +26,7 @@ _OWNER_OF = {
     "export_jobs": "id",
     "deliveries": "original_job_id",
 }
-"""Every table a schedule writes to, and its column that says of which export a row is."""
+"""The tables that schedules write to, each with the column that references the export."""
 
 SCHEMA = f"""
 CREATE SCHEMA interleavings;
@@ -38,7 +38,7 @@ INSERT INTO destinations (id, tenant_id, name, is_enabled) VALUES {
     )
 };
 """
-"""What stands for the whole run: tenants, destinations, and a schema for the functions that lay out rows."""
+"""Creates the shared tenants and destinations, and a schema for the loader functions."""
 
 CLEAR = "".join(f"DELETE FROM {table};" for table in ("holds", *_OWNER_OF))
 UNDO = f"""
@@ -47,40 +47,40 @@ DROP SCHEMA interleavings CASCADE;
 DELETE FROM destinations WHERE id = ANY('{{{",".join(str(uid(name)) for name in DESTINATIONS)}}}');
 DELETE FROM tenants WHERE slug LIKE 'interleavings-%';
 """
-THE_BYSTANDERS = "IN (" + ", ".join(f"'{uid(name)}'" for name in BYSTANDERS) + ")"
+IN_BYSTANDERS = "IN (" + ", ".join(f"'{uid(name)}'" for name in BYSTANDERS) + ")"
 _CLEAR_SETUP = "DELETE FROM holds;" + "".join(
-    f"DELETE FROM {table} WHERE {column} NOT {THE_BYSTANDERS};" for table, column in _OWNER_OF.items()
+    f"DELETE FROM {table} WHERE {column} NOT {IN_BYSTANDERS};" for table, column in _OWNER_OF.items()
 )
 
 
 def key_of(name: str) -> str:
-    """Return the delivery key a job of this name has: its original's."""
+    """Return the delivery key of the original export with this name."""
     return f"key-{name}"
 
 
-def click_of(job: Job, outcome: str) -> str:
-    """Return the name of the click that brought a starting state about."""
+def request_of(job: Job, outcome: str) -> str:
+    """Return the name of a cancellation request in an initial state."""
     return f"{job.name} {outcome}"
 
 
 def script(setup: Setup, function: str) -> str:
-    """Return the definition of a function that leaves exactly this setup and its bystanders in the database.
+    """Return the CREATE FUNCTION statement for a function that resets the database to `setup`.
 
-    A function, because the server then plans its statements once and not for every schedule. Bystanders that are
-    known to stand there untouched are left as they are, unless it is asked to start afresh.
+    A function is used so that the server caches its plans. It reloads the bystanders only if its argument is true.
     """
-    bystanders, relatives = "".join(_inserts(_bystanders(setup))), "".join(_inserts(list(setup.histories)))
-    body = f"IF afresh THEN {CLEAR} {bystanders} END IF; {_CLEAR_SETUP} {relatives} {_hold(setup)}"
-    head = f"CREATE FUNCTION {function}(afresh boolean) RETURNS void LANGUAGE plpgsql"
+    bystanders = "".join(_inserts(_bystanders(setup)))
+    relatives = "".join(_inserts(list(setup.histories)))
+    body = f"IF full_reload THEN {CLEAR} {bystanders} END IF; {_CLEAR_SETUP} {relatives} {_hold(setup)}"
+    head = f"CREATE FUNCTION {function}(full_reload boolean) RETURNS void LANGUAGE plpgsql"
     return f"{head} AS $rows$ BEGIN {body} END $rows$"
 
 
 def _bystanders(setup: Setup) -> list[History]:
     changes = {"original": None, "destination": "elsewhere", "version": 1}
     alike = replace(setup.subject, edits=0).changed(woken=Woken.LATELY, **changes)
-    if alike.job.reason is FailureReason.ORIGINAL_DELIVERED:  # only a replacement fails so
+    if alike.job.reason is FailureReason.ORIGINAL_DELIVERED:  # valid only for replacements
         alike = alike.changed(reason=FailureReason.BUILD_FAILED)
-    other = AGAIN_FOR_FREE.authorized().finished(Status.OUTCOME_UNKNOWN).changed(woken=Woken.LONGEST_AGO)
+    other = RUNNING_AFTER_RELEASE.authorized().finished(Status.OUTCOME_UNKNOWN).changed(woken=Woken.LONGEST_AGO)
     return [_renamed(history, name) for history, name in zip((alike, other), BYSTANDERS, strict=True)]
 
 
@@ -118,7 +118,9 @@ def _inserts(histories: list[History]) -> Iterable[str]:
         "export_attempt_events (job_id, attempt_id, kind, version, observed_by, detail, recorded_at)",
         (_event_row(each.job, number, event) for each in histories for number, event in enumerate(each.events)),
     )
-    yield _insert(f"cancellation_requests ({_CLICK_COLUMNS})", (row for each in histories for row in _click_rows(each)))
+    yield _insert(
+        f"cancellation_requests ({_REQUEST_COLUMNS})", (row for each in histories for row in _request_rows(each))
+    )
     yield _insert(
         "creation_requests (job_id, tenant_id, requested_by, destination_id, replaces_job_id)",
         (
@@ -158,7 +160,7 @@ def _inserts(histories: list[History]) -> Iterable[str]:
 
 
 def _count_ends(history: History) -> int:
-    """Return how often the export ended: once, and again with each outcome that a person or a rule recorded later."""
+    """Return the number of outcomes that an export has had, including reconciliations and corrections."""
     if history.job.status in {Status.QUEUED, Status.RUNNING, Status.DELIVERING}:
         return 0
     return 1 + sum(event.kind in {EventKind.RECONCILED, EventKind.CORRECTED} for event in history.events)
@@ -175,7 +177,7 @@ _JOB_COLUMNS = (
     " delivery_authorized_at, woken_at, failure_reason, delivery_key, replaces_job_id, created_by,"
     " replacement_reason, created_at"
 )
-_CLICK_COLUMNS = (
+_REQUEST_COLUMNS = (
     "tenant_id, id, job_id, requested_by, outcome, found_status, found_attempt_id, found_attempt_count, recorded_at"
 )
 _WAKE_UP_COLUMNS = "message_id, kind, job_id, created_at, published_at"
@@ -195,7 +197,7 @@ def _text(value: str | None) -> str:
 
 
 def _moment(job: Job, number: int, kind: str) -> str:
-    """Return when an event happened: originals first, then their corrections, then what replacements did."""
+    """Return an event's timestamp as SQL. Originals come first, then their corrections, then replacements."""
     hours = {"Corrected": 36}.get(kind, 72) if job.original is None else 24
     return f"date_trunc('day', clock_timestamp()) - interval '{hours} hours' + interval '{number} seconds'"
 
@@ -208,8 +210,8 @@ def _created(job: Job) -> str:
 def _job_row(history: History) -> str:
     job = history.job
     worker = "'worker-0'" if job.attempt else "NULL"
-    stop = _id(click_of(job, "StopRequested") if job.stop else None)
-    canceled = _id(click_of(job, "CanceledWhileQueued") if job.status is Status.CANCELED else None)
+    stop = _id(request_of(job, "StopRequested") if job.stop else None)
+    canceled = _id(request_of(job, "CanceledWhileQueued") if job.status is Status.CANCELED else None)
     key = key_of(job.original or job.name)
     expected = (
         f"'contacts-{key}.csv', 10, '\\x00', {_authorized_at(history)}" if job.authorized else "NULL, NULL, NULL, NULL"
@@ -240,12 +242,12 @@ def _event_row(job: Job, number: int, event: Event) -> str:
     )
 
 
-def _click_rows(history: History) -> Iterable[str]:
+def _request_rows(history: History) -> Iterable[str]:
     job = history.job
-    for outcome, found in history.clicks:
+    for outcome, found in history.requests:
         attempt = f"{job.name}.{job.claims}" if found == "Running" else None
         yield (
-            f"{_ours(job)}, '{uid(click_of(job, outcome))}', '{uid(job.name)}', 'user:anna', '{outcome}', '{found}',"
+            f"{_ours(job)}, '{uid(request_of(job, outcome))}', '{uid(job.name)}', 'user:anna', '{outcome}', '{found}',"
             f" {_id(attempt)}, {job.claims}, {_LONG_AGO}"
         )
 
@@ -254,10 +256,10 @@ def _wake_up_rows(history: History) -> Iterable[str]:
     job = history.job
     requeues = sum(event.kind == "RequeuedByRecovery" for event in history.events)
     for number in range(1 + requeues + history.edits):
-        # The original's comes before a bystander's that has stood there for a while: a batch of one takes that.
-        later = "1 second" if job.name == ORIGINAL else "1 hour"
+        # The original's wake-up must be the oldest, so that a batch of one takes it rather than a bystander's.
+        offset = "1 second" if job.name == ORIGINAL else "1 hour"
         published = "clock_timestamp()" if history.is_published and job.name != "bystander" else "NULL"
         yield (
             f"'{uid(message_of(job.name, number))}', 'ExportReady', '{uid(job.name)}',"
-            f" {job.woken.value} + interval '{later}', {published}"
+            f" {job.woken.value} + interval '{offset}', {published}"
         )

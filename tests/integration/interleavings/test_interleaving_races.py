@@ -1,0 +1,41 @@
+"""The protocol's main races between three and four transactions, in every possible order."""
+
+import pytest
+
+from tests.support.interleavings.action_generator import actions_on
+from tests.support.interleavings.explorer import Interleaving, expect_all
+from tests.support.interleavings.harness import Harness
+from tests.support.interleavings.setups import SETUPS
+
+pytestmark = pytest.mark.django_db
+
+CLAIM_CANCEL_RECOVERY = [
+    ("running, expired", "requeue"),
+    ("running, released", "requeue"),
+    ("queued again", "requeue"),
+    ("running, expired, asked to stop", "stop_expired"),
+    ("running again, expired", "exhaust"),
+]
+AUTHORIZE_STOP_RECOVERY_RENEW = [
+    ("running", "requeue"),
+    ("running, expired", "requeue"),
+]
+
+
+def _scenario(setup_name: str, *names: str, with_rollbacks: bool = True) -> Interleaving:
+    setup = SETUPS[setup_name]
+    actions = {action.name: action for action in actions_on(setup)}
+    return Interleaving(setup, tuple(actions[name] for name in names), with_rollbacks=with_rollbacks)
+
+
+@pytest.mark.parametrize(("setup", "recovery"), CLAIM_CANCEL_RECOVERY)
+def test_concurrent_claim_cancel_and_recovery_match_model(harness: Harness, setup: str, recovery: str) -> None:
+    expect_all(harness, _scenario(setup, "claim", "cancel", recovery), "triples")
+
+
+@pytest.mark.parametrize(("setup", "recovery"), AUTHORIZE_STOP_RECOVERY_RENEW)
+def test_concurrent_authorization_stop_recovery_and_renewal_match_model(
+    harness: Harness, setup: str, recovery: str
+) -> None:
+    scenario = _scenario(setup, "authorize_delivery", "cancel", recovery, "renew_lease", with_rollbacks=False)
+    expect_all(harness, scenario, "quadruples")

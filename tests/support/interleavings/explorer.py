@@ -1,0 +1,280 @@
+"""Explore all schedules of concurrent transactions on a real database, and compare each with the model.
+
+A schedule is a sequence of choices: which session runs its next statement, commits or rolls back. `explore` searches
+these choices depth-first, and does not branch again from states that it has already visited.
+"""
+
+import time
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
+
+from exports.states import Role
+from tests.support.interleavings.actions import Action, Actor
+from tests.support.interleavings.harness import Harness
+from tests.support.interleavings.locks import Transactions
+from tests.support.interleavings.sessions import Result, wait_for_any
+from tests.support.interleavings.setups import Setup
+
+POLL_SECONDS = 0.001
+STEP_TIMEOUT_SECONDS = 10.0
+"""The time within which a statement must return or block."""
+
+MAX_TRIES = 30
+"""How often a schedule is retried when its short lease expires too early on a busy machine."""
+
+MAX_REPLAYS = 3
+
+Choices = list[tuple[int, int]]
+STEP = "step"
+COMMIT = "commit"
+ROLLBACK = "rollback"
+
+
+@dataclass(frozen=True)
+class Interleaving:
+    """A scenario: an initial state and the actions that run concurrently on it."""
+
+    setup: Setup
+    actions: tuple[Action, ...]
+    texts: Mapping[str, str] = field(default_factory=dict)
+    """Replacement SQL by statement name, for mutants and negative controls."""
+    role: Role | None = None
+    """The role for all sessions, or None to use each action's production role."""
+    with_rollbacks: bool = True
+    expires: bool = False
+    """Whether short leases expire while a session is blocked on a lock."""
+
+    def __str__(self) -> str:
+        return f"{self.setup.name}: {' x '.join(action.name for action in self.actions)}"
+
+
+@dataclass
+class ScheduleOutcome:
+    """The trace of one schedule, and its deviations from the model."""
+
+    scenario: Interleaving
+    trace: list[str] = field(default_factory=list)
+    choices: Choices = field(default_factory=list)
+    """The chosen option and the number of options at each step."""
+    differences: list[str] = field(default_factory=list)
+    """The results, lock waits and rows that differ from the model."""
+    violations: list[str] = field(default_factory=list)
+    """The audit violations in the resulting rows."""
+    was_too_slow: bool = False
+    """Whether the lease expired before any session was blocked, which makes the run inconclusive."""
+
+    @property
+    def is_as_expected(self) -> bool:
+        """Whether the schedule matched the model and violated no invariant."""
+        return not self.differences and not self.violations
+
+    def __str__(self) -> str:
+        return f"{self.scenario}\n    {', '.join(self.trace)}\n    " + "\n    ".join(self.differences + self.violations)
+
+
+class WakeOrderError(Exception):
+    """PostgreSQL woke blocked sessions in a different order, so the schedule cannot be replayed."""
+
+
+class ScheduleRun:
+    """Runs one schedule against both the database and the model."""
+
+    def __init__(self, harness: Harness, scenario: Interleaving, choices: Choices, known: set[str]) -> None:
+        self._bench = harness
+        self._choices = choices
+        self._known = known
+        self.outcome = ScheduleOutcome(scenario)
+        self._actors = [self._actor(index, action) for index, action in enumerate(scenario.actions)]
+        self._endings: list[str] = []
+        """The action name and result codes of each committed transaction."""
+        self._expected = Transactions(scenario.setup.rows, [actor.name for actor in self._actors])
+
+    def _actor(self, index: int, action: Action) -> Actor:
+        scenario = self.outcome.scenario
+        session = self._bench.session(index, scenario.role or action.role)
+        return Actor("ABCD"[index], index, action, session, scenario.texts)
+
+    def play(self) -> ScheduleOutcome:
+        """Run the schedule and verify the resulting rows."""
+        self._bench.load(self.outcome.scenario.setup)
+        while any(not actor.ended for actor in self._actors):
+            options = self._options()
+            if options:
+                self._take(*options[self._choose(len(options))])
+            self._wait_for_statements(until_response=not options)
+        self._verify()
+        return self.outcome
+
+    def _options(self) -> list[tuple[Actor, str]]:
+        free = [actor for actor in self._actors if not actor.ended and not actor.is_blocked]
+        return [(actor, operation) for actor in free for operation in self._operations(actor)]
+
+    def _operations(self, actor: Actor) -> list[str]:
+        if actor.step is not None:
+            return [STEP]
+        seen = any(other.began and not other.ended for other in self._actors if other is not actor)
+        return [COMMIT, ROLLBACK] if seen and self.outcome.scenario.with_rollbacks else [COMMIT]
+
+    def _choose(self, count: int) -> int:
+        turn = len(self.outcome.choices)
+        if turn < len(self._choices):
+            choice = self._choices[turn]
+            if choice[0] >= count:
+                raise WakeOrderError
+        else:
+            state = " ".join(map(str, (self._expected, *self._actors)))
+            choice = (0, 1 if state in self._known else count)
+            self._known.add(state)
+        self.outcome.choices.append(choice)
+        return choice[0]
+
+    def _take(self, actor: Actor, operation: str) -> None:
+        if operation == STEP:
+            self._start(actor)
+        else:
+            self._end(actor, operation)
+
+    def _start(self, actor: Actor) -> None:
+        assert actor.step is not None
+        self.outcome.trace.append(f"{actor.name} {actor.step.statement}")
+        self._expected.start(actor.name, actor.step)
+        actor.send()
+
+    def _expire(self) -> None:
+        self.outcome.trace.append("the lease expires")
+        self.outcome.was_too_slow |= not self._bench.expire()
+        self._expected.expire()
+
+    def _end(self, actor: Actor, operation: str) -> None:
+        if self.outcome.scenario.expires and any(other.is_blocked for other in self._actors):
+            self._expire()
+        self.outcome.trace.append(f"{actor.name} {operation}")
+        result = actor.session.finish(operation.upper())
+        if result.sqlstate is not None:
+            self._note_difference(f"{actor.name} could not commit: {result.error}")
+        committed = operation == COMMIT and result.sqlstate is None
+        self._expected.end(actor.name, commit=committed)
+        if committed:
+            self._endings.append(f"{actor.action.name}: {actor.codes}")
+        actor.ended = True
+
+    def _wait_for_statements(self, *, until_response: bool = False) -> None:
+        """Wait until each running statement has returned or is blocked, and compare that with the model."""
+        deadline = time.monotonic() + STEP_TIMEOUT_SECONDS
+        while pending := [actor for actor in self._actors if actor.is_blocked]:
+            assert time.monotonic() < deadline, f"{self.outcome}: no progress"
+            responses = self._poll(pending)
+            for actor, result in responses:
+                self._receive(actor, result)
+            if responses:
+                until_response = False
+            elif not until_response and self._all_wait(pending):
+                break
+        for actor in self._actors:
+            if actor.is_blocked:
+                self._expect_wait(actor)
+
+    def _poll(self, pending: list[Actor]) -> list[tuple[Actor, Result]]:
+        wait_for_any([actor.session for actor in pending], POLL_SECONDS)
+        codes = [(actor, actor.session.receive()) for actor in pending]
+        return [(actor, result) for actor, result in codes if result is not None]
+
+    def _all_wait(self, pending: list[Actor]) -> bool:
+        ours = {actor.session.pid for actor in self._actors}
+        waits = self._bench.observer.waits([actor.session.pid for actor in pending])
+        return all(blockers & ours for blockers in waits.values())
+
+    def _expect_wait(self, actor: Actor) -> None:
+        assert actor.step is not None
+        if f"{actor.name} waits" not in self.outcome.trace:
+            self.outcome.trace.append(f"{actor.name} waits")
+        # After a wait, PostgreSQL locks the row before it rechecks the condition, and keeps the lock either way.
+        others = [other for other in self._actors if other is not actor and not other.ended]
+        may_keep_a_row = any(f"{other.name} waits" in self.outcome.trace for other in others)
+        if not may_keep_a_row and not self._expected.waits_for(actor.name, actor.step, certain_only=False):
+            self._note_difference(f"{actor.name} waits in {actor.step.statement}, and nothing it needs is held")
+
+    def _receive(self, actor: Actor, result: Result) -> None:
+        step = actor.step
+        assert step is not None
+        holders = self._expected.waits_for(actor.name, step)
+        # An error can occur before the lock wait. The result comparison below covers that case.
+        if holders and result.sqlstate is None:
+            self._note_difference(f"{actor.name} did not wait for {', '.join(sorted(holders))} in {step.statement}")
+        expected = self._expected.complete(actor.name, step)
+        code = actor.receive(result)
+        self.outcome.trace.append(f"{actor.name}: {code}")
+        if code != expected:
+            self._note_difference(f"{actor.name} got {code} from {step.statement}, expected {expected}")
+        self._advance(actor)
+
+    def _advance(self, actor: Actor) -> None:
+        """Run the steps whose order cannot matter: plain reads, and ending a failed or empty transaction."""
+        if actor.session.has_failed:
+            self._end(actor, ROLLBACK)
+        elif actor.step is not None and actor.step.text is not None:
+            self._start(actor)
+        elif actor.step is None and not self._expected.open[actor.name].affects_others:
+            self._end(actor, COMMIT)
+
+    def _note_difference(self, message: str) -> None:
+        # After the first difference, the model's predictions are meaningless.
+        if not self.outcome.differences:
+            self.outcome.differences.append(message)
+
+    def _verify(self) -> None:
+        scenario = self.outcome.scenario
+        ending = (scenario.setup.name, *sorted(self._endings), *scenario.texts.values())
+        found, self.outcome.violations = self._bench.inspect(ending)
+        for name, expected in self._bench.facts(self._expected.committed).items():
+            if not expected.items() <= found.get(name, {}).items():
+                self._note_difference(f"{name} is {found.get(name)}, expected {expected}")
+        if unexpected := found.keys() - self._expected.committed.keys() - {"new export", "other new export"}:
+            self._note_difference(f"unexpected exports: {unexpected}")
+
+
+def expect_all(harness: Harness, scenario: Interleaving, kind: str) -> None:
+    """Assert that every schedule of a scenario matches the model. `kind` labels the counters in the test summary."""
+    for outcome in explore(harness, scenario):
+        harness.counters[f"{kind}: schedules"] += 1
+        harness.counters[f"{kind}: schedules with a lock wait"] += any("waits" in step for step in outcome.trace)
+        assert outcome.is_as_expected, str(outcome)
+    harness.counters[f"{kind}: scenarios"] += 1
+
+
+def explore(harness: Harness, scenario: Interleaving) -> Iterator[ScheduleOutcome]:
+    """Run every distinct schedule of a scenario and yield the outcomes."""
+    choices: Choices = []
+    known: set[str] = set()
+    while True:
+        outcome = _play(harness, scenario, choices, known)
+        if outcome is not None:
+            yield outcome
+        taken = choices if outcome is None else outcome.choices
+        while taken and taken[-1][0] + 1 >= taken[-1][1]:
+            taken = taken[:-1]
+        if not taken:
+            return
+        choices = [*taken[:-1], (taken[-1][0] + 1, taken[-1][1])]
+
+
+def _play(harness: Harness, scenario: Interleaving, choices: Choices, known: set[str]) -> ScheduleOutcome | None:
+    """Run one schedule. Return None if the order in which sessions wake cannot be reproduced."""
+    other_orders = 0
+    for _ in range(MAX_TRIES):
+        tried = set(known)
+        try:
+            outcome = ScheduleRun(harness, scenario, choices, tried).play()
+        except WakeOrderError:
+            harness.reset()
+            other_orders += 1
+            if other_orders == MAX_REPLAYS:
+                return None
+            continue
+        except BaseException:
+            harness.reset()
+            raise
+        if not outcome.was_too_slow:
+            known |= tried
+            return outcome
+    raise AssertionError(f"{scenario}: the lease expired too early {MAX_TRIES} times")

@@ -1,0 +1,47 @@
+"""The interleaving model covers every registered statement, so a new statement cannot go untested."""
+
+from exports.sql import STATEMENTS
+from exports.states import TRANSITIONS, Status
+from tests.support.interleavings.action_generator import actions_on
+from tests.support.interleavings.actions import parameters
+from tests.support.interleavings.other_rules import MODELS, READS
+from tests.support.interleavings.row_rules import RULES
+from tests.support.interleavings.rules import Call
+from tests.support.interleavings.setups import SETUPS
+
+
+def test_model_has_exactly_one_rule_per_statement() -> None:
+    assert MODELS.keys() - READS.keys() == STATEMENTS.keys()
+
+
+def test_every_statement_is_run_by_some_action() -> None:
+    run = {name for setup in SETUPS.values() for action in actions_on(setup) for name in action.statements}
+    assert run == STATEMENTS.keys()
+
+
+def test_model_binds_every_statement_parameter() -> None:
+    bound = parameters(Call(target="original"), 0).keys()
+    assert {name: each.parameters - bound for name, each in STATEMENTS.items() if each.parameters - bound} == {}
+
+
+def test_model_roles_match_statement_headers() -> None:
+    wrong = {name for name, each in STATEMENTS.items() if MODELS[name].role.value not in each.roles}
+    assert wrong == set()
+
+
+def test_model_transitions_match_transition_table() -> None:
+    transitions = {
+        transition for rule in RULES.values() for transition in rule.transitions if transition[0] is not transition[1]
+    }
+    transitions.add((Status.RUNNING, Status.DELIVERING))  # authorize_delivery is modeled separately
+    assert transitions == {transition for transition in TRANSITIONS if transition[0] is not None}
+
+
+def test_model_roles_match_transition_table() -> None:
+    wrong = {
+        (name, transition)
+        for name, rule in RULES.items()
+        for transition in rule.transitions
+        if transition[0] is not transition[1] and rule.role not in TRANSITIONS[transition]
+    }
+    assert wrong == set()

@@ -1,0 +1,50 @@
+"""Statement files agree with their headers and with exports.states."""
+
+import re
+
+import pytest
+
+from exports.sql import STATEMENTS
+from exports.states import EVENT_WRITERS, TRANSITIONS, Role, Status
+
+_STATUS = "|".join(Status)
+_TRANSITION = re.compile(
+    rf"^(?P<source>\(new\)|{_STATUS}) (?P<way>→|↔) (?P<targets>(?:{_STATUS})(?:(?:, | or )(?:{_STATUS}))*)"
+)
+
+
+@pytest.mark.parametrize("name", sorted(STATEMENTS))
+def test_statement_casts_every_parameter_and_has_no_bare_percent_sign(name: str) -> None:
+    text = STATEMENTS[name].text
+    assert not re.search(r"%(?!\(\w+\)s)", text)
+    assert not re.search(r"%\(\w+\)s(?!::)", text)
+
+
+def parse_transitions(header: str) -> set[tuple[Status | None, Status]]:
+    """Return the transitions that a header states."""
+    match = _TRANSITION.match(header)
+    if match is None:
+        assert header.startswith("none"), f"the header must start with a transition or 'none': {header}"
+        return set()
+    source = None if match["source"] == "(new)" else Status(match["source"])
+    targets = [Status(name) for name in re.split(r", | or ", match["targets"])]
+    back = {(targets[0], source)} if match["way"] == "↔" and source is not None else set()
+    return {(source, status) for status in targets} | back
+
+
+def test_headers_match_transition_table() -> None:
+    stated = {
+        (*transition, Role(role))
+        for statement in STATEMENTS.values()
+        for transition in parse_transitions(statement.transition)
+        for role in statement.roles
+    }
+    assert stated == {(*transition, role) for transition, roles in TRANSITIONS.items() for role in roles}
+
+
+@pytest.mark.parametrize("name", sorted(STATEMENTS))
+def test_statement_writes_only_events_allowed_for_its_role(name: str) -> None:
+    statement = STATEMENTS[name]
+    for kind, writers in EVENT_WRITERS.items():
+        if f"'{kind}', " in statement.text and "INTO export_attempt_events" in statement.text:
+            assert set(statement.roles) <= writers, kind
