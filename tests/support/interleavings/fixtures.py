@@ -5,8 +5,8 @@ from contextlib import closing
 
 import pytest
 from pytest_django import DjangoDbBlocker
-from tests.support.interleavings.harness import Harness
 
+from tests.support.interleavings.harness import Harness
 from tests.support.plugins.summary import SUMMARY_COUNTS
 
 

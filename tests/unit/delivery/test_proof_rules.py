@@ -75,7 +75,7 @@ def test_rules_match_the_model_for_all_combinations_of_facts() -> None:
 
 @pytest.mark.parametrize("rule", proof_rules.RULES, ids=lambda rule: rule.name)
 def test_each_rule_is_necessary(rule: proof_rules.Rule, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(proof_rules, "ROWS", tuple(each for each in proof_rules.RULES if each is not rule))
+    monkeypatch.setattr(proof_rules, "RULES", tuple(each for each in proof_rules.RULES if each is not rule))
 
     assert any(apply_rules(each).conclusion is not expect(each) for each in EVERY_COMBINATION)
 
