@@ -1,4 +1,7 @@
-"""PyMySQL has no public way to abandon a streamed result. The sync tests that cut a connection cover this module."""
+"""Abandons a streamed result, for which PyMySQL has no public API.
+
+The contract test is tests/unit/contacts/test_mysql_compat.py. requirements/base.in has the upper bound.
+"""
 
 from typing import Any
 

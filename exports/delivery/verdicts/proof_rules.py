@@ -205,11 +205,11 @@ def find_missing_files(case: Case) -> list[ExpectedFile]:
 
 def _explain_not_delivered(case: Case, verdict: Verdict) -> Verdict:
     """Refine a NotDelivered verdict with its specific failure code or the last error."""
-    reason = {each.reason for each in case.evidence if isinstance(each, NotPublished)}
-    if NotPublishedReason.ORIGINAL_DELIVERED in reason:
+    obstacles = {each.reason for each in case.evidence if isinstance(each, NotPublished)}
+    if NotPublishedReason.ORIGINAL_DELIVERED in obstacles:
         reason = gettext_noop("The original export had already delivered this file. Nothing was sent.")
         return Verdict(Conclusion.ORIGINAL_DELIVERED, verdict.proof, reason)
-    if NotPublishedReason.NAME_TAKEN in reason:
+    if NotPublishedReason.NAME_TAKEN in obstacles:
         reason = gettext_noop("The partner's folder already has a file of this name. Nothing was sent.")
         return Verdict(Conclusion.FINAL_NAME_OCCUPIED, verdict.proof, reason)
     causes = [each.text for each in case.evidence if isinstance(each, NotPublished | Interrupted) and each.text]

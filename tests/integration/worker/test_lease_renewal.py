@@ -17,7 +17,7 @@ from exports.worker.lease_renewer import HeldLease, LeaseRenewer
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.faults.relay import AcceptMode
 from tests.support.faults.wire_proxy import Fault
-from tests.support.queries import get_lease_expiry, is_lease_expired
+from tests.support.queries import get_attempt_id, get_lease_expiry, is_lease_expired
 from tests.support.routing import bind_role, run_as
 from tests.support.transitions import expire_lease
 from tests.support.waiting import lock_export_row, other_sessions, wait_until
@@ -158,7 +158,7 @@ def test_renew_now_returns_whether_the_attempt_owns_the_job(recipient: Recipient
     ExportJob.objects.filter(id=lost.id).update(attempt_id=None, status="Queued")
     renewer = bind_role("worker", LeaseRenewer())
     for job, owned in ((own, True), (lost, False)):
-        lease = renewer.hold(job.id, job.attempt_id, lambda: None, time.monotonic())  # type: ignore[arg-type] # claimed
+        lease = renewer.hold(job.id, get_attempt_id(job), lambda: None, time.monotonic())
         assert run_as("worker", lease.renew_now) is owned
         lease.finish()
 
@@ -168,7 +168,7 @@ def test_renew_now_gives_up_after_the_retry_limit(
 ) -> None:
     monkeypatch.setattr(time, "sleep", lambda _seconds: None)
     job = ExportFactory.create(destination=recipient.destination, running=True)
-    lease = HeldLease(job.id, job.attempt_id, lambda: None, time.monotonic())  # type: ignore[arg-type] # claimed
+    lease = HeldLease(job.id, get_attempt_id(job), lambda: None, time.monotonic())
     proxy.set_accept_mode(AcceptMode.RESET)
     assert run_as(lossy, lease.renew_now) is False
     assert proxy.accepted == lease_renewer.MAX_ON_DEMAND_TRIES

@@ -18,7 +18,7 @@ from tests.support.constants import ACTOR
 from tests.support.factories import ExportFactory, Recipient, RecipientFactory
 from tests.support.faults.relay import AcceptMode
 from tests.support.faults.scenarios import BY_NAME
-from tests.support.faults.wire_proxy import Fault
+from tests.support.faults.wire_proxy import Fault, containing
 from tests.support.queries import get_transitions, reload
 from tests.support.worker import LocalWorker, paused_at
 
@@ -188,6 +188,20 @@ def test_export_without_contacts_is_held(partner: PartnerAccount, local_worker: 
     assert recipient.list_files() == []
 
 
+def test_hold_is_not_duplicated_after_a_lost_response(
+    proxy: WireProxy, lossy: str, partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
+    job = ExportFactory.create(destination=RecipientFactory.create(account=partner, contacts=0).destination)
+    with paused_at("build.after") as built:
+        running = local_worker.start(job, lossy)
+        built.wait()
+        injected = proxy.inject(containing("COMMIT"), Fault.CUT_REPLY)
+    injected.wait()
+
+    assert running.result(60)
+    assert Hold.objects.filter(job_id=job.id).count() == 1
+
+
 class BrokenPolicy:
     """A policy with a bug."""
 
@@ -199,7 +213,7 @@ class BrokenPolicy:
 def test_policy_error_leaves_the_message_unacknowledged(
     recipient: Recipient, local_worker: LocalWorker, settings: Any
 ) -> None:
-    settings.EXPORTS = replace(settings.EXPORTS, policy=f"{__name__}.Undecided")
+    settings.EXPORTS = replace(settings.EXPORTS, policy=f"{__name__}.BrokenPolicy")
     job = ExportFactory.create(destination=recipient.destination)
     with pytest.raises(ZeroDivisionError):
         local_worker.run(job)

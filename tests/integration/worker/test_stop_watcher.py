@@ -13,7 +13,7 @@ from exports.states import Status
 from exports.worker.stop_watcher import StopWatcher
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.faults.relay import AcceptMode
-from tests.support.queries import get_transitions, reload
+from tests.support.queries import get_attempt_id, get_transitions, reload
 from tests.support.routing import bind_role
 from tests.support.transitions import cancel
 from tests.support.waiting import lock_contacts, other_sessions, wait_until
@@ -48,7 +48,7 @@ def test_stop_request_reaches_only_its_own_attempt(recipient: Recipient) -> None
     assert seen.wait(TIMEOUT_SECONDS)
     assert not not_seen.is_set()
     for job in (stopped, other):
-        watcher.forget(job.attempt_id)  # type: ignore[arg-type] # claimed
+        watcher.forget(get_attempt_id(job))
 
 
 def test_stop_request_does_not_reach_an_earlier_attempt(recipient: Recipient) -> None:
@@ -70,7 +70,7 @@ def test_unwatched_attempt_is_not_notified(recipient: Recipient) -> None:
     other = ExportFactory.create(destination=recipient.destination, running=True)
     forgotten_stop = watch(watcher, forgotten)
     other_stop = watch(watcher, other)
-    watcher.forget(forgotten.attempt_id)  # type: ignore[arg-type] # claimed
+    watcher.forget(get_attempt_id(forgotten))
     cancel(forgotten)
     cancel(other)
     assert other_stop.wait(TIMEOUT_SECONDS)
