@@ -6,7 +6,7 @@ Each export goes through the same proof rules and SQL statement as a single reco
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from enum import StrEnum
-from typing import Any, Final
+from typing import Final, TypedDict
 from uuid import UUID
 
 from exports.delivery.verdicts.evidence import Document, PartnerStatement
@@ -53,6 +53,18 @@ CHANGED = "ChangedMeanwhile"
 BUSY = "Busy"
 
 
+class Proposal(TypedDict):
+    """The JSON stored with a bulk item: its classification, the state that was classified, and its list entry."""
+
+    group: str
+    reason: str
+    reference: str
+    attempt_id: str
+    evidence_count: int
+    size: int | None
+    sha256: str | None
+
+
 def classify_exports(action: BulkAction, listed: Mapping[str, set[ListedFile]], reference: str) -> None:
     """Classify each export of a bulk action, and store the result as the item's proposal.
 
@@ -75,7 +87,7 @@ def classify_exports(action: BulkAction, listed: Mapping[str, set[ListedFile]], 
 
 def _propose(
     job: ExportJob, case: Case | None, listed: Mapping[str, set[ListedFile]], action: BulkAction, reference: str
-) -> dict[str, Any]:
+) -> Proposal:
     if case is None or job.status != Status.OUTCOME_UNKNOWN:
         group = Group.UNCLEAR
         reason = "There is nothing to reconcile."
@@ -152,7 +164,7 @@ def choose_groups(action: BulkAction, groups: Sequence[Group]) -> None:
 
 def reconcile_item(item: BulkActionItem) -> str:
     """Reconcile one export as proposed, and return its new status or why it is unchanged. Idempotent."""
-    proposal = item.proposal
+    proposal: Proposal = item.proposal
     action = item.action
     job = item.job
     group = Group(proposal["group"])
@@ -184,7 +196,7 @@ def reconcile_item(item: BulkActionItem) -> str:
     return {DecisionResult.RECORDED: str(status), DecisionResult.NO_RESPONSE: BUSY}.get(result, CHANGED)
 
 
-def _make_record(group: Group, action: BulkAction, proposal: Mapping[str, Any]) -> PartnerStatement | Document:
+def _make_record(group: Group, action: BulkAction, proposal: Proposal) -> PartnerStatement | Document:
     """Return the evidence to append: the partner's statement, or a reference if the outcome is already proved."""
     file = ListedFile(proposal["size"], proposal["sha256"])
     if group is Group.NAMED or file != ListedFile():

@@ -30,6 +30,7 @@ from exports.failpoints import failpoint
 from exports.models import DatabaseRewind, ExportAttemptEvent, ExportJob
 from exports.models.base import ClockTimestamp
 from exports.queries.delivery_case import load_case
+from exports.sql import execute
 from exports.states import Status, WriteResult
 from reconciliation.managers import outcomes
 from reconciliation.remote_file_checks import can_check_files, check_remote_files
@@ -124,8 +125,7 @@ class _Run:
 
         Deliveries with inconclusive evidence are evaluated again after a check of the partner's server.
         """
-        with connection.cursor() as cursor:
-            cursor.execute(f"SET lock_timeout = {LOCK_TIMEOUT_MS}")
+        execute(f"SET lock_timeout = {LOCK_TIMEOUT_MS}")
         if waiting := self._process(find_expired_attempts()):
             check_remote_files(waiting, self._name)
             self._has_checked_servers = True

@@ -13,14 +13,12 @@ mark current.
 """
 
 import logging
-import time
 from datetime import datetime
 from functools import cache
 from typing import Any
 from uuid import UUID
 
 from celery import current_app
-from django import db
 from django.db import DEFAULT_DB_ALIAS, ProgrammingError
 from django.db.backends.base.base import BaseDatabaseWrapper
 from kombu.exceptions import KombuError
@@ -28,7 +26,9 @@ from psycopg.errors import UndefinedFunction
 from pydantic import AwareDatetime, BaseModel, ValidationError
 from redis.exceptions import RedisError
 
+from exports.compat.connection_expiry import expire_connection
 from exports.conf import get_settings
+from exports.sql import execute
 from exports.states import Role
 
 logger = logging.getLogger(__name__)
@@ -39,6 +39,7 @@ REDIS_TIMEOUT_SECONDS = 0.5
 CHECKED_ROLES = frozenset({Role.API, Role.WORKER, Role.ACKNOWLEDGER})
 """The roles that create exports or connect to partners."""
 
+_CHECK = "SELECT * FROM exports_check_rewind(%(installation_id)s, %(checked_at)s, %(is_mark_read)s, %(is_synchronous)s)"
 _REDIS_ERRORS = (KombuError, RedisError, OSError)
 
 
@@ -64,7 +65,7 @@ def check_on_connect(connection: BaseDatabaseWrapper, **_: object) -> None:
         raise
     if not is_complete and role == Role.WORKER:
         # Reconnect for the next task. Its arrival implies that Redis is back, so that check can read the mark.
-        connection.close_at = time.monotonic()
+        expire_connection(connection)
 
 
 def check_for_rewind() -> bool:
@@ -78,11 +79,12 @@ def check_for_rewind() -> bool:
     """
     stored = _read_mark()
     mark = stored or Mark()
-    arguments = [mark.installation_id, mark.checked_at, stored is not None, get_settings().synchronous_replication]
+    parameters = mark.model_dump() | {
+        "is_mark_read": stored is not None,
+        "is_synchronous": get_settings().synchronous_replication,
+    }
     try:
-        with db.connection.cursor() as cursor:
-            cursor.execute("SELECT * FROM exports_check_rewind(%s, %s, %s, %s)", arguments)
-            installation_id, checked_at, signals = cursor.fetchone()
+        ((installation_id, checked_at, signals),) = execute(_CHECK, parameters, prepare=False)
     except ProgrammingError as error:
         if isinstance(error.__cause__, UndefinedFunction):
             return False

@@ -5,7 +5,6 @@ from collections.abc import Iterable, Iterator
 from typing import Final
 from uuid import UUID
 
-from django.db import connection
 from psycopg import sql
 
 from exports.contacts.fields import get_fields, normalized_sql
@@ -66,10 +65,7 @@ def _read_identifiers(tenant_id: UUID, contract_id: UUID, rows: list[tuple[int, 
         contact_ids=[contact_id for contact_id, _ in rows],
         revisions=[revision for _, revision in rows],
     )
-    with connection.cursor() as cursor:
-        cursor.execute(query.as_string())
-        results = cursor.fetchall()
-    for cells in results:
+    for cells in execute(query.as_string(), prepare=False):
         filled = {column: cell for column, cell in zip(columns, cells, strict=True) if cell}
         if direct := {column.title: cell for column, cell in filled.items() if not is_postal[column.field]}:
             yield direct

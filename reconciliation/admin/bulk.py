@@ -2,6 +2,7 @@
 
 from collections import defaultdict
 from typing import Any
+from uuid import UUID
 
 from allauth.account.decorators import reauthentication_required
 from django import forms
@@ -152,7 +153,7 @@ def _handle_list(request: HttpRequest, action: BulkAction) -> HttpResponseBase:
 
 
 def _handle_decision(request: HttpRequest, action: BulkAction) -> HttpResponseBase:
-    found: dict[Group, dict[str, list[Any]]] = defaultdict(lambda: defaultdict(list))
+    found: dict[Group, dict[str, list[UUID]]] = defaultdict(lambda: defaultdict(list))
     for job_id, proposal in action.items.order_by("id").values_list("job_id", "proposal"):
         found[Group(proposal["group"])][proposal["reason"]].append(job_id)
     counts = {group: sum(map(len, found[group].values())) for group in Group}

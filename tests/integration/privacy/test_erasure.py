@@ -29,7 +29,6 @@ from reconciliation.recovery import recover
 from tests.support.console.pages import signed_in, text_of
 from tests.support.factories import (
     ContractFactory,
-    DestinationFactory,
     ExportFactory,
     Recipient,
     RecipientFactory,
@@ -94,13 +93,7 @@ def test_dump_contains_no_value_after_erasure(stack: Stack, partner: PartnerAcco
         account=partner, terms={"columns": list(PERSON), "notices_to": "/privacy", "max_invalid_percent": 100}
     )
     account = stack.partner.add_account(f"{partner.username}-delta")
-    destination = DestinationFactory.create(tenant=full.tenant)
-    deltas = Recipient(
-        full.tenant,
-        destination,
-        ContractFactory.create(destination=destination, account=account, active=True, terms=DELTAS),
-        account.directory,
-    )
+    deltas = RecipientFactory.create(tenant=full.tenant, account=account, terms=DELTAS)
     (deltas.inbox / "privacy").mkdir()
     for address in (FORMER_ADDRESS, PERSON["email"]):
         import_person(full, email=address)

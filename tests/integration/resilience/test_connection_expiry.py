@@ -1,0 +1,23 @@
+"""Contract test for the private Django attribute that `exports.compat.connection_expiry` uses."""
+
+import pytest
+from django.db import close_old_connections, connections
+
+from exports.compat.connection_expiry import expire_connection
+
+
+@pytest.mark.django_db(transaction=True)
+def test_expired_connection_is_closed_only_between_tasks(monkeypatch: pytest.MonkeyPatch) -> None:
+    connection = connections["default"]
+    monkeypatch.setitem(connection.settings_dict, "CONN_MAX_AGE", None)
+    connection.close()
+    connection.ensure_connection()
+    session = connection.connection
+    close_old_connections()
+
+    expire_connection(connection)
+    connection.cursor().execute("SELECT 1")
+    assert connection.connection is session
+
+    close_old_connections()
+    assert session.closed
