@@ -106,7 +106,7 @@ def _has_response(**fields: object) -> Exists:
     """Return the condition that an export has an `Acknowledged` record with these field values."""
     events = ExportAttemptEvent.objects.filter(job_id=OuterRef("id"), attempt_id=OuterRef("attempt_id"))
     evidence = events.filter(kind=EventKind.DELIVERY_EVIDENCE).alias(record=EvidenceJSON("detail"))
-    return Exists(evidence.filter(record__contains={"kind": "acknowledged", **fields}))
+    return Exists(evidence.filter(Q(record__contains={"kind": "acknowledged", **fields})))
 
 
 def _list_awaited(job: ExportJob, case: Case, now: datetime) -> Iterator[ResponseFile]:

@@ -11,6 +11,7 @@ from typing import Final
 from uuid import UUID
 
 from django.db import IntegrityError
+from django.db.models import Q
 from psycopg.errors import UniqueViolation
 
 from exports.conf import get_settings
@@ -151,14 +152,12 @@ def find_other_replacement(job: ExportJob) -> ExportJob | None:
     """Return another replacement of the same original that is in progress or may have been delivered."""
     others = ExportJob.objects.filter(tenant_id=job.tenant_id, replaces_job_id=job.replaces_job_id)
     ended = (Status.CANCELED, Status.REJECTED, Status.STOPPED, Status.FAILED)
-    found: ExportJob | None = others.exclude(id=job.id).exclude(status__in=ended).first()
-    return found
+    return others.exclude(id=job.id).exclude(status__in=ended).first()
 
 
 def find_export(tenant_id: UUID, job_id: UUID) -> ExportJob | None:
     """Return an export, or None if it does not exist or belongs to another tenant."""
-    job: ExportJob | None = ExportJob.objects.filter(id=job_id, tenant_id=tenant_id).first()
-    return job
+    return ExportJob.objects.filter(id=job_id, tenant_id=tenant_id).first()
 
 
 def evaluate_for_user(job: ExportJob) -> Verdict | None:
@@ -169,15 +168,14 @@ def evaluate_for_user(job: ExportJob) -> Verdict | None:
 
 def count_evidence(job_id: UUID, attempt_id: UUID | None) -> int:
     """Count an attempt's evidence records. Evidence is append-only, so the count serves as a version number."""
-    records = ExportAttemptEvent.objects.filter(job_id=job_id, attempt_id=attempt_id)
+    records = ExportAttemptEvent.objects.filter(Q(attempt_id=attempt_id), job_id=job_id)
     return records.filter(kind=EventKind.DELIVERY_EVIDENCE).count()
 
 
 def find_event(job: ExportJob, kind: EventKind) -> ExportAttemptEvent | None:
     """Return the current attempt's event of this kind, if any."""
-    events = ExportAttemptEvent.objects.filter(job_id=job.id, attempt_id=job.attempt_id, kind=kind)
-    event: ExportAttemptEvent | None = events.first()
-    return event
+    events = ExportAttemptEvent.objects.filter(Q(attempt_id=job.attempt_id), job_id=job.id, kind=kind)
+    return events.first()
 
 
 def _record(decision: Decision, kind: EventKind) -> DecisionResult:

@@ -24,7 +24,9 @@ from django.db.backends.base.base import BaseDatabaseWrapper
 from kombu.exceptions import KombuError
 from psycopg.errors import UndefinedFunction
 from pydantic import AwareDatetime, BaseModel, ValidationError
+from redis.backoff import NoBackoff
 from redis.exceptions import RedisError
+from redis.retry import Retry
 
 from exports.compat.connection_expiry import expire_connection
 from exports.conf import get_settings
@@ -119,9 +121,11 @@ def _write_mark(installation_id: UUID, checked_at: datetime) -> None:
 @cache
 def _get_channel() -> Any:
     """Return a channel with the broker's TLS and Sentinel settings. Its Redis client is thread-safe and reconnects."""
+    timeouts = {"socket_timeout": REDIS_TIMEOUT_SECONDS, "socket_connect_timeout": REDIS_TIMEOUT_SECONDS}
     options = {
-        "socket_timeout": REDIS_TIMEOUT_SECONDS,
-        "socket_connect_timeout": REDIS_TIMEOUT_SECONDS,
+        **timeouts,
+        # By default, redis-py retries each unreachable Sentinel for several seconds.
+        "sentinel_kwargs": {**timeouts, "retry": Retry(NoBackoff(), 0)},
         "max_retries": 0,
         "max_connections": None,  # kombu's default of 10 would fail when all threads reconnect at once
     }

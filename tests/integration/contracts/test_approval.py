@@ -282,6 +282,6 @@ def test_database_rejects_activating_unapproved_or_older_version(destination: De
     confirm(fourth)
 
     for version in (None, first, second, third, elsewhere):
-        with pytest.raises(Exception, match="only once it is confirmed"):
+        with pytest.raises(Exception, match="only a later, approved contract version"):
             Destination.objects.using("api").filter(id=destination.id).update(active_contract=version)
     assert get_active_version_id(destination) == fourth.id
