@@ -84,7 +84,7 @@ def submit_conflicting(operator: RoleClient, job: ExportJob, review_page: Any) -
     return text_of(response)
 
 
-@pytest.mark.parametrize("same_place", [False, True])
+@pytest.mark.parametrize("same_target", [False, True])
 def test_conflicting_partner_change_shows_the_other_edit(
     operator: RoleClient, destination: Destination, other_destination: Destination, *, same_target: bool
 ) -> None:
