@@ -16,7 +16,7 @@ from exports.errors import ExportError
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-_armed: dict[str, Callable[[], None]] = {}
+_armed: dict[str, Callable[[], object]] = {}
 _lock = threading.Lock()
 
 
@@ -30,7 +30,7 @@ def failpoint(name: str) -> None:
         action()
 
 
-def arm(name: str, action: Callable[[], None]) -> None:
+def arm(name: str, action: Callable[[], object]) -> None:
     """Run `action` every time the named failpoint is reached, until it is disarmed."""
     _armed[name] = action
 

@@ -6,13 +6,13 @@ import subprocess
 from urllib.parse import urlsplit
 
 from config.dev.postgres import find_postgres_programs
-from tests.support.sftp.servers import skip
+from tests.support.dependencies import skip_or_fail
 
 
 def find_postgres_client(name: str) -> str:
     """Return the path of a PostgreSQL client, preferring the server's own release. Skip the part if it is missing."""
     directories = (str(find_postgres_programs()), os.environ.get("PATH", os.defpath))
-    return shutil.which(name, path=os.pathsep.join(directories)) or skip(f"{name} is not installed")
+    return shutil.which(name, path=os.pathsep.join(directories)) or skip_or_fail(f"{name} is not installed")
 
 
 def get_libpq_environment(url: str) -> dict[str, str]:

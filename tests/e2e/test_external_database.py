@@ -21,10 +21,10 @@ from config.dev.postgres import NON_DURABLE_OPTIONS
 from config.dev.stack import Stack
 from config.env import URL_VARIABLE, Environment
 from config.processes import PROCESSES
+from tests.support.dependencies import skip_or_fail
 from tests.support.installation import deliver_export, manage, run_python, run_service, seed_partner, wait_for
 from tests.support.processes import Process
 from tests.support.servers.tls import make_certificate
-from tests.support.sftp.servers import skip
 
 pytestmark = pytest.mark.processes
 
@@ -68,7 +68,9 @@ def find_in_memory(process: psutil.Process, values: dict[str, str]) -> set[str]:
 @pytest.fixture(scope="module")
 def servers() -> Iterator[Stack]:
     """Run a server that accepts `admin` and the application's roles only over TLS, and only in one database."""
-    programs = sorted(Path("/usr/lib/postgresql").glob("*/bin/postgres")) or skip("PostgreSQL with TLS is missing")
+    programs = sorted(Path("/usr/lib/postgresql").glob("*/bin/postgres")) or skip_or_fail(
+        "PostgreSQL with TLS is missing"
+    )
     stack = Stack(Path(tempfile.mkdtemp()), programs=programs[-1].parent, postgres_options=NON_DURABLE_OPTIONS)
     try:
         stack.start()

@@ -10,3 +10,8 @@ def run_audit(alias: str = "auditor", rules: Sequence[Rule] = RULES) -> list[Fin
     """Return the findings of the audit rules, queried under the role of `alias`."""
     with role(alias):
         return list(audit(rules))
+
+
+def find_violations(alias: str = "auditor") -> list[str]:
+    """Return a message for each invariant violation in the test database."""
+    return [str(finding) for finding in run_audit(alias) if finding.rule.is_violation]

@@ -16,7 +16,7 @@ from reconciliation.actions import (
     count_evidence,
     reconcile_outcome,
 )
-from tests.support.queries import get_attempt_id, get_file_hash
+from tests.support.queries import get_attempt_id, get_export, get_file_hash
 from tests.support.routing import run_as
 
 RECONCILER = "user:rosa"
@@ -95,3 +95,9 @@ def build_replacement_request(job: ExportJob, **changes: Any) -> ReplacementRequ
 def replacement(job: ExportJob, **changes: Any) -> Replacement:
     """Request a replacement as APPROVER, and return the result."""
     return run_as("api", create_replacement, build_replacement_request(job, **changes))
+
+
+def complete_original_of(job: ExportJob) -> None:
+    """Reconcile a replacement's original export as Completed."""
+    assert job.replaces_job_id is not None
+    assert reconcile(get_export(job.replaces_job_id)) is DecisionResult.RECORDED

@@ -1,13 +1,12 @@
 """Runs GnuPG as a partner would, to generate keys and decrypt files."""
 
-import os
 import shutil
 import subprocess
 import tempfile
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-import pytest
+from tests.support.dependencies import skip_or_fail
 
 
 class GnuPG:
@@ -33,9 +32,7 @@ class GnuPG:
 def run_gnupg() -> Iterator[GnuPG]:
     """Yield a temporary keyring. Its path is short, because it contains the agent's Unix socket."""
     if shutil.which("gpg") is None:
-        if os.environ.get("REQUIRE_SERVERS") == "1":
-            pytest.fail("REQUIRE_SERVERS=1, but gpg is not installed")
-        pytest.skip("gpg is not installed")
+        skip_or_fail("gpg is not installed")
     with tempfile.TemporaryDirectory(prefix="gpg", ignore_cleanup_errors=True) as home:
         yield GnuPG(home)
         subprocess.run(["gpgconf", "--homedir", home, "--kill", "all"], check=False)  # noqa: S607 - found on PATH

@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 import subprocess
 import sys
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager
 from pathlib import Path
 from typing import TYPE_CHECKING
 from urllib.parse import urlsplit, urlunsplit
@@ -148,3 +148,23 @@ def running_dispatcher(environment: Mapping[str, str], log: Path) -> Iterator[Pr
 def is_stopped(pid: int) -> bool:
     """Return whether a process is suspended by SIGSTOP."""
     return Path(f"/proc/{pid}/stat").read_text(encoding="ascii").rsplit(")", 1)[1].split()[0] == "T"
+
+
+def running_beat(environment: Mapping[str, str], log: Path) -> AbstractContextManager[Process]:
+    """Run Celery beat during the block."""
+    return _running_celery(environment, log, "beat", "--pidfile=", ready="beat_started")
+
+
+def running_celery_worker(environment: Mapping[str, str], log: Path, *options: str) -> AbstractContextManager[Process]:
+    """Run a worker during the block. By default, it consumes all queues of its role."""
+    return _running_celery(environment, log, "worker", "--without-gossip", "--without-mingle", *options, ready="ready.")
+
+
+@contextmanager
+def _running_celery(environment: Mapping[str, str], log: Path, *arguments: str, ready: str) -> Iterator[Process]:
+    process = Process([sys.executable, "-m", "celery", "-A", "config", "--quiet", *arguments], environment, log)
+    try:
+        process.wait_for(ready)
+        yield process
+    finally:
+        process.end()

@@ -78,7 +78,9 @@ def get_terms(destination: Destination) -> Contract:
 
 def evaluate_policy(job: ExportJob) -> Decision:
     """Return the policy decision that a worker would get for the export."""
-    return run_as("worker", get_policy().evaluate, ExportJob.objects.db_manager("worker").find_for_policy(job.id))
+    annotated = ExportJob.objects.db_manager("worker").find_for_policy(job.id)
+    assert annotated is not None
+    return run_as("worker", get_policy().evaluate, annotated)
 
 
 def find_hold(job: ExportJob) -> str | None:

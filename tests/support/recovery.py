@@ -1,4 +1,4 @@
-"""Recovery as the worker's role runs it."""
+"""Run recovery under the worker's database role."""
 
 from types import SimpleNamespace
 from uuid import UUID
@@ -10,19 +10,19 @@ from reconciliation.managers import outcomes
 from tests.support.routing import run_as
 
 RUN_ID = "recovery:test"
-CAP = 5
+MAX_ATTEMPTS = 5
 
 
 def recover() -> SimpleNamespace:
-    """Run recovery once; returns its counts."""
+    """Run recovery once, and return its counts as attributes."""
     return SimpleNamespace(**run_as("worker", recovery.recover))
 
 
 def requeue(job: ExportJob, attempt_id: UUID | None = None) -> WriteResult:
-    """Try the requeue alone, as a recovery run would."""
+    """Run only recovery's requeue statement, by default for the export's current attempt."""
     return outcomes.db_manager("worker").requeue(
         job_id=job.id,
         expired_attempt_id=attempt_id or job.attempt_id,  # type: ignore[arg-type] # None matches nothing, as it should
-        max_attempts=CAP,
+        max_attempts=MAX_ATTEMPTS,
         recovery_run_id=RUN_ID,
     )

@@ -85,7 +85,7 @@ def _run_thread(alias: str, run: Callable[[], None]) -> None:
         connections[OWNER].close()  # a failpoint action may have opened it
 
 
-def _arm_failpoint_as_owner(name: str, action: Callable[[], None]) -> None:
+def _arm_failpoint_as_owner(name: str, action: Callable[[], object]) -> None:
     _arm_failpoint(name, partial(run_as, OWNER, action))
 
 

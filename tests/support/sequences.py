@@ -10,7 +10,6 @@ from exports.models import Destination, ExportJob
 from exports.states import BaselineChoice, Status, WriteResult
 from reconciliation.managers import outcomes
 from reconciliation.polling import poll_destination
-from tests.support.audit import run_audit
 from tests.support.factories import ContractFactory, ExportFactory, RecipientFactory
 from tests.support.queries import get_attempt_id, reload
 from tests.support.routing import run_as
@@ -88,8 +87,3 @@ class Series:
         """Run the partner poll."""
         Destination.objects.update(polled_at=None)
         run_as("acknowledger", poll_destination, self.recipient.destination.id)
-
-
-def find_violations() -> list[str]:
-    """Return the violations that the audit reports."""
-    return [str(finding) for finding in run_audit() if finding.rule.is_violation]

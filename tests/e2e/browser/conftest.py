@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 from typing import TYPE_CHECKING, Any
 
 import pytest
@@ -11,6 +10,7 @@ from playwright.sync_api import sync_playwright
 
 from tests.support.browser.chromium import find_chromium
 from tests.support.browser.visitor import Visitor
+from tests.support.dependencies import skip_or_fail
 from tests.support.factories import UserFactory
 
 if TYPE_CHECKING:
@@ -22,11 +22,7 @@ if TYPE_CHECKING:
 
 
 def _require_chromium() -> str:
-    if found := find_chromium():
-        return found
-    if os.environ.get("REQUIRE_SERVERS") == "1":
-        pytest.fail("REQUIRE_SERVERS=1, but no Chromium is installed here")
-    pytest.skip("no Chromium is installed here")
+    return find_chromium() or skip_or_fail("no Chromium is installed here")
 
 
 @pytest.fixture(scope="module")

@@ -14,7 +14,7 @@ from django.db import connections
 from config.dev.partner import PartnerAccount
 from config.dev.stack import Stack
 from exports.models import ClientScope
-from tests.support.audit import run_audit
+from tests.support.audit import find_violations
 from tests.support.clients.checker import NO_RESPONSE, find_contradictions
 from tests.support.clients.deployment import deployed
 from tests.support.clients.http import Client, Endpoint, call_api, call_console
@@ -88,4 +88,4 @@ def test_responses_stay_consistent_under_random_faults(
     assert find_contradictions(responses, snapshot) == []
     assert sum(response.result != NO_RESPONSE for response in responses) > count
     connections["auditor"].close()
-    assert [str(finding) for finding in run_audit() if finding.rule.is_violation] == []
+    assert find_violations() == []

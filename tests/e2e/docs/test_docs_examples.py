@@ -14,14 +14,14 @@ import pytest
 from config.dev.processes import PROJECT
 from exports.actions.change_contract import ApprovalResult
 from exports.conf import get_settings
-from exports.models import Destination, DestinationContract
+from exports.models import DestinationContract
 from exports.queue.policy import Allow, PolicyHold
 from exports.queue.policy import Reject as Refused
 from exports.states import Status
 from reconciliation.polling import poll_destination
 from tests.support.contracts import ANN, BOB, confirm
 from tests.support.docs.pages import block_with
-from tests.support.factories import ExportFactory, Recipient
+from tests.support.factories import DestinationFactory, ExportFactory, Recipient
 from tests.support.processes import worker_environment
 from tests.support.queries import evaluate_policy, reload
 from tests.support.routing import run_as
@@ -55,7 +55,7 @@ def _use(module: ModuleType, words: str, settings: Any, **which: Any) -> None:
 def test_a_policy_of_the_guide_allows_holds_and_refuses(acme: ModuleType, recipient: Recipient, settings: Any) -> None:
     _use(acme, "class OfficeHours", settings, policy="acme.OfficeHours")
     refused = ExportFactory.create(
-        destination=Destination.objects.create(id=OLD_AGENCY, tenant=recipient.tenant, name="old")
+        destination=DestinationFactory.create(id=OLD_AGENCY, tenant=recipient.tenant, name="old")
     )
     hours: Any = acme.OfficeHours
 

@@ -36,16 +36,10 @@ from tests.support.routing import run_as
 from tests.support.transitions import claim_arguments, finish
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
+    from collections.abc import Callable
 
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
-
-
-@pytest.fixture(autouse=True)
-def _disarmed() -> Iterator[None]:
-    yield
-    failpoints.disarm()
 
 
 @pytest.fixture

@@ -20,15 +20,9 @@ from tests.support.factories import ExportFactory
 from tests.support.queries import reload
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    pass
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
-
-
-@pytest.fixture(autouse=True)
-def _disarmed() -> Iterator[None]:
-    yield
-    failpoints.disarm()
 
 
 def terminate_connection(alias: str, admin_url: str) -> None:

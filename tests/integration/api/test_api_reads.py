@@ -13,11 +13,18 @@ from django.test.utils import CaptureQueriesContext
 
 from exports.actions.request_cancellation import CancellationInput, request_cancellation
 from exports.api.pagination import Pagination
-from exports.models import ClientToken, DestinationContract, ExportAttemptEvent, ExportJob, Hold
+from exports.models import ClientToken, ExportAttemptEvent, ExportJob, Hold
 from exports.states import Claim, FailureReason
 from tests.support import transitions
 from tests.support.console.query_plans import capture_queries, find_full_scans
-from tests.support.factories import Caller, CallerFactory, DestinationFactory, ExportFactory, TenantFactory
+from tests.support.factories import (
+    Caller,
+    CallerFactory,
+    ContractFactory,
+    DestinationFactory,
+    ExportFactory,
+    TenantFactory,
+)
 from tests.support.routing import run_as
 from tests.support.transitions import cancel
 
@@ -39,9 +46,7 @@ def ids(response: Any) -> list[str]:
 
 def claim_export(job: ExportJob) -> uuid.UUID:
     attempt_id = uuid.uuid4()
-    contract = DestinationContract.objects.create(
-        destination_id=job.destination_id, version=1, terms={}, reason="first", created_by="user:ann"
-    )
+    contract = ContractFactory.create(destination=job.destination)
     claim = ExportJob.objects.db_manager("worker").claim(
         job_id=job.id,
         checked_version=1,

@@ -13,7 +13,7 @@ from config.dev.stack import Stack
 from exports.conf import get_settings
 from exports.sql import STATEMENTS, Statement
 from reconciliation.recovery import find_expired_attempts
-from tests.support.export_history import fill_jobs
+from tests.support.factories.export_history import fill_jobs
 from tests.support.routing import run_as
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "worker"])

@@ -19,7 +19,7 @@ from exports.models import CancellationRequest, ExportJob
 from exports.states import CancellationOutcome, Status
 from exports.worker.process import WorkerProcess
 from exports.worker.runner import run_wake_up
-from tests.support.audit import run_audit
+from tests.support.audit import find_violations
 from tests.support.constants import ACTOR, ALIASES
 from tests.support.factories import ExportFactory, RecipientFactory
 from tests.support.faults.scenarios import AFTER_AUTHORIZATION, BEFORE_AUTHORIZATION
@@ -106,7 +106,7 @@ def test_cancellation_outcomes_match_final_export_statuses(count: int, partner: 
     requests = list(CancellationRequest.objects.all())
     assert len(requests) == 2 * count
     assert [request for request in requests if not is_consistent(request)] == []
-    assert [str(finding) for finding in run_audit() if finding.rule.is_violation] == []
+    assert find_violations() == []
     outcomes = Counter(request.outcome for request in requests)
     print(dict(outcomes))  # noqa: T201 - shown on failure
     assert {CancellationOutcome.CANCELED_WHILE_QUEUED, CancellationOutcome.STOP_REQUESTED} <= set(outcomes)

@@ -39,11 +39,20 @@ SINGLE_TRANSACTION = {"create", "reject", "cancel", "edit", "sweep", "wake", "re
 """Scenarios with a single transaction. They have no clean-up code, so testing SIGKILL is sufficient."""
 
 
-def parametrize_cases(cases: list[tuple[Scenario, str]]) -> pytest.MarkDecorator:
-    return pytest.mark.parametrize("case", cases, ids=[f"{scenario.name}-{point}" for scenario, point in cases])
+def get_marks(scenario: Scenario, point: str) -> list[pytest.MarkDecorator]:
+    """Mark a case as a soak test unless it is part of a plain delivery or is its scenario's first failpoint."""
+    return [] if scenario.name == "deliver" or point == scenario.points[0] else [pytest.mark.soak]
 
 
-multi_step_cases = parametrize_cases([case for case in CASES if case[0].name not in SINGLE_TRANSACTION])
+all_cases = pytest.mark.parametrize("case", CASES, ids=[f"{scenario.name}-{point}" for scenario, point in CASES])
+multi_step_cases = pytest.mark.parametrize(
+    "case",
+    [
+        pytest.param((scenario, point), id=f"{scenario.name}-{point}", marks=get_marks(scenario, point))
+        for scenario, point in CASES
+        if scenario.name not in SINGLE_TRANSACTION
+    ],
+)
 
 
 @pytest.fixture(autouse=True)
@@ -78,7 +87,7 @@ def test_invariants_hold_after_a_lost_connection(
     )
 
 
-@parametrize_cases(CASES)
+@all_cases
 def test_invariants_hold_after_sigkill(
     case: tuple[Scenario, str], partner: PartnerAccount, spool: Path, count: Count
 ) -> None:

@@ -37,7 +37,7 @@ pytestmark = [
 STEPS: dict[str, Callable[[str], bool]] = {
     "lock timeout": containing("set_config('lock_timeout'"),
     "locking read": registered("lock_for_cancellation"),
-    "lookup": containing("FROM cancellation_requests WHERE tenant_id"),
+    "lookup": containing('FROM "cancellation_requests" WHERE'),
     "update": registered("cancel_queued"),
     "insert": registered("record_cancellation"),
 }

@@ -15,9 +15,9 @@ from exports.models import ExportJob
 from exports.states import Authorization, Claim, Status
 from exports.worker.writes import FinalWrite
 from tests.support.constants import ALIASES
+from tests.support.decisions import complete_original_of
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.faults.attempt_writes import ATTEMPT_WRITES, WriteContext
-from tests.support.faults.replacements import complete_original_of
 from tests.support.faults.wire_proxy import Fault
 from tests.support.queries import reload
 from tests.support.recovery import recover

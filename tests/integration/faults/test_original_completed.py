@@ -12,8 +12,8 @@ import pytest
 
 from exports.states import FailureReason, Status
 from tests.support.constants import ALIASES
+from tests.support.decisions import complete_original_of
 from tests.support.factories import ExportFactory, Recipient
-from tests.support.faults.replacements import complete_original_of
 from tests.support.queries import get_evidence, get_transitions, reload
 from tests.support.worker import LocalWorker, paused_at
 

@@ -1,6 +1,5 @@
 """Fixtures for builds: a spool directory, a table lock and a small disk."""
 
-import os
 import shutil
 import subprocess
 from collections.abc import Iterator
@@ -14,6 +13,7 @@ from django.db import connections
 
 from exports.conf import get_settings
 from exports.models import Tenant
+from tests.support.dependencies import skip_or_fail
 from tests.support.factories import TenantFactory
 
 
@@ -49,9 +49,7 @@ def small_disk(tmp_path: Path, settings: Any) -> Iterator[Path]:
         mount is None
         or subprocess.run([mount, "-t", "tmpfs", "-o", "size=2m", "tmpfs", mount_point], check=False).returncode
     ):
-        if os.environ.get("REQUIRE_SERVERS") == "1":
-            pytest.fail("REQUIRE_SERVERS=1, but mounting a tmpfs failed")
-        pytest.skip("mounting a tmpfs requires root")
+        skip_or_fail("mounting a tmpfs requires root")
     settings.EXPORTS = replace(get_settings(), spool_dir=mount_point / "spool", spool_min_free_bytes=0)
     yield mount_point / "spool"
     subprocess.run(["umount", mount_point], check=False)  # noqa: S607 - found on PATH

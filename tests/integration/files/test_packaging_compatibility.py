@@ -17,8 +17,9 @@ from exports.contracts.pgp import find_usable_keys
 from exports.errors import ExportBuildError
 from exports.files.packing import pack
 from tests.support.contracts import make_contract
+from tests.support.dependencies import skip_or_fail
 from tests.support.gnupg import GnuPG, run_gnupg
-from tests.support.sftp.servers import require_program, skip
+from tests.support.sftp.servers import require_program
 
 CONTENT = b"".join(hashlib.sha256(bytes(size)).hexdigest().encode() + b"\n" for size in range(2000))
 NAME = "files@partner.example"
@@ -81,7 +82,7 @@ def test_file_is_signed_and_encrypted_to_a_sha1_key(gnupg: GnuPG, settings: Any)
 
 def test_file_is_encrypted_to_a_key_without_key_flags(gnupg: GnuPG) -> None:
     if not all(path.exists() for path in BOUNCY_CASTLE):
-        skip("BouncyCastle is not installed")
+        skip_or_fail("BouncyCastle is not installed")
     source = str(Path(__file__).with_name("LegacyKey.java"))
     command = [require_program("java"), "-cp", ":".join(map(str, BOUNCY_CASTLE)), source, NAME]
     gnupg.run("--import", stdin=subprocess.check_output(command, timeout=120))

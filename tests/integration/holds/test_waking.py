@@ -5,6 +5,7 @@ from typing import Any
 
 import pytest
 
+from exports.actions.change_destination import change_destination
 from exports.contracts.contract import Contract
 from exports.files.safety import Check, Finding
 from exports.models import Destination, DestinationContract, ExportJob, Hold
@@ -25,7 +26,6 @@ from tests.support import transitions
 from tests.support.constants import ALIASES
 from tests.support.database.sessions import run, session
 from tests.support.factories import DestinationFactory, ExportBatchFactory, ExportFactory
-from tests.support.holds import close
 from tests.support.queries import evaluate_policy, get_contract_version, get_wake_up_ids, reload
 from tests.support.routing import run_as
 
@@ -147,7 +147,7 @@ def test_all_exports_of_disabled_destination_are_woken_and_rejected() -> None:
     ExportFactory.create(destination=destination, delivering=True)
     jobs = [create_overdue_export(destination) for _ in range(3)]
     run_as("worker", hold_full, destination.id, "worker:test")
-    close(destination)
+    assert run_as("api", change_destination, destination, name=destination.name, is_enabled=False)
     assert wake().woken == 3
     assert all(isinstance(evaluate_policy(job), Reject) for job in jobs)
 

@@ -22,7 +22,7 @@ from exports.models import ExportJob, FeedEvent, RefusedEvent, Subscription
 from exports.notifications.messages import TEXTS
 from exports.notifications.subscribe import issue_secret
 from exports.states import TERMINAL, FeedKind
-from tests.support.audit import run_audit
+from tests.support.audit import find_violations
 from tests.support.constants import ALIASES
 from tests.support.factories import (
     Caller,
@@ -32,8 +32,8 @@ from tests.support.factories import (
     RecipientFactory,
     SubscriptionFactory,
 )
+from tests.support.faults.simulated_processes import list_failpoints, run_sender, run_web, run_worker
 from tests.support.faults.steps import start
-from tests.support.lifecycles import list_failpoints, run_sender, run_web, run_worker
 from tests.support.routing import RoleClient, run_as
 
 if TYPE_CHECKING:
@@ -159,7 +159,7 @@ def test_subscribers_receive_all_outcomes_despite_crashes(count: int, partner: P
     }
     assert set(mailed) == {kind for _, kind in ended}
     connections["auditor"].close()
-    assert [str(finding) for finding in run_audit() if finding.rule.is_violation] == []
+    assert find_violations() == []
 
 
 def count_mailed(server: MailServer) -> Counter[str]:

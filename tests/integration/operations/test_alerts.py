@@ -1,7 +1,6 @@
 """Evaluates deploy/alerts.yml against real metrics: each alert fires for its own cause only."""
 
 import json
-import os
 import shutil
 import subprocess
 from collections.abc import Callable, Iterable
@@ -24,8 +23,9 @@ from exports.worker.writes import FinalWrite
 from reconciliation.recovery import Result
 from reconciliation.tasks import poll_due_destinations
 from tests.support.database.outage import database_unavailable
+from tests.support.dependencies import skip_or_fail
 from tests.support.factories import DestinationFactory, ExportFactory, TenantFactory
-from tests.support.heartbeats import ALL_COMPONENTS, seen
+from tests.support.monitoring import ALL_COMPONENTS, set_heartbeats
 from tests.support.rewinds import rewind_database
 from tests.support.routing import RoleClient, run_as
 
@@ -38,7 +38,7 @@ Scrape = Callable[[], str]
 @pytest.fixture
 def scrape(browser: RoleClient) -> Scrape:
     """Record fresh heartbeats, and return a function that scrapes the gauges and counters."""
-    seen(*ALL_COMPONENTS, "partner_poll")
+    set_heartbeats(*ALL_COMPONENTS, "partner_poll")
 
     def scraped() -> str:
         response: Any = browser.get("/metrics", headers={"Authorization": "Bearer scraper"})
@@ -51,9 +51,7 @@ def find_promtool() -> str:
     """Return the path of promtool. If it is missing, skip the test, or fail with REQUIRE_SERVERS=1."""
     program = shutil.which("promtool")
     if program is None:
-        if os.environ.get("REQUIRE_SERVERS") == "1":
-            pytest.fail("REQUIRE_SERVERS=1, but promtool is not installed here")
-        pytest.skip("promtool is not installed here")
+        skip_or_fail("promtool is not installed here")
     return program
 
 
@@ -106,7 +104,7 @@ def test_database_outage_fires_only_its_own_alert(scrape: Scrape, tmp_path: Path
 
 def test_broker_outage_suppresses_dependent_alerts(scrape: Scrape, tmp_path: Path, settings: Any) -> None:
     settings.CELERY_BROKER_URL = "redis://127.0.0.1:1/0"
-    seen(*ALL_COMPONENTS, seconds_ago=200)
+    set_heartbeats(*ALL_COMPONENTS, seconds_ago=200)
     check_firing(tmp_path, [(scrape(), 5)], {"ExportsBrokerDown"})
 
 
@@ -118,7 +116,7 @@ def test_failed_scrapes_fire_an_alert(scrape: Scrape, tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("row", ALL_COMPONENTS)
 def test_stale_heartbeat_fires_component_down(row: str, scrape: Scrape, tmp_path: Path) -> None:
-    seen(row, seconds_ago=200)
+    set_heartbeats(row, seconds_ago=200)
     check_firing(tmp_path, [(scrape(), 5)], {"ExportsComponentDown"})
 
 
@@ -126,12 +124,12 @@ def test_idle_worker_fires_an_alert_unless_beat_is_down(scrape: Scrape, tmp_path
     idle = "# TYPE exports_last_task_timestamp_seconds gauge\n"
     idle += 'exports_last_task_timestamp_seconds{queue="exports",instance="127.0.0.1:9101"} 0\n'
     check_firing(tmp_path, [(idle + scrape(), 70)], {"ExportsWorkerIdle"})
-    seen("beat", seconds_ago=200)
+    set_heartbeats("beat", seconds_ago=200)
     check_firing(tmp_path, [(idle + scrape(), 70)], {"ExportsComponentDown"})
 
 
 def test_stopped_partner_poll_fires_an_alert(scrape: Scrape, tmp_path: Path) -> None:
-    seen("partner_poll", seconds_ago=100)
+    set_heartbeats("partner_poll", seconds_ago=100)
     check_firing(tmp_path, [(scrape(), 10)], {"ExportsPartnerPollStopped"})
     poll_due_destinations()
     check_firing(tmp_path, [(scrape(), 10)], set())

@@ -8,8 +8,8 @@ from exports.queue import dispatcher, sweeper
 from exports.states import Status
 from exports.worker.lease_renewer import HeldLease
 from reconciliation import recovery
-from tests.support.counters import Moved
 from tests.support.factories import ExportFactory, Recipient
+from tests.support.monitoring import CounterSnapshot
 from tests.support.queries import reload
 from tests.support.routing import run_as
 from tests.support.worker import LocalWorker
@@ -21,12 +21,12 @@ pytestmark = [
 
 
 @pytest.fixture
-def counters() -> Moved:
-    return Moved()
+def counters() -> CounterSnapshot:
+    return CounterSnapshot()
 
 
 def test_delivered_export_is_counted_at_every_step(
-    recipient: Recipient, local_worker: LocalWorker, counters: Moved
+    recipient: Recipient, local_worker: LocalWorker, counters: CounterSnapshot
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
 
@@ -34,51 +34,59 @@ def test_delivered_export_is_counted_at_every_step(
 
     size = len(recipient.file_path(job).read_bytes())
     assert reload(job).status == Status.COMPLETED
-    assert counters.by("policy_decisions_total", decision="Allow") == 1
-    assert counters.by("claims_total", result="Claimed") == 1
-    assert counters.by("authorizations_total", result="Authorized") == 1
-    assert counters.by("terminal_writes_total", status="Completed", reason="", result="Applied") == 1
-    assert counters.by("verdicts_total", conclusion="Completed", proof="size") == 1
-    assert [counters.by("phase_seconds_count", phase=phase) for phase in ("build", "connect", "deliver")] == [1, 1, 1]
-    assert (counters.by("built_rows_total"), counters.by("built_bytes_total")) == (20, size)
-    assert counters.by("delivered_bytes_total") == size
+    assert counters.increase("policy_decisions_total", decision="Allow") == 1
+    assert counters.increase("claims_total", result="Claimed") == 1
+    assert counters.increase("authorizations_total", result="Authorized") == 1
+    assert counters.increase("terminal_writes_total", status="Completed", reason="", result="Applied") == 1
+    assert counters.increase("verdicts_total", conclusion="Completed", proof="size") == 1
+    assert [counters.increase("phase_seconds_count", phase=phase) for phase in ("build", "connect", "deliver")] == [
+        1,
+        1,
+        1,
+    ]
+    assert (counters.increase("built_rows_total"), counters.increase("built_bytes_total")) == (20, size)
+    assert counters.increase("delivered_bytes_total") == size
 
 
-def test_rejected_export_is_counted_by_reason(recipient: Recipient, local_worker: LocalWorker, counters: Moved) -> None:
+def test_rejected_export_is_counted_by_reason(
+    recipient: Recipient, local_worker: LocalWorker, counters: CounterSnapshot
+) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     Destination.objects.update(is_enabled=False)
 
     local_worker.run(job)
 
     assert reload(job).status == Status.REJECTED
-    assert counters.by("policy_decisions_total", decision="Reject") == 1
-    assert counters.by("rejections_total", reason="destination_disabled") == 1
-    assert counters.by("claims_total", result="Claimed") == 0
+    assert counters.increase("policy_decisions_total", decision="Reject") == 1
+    assert counters.increase("rejections_total", reason="destination_disabled") == 1
+    assert counters.increase("claims_total", result="Claimed") == 0
 
 
-def test_connection_error_is_counted_by_kind(recipient: Recipient, local_worker: LocalWorker, counters: Moved) -> None:
+def test_connection_error_is_counted_by_kind(
+    recipient: Recipient, local_worker: LocalWorker, counters: CounterSnapshot
+) -> None:
     terms = recipient.contract.terms | {"port": 1}
     DestinationContract.objects.filter(id=recipient.contract.id).update(terms=terms)
 
     local_worker.run(ExportFactory.create(destination=recipient.destination))
 
-    assert counters.by("sftp_errors_total", step="connect", kind="no_response") == 1
-    assert counters.by("terminal_writes_total", status="Running", reason="", result="Applied") == 1
+    assert counters.increase("sftp_errors_total", step="connect", kind="no_response") == 1
+    assert counters.increase("terminal_writes_total", status="Running", reason="", result="Applied") == 1
 
 
-def test_takeover_and_lost_renewal_are_counted(recipient: Recipient, counters: Moved) -> None:
+def test_takeover_and_lost_renewal_are_counted(recipient: Recipient, counters: CounterSnapshot) -> None:
     export = ExportFactory.create(destination=recipient.destination, running=True)
     ExportJob.objects.filter(id=export.id).update(lease_expires_at=ClockTimestamp())
 
     run_as("worker", recovery.recover)
     run_as("worker", HeldLease(export.id, export.attempt_id, lambda: None, 0.0).renew)
 
-    assert counters.by("takeovers_total", result="requeued") == 1
-    assert counters.by("renewals_failed_total", reason="lost") == 1
+    assert counters.increase("takeovers_total", result="requeued") == 1
+    assert counters.increase("renewals_failed_total", reason="lost") == 1
 
 
 @pytest.mark.usefixtures("empty_broker")
-def test_sweeps_and_dispatches_are_counted(recipient: Recipient, counters: Moved) -> None:
+def test_sweeps_and_dispatches_are_counted(recipient: Recipient, counters: CounterSnapshot) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     run_as("dispatcher", dispatcher.run_once, 10)
     ExportJob.objects.filter(id=job.id).update(woken_at="2020-01-01T00:00:00Z", sweep_count=2)
@@ -86,8 +94,12 @@ def test_sweeps_and_dispatches_are_counted(recipient: Recipient, counters: Moved
     run_as("worker", sweeper.run_once, 10, time_budget_seconds=10)
     run_as("dispatcher", dispatcher.run_once, 10)
 
-    assert (counters.by("sweeps_per_job_count"), counters.by("sweeps_per_job_sum")) == (1, 3)
-    assert (counters.by("swept_total"), counters.by("swept_repeatedly_total"), counters.by("dispatched_total")) == (
+    assert (counters.increase("sweeps_per_job_count"), counters.increase("sweeps_per_job_sum")) == (1, 3)
+    assert (
+        counters.increase("swept_total"),
+        counters.increase("swept_repeatedly_total"),
+        counters.increase("dispatched_total"),
+    ) == (
         1,
         1,
         2,

@@ -8,7 +8,7 @@ from django.conf import settings as django_settings
 
 from exports.queue.heartbeats import MAX_AGE_SECONDS
 from tests.support.database.outage import database_unavailable
-from tests.support.heartbeats import ALL_COMPONENTS, seen
+from tests.support.monitoring import ALL_COMPONENTS, set_heartbeats
 from tests.support.routing import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
@@ -22,7 +22,7 @@ def check_readiness(browser: RoleClient) -> tuple[int, set[str]]:
 
 
 def test_readiness_reports_heartbeat_ages(browser: RoleClient) -> None:
-    seen(*ALL_COMPONENTS, seconds_ago=7)
+    set_heartbeats(*ALL_COMPONENTS, seconds_ago=7)
 
     ages = browser.get("/healthz/ready").json()["ages"]
 
@@ -33,11 +33,11 @@ def test_readiness_reports_heartbeat_ages(browser: RoleClient) -> None:
 
 @pytest.mark.parametrize(("component", "row"), list(zip(MAX_AGE_SECONDS, ALL_COMPONENTS, strict=True)))
 def test_stale_heartbeat_fails_readiness(browser: RoleClient, component: str, row: str) -> None:
-    seen(*ALL_COMPONENTS)
-    seen(row, seconds_ago=46)
+    set_heartbeats(*ALL_COMPONENTS)
+    set_heartbeats(row, seconds_ago=46)
     assert check_readiness(browser) == (503, {component})
 
-    seen(f"{row}:another" if ":" in row else row)
+    set_heartbeats(f"{row}:another" if ":" in row else row)
     assert check_readiness(browser) == (200, set())
 
 
@@ -47,7 +47,7 @@ def test_database_outage_fails_readiness_but_not_liveness(browser: RoleClient) -
 
 
 def test_broker_outage_or_wrong_password_fails_readiness(browser: RoleClient, settings: Any) -> None:
-    seen(*ALL_COMPONENTS)
+    set_heartbeats(*ALL_COMPONENTS)
     credentials, _, address = django_settings.CELERY_BROKER_URL.rpartition("@")
     settings.CELERY_BROKER_URL = f"{credentials}wrong@{address}"
     assert check_readiness(browser) == (503, {"broker"})

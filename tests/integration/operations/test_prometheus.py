@@ -22,7 +22,7 @@ from exports.worker.lease_renewer import RenewalFailure
 from reconciliation.recovery import Result
 from tests.support.database.outage import database_unavailable
 from tests.support.factories import ExportFactory, Recipient
-from tests.support.heartbeats import seen
+from tests.support.monitoring import set_heartbeats
 from tests.support.processes import running_dispatcher, running_worker, worker_environment
 from tests.support.routing import RoleClient
 from tests.support.waiting import wait_until
@@ -50,8 +50,8 @@ def test_gauges_reflect_exports_holds_outbox_and_heartbeats(browser: RoleClient)
     for status in (Status.QUEUED, Status.QUEUED, Status.RUNNING, Status.OUTCOME_UNKNOWN, Status.COMPLETED):
         job = ExportFactory.create(status=status)
     Hold.objects.create(tenant_id=job.tenant_id, cause="Paused", reason="moving", created_by="user:ann")
-    seen("worker:x:1:a", seconds_ago=30)
-    seen("worker:x:2:b", "exports")
+    set_heartbeats("worker:x:1:a", seconds_ago=30)
+    set_heartbeats("worker:x:2:b", "exports")
 
     gauges = read_gauges(browser)
 

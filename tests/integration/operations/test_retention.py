@@ -9,7 +9,7 @@ from exports.queries.evidence_text import describe_evidence
 from exports.queries.history import load_history
 from exports.states import EventKind
 from tests.support import valid_histories
-from tests.support.audit import run_audit
+from tests.support.audit import find_violations
 from tests.support.constants import ALIASES
 from tests.support.factories import DestinationFactory, ExportFactory
 from tests.support.queries import get_attempt_id
@@ -64,7 +64,7 @@ def test_audit_passes_after_evidence_is_deleted() -> None:
     for job in jobs:
         backdate(job, 31)
     assert run_as("retention", remove_expired)["evidence"] > 0
-    assert [str(finding) for finding in run_audit() if finding.rule.is_violation] == []
+    assert find_violations() == []
 
 
 @pytest.mark.parametrize("alias", ["default", "worker", "api", "auditor"])

@@ -12,10 +12,9 @@ from config import celery
 from config.celery import BoundedScheduler, app
 from config.dev.stack import Stack
 from exports.models import ExportJob, Schedule
-from tests.support.broker.processes import running_beat, running_celery_worker
 from tests.support.factories import DestinationFactory, ScheduleFactory
 from tests.support.faults.relay import AcceptMode, Relay
-from tests.support.processes import through_relay, worker_environment
+from tests.support.processes import running_beat, running_celery_worker, through_relay, worker_environment
 from tests.support.waiting import blocked_by, lock_export_tables, wait_until
 
 

@@ -14,10 +14,9 @@ from exports.models import ProcessHeartbeat
 from exports.queue import dispatcher, heartbeats
 from exports.queue.heartbeats import delete_old_heartbeats, get_process_name, read_heartbeats, record_heartbeats
 from exports.states import Status
-from tests.support.broker.processes import running_beat, running_celery_worker
 from tests.support.factories import ExportFactory, Recipient
-from tests.support.heartbeats import seen
-from tests.support.processes import running_dispatcher, worker_environment
+from tests.support.monitoring import set_heartbeats
+from tests.support.processes import running_beat, running_celery_worker, running_dispatcher, worker_environment
 from tests.support.queries import reload
 from tests.support.routing import run_as
 from tests.support.waiting import lock_contacts, wait_until
@@ -101,8 +100,8 @@ def test_each_role_can_record_its_heartbeat(alias: str) -> None:
 
 
 def test_heartbeats_are_deleted_after_an_hour() -> None:
-    seen("worker:gone:1:aa", seconds_ago=3601)
-    seen("worker:silent:2:bb", seconds_ago=3000)
+    set_heartbeats("worker:gone:1:aa", seconds_ago=3601)
+    set_heartbeats("worker:silent:2:bb", seconds_ago=3000)
 
     assert run_as("worker", delete_old_heartbeats) == 1
     assert [process.host for process in read_heartbeats()[1]] == ["silent"]

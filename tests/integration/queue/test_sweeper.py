@@ -2,7 +2,6 @@
 
 import json
 import logging
-from collections.abc import Iterator
 from dataclasses import replace
 from io import StringIO
 from typing import Any
@@ -26,12 +25,6 @@ from tests.support.transitions import backdate_wake_up, claim_arguments
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 MINUTE = 60.0
-
-
-@pytest.fixture(autouse=True)
-def _disarmed() -> Iterator[None]:
-    yield
-    failpoints.disarm()
 
 
 @pytest.fixture

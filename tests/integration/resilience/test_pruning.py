@@ -25,7 +25,7 @@ from exports.models import (
 from exports.notifications.feed import number_events
 from exports.operations.pruning import prune
 from exports.states import Approval, EventKind, HoldCause
-from tests.support.audit import run_audit
+from tests.support.audit import find_violations
 from tests.support.constants import ALIASES
 from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory, UserFactory
 from tests.support.services import Services
@@ -117,7 +117,7 @@ def test_retention_command_prunes_only_unneeded_rows(services: Services) -> None
 
     assert status == 0, output
     assert {row: type(row)._base_manager.filter(pk=row.pk).exists() for row in expected} == expected
-    assert [str(finding) for finding in run_audit() if finding.rule.is_violation] == []
+    assert find_violations() == []
 
 
 def test_pruning_requires_the_retention_role() -> None:

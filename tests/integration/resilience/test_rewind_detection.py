@@ -22,7 +22,7 @@ from exports.states import Authorization, Status
 from tests.support import transitions
 from tests.support.constants import ALIASES
 from tests.support.factories import DestinationFactory, ExportFactory, Recipient, ScheduleFactory
-from tests.support.heartbeats import ALL_COMPONENTS, seen
+from tests.support.monitoring import ALL_COMPONENTS, set_heartbeats
 from tests.support.queries import reload
 from tests.support.recovery import recover
 from tests.support.rewinds import lose_an_hour, rewind_database
@@ -136,7 +136,7 @@ def test_frozen_installation_counts_as_started_although_it_is_not_ready(services
     services.start("web", GUNICORN_CMD_ARGS=f"--bind {LOOPBACK}:{port}")
     wait_until(lambda: not is_ready(LOOPBACK, port) and DatabaseRewind.objects.exists())
 
-    seen(*ALL_COMPONENTS)
+    set_heartbeats(*ALL_COMPONENTS)
 
     wait_until(lambda: is_ready(LOOPBACK, port))
     assert RoleClient().get("/healthz/ready").status_code == 503

@@ -23,7 +23,7 @@ from tests.support.docs.pages import blocks
 from tests.support.factories import ContactFactory, ContractFactory, DestinationFactory, TenantFactory
 from tests.support.privacy import erase
 from tests.support.routing import RoleClient, run_as
-from tests.support.terms import GermanList
+from tests.support.selections import GermanList
 from tests.support.transitions import cancel
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)

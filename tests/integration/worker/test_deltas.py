@@ -17,6 +17,7 @@ from exports.operations.pruning import remove_expired
 from exports.states import BaselineChoice, Status
 from reconciliation.actions import DecisionResult
 from tests.support import decisions, transitions
+from tests.support.audit import find_violations
 from tests.support.constants import ALIASES
 from tests.support.contacts import delete
 from tests.support.factories import ContactFactory, ExportFactory
@@ -24,7 +25,7 @@ from tests.support.privacy import suppress
 from tests.support.queries import reload
 from tests.support.recovery import recover
 from tests.support.routing import run_as
-from tests.support.sequences import Series, find_violations
+from tests.support.sequences import Series
 from tests.support.transitions import cancel
 from tests.support.worker import LocalWorker, paused_at
 

@@ -19,12 +19,13 @@ from exports.models import ExportJob, ExportRejection, FileName
 from exports.queue import replacements
 from exports.states import Status
 from tests.support import decisions
+from tests.support.audit import find_violations
 from tests.support.constants import ALIASES
 from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory, ScheduleFactory
 from tests.support.queries import get_attempt_id, reload
 from tests.support.recovery import recover
 from tests.support.routing import run_as
-from tests.support.sequences import Series, find_violations
+from tests.support.sequences import Series
 from tests.support.transitions import expire_lease
 from tests.support.worker import LocalWorker, paused_at
 

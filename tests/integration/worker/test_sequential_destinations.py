@@ -20,12 +20,13 @@ from exports.states import FeedKind, HoldCause, Status
 from reconciliation import remote_file_checks
 from reconciliation.actions import DecisionResult
 from tests.support import decisions, transitions
+from tests.support.audit import find_violations
 from tests.support.constants import ALIASES
 from tests.support.factories import ContactFactory, ExportFactory
 from tests.support.queries import get_file_hash, get_transitions, reload
 from tests.support.recovery import recover
 from tests.support.routing import run_as
-from tests.support.sequences import Series, find_violations
+from tests.support.sequences import Series
 from tests.support.transitions import cancel
 from tests.support.worker import LocalWorker, paused_at
 

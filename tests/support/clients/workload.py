@@ -8,6 +8,7 @@ import uuid
 from collections import Counter
 from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
+from datetime import datetime
 from pathlib import Path
 from threading import Lock
 
@@ -90,7 +91,9 @@ def take_snapshot(inboxes: dict[str, Path]) -> Snapshot:
         )
         for job in ExportJob.objects.iterator()
     }
-    records = [(row.id, row.outcome, row.recorded_at) for row in CancellationRequest.objects.iterator()]
+    records: list[tuple[object, str, datetime]] = [
+        (row.id, row.outcome, row.recorded_at) for row in CancellationRequest.objects.iterator()
+    ]
     records += [(row.reason, CHANGED, row.recorded_at) for row in TermsChange.objects.iterator()]
     records += [(row.job_id, CREATED, row.recorded_at) for row in CreationRequest.objects.iterator()]
     files = {

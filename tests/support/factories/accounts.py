@@ -9,6 +9,8 @@ from uuid import uuid4
 
 import factory
 from django.contrib.auth.models import Group, User
+from factory.base import Factory
+from factory.django import DjangoModelFactory
 
 from exports.contacts.store import save_contacts
 from exports.models import Client, ClientToken, Membership, Tenant
@@ -21,7 +23,7 @@ def unique_name(prefix: str) -> factory.LazyFunction:
     return factory.LazyFunction(lambda: f"{prefix}-{secrets.token_hex(4)}")
 
 
-class TenantFactory(factory.django.DjangoModelFactory[Tenant]):
+class TenantFactory(DjangoModelFactory[Tenant]):
     """Creates a tenant. Pass `contacts=N` to add N contacts with email addresses."""
 
     class Meta:
@@ -38,7 +40,7 @@ class TenantFactory(factory.django.DjangoModelFactory[Tenant]):
         return tenant
 
 
-class UserFactory(factory.django.DjangoModelFactory[User]):
+class UserFactory(DjangoModelFactory[User]):
     """Creates a console user who is a member of `tenants` and of the group named by `role`."""
 
     class Meta:
@@ -57,7 +59,7 @@ class UserFactory(factory.django.DjangoModelFactory[User]):
         return user
 
 
-class ClientFactory(factory.django.DjangoModelFactory[Client]):
+class ClientFactory(DjangoModelFactory[Client]):
     """Creates an API client with access to `tenants`. Use `CallerFactory` to also get a token."""
 
     class Meta:
@@ -104,7 +106,7 @@ class Caller:
         )
 
 
-class CallerFactory(factory.Factory[Caller]):
+class CallerFactory(Factory[Caller]):
     """Creates an API client with a token. Accepts the token's `approver` and the arguments of `ClientFactory`."""
 
     class Meta:

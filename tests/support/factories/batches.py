@@ -6,6 +6,7 @@ from uuid import UUID
 
 import factory
 from django.db import connections, transaction
+from factory.base import Factory
 
 from exports.conf import get_settings
 from exports.models import Destination
@@ -97,7 +98,7 @@ FROM batch
 """
 
 
-class ExportBatchFactory(factory.Factory[list[tuple[UUID, str]]]):
+class ExportBatchFactory(Factory[list[tuple[UUID, str]]]):
     """Creates `count` exports in `state`, and returns the ID and file name of each.
 
     Queued exports were last woken two hours ago. The leases of all other exports expired `expired_seconds` ago.

@@ -3,6 +3,7 @@
 from typing import Any
 
 import factory
+from factory.django import DjangoModelFactory
 
 from exports.contacts.fields import add_field
 from exports.contacts.store import save_contacts
@@ -16,7 +17,7 @@ from exports.states import FieldType
 from tests.support.factories.accounts import TenantFactory
 
 
-class ContactFieldFactory(factory.django.DjangoModelFactory[ContactField]):
+class ContactFieldFactory(DjangoModelFactory[ContactField]):
     class Meta:
         model = ContactField
 
@@ -30,7 +31,7 @@ class ContactFieldFactory(factory.django.DjangoModelFactory[ContactField]):
         return add_field(values["tenant"].id, values["key"], values["label"], values["type"])
 
 
-class ContactFactory(factory.django.DjangoModelFactory[Contact]):
+class ContactFactory(DjangoModelFactory[Contact]):
     """Adds or updates a contact. Further keyword arguments are values by field key."""
 
     class Meta:
@@ -47,7 +48,7 @@ class ContactFactory(factory.django.DjangoModelFactory[Contact]):
         return Contact.objects.get(tenant=tenant, external_id=external_id)
 
 
-class ImportFactory(factory.django.DjangoModelFactory[ContactImport]):
+class ImportFactory(DjangoModelFactory[ContactImport]):
     """An import that waits for confirmation. It has no file, so it cannot run."""
 
     class Meta:
@@ -60,7 +61,7 @@ class ImportFactory(factory.django.DjangoModelFactory[ContactImport]):
     created_by = "client:crm"
 
 
-class SyncFactory(factory.django.DjangoModelFactory[DatabaseSync]):
+class SyncFactory(DjangoModelFactory[DatabaseSync]):
     """A sync whose server does not exist."""
 
     class Meta:

@@ -10,6 +10,8 @@ from typing import Any
 
 import factory
 from django.utils import timezone
+from factory.base import Factory
+from factory.django import DjangoModelFactory
 from pysequoia import Tsk
 
 from config.dev.partner import PartnerAccount
@@ -32,7 +34,7 @@ ENCRYPTION_TERMS = (
 """Set EXPORT_TEST_ENCRYPTED=1 to run the fault tests with encrypted files."""
 
 
-class DestinationFactory(factory.django.DjangoModelFactory[Destination]):
+class DestinationFactory(DjangoModelFactory[Destination]):
     """Creates a destination.
 
     The `approved` trait adds an active contract. Configure the contract with `terms={...}`, or pass any argument of
@@ -55,7 +57,7 @@ class DestinationFactory(factory.django.DjangoModelFactory[Destination]):
     name = unique_name("partner")
 
 
-class ContractFactory(factory.django.DjangoModelFactory[DestinationContract]):
+class ContractFactory(DjangoModelFactory[DestinationContract]):
     """Creates the next version of a destination's contract.
 
     Args:
@@ -111,7 +113,7 @@ def _store_password(destination: Destination, password: str | None) -> uuid.UUID
     return DestinationSecret.objects.create(destination=destination, ciphertext=ciphertext, created_by=ACTOR).id
 
 
-class ScheduleFactory(factory.django.DjangoModelFactory[Schedule]):
+class ScheduleFactory(DjangoModelFactory[Schedule]):
     """Creates a yearly schedule that is due and still within its catch-up window."""
 
     class Meta:
@@ -149,7 +151,7 @@ class Recipient:
         return expected is not None and hashlib.sha256(content).digest() == bytes(expected)
 
 
-class RecipientFactory(factory.Factory[Recipient]):
+class RecipientFactory(Factory[Recipient]):
     """Creates a tenant with contacts and a destination that a real worker can deliver to.
 
     Args:

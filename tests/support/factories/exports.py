@@ -5,6 +5,7 @@ from dataclasses import dataclass, fields
 from typing import Any
 
 import factory
+from factory.base import Factory
 
 from exports.delivery.verdicts.evidence import Found, Reply, StatResult
 from exports.models import Destination, ExportJob
@@ -28,7 +29,7 @@ class _Target:
     has_publish_result: bool = True
 
 
-class ExportFactory(factory.Factory[ExportJob]):
+class ExportFactory(Factory[ExportJob]):
     """Creates an export, which is queued unless a trait or `status` selects another state.
 
     The roles use separate connections, so the test needs `django_db(transaction=True, databases=ALIASES)`.

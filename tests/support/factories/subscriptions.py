@@ -3,6 +3,7 @@
 from typing import Any
 
 import factory
+from factory.django import DjangoModelFactory
 
 from exports.models import Channel, Interval, Subscription
 from exports.notifications.subscribe import subscribe
@@ -11,7 +12,7 @@ from tests.support.factories.accounts import TenantFactory, UserFactory
 from tests.support.routing import run_as
 
 
-class SubscriptionFactory(factory.django.DjangoModelFactory[Subscription]):
+class SubscriptionFactory(DjangoModelFactory[Subscription]):
     """Creates a webhook for all of a tenant's future events. With `by_email=True`, subscribes a viewer instead."""
 
     class Meta:

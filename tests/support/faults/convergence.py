@@ -10,7 +10,7 @@ from django.db import connections
 from exports.models import ExportJob
 from exports.states import TERMINAL, Status
 from reconciliation import recovery
-from tests.support.audit import run_audit
+from tests.support.audit import find_violations
 from tests.support.factories import Recipient
 from tests.support.faults.scenarios import wake
 from tests.support.routing import run_as
@@ -63,7 +63,7 @@ def asks_again(scenario: Scenario) -> bool:
 def assert_invariants(recipient: Recipient, job: ExportJob) -> None:
     """Audit the database, and check that the partner's files and the spool match the export's status."""
     connections["auditor"].close()
-    violations = [str(finding) for finding in run_audit() if finding.rule.is_violation]
+    violations = find_violations()
     assert violations == [], violations
     published = [name for name in recipient.list_files() if name.endswith(".csv")]
     assert published in ([], [recipient.file_path(job).name])

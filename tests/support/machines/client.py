@@ -13,7 +13,7 @@ from urllib.request import Request, urlopen
 
 from exports.models import ExportJob, OutboxMessage
 from exports.states import FailureReason, Status
-from tests.support.audit import run_audit
+from tests.support.audit import find_violations
 from tests.support.factories import Caller, Recipient
 from tests.support.queries import get_evidence
 
@@ -80,5 +80,5 @@ def verify_deliveries(requested: set[uuid.UUID], recipient: Recipient, *, max_in
     assert required <= delivered <= required | optional
     assert all(recipient.has_authorized_file(job) for job in completed)
     assert not OutboxMessage.objects.filter(published_at=None).exists()
-    assert [str(finding) for finding in run_audit() if finding.rule.is_violation] == []
+    assert find_violations() == []
     return len(unknown)

@@ -18,6 +18,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
+from tests.support.dependencies import skip_or_fail
 from tests.support.machines.port_forwarder import LISTENING
 from tests.support.processes import Process
 
@@ -111,7 +112,7 @@ def skewed_clocks(minutes: int) -> list[dict[str, str]]:
     """Return the environment variables for three clocks: correct, `minutes` ahead and `minutes` behind."""
     found = sorted(Path("/usr/lib").glob(f"{platform.machine()}-*/faketime/libfaketimeMT.so.1"))
     if not found:
-        _missing("faketime")
+        skip_or_fail("faketime is not installed")
     # Skew only the wall clock, as on a real machine.
     fake = {"LD_PRELOAD": str(found[0]), "FAKETIME_DONT_FAKE_MONOTONIC": "1", "DONT_FAKE_MONOTONIC": "1"}
     fake |= {"PYTHONPATH": str(Path(__file__).parent / "clock")}
@@ -120,13 +121,7 @@ def skewed_clocks(minutes: int) -> list[dict[str, str]]:
 
 def _program(name: str) -> str:
     found = shutil.which(name, path=f"{os.environ.get('PATH', '')}:/usr/sbin:/sbin")
-    return found or _missing(name)
-
-
-def _missing(name: str) -> str:
-    if os.environ.get("REQUIRE_SERVERS") == "1":
-        pytest.fail(f"REQUIRE_SERVERS=1, but {name} is not installed here")
-    pytest.skip(f"{name} is not installed here")
+    return found or skip_or_fail(f"{name} is not installed")
 
 
 def _ip(*arguments: str) -> None:

@@ -17,7 +17,7 @@ from django.db import connections
 from exports import failpoints
 from exports.database import sessions
 from exports.models import Destination, Tenant
-from tests.support.audit import run_audit
+from tests.support.audit import find_violations
 from tests.support.factories import DestinationFactory, Recipient, RecipientFactory, TenantFactory
 from tests.support.faults.wire_proxy import WireProxy
 from tests.support.plugins.summary import SUMMARY_COUNTS
@@ -106,7 +106,7 @@ def audited(transactional_db: None) -> Iterator[None]:  # noqa: ARG001 - must ru
     """Check all invariants against the whole database after the test."""
     yield
     connections["default"].close()
-    assert [str(finding) for finding in run_audit("default") if finding.rule.is_violation] == []
+    assert find_violations("default") == []
 
 
 @pytest.fixture

@@ -15,7 +15,8 @@ import pymysql
 
 from config.dev.directory import StackDirectory
 from config.dev.postgres import Postgres, get_server_account
-from tests.support.sftp.servers import require_program, skip
+from tests.support.dependencies import skip_or_fail
+from tests.support.sftp.servers import require_program
 
 
 @dataclass(frozen=True)
@@ -32,7 +33,7 @@ class CrmDatabase:
 @contextmanager
 def run_postgresql() -> Iterator[CrmDatabase]:
     """Run the system's PostgreSQL. The embedded server is built without TLS."""
-    initdb = next(Path("/usr/lib/postgresql").glob("*/bin/initdb"), None) or skip("PostgreSQL is not installed")
+    initdb = next(Path("/usr/lib/postgresql").glob("*/bin/initdb"), None) or skip_or_fail("PostgreSQL is not installed")
     with _make_directory() as (directory, certificate, key):
         if account := get_server_account(directory.path / "postgres"):
             for path in (certificate, key):

@@ -8,11 +8,10 @@ from contextlib import contextmanager
 from pathlib import Path
 from urllib.parse import unquote, urlsplit, urlunsplit
 
-import pytest
-
 from config.dev.directory import find_free_port, is_listening
 from config.dev.postgres import get_server_account
 from config.dev.processes import wait_until
+from tests.support.dependencies import skip_or_fail
 
 PROGRAM = shutil.which("pgbouncer", path=f"{os.environ.get('PATH', '')}:/usr/sbin")
 START_SECONDS = 30.0
@@ -22,9 +21,7 @@ START_SECONDS = 30.0
 def pgbouncer(directory: Path, port: int, role_urls: list[str], mode: str) -> Iterator[int]:
     """Run PgBouncer for the server on `port`, accepting the credentials in `role_urls`, and yield its port."""
     if PROGRAM is None:
-        if os.environ.get("REQUIRE_SERVERS") == "1":
-            pytest.fail("REQUIRE_SERVERS=1, but PgBouncer is not installed here")
-        pytest.skip("PgBouncer is not installed here")
+        skip_or_fail("PgBouncer is not installed here")
     account = get_server_account(directory / "none")  # PgBouncer refuses to run as root.
     listen_port = find_free_port()
     files = {"users": "".join(map(_user, role_urls)), "ini": _configuration(directory, port, listen_port, mode)}

@@ -10,7 +10,6 @@ import time
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
 from pathlib import Path
-from typing import NoReturn
 
 import asyncssh
 import psutil
@@ -18,6 +17,7 @@ import pytest
 
 from exports.contracts.contract import Contract
 from exports.credentials import Secret
+from tests.support.dependencies import skip_or_fail
 from tests.support.sftp.partner import TestPartner
 
 _PATH = os.environ.get("PATH", "") + ":/usr/sbin:/usr/local/sbin"
@@ -27,14 +27,7 @@ _UNPRIVILEGED = 65_534  # ProFTPD refuses to serve as root
 
 def require_program(name: str) -> str:
     """Return the path of a program, or skip the test if it is not installed."""
-    return shutil.which(name, path=_PATH) or skip(f"{name} is not installed")
-
-
-def skip(reason: str) -> NoReturn:
-    """Skip the test because a dependency is missing, or fail it if REQUIRE_SERVERS=1."""
-    if os.environ.get("REQUIRE_SERVERS") == "1":
-        pytest.fail(reason)
-    pytest.skip(reason)
+    return shutil.which(name, path=_PATH) or skip_or_fail(f"{name} is not installed")
 
 
 def make_key(algorithm: str = "ssh-ed25519") -> asyncssh.SSHKey:

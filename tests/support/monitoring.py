@@ -1,0 +1,40 @@
+"""Record process heartbeats, and measure Prometheus counters."""
+
+from datetime import timedelta
+
+from exports.metrics import REGISTRY
+from exports.models import ProcessHeartbeat
+from exports.models.base import ClockTimestamp
+
+ALL_COMPONENTS = ("worker:host:1:aa", "dispatcher:host:2:bb", "beat", "exports", "maintenance", "bulk", "imports")
+
+
+def set_heartbeats(*names: str, seconds_ago: float = 0.0) -> None:
+    """Record a heartbeat for each named process or queue, dated `seconds_ago`."""
+    rows = [
+        ProcessHeartbeat(process_id=name, role="worker", seen_at=ClockTimestamp() - timedelta(seconds=seconds_ago))
+        for name in names
+    ]
+    ProcessHeartbeat.objects.bulk_create(
+        rows, update_conflicts=True, unique_fields=["process_id"], update_fields=["seen_at"]
+    )
+
+
+class CounterSnapshot:
+    """The values of all Prometheus counters at the time of instantiation."""
+
+    def __init__(self) -> None:
+        self._before = _read_counters()
+
+    def increase(self, name: str, **labels: str) -> float:
+        """Return how much a counter has increased since the snapshot. Omit the `exports_` prefix from `name`."""
+        key = (f"exports_{name}", tuple(sorted(labels.items())))
+        return _read_counters().get(key, 0.0) - self._before.get(key, 0.0)
+
+
+def _read_counters() -> dict[tuple[str, tuple[tuple[str, str], ...]], float]:
+    return {
+        (sample.name, tuple(sorted(sample.labels.items()))): sample.value
+        for family in REGISTRY.collect()
+        for sample in family.samples
+    }
