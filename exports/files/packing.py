@@ -1,6 +1,7 @@
 """Compresses and encrypts a file while it is built, so that no plaintext reaches the disk."""
 
 import gzip
+import struct
 import zipfile
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
@@ -13,6 +14,9 @@ from exports.files.encryption import encrypt
 
 COMPRESSION_LEVEL: Final = 4
 """Nearly twice as fast as the usual 6, for files a tenth larger."""
+MAX_ZIP_BYTES: Final = 2**31 - 1
+
+_ZIP_TOO_LARGE: Final = "The file exceeds the 2 GiB limit of a zip archive. Choose gzip compression in the contract."
 _PACKAGING_SUFFIXES: Final = (".pgp", ".gpg", ".asc", ".zip")
 
 
@@ -59,7 +63,8 @@ def _zip(target: IO[bytes], name: str) -> Iterator[IO[bytes]]:
         finally:
             try:
                 entry.close()
-            except RuntimeError:
-                raise ExportBuildError(
-                    "The file exceeds the 2 GiB limit of a zip archive. Choose gzip compression in the contract."
-                ) from None
+            except (RuntimeError, struct.error):
+                raise ExportBuildError(_ZIP_TOO_LARGE) from None
+        # Early releases of Python 3.11 do not check the size when they write to an unseekable stream.
+        if archive.getinfo(name).file_size > MAX_ZIP_BYTES:
+            raise ExportBuildError(_ZIP_TOO_LARGE)

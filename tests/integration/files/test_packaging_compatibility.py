@@ -65,6 +65,7 @@ def test_zip_opens_in_streaming_readers(tmp_path: Path) -> None:
 
 def test_zip_over_the_size_limit_fails_with_advice(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(zipfile, "ZIP64_LIMIT", len(CONTENT) - 1)
+    monkeypatch.setattr("exports.files.packing.MAX_ZIP_BYTES", len(CONTENT) - 1)
     with pytest.raises(ExportBuildError, match="Choose gzip"):
         make_file(compression="zip")
 
