@@ -19,6 +19,7 @@ from exports.models import (
     Contact,
     ContactField,
     ContactImport,
+    CreationRequest,
     DestinationContract,
     ExportJob,
     ImportSource,
@@ -135,5 +136,6 @@ def _require_unused(field: ContactField) -> None:
     selections = Selection.objects.filter(tenant_id=field.tenant_id, conditions__contains=[{"field": field.key}])
     if Schedule.objects.filter(selection__in=selections).exists():
         raise ContactDataError(f"The field “{field.key}” is used by a schedule. Change its conditions first.")
-    if ExportJob.objects.filter(selection__in=selections, status__in=(Status.QUEUED, Status.RUNNING)).exists():
+    unbuilt = ExportJob.objects.filter(tenant_id=field.tenant_id, status__in=(Status.QUEUED, Status.RUNNING))
+    if CreationRequest.objects.filter(job_id__in=unbuilt.values("id"), selection__in=selections).exists():
         raise ContactDataError(f"The field “{field.key}” is used by an unfinished export. Wait for it or cancel it.")

@@ -8,8 +8,10 @@ import time
 from collections.abc import Callable
 from uuid import UUID
 
-from django.db import OperationalError, connection, transaction
+from django.db import OperationalError, transaction
 from psycopg.errors import LockNotAvailable
+
+from exports.sql import execute
 
 
 def lock_fields(tenant_id: UUID) -> None:
@@ -54,5 +56,4 @@ def is_lock_timeout(error: Exception) -> bool:
 
 
 def _lock(name: str) -> None:
-    with connection.cursor() as cursor:
-        cursor.execute("SELECT pg_advisory_xact_lock(hashtextextended(%s, 0))", [name])
+    execute("SELECT pg_advisory_xact_lock(hashtextextended(%(name)s, 0))", {"name": name})

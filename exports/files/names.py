@@ -5,7 +5,7 @@ Allocation takes no locks, so a frozen worker blocks no other: the unique indexe
 """
 
 from datetime import date, datetime, time
-from typing import Any, Final
+from typing import Final
 from uuid import UUID
 from zoneinfo import ZoneInfo
 
@@ -30,16 +30,16 @@ RETURNING id
 
 
 def find_file_time(job: ExportJob, contract: Contract) -> datetime:
-    """Return the time that dates an export's file: its due time if scheduled, otherwise its creation time.
+    """Return the time for the date placeholders in an export's file name.
 
-    A delayed export has its start time.
-    A replacement has the time of its original. A delta that a later export has overtaken is dated now, so that names
-    sort in the order in which the partner must apply the files.
+    This is the due time of a scheduled export, the start time of a delayed export, and otherwise the creation time. A
+    replacement uses its original's time. A delta that is built after a newer export uses the current time, so that
+    names sort in the order in which the partner must apply the files.
     """
-    original: Any = job
+    original = job
     # A worker's export already carries its start time, which saves a query for each attempt.
     if job.replaces_job_id or not hasattr(job, "delayed_until"):
-        original = ExportJob.objects.find_for_policy(job.replaces_job_id or job.id)
+        original = ExportJob.objects.find_for_policy(job.original_id) or job
     file_time: datetime = original.delayed_until or original.created_at
     creator, _, creator_id = original.created_by.partition(":")
     if creator == "schedule":

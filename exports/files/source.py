@@ -8,7 +8,6 @@ from dataclasses import dataclass, replace
 from typing import Final, Self
 from uuid import UUID
 
-from django.db import connection
 from psycopg import sql
 
 from exports.contacts.fields import get_fields, is_invalid_sql
@@ -16,6 +15,7 @@ from exports.contracts.contract import Contract
 from exports.contracts.selection import Column, ColumnFormat, Condition
 from exports.files.columns import compose_cell
 from exports.files.conditions import Fields, compose_condition, get_field
+from exports.sql import execute
 from exports.states import FieldType
 
 SUPPRESSED: Final = sql.SQL("SELECT exports_suppressed_contacts({tenant})")
@@ -87,9 +87,8 @@ class ContactQuery:
 
     def count(self) -> int:
         """Count the contacts that are selected now."""
-        with connection.cursor() as cursor:
-            cursor.execute(self.select(sql.SQL("count(*)")).as_string())
-            return int(cursor.fetchone()[0])
+        ((count,),) = execute(self.select(sql.SQL("count(*)")).as_string(), prepare=False)
+        return int(count)
 
     def statistics(self, *, count_selected: bool) -> sql.Composed:
         """Return a one-row SELECT of the store's `revision` and of columns named after the fields of BuildCounts.

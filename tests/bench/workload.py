@@ -85,7 +85,7 @@ def wait_for_status(ids: Sequence[UUID], status: Status) -> None:
 
 def deliver(destination: Destination) -> ExportJob:
     """Create an export, wait for the running workers to deliver it, and return it."""
-    job = ExportFactory.create(destination=destination)
+    job: ExportJob = ExportFactory.create(destination=destination)
     wait_for_status([job.id], Status.COMPLETED)
     job.refresh_from_db()
     return job

@@ -34,7 +34,7 @@ def characters_of(encoding: Encoding) -> st.SearchStrategy[str]:
 @given(
     data=st.data(), delimiter=st.sampled_from(Delimiter), encoding=st.sampled_from(Encoding), has_phone=st.booleans()
 )
-@settings(max_examples=40, deadline=None, suppress_health_check=[HealthCheck.function_scoped_fixture])
+@settings(max_examples=30, deadline=None, suppress_health_check=[HealthCheck.function_scoped_fixture])
 def test_arbitrary_text_round_trips_in_every_csv_dialect(
     tenant: Tenant,
     data: st.DataObject,

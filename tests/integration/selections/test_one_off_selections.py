@@ -20,7 +20,7 @@ from tests.support.console.pages import EXPORTS, fields_of, fill, sign_in_as, te
 from tests.support.constants import ALIASES
 from tests.support.contacts import delete
 from tests.support.docs.pages import blocks
-from tests.support.factories import ContactFactory, ContractFactory, DestinationFactory, TenantFactory
+from tests.support.factories import ContactFactory, ContractFactory, DestinationFactory, ScheduleFactory, TenantFactory
 from tests.support.privacy import erase
 from tests.support.routing import RoleClient, run_as
 from tests.support.selections import GermanList
@@ -207,3 +207,16 @@ def test_condition_emptied_by_erasure_rejects_the_export(german: GermanList, ope
     assert (german.run(job).status, german.recipient.list_files()) == (Status.REJECTED, [])
     assert ERASED in text_of(operator.get(f"{EXPORTS}{job.id}/change/"))
     assert fill(operator, operator.get(f"{EXPORTS}{job.id}/again/")["Location"], confirmed="yes").status_code == 400
+
+
+def test_field_in_a_pending_selection_cannot_be_deleted(german: GermanList) -> None:
+    manager = sign_in_as("Contact managers", german.tenant)
+    url = f"/admin/fields/{german.tenant.contact_fields.get(key='city').id}/delete/"
+    job = german.create(selection={"conditions": [BERLIN]})
+    assert "is used by an unfinished export" in text_of(fill(manager, url))
+
+    german.deliver(job)
+    assert fill(manager, url).status_code == 302
+
+    ScheduleFactory.create(destination=german.destination, selection=Selection.objects.get())
+    assert "is used by a schedule" in text_of(fill(manager, url))
