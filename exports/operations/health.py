@@ -5,7 +5,7 @@ from typing import Any
 
 from celery import current_app
 from django.conf import settings
-from django.db import DEFAULT_DB_ALIAS, DatabaseError, InterfaceError, connections
+from django.db import DatabaseError, InterfaceError, connection
 from django.http import HttpRequest, JsonResponse
 from django.views.decorators.cache import never_cache
 from django.views.decorators.http import require_safe
@@ -48,7 +48,7 @@ def _check_database() -> tuple[bool, bool, list[ComponentStatus]]:
         return True, find_open_rewind() is not None, read_heartbeats()[0]
     except (DatabaseError, InterfaceError) as error:
         logger.warning("database_unavailable", extra={"error": type(error).__name__})
-        connections[DEFAULT_DB_ALIAS].close()
+        connection.close()
         return False, False, [ComponentStatus(name, None, limit) for name, limit in MAX_AGE_SECONDS.items()]
 
 
@@ -69,8 +69,8 @@ def is_broker_ready() -> bool:
         "max_retries": 0,
     }
     try:
-        with current_app.connection_for_write(settings.CELERY_BROKER_URL, transport_options=options) as connection:
-            channel: Any = connection.default_channel
+        with current_app.connection_for_write(settings.CELERY_BROKER_URL, transport_options=options) as broker:
+            channel: Any = broker.default_channel
             return bool(channel.client.ping())
     except (KombuError, RedisError, OSError) as error:
         logger.warning("broker_unavailable", extra={"error": type(error).__name__})

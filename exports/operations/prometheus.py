@@ -7,7 +7,7 @@ their number grows without limit; the counters in `exports.metrics` provide thei
 import logging
 from collections.abc import Iterator
 
-from django.db import DEFAULT_DB_ALIAS, InterfaceError, OperationalError, connections, transaction
+from django.db import InterfaceError, OperationalError, connection, transaction
 from django.http import HttpRequest, HttpResponse
 from django.utils.crypto import constant_time_compare
 from django.views.decorators.cache import never_cache
@@ -16,7 +16,7 @@ from prometheus_client import CONTENT_TYPE_LATEST, CollectorRegistry, generate_l
 from prometheus_client.core import GaugeMetricFamily
 from prometheus_client.registry import Collector
 
-from exports import metrics
+from exports import metrics, sql
 from exports.conf import get_settings
 from exports.operations.health import is_broker_ready
 from exports.queue.heartbeats import MAX_AGE_SECONDS
@@ -95,7 +95,7 @@ class Gauges(Collector):
             gauges = list(_query_gauges())
         except (OperationalError, InterfaceError) as error:
             logger.warning("database_unavailable", extra={"error": type(error).__name__})
-            connections[DEFAULT_DB_ALIAS].close()
+            connection.close()
             gauges = []
         yield GaugeMetricFamily("exports_database_up", "Whether the gauges could be read.", value=bool(gauges))
         yield GaugeMetricFamily("exports_broker_up", "Whether the broker accepts connections.", value=is_broker_ready())
@@ -103,12 +103,11 @@ class Gauges(Collector):
 
 
 def _query_gauges() -> Iterator[GaugeMetricFamily]:
-    with transaction.atomic(), connections[DEFAULT_DB_ALIAS].cursor() as cursor:
-        cursor.execute(f"SET LOCAL statement_timeout = {STATEMENT_TIMEOUT_MS}")
+    with transaction.atomic():
+        sql.execute(f"SET LOCAL statement_timeout = {STATEMENT_TIMEOUT_MS}", prepare=False)
         for name, (description, label_names, query) in GAUGES.items():
             family = GaugeMetricFamily(f"exports_{name}", description, labels=label_names.split())
-            cursor.execute(query)
-            for *labels, value in cursor.fetchall():
+            for *labels, value in sql.execute(query, prepare=False):
                 family.add_metric(labels, value)
             yield family
 

@@ -2,7 +2,7 @@
 
 import logging
 
-from django.db import connection
+from exports import sql
 
 logger = logging.getLogger(__name__)
 
@@ -14,9 +14,7 @@ def apply_retention() -> dict[str, int]:
 
 def remove_expired() -> dict[str, int]:
     """Delete the disclosure lists and evidence whose retention period has ended, and return their numbers."""
-    with connection.cursor() as cursor:
-        cursor.execute("SELECT * FROM exports_remove_expired()")
-        lists, evidence = cursor.fetchone()
+    ((lists, evidence),) = sql.execute("SELECT * FROM exports_remove_expired()")
     removed = {"lists": lists, "evidence": evidence}
     logger.info("expired_records_removed", extra=removed)
     return removed
@@ -24,8 +22,6 @@ def remove_expired() -> dict[str, int]:
 
 def prune() -> dict[str, int]:
     """Delete working data that would otherwise grow forever, and return the number of rows deleted by table."""
-    with connection.cursor() as cursor:
-        cursor.execute("SELECT table_name, deleted FROM exports_prune()")
-        deleted = dict(cursor.fetchall())
+    deleted: dict[str, int] = dict(sql.execute("SELECT table_name, deleted FROM exports_prune()"))
     logger.info("tables_pruned", extra=deleted)
     return deleted

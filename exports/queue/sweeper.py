@@ -11,7 +11,7 @@ from dataclasses import asdict, dataclass, replace
 from uuid import UUID
 
 from django.db import DatabaseError, InterfaceError, connection
-from django.db.models import Exists, F, OuterRef
+from django.db.models import Exists, OuterRef, QuerySet
 
 from exports import metrics
 from exports.conf import get_settings
@@ -73,6 +73,8 @@ def _sweep(limit: int) -> list[UUID]:
 
 def _add_batch(swept: SweepResult, woken: Sequence[UUID]) -> SweepResult:
     repeated = _report_lost_wake_ups(woken)
+    for sweep_count in ExportJob.objects.filter(id__in=woken).values_list("sweep_count", flat=True):
+        metrics.sweeps_per_job.observe(sweep_count)
     metrics.swept.inc(len(woken))
     metrics.swept_repeatedly.inc(repeated)
     return SweepResult(swept.woken + len(woken), swept.batches + bool(woken), swept.swept_repeatedly + repeated)
@@ -86,28 +88,20 @@ def _report_lost_wake_ups(woken: Sequence[UUID]) -> int:
     return len(lost)
 
 
-def _find_repeatedly_swept(woken: Sequence[UUID]) -> list[ExportJob]:
+def _find_repeatedly_swept(woken: Sequence[UUID]) -> QuerySet[ExportJob]:
     """Return the repeatedly swept exports that have an approved contract and no unpublished earlier wake-up."""
     earlier = OutboxMessage.objects.filter(
         job_id=OuterRef("id"), created_at__lt=OuterRef("woken_at"), published_at=None
     )
-    active_contract = F("destination__active_contract")
-    swept = ExportJob.objects.filter(id__in=woken).annotate(
-        has_backlog=Exists(earlier), active_contract=active_contract
-    )
-    repeated = []
-    for job in swept.order_by("sweep_count"):
-        metrics.sweeps_per_job.observe(job.sweep_count)
-        if job.sweep_count >= MIN_SWEEPS_TO_WARN and not job.has_backlog and job.active_contract is not None:
-            repeated.append(job)
-    return repeated
+    repeated = ExportJob.objects.filter(~Exists(earlier), id__in=woken, sweep_count__gte=MIN_SWEEPS_TO_WARN)
+    return repeated.filter(destination__active_contract__isnull=False).order_by("sweep_count")
 
 
 def _is_held(job: ExportJob) -> bool:
     """Return whether policy holds the export. A failing policy counts as no hold, so that the export is reported."""
     try:
         woken = ExportJob.objects.find_for_policy(job.id)
-        return isinstance(get_policy().evaluate(woken), PolicyHold)
+        return woken is not None and isinstance(get_policy().evaluate(woken), PolicyHold)
     except (DatabaseError, InterfaceError):
         raise
     except Exception:  # A faulty custom policy must not abort the sweep.
