@@ -10,12 +10,7 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from exports.admin.access import tenant_scope
-from exports.models import Tenant
 from exports.states import EventKind
-
-MAX_CHOICES = 50
-"""The number of tenants that a filter offers."""
 
 Choices = list[tuple[str, Any]]
 
@@ -43,27 +38,6 @@ class ChoiceFilter(SimpleListFilter):
     def filter_by(self, rows: QuerySet[Any], value: str) -> QuerySet[Any]:
         """Return the rows that match `value`. An unknown value matches no rows."""
         return rows.filter(**{str(self.parameter_name): value})
-
-
-class TenantFilter(ChoiceFilter):
-    """Filters by tenant."""
-
-    title = gettext_lazy("tenant")
-    parameter_name = "tenant"
-
-    def lookups(self, request: HttpRequest, _model_admin: object) -> Choices:
-        """Return the tenants that the user may access."""
-        tenants = tenant_scope(request).narrow(Tenant.objects.all(), "id").order_by("slug")[:MAX_CHOICES]
-        return [(tenant.slug, tenant.name) for tenant in tenants]
-
-    def has_output(self) -> bool:
-        """Hide the filter from users with only one tenant."""
-        return len(self.lookup_choices) > 1
-
-    def filter_by(self, rows: QuerySet[Any], value: str) -> QuerySet[Any]:
-        """Filter by the tenant's ID instead of joining on its slug, so that an index applies."""
-        tenant_id = Tenant.objects.filter(slug=value).values_list("id", flat=True).first()
-        return rows.filter(tenant_id=tenant_id) if tenant_id else rows.none()
 
 
 class KindFilter(ChoiceFilter):

@@ -2,13 +2,12 @@
 
 from collections.abc import Mapping
 from dataclasses import asdict
-from typing import Any, Final
+from typing import TYPE_CHECKING, Any, Final
 from uuid import UUID
 
 from django import forms
 from django.db.models.functions import Coalesce
 from django.http import QueryDict
-from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
 from exports.actions.create_replacement import Answer, Answers, list_objections
@@ -20,11 +19,14 @@ from exports.queries.history import History
 from exports.queries.replacements import is_proven_unsent
 from exports.states import EventKind, Status
 
+if TYPE_CHECKING:
+    from django_stubs_ext import StrOrPromise
+
 MAX_AGREEMENTS: Final = 100
 QUESTIONS: Final = ("may_still_upload", "was_tried", "deduplicates")
 
 
-def _question(label: Promise, help_text: Promise) -> forms.ChoiceField:
+def _question(label: "StrOrPromise", help_text: "StrOrPromise") -> forms.ChoiceField:
     return radio_choice(label, [("yes", _("Yes")), ("no", _("No"))], help_text=help_text)
 
 
@@ -154,6 +156,7 @@ def build_bulk_form(data: QueryDict | None, action: BulkAction) -> ReplaceForm:
     failed = jobs.filter(status=Status.FAILED).values_list(Coalesce("replaces_job_id", "id"), flat=True)
     is_unsent = not has_unknown and is_proven_unsent(list(failed))
     stand_in = ExportJob(
-        status=Status.OUTCOME_UNKNOWN if has_unknown else Status.FAILED, **partners[0] if len(partners) == 1 else {}
+        status=Status.OUTCOME_UNKNOWN if has_unknown else Status.FAILED,
+        **dict(partners[0]) if len(partners) == 1 else {},
     )
     return ReplaceForm(data, original=stand_in, is_unsent=is_unsent, known={}, initial={"request_id": action.id})

@@ -10,7 +10,6 @@ from django.urls import URLPattern, path, reverse
 
 from exports.access import actor_name
 from exports.admin.contract_text import describe_term, get_label
-from exports.admin.filters import TenantFilter
 from exports.admin.lists import ConsoleAdmin
 from exports.admin.partners.approval import VersionView
 from exports.admin.partners.base import PartnerMixin, find_public_key, get_breadcrumbs
@@ -111,7 +110,6 @@ class DestinationAdmin(ConsoleAdmin):
     keyset = Keyset(("name", "id"), descending=False)
     list_title = "Partners"
     list_display = ("name", "tenant", "state", "server")
-    list_filter = (TenantFilter,)
     list_select_related = ("tenant", "active_contract")
 
     def get_urls(self) -> list[URLPattern]:

@@ -147,7 +147,7 @@ def fill(owner: psycopg.Connection, jobs: int) -> None:
     after = seen.PublishedFile(
         final="contacts.csv", response=seen.ServerResponse(reply=seen.Reply.ACCEPTED), after=present
     )
-    statement = seen.PartnerStatement(
+    late_statement = seen.PartnerStatement(
         received=True,
         reference="ticket 7",
         observed_by="user:olga",
@@ -162,7 +162,7 @@ def fill(owner: psycopg.Connection, jobs: int) -> None:
         "sent": seen.encode(seen.AboutToPublish(files=(before,))),
         "answered": seen.encode(seen.Published(files=(after,))),
         "looked": seen.encode(seen.LaterCheck(files={"contacts.csv": present}, observed_by="recovery")),
-        "late": seen.encode(statement),
+        "late": seen.encode(late_statement),
     }
     with _defer_indexes(owner):
         for statement in HISTORY.read_text(encoding="utf-8").split(";\n"):

@@ -9,6 +9,7 @@ from tests.support.browser.visitor import Visitor
 from tests.support.constants import ALIASES
 from tests.support.factories import ContactFactory, ExportFactory, UserFactory
 from tests.support.privacy import process_requests
+from tests.support.queries import get_attempt_id
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
@@ -18,9 +19,9 @@ def test_objection_is_recorded_and_lifted(
 ) -> None:
     contact = ContactFactory.create(tenant=tenant, external_id="C-1", email="zoe@example.org")
     ExportFactory.create(destination=destination, completed=True)
-    part, place = divmod(contact.id, 1 << 16)
-    members = (1 << place).to_bytes(1 << 13, "little")
-    ExportedContacts.objects.create(part=part, attempt_id=ExportJob.objects.get().attempt_id, members=members)
+    part, offset = divmod(contact.id, 1 << 16)
+    members = (1 << offset).to_bytes(1 << 13, "little")
+    ExportedContacts.objects.create(part=part, attempt_id=get_attempt_id(ExportJob.objects.get()), members=members)
     officer = visit(UserFactory.create(tenants=[tenant], is_superuser=True))
 
     page = officer.open("/admin/privacy-requests/search/")
