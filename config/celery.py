@@ -56,6 +56,11 @@ def configure() -> dict[str, Any]:
             # It exceeds the statement timeout plus the redelivery delay.
             "visibility_timeout": 120,
             "master_name": settings.BROKER_MASTER,  # used only with sentinel://
+            "sentinel_kwargs": {
+                "socket_timeout": export_settings.broker_timeout_seconds,
+                "socket_connect_timeout": export_settings.broker_timeout_seconds,
+                "retry": None,  # Try the next Sentinel instead of retrying one that is down.
+            },
             # kombu polls for unacknowledged messages every interval x throttle seconds (100 by default).
             "unacked_restore_interval": 5,
             "unacked_restore_throttle": 1,

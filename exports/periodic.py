@@ -1,5 +1,6 @@
 """Runs the jobs in `settings.PERIODIC_JOBS` in threads or as management commands."""
 
+import atexit
 import json
 import logging
 import signal
@@ -92,6 +93,8 @@ def stop_on_signal() -> threading.Event:
     for signum in (signal.SIGTERM, signal.SIGINT):
         # Setting the event in the handler would deadlock if the interrupted thread holds the event's lock.
         signal.signal(signum, lambda *_: threading.Thread(target=stopped.set).start())
+        # Python removes its handlers during shutdown, when a repeated signal would change the exit status.
+        atexit.register(signal.signal, signum, signal.SIG_IGN)
     return stopped
 
 

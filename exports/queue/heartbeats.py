@@ -88,7 +88,7 @@ class WorkerActivity:
         return active
 
     def _on_task_started(self, task: "Task[..., object]", **_: object) -> None:
-        queue = (task.request.delivery_info or {})["routing_key"]
+        queue = str((task.request.delivery_info or {})["routing_key"])
         with self._lock:
             self._seen.add(queue)
             self._queue_by_thread[threading.get_ident()] = queue

@@ -112,6 +112,7 @@ def installation(servers: Stack) -> Iterator[Installation]:
         "EXPORT_SPOOL_DIR": str(directory / "spool"),
         "EXPORT_METRICS_PORT": str(metrics_port),
         "EXPORT_METRICS_TOKEN": "scraper",
+        "EXPORT_HEARTBEAT_SECONDS": "1",
         "PGPASSWORD": ADMIN_PASSWORD,
     }
     with run_service([sys.executable, "manage.py", "serve"], environment, directory / "serve.log") as service:

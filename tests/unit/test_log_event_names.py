@@ -15,6 +15,8 @@ NAME = re.compile(r"[a-z]+(_[a-z0-9]+)*")
 
 def find_log_calls(source: str) -> Iterator[ast.Call]:
     """Yield every logger call in the source code."""
+    if "getLogger" not in source:
+        return
     tree = ast.parse(source)
     loggers = {
         target.id

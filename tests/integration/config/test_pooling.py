@@ -67,7 +67,7 @@ def test_process_exits_behind_transaction_or_statement_pooling(
         result = run_python(behind_pooler(stack, spool, role, port), *COMMANDS[role])
 
     assert result.returncode != 0
-    assert "through a pooler that lends its sessions" in result.stderr
+    assert "behind a pooler that shares sessions" in result.stderr
     assert "session mode" in result.stderr
     assert "Traceback" not in result.stderr
 

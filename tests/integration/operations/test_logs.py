@@ -11,11 +11,13 @@ from structlog.contextvars import bound_contextvars
 
 from config.dev.partner import PartnerAccount
 from config.dev.stack import Stack
+from exports.actions.create_export import create_export
 from exports.models import Contact, ExportJob
 from exports.states import Status
-from tests.support.factories import ExportFactory, Recipient
+from tests.support.factories import Recipient
 from tests.support.processes import running_dispatcher, running_worker, worker_environment
 from tests.support.queries import reload
+from tests.support.routing import run_as
 from tests.support.waiting import wait_until
 
 pytestmark = [
@@ -32,7 +34,8 @@ WEB_REQUEST = "a-web-request"
 def logged_export(stack: Stack, spool: Path, recipient: Recipient) -> tuple[ExportJob, str]:
     """Deliver an export, and return it with the combined output of the worker and dispatcher."""
     with bound_contextvars(request_id=WEB_REQUEST):
-        job = ExportFactory.create(destination=recipient.destination)
+        run_as("api", create_export, recipient.destination, "client:crm")
+    job = ExportJob.objects.get()
     logs = [spool.parent / "worker.log", spool.parent / "dispatcher.log"]
     with (
         running_worker(worker_environment(stack.broker.url(), spool), logs[0]),

@@ -12,6 +12,7 @@ from urllib.request import urlopen
 import pytest
 from django.db import connection, transaction
 from prometheus_client.parser import text_string_to_metric_families
+from tests.support.broker.processes import running_celery_worker
 
 from config.dev.directory import find_free_port
 from config.dev.stack import Stack
@@ -23,7 +24,7 @@ from reconciliation.recovery import Result
 from tests.support.database.outage import database_unavailable
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.monitoring import set_heartbeats
-from tests.support.processes import running_dispatcher, running_worker, worker_environment
+from tests.support.processes import running_dispatcher, worker_environment
 from tests.support.routing import RoleClient
 from tests.support.waiting import wait_until
 
@@ -98,7 +99,7 @@ def test_counters_are_served_and_port_conflict_is_not_fatal(stack: Stack, spool:
     dispatcher = worker_environment(stack.broker.url(), spool, "dispatcher", EXPORT_METRICS_PORT=str(taken))
     with (
         socket.create_server(("127.0.0.1", taken)),
-        running_worker(worker, spool.parent / "worker.log"),
+        running_celery_worker(worker, spool.parent / "worker.log"),
         running_dispatcher(dispatcher, spool.parent / "dispatcher.log") as blocked,
     ):
         blocked.wait_for("metrics_server_failed")
