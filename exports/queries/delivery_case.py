@@ -87,12 +87,16 @@ def read_expected_file(job: ExportJob) -> ExpectedFile | None:
 
 def load_contract(job: ExportJob) -> Contract | None:
     """Return the contract that the current attempt was claimed under; None when it cannot be read."""
+    if job.attempt_id is None:
+        return None
     claimed = ExportAttemptEvent.objects.filter(job_id=job.id, attempt_id=job.attempt_id, kind=EventKind.CLAIMED)
     return find_contract(claimed.values_list("detail", flat=True).first())
 
 
 def load_evidence(job: ExportJob) -> tuple[Evidence, ...]:
     """Return the evidence of the job's current attempt, oldest first."""
+    if job.attempt_id is None:
+        return ()
     events = ExportAttemptEvent.objects.filter(
         job_id=job.id, attempt_id=job.attempt_id, kind=EventKind.DELIVERY_EVIDENCE
     )

@@ -7,7 +7,7 @@ from django.template.defaultfilters import filesizeformat
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
-from exports.delivery.verdicts import evidence as seen
+from exports.delivery.verdicts import evidence
 from exports.delivery.verdicts.facts import ExpectedFile, identify
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.printable import make_printable
@@ -30,64 +30,64 @@ def name_actor(actor: str | None) -> str:
             return make_printable(actor or "")
 
 
-def describe_evidence(record: seen.Evidence) -> str:  # noqa: C901, PLR0912 - one branch per kind of evidence
+def describe_evidence(record: evidence.Evidence) -> str:  # noqa: C901, PLR0912 - one branch per kind of evidence
     """Return a one-sentence description of an evidence record."""
     match record:
-        case seen.AboutToPublish(files=files):
+        case evidence.AboutToPublish(files=files):
             return _("The upload is complete. Publishing {}.").format(", ".join(file.final for file in files))
-        case seen.Published(files=files):
+        case evidence.Published(files=files):
             return " ".join(map(_describe_published, files))
-        case seen.NotPublished(text=text):
+        case evidence.NotPublished(text=text):
             return _("The file was not published{}.").format(_quote(text))
-        case seen.HistoryLost():
+        case evidence.HistoryLost():
             return _("The database went back in time during this delivery. Later records may have been lost.")
-        case seen.Interrupted(text=text):
+        case evidence.Interrupted(text=text):
             return _("The delivery was interrupted and tried again{}.").format(_quote(text))
-        case seen.LaterCheck(files=stats):
+        case evidence.LaterCheck(files=stats):
             found = ", ".join(f"{name}: {_describe_stat(stat)}" for name, stat in stats.items())
             return _("Checked the server. {}.").format(found)
-        case seen.Fenced():
+        case evidence.Fenced():
             return _("A later export started. It prevents this attempt from publishing out of order.")
-        case seen.Acknowledged(accepted=accepted, text=text):
+        case evidence.Acknowledged(accepted=accepted, text=text):
             answer = _("The partner acknowledged the file{}.") if accepted else _("The partner rejected the file{}.")
             return answer.format(_quote(text))
-        case seen.PartnerStatement(lacks_control_files=True, reference=reference):
+        case evidence.PartnerStatement(lacks_control_files=True, reference=reference):
             return _("The partner said that only the control file is missing ({}).").format(reference)
-        case seen.PartnerStatement(received=received, reference=reference):
+        case evidence.PartnerStatement(received=received, reference=reference):
             there = _("The partner said that the file is there ({}).")
             missing = _("The partner said that the file is not there ({}).")
             return (there if received else missing).format(reference)
-        case seen.AccessRevoked(reference=reference):
+        case evidence.AccessRevoked(reference=reference):
             return _("This attempt can no longer write to the partner ({}).").format(reference)
-        case seen.Document(reference=reference, note=note):
+        case evidence.Document(reference=reference, note=note):
             return _("Noted: {}.").format(f"{reference}{_quote(note)}")
-        case seen.Unreadable(text=text):
+        case evidence.Unreadable(text=text):
             return _("A record that cannot be read.") if text else _("Deleted, because the contract's period is over.")
         case _:
             assert_never(record)
 
 
-def _describe_published(file: seen.PublishedFile) -> str:
+def _describe_published(file: evidence.PublishedFile) -> str:
     replies = {
-        seen.Reply.ACCEPTED: _("the partner's server accepted it"),
-        seen.Reply.REFUSED: _("the partner's server refused it"),
-        seen.Reply.NO_RESPONSE: _("the partner's server did not respond"),
-        seen.Reply.NOT_SENT: _("it was not sent"),
+        evidence.Reply.ACCEPTED: _("the partner's server accepted it"),
+        evidence.Reply.REFUSED: _("the partner's server refused it"),
+        evidence.Reply.NO_RESPONSE: _("the partner's server did not respond"),
+        evidence.Reply.NOT_SENT: _("it was not sent"),
     }
     answer = f"{replies[file.response.reply]}{_quote(file.response.text)}"
     return _("Publishing {}: {}. Found afterwards: {}.").format(file.final, answer, _describe_stat(file.after))
 
 
-def _describe_stat(stat: seen.StatResult) -> str:
+def _describe_stat(stat: evidence.StatResult) -> str:
     match stat.found:
-        case seen.Found.ABSENT:
+        case evidence.Found.ABSENT:
             return _("no file")
-        case seen.Found.PRESENT:
+        case evidence.Found.PRESENT:
             entry = _("a file") if stat.is_file else _("something that is not a file")
             return entry if stat.size is None else f"{entry}, {filesizeformat(stat.size)}"
-        case seen.Found.HIDDEN:
+        case evidence.Found.HIDDEN:
             return _("the server does not allow the check")
-        case seen.Found.NO_RESPONSE:
+        case evidence.Found.NO_RESPONSE:
             return _("no response")
 
 
@@ -160,21 +160,21 @@ def _find_cause(history: History) -> str:
     """Return the attempt's last error, quoting the server's message if there is one."""
     records = [history.evidence[event.id] for event in history.attempt_events if event.id in history.evidence]
     was_recovered = any(event.kind == EventKind.RESOLVED_BY_RECOVERY for event in history.attempt_events)
-    if was_recovered and not any(isinstance(record, seen.Published | seen.NotPublished) for record in records):
+    if was_recovered and not any(isinstance(record, evidence.Published | evidence.NotPublished) for record in records):
         return _("Our worker was lost during the delivery.")
     for record in reversed(records):
         match record:
-            case seen.NotPublished(text=text) | seen.Interrupted(text=text) if text:
+            case evidence.NotPublished(text=text) | evidence.Interrupted(text=text) if text:
                 return f"{text.rstrip('.')}."
-            case seen.Published(files=(data, *_others)) if data.response.reply is seen.Reply.NO_RESPONSE:
+            case evidence.Published(files=(data, *_others)) if data.response.reply is evidence.Reply.NO_RESPONSE:
                 return _("The partner's server did not respond when the file was published{}.").format(
                     _quote(data.response.text)
                 )
-            case seen.Published(collected_as=str()):
+            case evidence.Published(collected_as=str()):
                 return _("The partner collected the file before it was renamed.")
-            case seen.Published(files=(data,)) if data.response.reply is seen.Reply.ACCEPTED:
+            case evidence.Published(files=(data,)) if data.response.reply is evidence.Reply.ACCEPTED:
                 return _("The server accepted the file, but its arrival could not be verified.")
-            case seen.Acknowledged(accepted=False) | seen.Published():
+            case evidence.Acknowledged(accepted=False) | evidence.Published():
                 return describe_evidence(record)
     return _("The delivery ended before its result was recorded.")
 
@@ -210,34 +210,37 @@ class Side(StrEnum):
     OPEN = "open"
 
 
-def classify_evidence(record: seen.Evidence, expected: ExpectedFile | None) -> Side:
+def classify_evidence(record: evidence.Evidence, expected: ExpectedFile | None) -> Side:
     """Return whether a record supports or contradicts delivery of the `expected` file."""
     match record:
-        case seen.Published(files=(data, *_others)):
-            if data.response.reply is seen.Reply.ACCEPTED:
+        case evidence.Published(files=(data, *_others)):
+            if data.response.reply is evidence.Reply.ACCEPTED:
                 return Side.FOR
-            return Side.AGAINST if data.response.reply is seen.Reply.REFUSED else _classify_stat(data.after, expected)
-        case seen.LaterCheck(files=stats) if expected is not None and expected.name in stats:
+            return (
+                Side.AGAINST if data.response.reply is evidence.Reply.REFUSED else _classify_stat(data.after, expected)
+            )
+        case evidence.LaterCheck(files=stats) if expected is not None and expected.name in stats:
             return _classify_stat(stats[expected.name], expected)
         case (
-            seen.Acknowledged(binding=seen.Binding.ATTEMPT, accepted=arrived) | seen.PartnerStatement(received=arrived)
+            evidence.Acknowledged(binding=evidence.Binding.ATTEMPT, accepted=arrived)
+            | evidence.PartnerStatement(received=arrived)
         ):
             return Side.FOR if arrived else Side.AGAINST
-        case seen.NotPublished():
+        case evidence.NotPublished():
             return Side.AGAINST
         case _:
             return Side.OPEN
 
 
-def _classify_stat(stat: seen.StatResult, expected: ExpectedFile | None) -> Side:
-    if stat.found is seen.Found.ABSENT:
+def _classify_stat(stat: evidence.StatResult, expected: ExpectedFile | None) -> Side:
+    if stat.found is evidence.Found.ABSENT:
         return Side.AGAINST
-    if stat.found is not seen.Found.PRESENT or (stat.size, stat.sha256) == (None, None):
+    if stat.found is not evidence.Found.PRESENT or (stat.size, stat.sha256) == (None, None):
         return Side.OPEN
     return Side.FOR if expected and identify(stat, expected, size_identifies=True) else Side.AGAINST
 
 
-def contradicts(job: ExportJob, event: ExportAttemptEvent, record: seen.Evidence) -> bool:
+def contradicts(job: ExportJob, event: ExportAttemptEvent, record: evidence.Evidence) -> bool:
     """Return whether late evidence contradicts an export's recorded outcome.
 
     Any sign of delivery by a superseded attempt is a contradiction. A file that is missing later is not, because
@@ -247,5 +250,5 @@ def contradicts(job: ExportJob, event: ExportAttemptEvent, record: seen.Evidence
     if event.attempt_id != job.attempt_id:
         return side is Side.FOR
     if job.status == Status.COMPLETED:
-        return side is Side.AGAINST and not isinstance(record, seen.LaterCheck)
+        return side is Side.AGAINST and not isinstance(record, evidence.LaterCheck)
     return side is Side.FOR and job.status == Status.FAILED

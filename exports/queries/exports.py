@@ -48,8 +48,8 @@ def find_export(scope: TenantScope, job_id: UUID | None, *, actor: str) -> Expor
     Both cases run the same query, so timing does not reveal whether the ID exists. Only the access log, which names
     `actor`, distinguishes them.
     """
-    rows = ExportJob.objects.select_related("tenant", "destination").filter(id=job_id)
-    job: ExportJob | None = rows.first() if job_id else None
+    rows = ExportJob.objects.select_related("tenant", "destination")
+    job = rows.filter(id=job_id).first() if job_id else None
     if job is not None and scope.covers(job.tenant_id):
         # Add both IDs to the remaining log lines of this request.
         bind_contextvars(job_id=str(job.id), tenant_id=str(job.tenant_id))

@@ -130,7 +130,8 @@ def _evaluate_policy(job: ExportJob) -> policy.Decision | None:
     try:
         configured = policy.get_policy()
         if type(configured) is not policy.BuiltInPolicy:
-            return configured.evaluate(ExportJob.objects.find_for_policy(job.id))
+            stored = ExportJob.objects.find_for_policy(job.id)
+            return configured.evaluate(stored) if stored else None
         tenant = job.tenant
         destination = job.destination
         reasons = tuple(policy.find_rejection_reasons(is_active=tenant.is_active, is_enabled=destination.is_enabled))

@@ -279,7 +279,7 @@ class ClientAdmin(ConsoleAdmin):
 
     keyset = Keyset(("name",), descending=False)
     tenant_path = "tenants"
-    fields = list_display = ("name", "scopes", "is_active", "last_request")
+    fields = list_display = ("name", "scope_list", "is_active", "last_request")
     empty_text = gettext_lazy("No API clients yet. Add one to let another system use the REST API.")
 
     def get_urls(self) -> list[URLPattern]:
@@ -303,10 +303,10 @@ class ClientAdmin(ConsoleAdmin):
         """Offer adding a client, and the API reference."""
         may_add = request.user.has_perm("exports.add_client")
         add = [(_("Add an API client"), reverse("admin:exports_client_add"))] if may_add else []
-        return [*add, (_("API reference"), reverse("api:docs"))]
+        return [(_("API reference"), reverse("api:docs")), *add]
 
     @admin.display(description=gettext_lazy("scopes"))
-    def scopes(self, client: Client) -> str:
+    def scope_list(self, client: Client) -> str:
         """List the client's scopes."""
         return ", ".join(client.scopes)
 

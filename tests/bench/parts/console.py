@@ -17,7 +17,7 @@ from django.test.utils import override_settings
 
 from config import startup
 from exports.actions.change_contract import propose_contract
-from exports.delivery.verdicts import evidence as seen
+from exports.delivery.verdicts import evidence
 from exports.models import Destination, Tenant
 from exports.models.contacts import create_default_fields
 from tests.bench import datasets
@@ -141,13 +141,13 @@ def _summarize(timing: list[tuple[str, PageTiming]]) -> Iterator[Figure]:
 
 def fill(owner: psycopg.Connection, jobs: int) -> None:
     """Fill an empty, migrated database with exports and their events, on a session without triggers."""
-    present = seen.StatResult(found=seen.Found.PRESENT, size=100_000, sha256="ab" * 32)
-    absent = seen.StatResult(found=seen.Found.ABSENT)
-    before = seen.FileToPublish(temporary=".temporary", final="contacts.csv", before=absent)
-    after = seen.PublishedFile(
-        final="contacts.csv", response=seen.ServerResponse(reply=seen.Reply.ACCEPTED), after=present
+    present = evidence.StatResult(found=evidence.Found.PRESENT, size=100_000, sha256="ab" * 32)
+    absent = evidence.StatResult(found=evidence.Found.ABSENT)
+    before = evidence.FileToPublish(temporary=".temporary", final="contacts.csv", before=absent)
+    after = evidence.PublishedFile(
+        final="contacts.csv", response=evidence.ServerResponse(reply=evidence.Reply.ACCEPTED), after=present
     )
-    late_statement = seen.PartnerStatement(
+    late_statement = evidence.PartnerStatement(
         received=True,
         reference="ticket 7",
         observed_by="user:olga",
@@ -159,10 +159,10 @@ def fill(owner: psycopg.Connection, jobs: int) -> None:
         "tenants": TENANTS,
         "queued": jobs // 40,
         "terms": make_contract(credential_id=uuid.UUID(int=0)).model_dump_json(),
-        "sent": seen.encode(seen.AboutToPublish(files=(before,))),
-        "answered": seen.encode(seen.Published(files=(after,))),
-        "looked": seen.encode(seen.LaterCheck(files={"contacts.csv": present}, observed_by="recovery")),
-        "late": seen.encode(late_statement),
+        "sent": evidence.encode(evidence.AboutToPublish(files=(before,))),
+        "answered": evidence.encode(evidence.Published(files=(after,))),
+        "looked": evidence.encode(evidence.LaterCheck(files={"contacts.csv": present}, observed_by="recovery")),
+        "late": evidence.encode(late_statement),
     }
     with _defer_indexes(owner):
         for statement in HISTORY.read_text(encoding="utf-8").split(";\n"):

@@ -144,25 +144,16 @@ def fill_in(visitor: Visitor, path: str, action: str) -> None:
     page.get_by_label("Reason").fill("The partner never had it.")
 
 
-DECISIONS = {
-    "reconcile": (
-        lambda destination: ExportFactory.create(destination=destination, publish_timed_out=True),
-        "Reconcile",
-    ),
-    "correct": (
-        lambda destination: ExportFactory.create(destination=destination, completed=True),
-        "Correct the record",
-    ),
-}
+DECISIONS = {"reconcile": (Status.OUTCOME_UNKNOWN, "Reconcile"), "correct": (Status.COMPLETED, "Correct the record")}
 
 
 @pytest.mark.parametrize("action", DECISIONS)
 def test_reauthentication_preserves_decision_form(
     anonymous: Visitor, rita: User, destination: Destination, settings: Any, action: str
 ) -> None:
-    end, button = DECISIONS[action]
+    status, button = DECISIONS[action]
     key = enable_totp(rita)
-    job = end(destination)
+    job = ExportFactory.create(destination=destination, status=status)
     anonymous.submit_password("rita")
     enter_code(anonymous, generate_totp_code(key))
     anonymous.page.wait_for_url(f"**{LIST}")
