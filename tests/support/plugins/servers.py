@@ -81,7 +81,8 @@ def remove_abandoned_stacks() -> None:
     """Stop and delete the stacks of killed test runs. Active runs are protected by their locks."""
     for directory in Path(tempfile.gettempdir()).glob(f"{_PREFIX}*"):
         with contextlib.suppress(DevstackError, OSError):
-            if directory.stat().st_uid == os.geteuid():
+            # A directory without logs may belong to a run that is about to take its lock.
+            if directory.stat().st_uid == os.geteuid() and (directory / "logs").exists():
                 Stack(directory).remove()
 
 
