@@ -47,7 +47,7 @@ def urls(owner: User) -> dict[str, str]:
     data = PageData()
     data.grow(1)
     client = signed_in(owner)
-    finished = Page("finished bulk action", f"{EXPORTS}many/?verb=dismiss&matching=yes", {"status": "Queued"})
+    finished = Page("finished bulk action", f"{EXPORTS}many/?kind=dismiss&matching=yes", {"status": "Queued"})
     urls = {finished.name: resolve_url(client, finished), "not found": "/admin/missing/", "API docs": "/api/v1/docs/"}
     bulk_action.confirm(BulkAction.objects.get(), "Not needed.")
     run_bulk_actions()
