@@ -113,11 +113,11 @@ class RoleClient(Client):
         self.alias = alias
 
     def force_login(self, user: Any, backend: str | None = None) -> None:
-        """Sign somebody in who has also confirmed a moment ago that it is them."""
+        """Log a user in, and mark the session as recently reauthenticated."""
         super().force_login(user, backend)
         confirm_identity(self.session, user)
 
     def request(self, **request: Any) -> Any:
-        """Serve one request as exports_api; an exception becomes the answer that a client would get."""
+        """Serve one request under the client's database role. Unhandled exceptions become 500 responses."""
         with role(self.alias):
             return super().request(**request)
