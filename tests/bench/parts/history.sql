@@ -15,7 +15,7 @@ SELECT md5('contract ' || id)::uuid, id, 1, %(terms)s::jsonb, 'agreed by mail', 
 UPDATE destinations SET active_contract_id = md5('contract ' || id)::uuid WHERE name <> 'partner-1-1';
 
 -- A third belongs to the first tenant, a quarter to the second; the last three tenants have a few, all of them old.
--- The newest exports are unfinished. About 95% of the others are delivered.
+-- The newest exports are unfinished. About 95 percent of the others are delivered.
 WITH numbered AS (
     SELECT i, md5('job ' || i)::uuid AS id,
            CASE WHEN i <= 300 THEN %(tenants)s - i %% 3 WHEN i %% 3 = 0 THEN 1 WHEN i %% 4 = 0 THEN 2
@@ -78,7 +78,7 @@ WHERE status IN ('Canceled', 'Stopped') OR status = 'Completed' AND expected_fil
 INSERT INTO export_rejections (job_id, version, reasons, recorded_at)
 SELECT id, 1, '["The partner is disabled."]', created_at + interval '1 second' FROM export_jobs WHERE status = 'Rejected';
 
--- About 1% of delivered exports had an earlier attempt that recovery requeued, and about 1% were reconciled.
+-- About 1 percent of delivered exports had an earlier attempt that recovery requeued, and about 1 percent were reconciled.
 -- A few have evidence that arrived after the outcome.
 INSERT INTO export_attempt_events (job_id, attempt_id, kind, version, worker_id, observed_by, detail, recorded_at)
 SELECT j.id, CASE WHEN e.after < 1 THEN md5('lost ' || j.id)::uuid ELSE j.attempt_id END, e.kind,

@@ -11,7 +11,7 @@ from exports.states import Status
 from tests.support import transitions
 from tests.support.browser.visitor import Visitor
 from tests.support.constants import ALIASES
-from tests.support.factories import DestinationFactory, ExportFactory, Recipient, UserFactory
+from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory, Recipient, UserFactory
 from tests.support.transitions import cancel, claim
 from tests.support.worker import LocalWorker, paused_at
 
@@ -89,6 +89,7 @@ def test_live_update_skips_list_with_selected_rows(operator: Visitor, destinatio
     box.check()
 
     arrived = ExportFactory.create(destination=destination)
+    ContractFactory.create(destination=destination)
     claim(selected, destination)
     page.get_by_role("link", name="In progress 2").wait_for()
 

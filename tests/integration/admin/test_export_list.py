@@ -7,7 +7,6 @@ import uuid
 import pytest
 from django.db import connections
 from django.test.utils import CaptureQueriesContext
-from structlog.contextvars import bound_contextvars
 
 from exports.models import Destination, ExportJob, Membership, OutboxMessage, Tenant
 from tests.support import transitions
@@ -54,8 +53,7 @@ def test_search_finds_export_by_id_key_or_file_name(
 ) -> None:
     ExportFactory.create(destination=destination)
     request_id = uuid.uuid4()
-    with bound_contextvars(request_id=str(request_id)):
-        export = ExportFactory.create(destination=destination, completed=True)
+    export = ExportFactory.create(destination=destination, completed=True, web_request_id=str(request_id))
     request = transitions.cancel(export)
     message = OutboxMessage.objects.get(job_id=export.id)
     named = [
