@@ -12,7 +12,6 @@ from urllib.request import urlopen
 import pytest
 from django.db import connection, transaction
 from prometheus_client.parser import text_string_to_metric_families
-from tests.support.broker.processes import running_celery_worker
 
 from config.dev.directory import find_free_port
 from config.dev.stack import Stack
@@ -24,7 +23,7 @@ from reconciliation.recovery import Result
 from tests.support.database.outage import database_unavailable
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.monitoring import set_heartbeats
-from tests.support.processes import running_dispatcher, worker_environment
+from tests.support.processes import running_celery_worker, running_dispatcher, worker_environment
 from tests.support.routing import RoleClient
 from tests.support.waiting import wait_until
 
