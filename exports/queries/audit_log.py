@@ -126,7 +126,10 @@ def _list_export_sources() -> Iterator[QuerySet[Any]]:
         models.CancellationRequest.objects.all(),
         who="requested_by",
         what=_label("outcome", outcomes, "Tried to cancel export"),
-        **_OF_EXPORT | {"owner": "tenant_id"},
+        # A subquery runs only for the rows on the page, and keeps the planner on the time index.
+        subject=Subquery(models.ExportJob.objects.filter(id=OuterRef("job_id")).values("destination__name")),
+        export_id="job_id",
+        owner="tenant_id",
     )
     yield _select(
         models.TermsChange.objects.all(),

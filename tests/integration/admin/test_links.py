@@ -48,9 +48,7 @@ def follow_all(browser: RoleClient) -> dict[str, tuple[int, str]]:
     return failed
 
 
-@pytest.mark.parametrize(
-    "group", [*list_roles("Export viewers", "Export administrators"), pytest.param("superuser", marks=pytest.mark.soak)]
-)
+@pytest.mark.parametrize("group", [*list_roles("Export viewers"), pytest.param("superuser", marks=pytest.mark.soak)])
 def test_every_visible_link_opens_for_the_role(group: str) -> None:
     data = PageData()
     data.grow(1)

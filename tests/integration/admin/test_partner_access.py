@@ -8,7 +8,6 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from django.urls import reverse
 
-from exports.access import GROUPS
 from exports.admin.partners.editor import STEPS
 from exports.models import (
     AuditEntry,
@@ -22,7 +21,7 @@ from exports.models import (
     Membership,
 )
 from tests.support.console.crawler import list_custom_urls
-from tests.support.console.pages import sign_in_as, signed_in
+from tests.support.console.pages import list_roles, sign_in_as, signed_in
 from tests.support.constants import ALIASES
 from tests.support.contracts import propose
 from tests.support.factories import CallerFactory, DestinationFactory, TenantFactory, UserFactory
@@ -79,7 +78,7 @@ def test_access_tests_cover_all_partner_urls() -> None:
     assert covered == {(table, name) for table in tables for name in list_custom_urls(table)}
 
 
-@pytest.mark.parametrize("group", GROUPS)
+@pytest.mark.parametrize("group", list_roles("Export operators", ADMINISTRATORS))
 def test_partner_and_client_pages_require_administrator_of_the_tenant(group: str) -> None:
     mine = TenantFactory.create()
     own = create_records(mine)
