@@ -165,9 +165,9 @@ def fill(owner: psycopg.Connection, jobs: int) -> None:
         "late": evidence.encode(late_statement),
     }
     with _defer_indexes(owner):
-        for statement in HISTORY.read_text(encoding="utf-8").split(";\n"):
-            if statement.strip():
-                owner.execute(statement.encode(), values)
+        for text in HISTORY.read_text(encoding="utf-8").split(";\n"):
+            if text.strip():
+                owner.execute(text.encode(), values)
 
 
 @contextmanager

@@ -12,6 +12,7 @@ from django.utils import timezone
 from config.dev.processes import PROJECT
 from exports.actions import run_schedules
 from exports.actions.create_export import Created
+from exports.contacts.fields import get_fields
 from exports.files.selections import ERASED, MAX_LISTED_CONTACTS, SEQUENTIAL
 from exports.models import ExportJob, ExportRejection, Schedule, Selection
 from exports.states import Status
@@ -211,7 +212,7 @@ def test_condition_emptied_by_erasure_rejects_the_export(german: GermanList, ope
 
 def test_field_in_a_pending_selection_cannot_be_deleted(german: GermanList) -> None:
     manager = sign_in_as("Contact managers", german.tenant)
-    url = f"/admin/fields/{german.tenant.contact_fields.get(key='city').id}/delete/"
+    url = f"/admin/fields/{get_fields(german.tenant.id)['city'].id}/delete/"
     job = german.create(selection={"conditions": [BERLIN]})
     assert "is used by an unfinished export" in text_of(fill(manager, url))
 
