@@ -83,7 +83,8 @@ class HeaderNegotiation(DefaultContentNegotiation):
         self, request: Request, renderers: Iterable[BaseRenderer], format_suffix: str | None = None
     ) -> tuple[BaseRenderer, str]:
         """Select the JSON renderer. A format suffix takes precedence over `?format=`."""
-        return super().select_renderer(request, renderers, format_suffix or "json")
+        renderer, media_type = super().select_renderer(request, renderers, format_suffix or "json")
+        return renderer, media_type
 
 
 def close_strict_schemas(result: dict[str, Any], **_: object) -> dict[str, Any]:

@@ -119,7 +119,7 @@ def _describe_cause(kind: FeedKind, events: Sequence[FeedEvent]) -> str:
     """Return the cause of a group of events, or an empty string if there is no single known cause."""
     if kind in {FeedKind.UNREACHABLE, FeedKind.REFUSING, FeedKind.GUARDED, FeedKind.MISSED, FeedKind.SKIPPED}:
         return make_printable(events[-1].detail or "", MAX_DETAIL_LENGTH)
-    if len(events) == 1 and kind in {FeedKind.FAILED, FeedKind.OUTCOME_UNKNOWN}:
+    if len(events) == 1 and events[0].job_id and kind in {FeedKind.FAILED, FeedKind.OUTCOME_UNKNOWN}:
         return failure_detail(ExportJob.objects.get(id=events[0].job_id))[:MAX_DETAIL_LENGTH]
     return ""
 

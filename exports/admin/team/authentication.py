@@ -35,7 +35,8 @@ def has_second_factor(user: AbstractBaseUser | AnonymousUser) -> bool:
     """
     if not get_settings().second_factor:
         return True
-    return bool(is_mfa_enabled(user, [Authenticator.Type.TOTP, Authenticator.Type.WEBAUTHN]))
+    types = [Authenticator.Type.TOTP, Authenticator.Type.WEBAUTHN]
+    return not isinstance(user, AnonymousUser) and is_mfa_enabled(user, types)
 
 
 def _get_network(client_ip: str) -> str:
@@ -62,7 +63,7 @@ class AccountAdapter(DefaultAccountAdapter):
         """Log a failed sign-in. The username is omitted, because it may be a mistyped password."""
         logger.warning("sign_in_failed", extra={"address": self.get_client_ip(request)})
 
-    def get_reauthentication_methods(self, user: AbstractBaseUser) -> list[dict[str, Any]]:
+    def get_reauthentication_methods(self, user: AbstractBaseUser | AnonymousUser) -> list[dict[str, Any]]:
         """Require the second factor if the user has one, because a browser may autofill the password."""
         methods = super().get_reauthentication_methods(user)
         return [method for method in methods if method["id"] != "reauthenticate"] or methods

@@ -9,7 +9,7 @@ from django.db.models import F
 from exports.actions.change_contract import store_credential
 from exports.admin import match_counts
 from exports.credentials import Secret
-from exports.models import AuditEntry, Destination, Tenant
+from exports.models import AuditEntry, ConnectionTest, Destination, Tenant
 from tests.support.console.pages import EXPORTS, fill, signed_in, text_of
 from tests.support.factories import ContactFactory, ContractFactory
 from tests.support.routing import RoleClient
@@ -56,6 +56,7 @@ def test_identifying_condition_is_counted_only_after_submission(browser: RoleCli
     assert browser.get(f"{editor_url}review/").context["effect"] == "Counted once submitted"
 
     submitted = fill(browser, f"{editor_url}review/", reason="Only Anna.")
+    ConnectionTest.objects.all().delete()  # the page shows the effect only when no test is in progress
 
     assert "2 → 1 contact" in text_of(browser.get(submitted["Location"]))
 

@@ -224,7 +224,7 @@ def test_committed_edit_succeeds_despite_lost_response(
     job = ExportFactory.create(destination=destination)
     change = ExportJobManager.change_terms
 
-    def change_and_disconnect(self: ExportJobManager, **params: Any) -> None:
+    def change_and_disconnect(self: ExportJobManager[ExportJob], **params: Any) -> None:
         change(self, **params)
         end_session(admin_url)
         ExportJob.objects.using("api").exists()  # raises the same error as a lost response

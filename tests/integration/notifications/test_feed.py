@@ -53,7 +53,7 @@ def test_each_terminal_transition_emits_one_event(history: Any) -> None:
 
     kinds = kinds_of(job)
 
-    ends = {"reconciled": 2, "corrected_twice_over": 3, "corrected_to_failed": 2}
+    ends = {"reconciled": 2, "corrected_to_completed": 3, "corrected_to_failed": 2}
     has_ended = job.status not in {Status.QUEUED, Status.RUNNING, Status.DELIVERING}
     assert len(kinds) == (ends.get(history.__name__, 1) if has_ended else 0)
     assert not has_ended or kinds[-1] == f"export.{job.status}"
@@ -70,7 +70,7 @@ def test_only_holds_that_need_attention_emit_events(destination: Destination) ->
         open_hold,
         PauseRequest(id=uuid.uuid4(), created_by="user:ann", reason="lunch", destination_id=destination.id),
     )
-    ContractFactory.create(destination=destination)
+    ContractFactory.create(destination=destination, reason="first")
 
     found = FeedEvent.objects.order_by("id").values_list("kind", "destination_id", "detail")
     assert list(found) == [
