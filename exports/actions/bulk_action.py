@@ -12,7 +12,7 @@ from typing import Any
 from uuid import UUID
 
 from django.contrib.auth.models import User
-from django.db import connection, transaction
+from django.db import transaction
 from pydantic import TypeAdapter
 
 from exports.actions.create_export import Created, Repeated, ResultUnknown
@@ -24,6 +24,7 @@ from exports.ids import derive_id
 from exports.leases import lease_next, run_until_idle
 from exports.models import BulkAction, BulkActionItem
 from exports.models.base import ClockTimestamp
+from exports.sql import execute
 
 logger = logging.getLogger(__name__)
 
@@ -104,7 +105,8 @@ def _derive_request_id(action: BulkAction, job_id: UUID) -> UUID:
 
 
 _INSERT_ITEMS = """
-    INSERT INTO bulk_action_items (action_id, job_id, proposal) SELECT %s, unnest(%s::uuid[]), '{}'"""
+    INSERT INTO bulk_action_items (action_id, job_id, proposal)
+    SELECT %(action_id)s::uuid, unnest(%(job_ids)s::uuid[]), '{}'"""
 """Avoids building thousands of model instances while the user waits."""
 
 
@@ -122,8 +124,7 @@ def plan(
     """
     with transaction.atomic():
         action = BulkAction.objects.create(kind=kind, user_id=user.pk, requested_by=requested_by, chosen_by=chosen_by)
-        with connection.cursor() as cursor:
-            cursor.execute(_INSERT_ITEMS, [action.id, list(job_ids)])
+        execute(_INSERT_ITEMS, {"action_id": action.id, "job_ids": list(job_ids)})
     return action
 
 

@@ -11,13 +11,14 @@ from enum import StrEnum
 from typing import TYPE_CHECKING, assert_never
 
 import psycopg.errors
-from django.db import DatabaseError, InterfaceError, connection, transaction
+from django.db import DatabaseError, InterfaceError, transaction
 
 from exports.conf import get_settings
 from exports.database.lost_response import Failure, classify_failure, reread_after_loss
 from exports.errors import ExportError
 from exports.failpoints import failpoint
 from exports.models import CancellationRequest, ExportJob
+from exports.sql import execute
 from exports.states import CancellationOutcome, Status, WriteResult
 
 if TYPE_CHECKING:
@@ -159,14 +160,13 @@ def _decide_and_record(request: CancellationInput) -> CancellationResult:
 
 def _set_lock_timeout() -> None:
     # Equivalent to SET LOCAL, which does not accept parameters.
-    with connection.cursor() as cursor:
-        cursor.execute("SELECT set_config('lock_timeout', %s, true)", [f"{get_settings().cancel_lock_timeout_ms}ms"])
+    execute(
+        "SELECT set_config('lock_timeout', %(value)s, true)", {"value": f"{get_settings().cancel_lock_timeout_ms}ms"}
+    )
 
 
 def _lock(request: CancellationInput) -> ExportJob | None:
-    jobs = ExportJob.objects
-    job: ExportJob | None = jobs.lock_for_cancellation(tenant_id=request.tenant_id, job_id=request.job_id)
-    return job
+    return ExportJob.objects.lock_for_cancellation(tenant_id=request.tenant_id, job_id=request.job_id)
 
 
 def _find(request: CancellationInput) -> CancellationRequest | None:

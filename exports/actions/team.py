@@ -13,13 +13,14 @@ from typing import Final, Self
 from django.contrib.auth.models import Group, Permission, User
 from django.core import signing
 from django.core.exceptions import PermissionDenied
-from django.db import connection, transaction
+from django.db import transaction
 from django.db.models import Q, QuerySet
 from django.utils import timezone
 
 from exports.access import actor_name, find_tenant_scope
 from exports.errors import ExportError
 from exports.models import AuditEntry, Invitation, Membership, Tenant, UnconfirmedAccount
+from exports.sql import execute
 
 SETUP_LINK_LIFETIME: Final = timedelta(days=1)
 INVITATION_LIFETIME: Final = timedelta(days=7)
@@ -265,8 +266,8 @@ def remove_from_tenants(user: User, member: User, tenants: Collection[Tenant]) -
 @contextmanager
 def lock_team() -> Iterator[None]:
     """Open a transaction that is serialized with all other changes to users. The role's lock timeout applies."""
-    with transaction.atomic(), connection.cursor() as cursor:
-        cursor.execute("SELECT pg_advisory_xact_lock(hashtextextended('exports.team', 0))")
+    with transaction.atomic():
+        execute("SELECT pg_advisory_xact_lock(hashtextextended('exports.team', 0))")
         yield
 
 

@@ -5,7 +5,7 @@ statements in exports/sql and reconciliation/sql write to them.
 """
 
 from datetime import datetime
-from typing import ClassVar
+from typing import ClassVar, Self
 from uuid import UUID
 
 from django.db import models
@@ -57,7 +57,7 @@ class ExportJob(StatementOwned):
     contract_id: UUID | None
     hold_reason: str | None
 
-    objects: ClassVar[ExportJobManager["ExportJob"]] = ExportJobManager()
+    objects: ClassVar[ExportJobManager[Self]] = ExportJobManager()
 
     class Meta:
         db_table = "export_jobs"
@@ -117,7 +117,7 @@ class ExportAttemptEvent(StatementOwned):
     detail = models.TextField(null=True)
     recorded_at = models.DateTimeField()
 
-    objects: ClassVar[AttemptEventManager["ExportAttemptEvent"]] = AttemptEventManager()
+    objects: ClassVar[AttemptEventManager[Self]] = AttemptEventManager()
 
     class Meta:
         db_table = "export_attempt_events"
@@ -143,7 +143,7 @@ class CancellationRequest(StatementOwned):
     found_delivery_authorized_at = models.DateTimeField(null=True)
     recorded_at = models.DateTimeField(db_default=ClockTimestamp())
 
-    objects: ClassVar[CancellationRequestManager["CancellationRequest"]] = CancellationRequestManager()
+    objects: ClassVar[CancellationRequestManager[Self]] = CancellationRequestManager()
 
     class Meta:
         db_table = "cancellation_requests"
@@ -170,7 +170,7 @@ class OutboxMessage(StatementOwned):
     created_at = models.DateTimeField()
     published_at = models.DateTimeField(null=True)
 
-    objects: ClassVar[OutboxManager["OutboxMessage"]] = OutboxManager()
+    objects: ClassVar[OutboxManager[Self]] = OutboxManager()
 
     class Meta:
         db_table = "outbox"

@@ -1,7 +1,7 @@
 """Operational state: holds, attempt progress and process heartbeats."""
 
 import uuid
-from typing import ClassVar
+from typing import ClassVar, Self
 
 from django.db import models
 
@@ -36,7 +36,7 @@ class Hold(models.Model):
     ended_reason = models.TextField(null=True, blank=True)
     released_at = models.DateTimeField(null=True, blank=True)
 
-    objects: ClassVar[HoldManager["Hold"]] = HoldManager()
+    objects: ClassVar[HoldManager[Self]] = HoldManager()
 
     class Meta:
         db_table = "holds"

@@ -9,9 +9,9 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from django.db import connection, transaction
+from django.db import transaction
 
-from exports.sql import read_header, strip_header
+from exports.sql import execute, read_header, strip_header
 
 HEADER = re.compile(r"Invariant:\s+(?P<invariant>I\d+)\s+(?P<kind>Violation|Notice):\s+(?P<description>.+)")
 RULE_TIMEOUT_SECONDS = 600
@@ -62,13 +62,12 @@ RULES = sorted(
 def audit(rules: Sequence[Rule] = RULES) -> Iterator[Finding]:
     """Yield the findings of the rules. Each rule runs in its own snapshot, and raises OperationalError on timeout."""
     for rule in rules:
-        with transaction.atomic(), connection.chunked_cursor() as cursor:
-            with connection.cursor() as settings:
-                # All rows are fetched, so the planner should not optimize for the first few.
-                settings.execute(
-                    "SET TRANSACTION READ ONLY; SET LOCAL cursor_tuple_fraction = 1;"
-                    f" SET LOCAL statement_timeout = '{RULE_TIMEOUT_SECONDS}s'"
-                )
-            cursor.execute(rule.query)
-            while rows := cursor.fetchmany(FETCH_SIZE):
+        with transaction.atomic():
+            execute("SET TRANSACTION READ ONLY", prepare=False)
+            execute(f"SET LOCAL statement_timeout = '{RULE_TIMEOUT_SECONDS}s'", prepare=False)
+            # All rows are fetched, so the planner should not optimize for the first few.
+            execute("SET LOCAL cursor_tuple_fraction = 1", prepare=False)
+            execute(f"DECLARE findings NO SCROLL CURSOR FOR {rule.query}", prepare=False)
+            while rows := execute(f"FETCH {FETCH_SIZE} FROM findings", prepare=False):
                 yield from (Finding(rule, str(subject), str(message)) for subject, message in rows)
+            execute("CLOSE findings", prepare=False)

@@ -72,9 +72,10 @@ def privacy_request(kind: str) -> str:
         INSERT INTO contacts (id, tenant_id, external_id, id_hash)
         SELECT 1 << 30, tenant_id, 'planted', 'planted' FROM export_jobs WHERE id = %(job)s RETURNING *),
     file AS (INSERT INTO exported_contacts (part, attempt_id, members) VALUES (1 << 14, %(attempt)s, '\\x01'))
-    INSERT INTO privacy_requests (id, tenant_id, kind, contact_ids, created_at, process_at,
+    INSERT INTO privacy_requests (id, tenant_id, kind, contact_ids, created_at, process_at, mentioned_in,
                                   reference, subject_hash, created_by, dismissed_removals, lifted_by, lifted_reason)
-    SELECT %(job)s, tenant_id, '{kind}', ARRAY[id], '2000-01-01', NULL, '', '', '', '{{}}', '', '' FROM contact"""
+    SELECT %(job)s, tenant_id, '{kind}', ARRAY[id], '2000-01-01', NULL, '{{}}',
+           '', '', '', '{{}}', '', '' FROM contact"""
 
 
 VIOLATIONS: dict[str, list[tuple[History, str]]] = {

@@ -16,7 +16,6 @@ PERMITTED_TO_OTHERS = {
     ("lock_for_cancellation", Role.WORKER),
     ("lock_for_cancellation", Role.ACKNOWLEDGER),
     ("lock_for_cancellation", Role.RECONCILER),
-    ("open_hold", Role.API),
     ("record_publishing", Role.ACKNOWLEDGER),
     ("record_publishing", Role.RECONCILER),
     ("reconcile", Role.WORKER),

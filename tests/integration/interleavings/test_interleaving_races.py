@@ -17,7 +17,7 @@ CLAIM_CANCEL_RECOVERY = [
     ("running again, expired", "exhaust"),
 ]
 AUTHORIZE_STOP_RECOVERY_RENEW = [
-    ("running", "requeue"),
+    pytest.param("running", "requeue", marks=pytest.mark.soak),
     ("running, expired", "requeue"),
 ]
 

@@ -57,7 +57,7 @@ _REASONS: dict[str, dict[str, str]] = {
         "published_at IS NULL (3)": _FAIRNESS,
         "tenant_id > turn.tenant_id": _FAIRNESS,
         "published_at IS NULL (4)": _FAIRNESS,
-        "turn.place < %(batch)s::int": _FAIRNESS,
+        "turn.ordinal < %(batch)s::int": _FAIRNESS,
         "following.tenant_id <> first_tenant.tenant_id": _FAIRNESS,
         "tenant_id = turn.tenant_id": _FAIRNESS,
     },
