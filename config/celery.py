@@ -77,7 +77,7 @@ def configure() -> dict[str, Any]:
         "worker_prefetch_multiplier": 1,
         "worker_cancel_long_running_tasks_on_connection_loss": False,  # never interrupt a running delivery
         # By default, Celery reconnects for each task, which repeats authentication and query planning.
-        # close_old_sessions() closes only expired or broken connections, as Django does for requests.
+        # close_stale_connections() closes only expired or broken connections, as Django does for requests.
         "CELERY_DB_REUSE_MAX": sys.maxsize,
         "beat_scheduler": "config.celery:BoundedScheduler",
         "beat_schedule": {job.name: _make_beat_entry(job) for job in settings.PERIODIC_JOBS if job.queue},
@@ -120,7 +120,7 @@ def configure_logging(**_: object) -> None:
 
 @signals.task_prerun.connect
 @signals.task_postrun.connect
-def close_old_sessions(**_: object) -> None:
+def close_stale_connections(**_: object) -> None:
     """Close this thread's broken or expired database connections. Healthy connections are reused."""
     close_old_connections()
 

@@ -27,7 +27,7 @@ def run_check(check: tuple[str, ...]) -> bool:
         [sys.executable, *check], cwd=PROJECT, env=environment, capture_output=True, text=True, check=False
     )
     result = "ok" if done.returncode == 0 else f"FAILED\n{done.stdout}{done.stderr}"
-    print(f"{' '.join(check[1:])}: {result} ({time.monotonic() - started_at:.1f} s)", flush=True)  # noqa: T201 - its output
+    print(f"{' '.join(check[1:])}: {result} ({time.monotonic() - started_at:.1f} s)", flush=True)  # noqa: T201 - the command's output
     return done.returncode == 0
 
 

@@ -1,1 +1,1 @@
-"""Settings modules: base (production), local (the demo and development) and test."""
+"""Settings modules: base (production), local (development), demo and test."""

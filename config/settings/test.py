@@ -19,7 +19,7 @@ def _alias(url: str) -> dict[str, Any]:
 
 
 DATABASES = {
-    "default": {**database_options(ROLE_DATABASE_URLS["owner"])},
+    "default": database_options(ROLE_DATABASE_URLS["owner"]),
     "api": _alias(ROLE_DATABASE_URLS["api"]),
     "worker": _alias(ROLE_DATABASE_URLS["worker"]),
     "dispatcher": _alias(ROLE_DATABASE_URLS["dispatcher"]),

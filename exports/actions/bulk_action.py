@@ -137,7 +137,7 @@ def confirm(action: BulkAction, reason: str, proposal: dict[str, Any] | None = N
 
 
 def retry_busy(action: BulkAction) -> None:
-    """Queue the items that were busy or raised an exception again."""
+    """Requeue the items that were busy or raised an exception."""
     if action.items.filter(outcome__in=(BUSY, ERROR)).update(outcome=None):
         BulkAction.objects.filter(id=action.id).update(finished_at=None)
 

@@ -148,7 +148,7 @@ def decide_contract(
 
 
 def list_baseline_choices(versions: Versions) -> tuple[BaselineChoice, ...]:
-    """Return the choices of which the approver of the latest version must confirm one, if any."""
+    """Return the baseline options for approving the latest version. Empty if the change does not affect deltas."""
     old, new = _load_change(versions)
     if new is None or versions.active is None:
         return ()

@@ -13,9 +13,8 @@ def create_destination(tenant: Tenant, name: str, *, destination_id: UUID) -> De
     Return None if the tenant has another destination with this name, or if the ID belongs to a destination with a
     different tenant or name. The caller must check access to the tenant.
     """
-    rows = Destination.objects
     try:
-        return rows.get_or_create(id=destination_id, tenant=tenant, name=name)[0]
+        return Destination.objects.get_or_create(id=destination_id, tenant=tenant, name=name)[0]
     except IntegrityError:
         return None
 

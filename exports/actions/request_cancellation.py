@@ -107,9 +107,9 @@ def request_cancellation(request: CancellationInput) -> CancellationResult:
 
 def _get_result_code(result: CancellationResult) -> str:
     """Return the outcome to log. A replay is labelled separately, so that each outcome is counted once."""
-    if isinstance(result, Recorded) and not result.repeated:
-        return result.request.outcome
-    return type(result).__name__ if not isinstance(result, Recorded) else "Repeated"
+    if isinstance(result, Recorded):
+        return "Repeated" if result.repeated else result.request.outcome
+    return type(result).__name__
 
 
 def _process(request: CancellationInput) -> CancellationResult:

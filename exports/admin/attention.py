@@ -182,8 +182,8 @@ def count_view(request: HttpRequest) -> HttpResponse:
     return HttpResponse(refresh_item_count(request), content_type="text/plain")
 
 
-def forget_item_count(request: HttpRequest) -> None:
-    """Drop the user's cached number, because their request may change it."""
+def invalidate_item_count(request: HttpRequest) -> None:
+    """Invalidate the user's cached item count."""
     cache.delete(_get_cache_key(request))
 
 

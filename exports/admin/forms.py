@@ -27,15 +27,15 @@ MAX_CHOICES = 500
 CONFIRMED = "confirmed"
 CHANGE = "change"
 """`CONFIRMED` and `CHANGE` are the button names of a confirmation page."""
-INCOMPLETE_FORM = gettext_lazy("This page is incomplete. Load it again; nothing was done.")
+INCOMPLETE_FORM = gettext_lazy("This page is incomplete. Nothing was changed. Reload it and try again.")
 
 
 class FormStep(Enum):
     """The step of a form that has a confirmation page."""
 
     FILL_IN = auto()
-    CHECK = auto()
-    ACT = auto()
+    REVIEW = auto()
+    EXECUTE = auto()
 
 
 class ActionForm(forms.Form):
@@ -87,7 +87,7 @@ def current_step(request: HttpRequest, form: ActionForm) -> FormStep:
     """Return whether to show the form, show its confirmation page, or perform the action."""
     if request.method != "POST" or CHANGE in request.POST or not form.is_valid():
         return FormStep.FILL_IN
-    return FormStep.ACT if CONFIRMED in request.POST else FormStep.CHECK
+    return FormStep.EXECUTE if CONFIRMED in request.POST else FormStep.REVIEW
 
 
 def long_text(

@@ -20,7 +20,7 @@ from django.views.generic import RedirectView
 
 from exports import models
 from exports.admin.access import TenantRequiredError
-from exports.admin.attention import AttentionView, count_view, forget_item_count, get_cached_item_count
+from exports.admin.attention import AttentionView, count_view, get_cached_item_count, invalidate_item_count
 from exports.admin.contacts.urls import contact_urls
 from exports.admin.exports.action_page import register_action
 from exports.admin.exports.cancel import CANCEL
@@ -159,7 +159,7 @@ class ConsoleSite(AdminSite):
                 try:
                     response = protected_view(request, *args, **kwargs)
                     if request.method == "POST":
-                        forget_item_count(request)
+                        invalidate_item_count(request)
                     return response.render() if isinstance(response, TemplateResponse) else response
                 except TenantRequiredError:
                     template = "admin/exports/choose_tenant.html"

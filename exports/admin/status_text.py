@@ -216,7 +216,7 @@ def _describe_hold_end(held: ActiveHold) -> str:
             return _("It starts when the hold ends.")
 
 
-LIKELY: Mapping[CancellationOutcome, tuple[Promise, Promise]] = {
+CANCEL_PROMPTS: Mapping[CancellationOutcome, tuple[Promise, Promise]] = {
     CancellationOutcome.CANCELED_WHILE_QUEUED: (
         gettext_lazy("It is waiting. If you cancel it now, nothing is sent."),
         gettext_lazy("Cancel this export"),
@@ -261,7 +261,7 @@ BUSY_UNKNOWN = gettext_lazy(
     "The database did not respond. Try again: your request counts once, and you will see what was recorded."
 )
 NOT_FOUND = gettext_lazy("This export does not exist.")
-REUSED = gettext_lazy("This request id was already used for another request. Nothing was changed.")
+REQUEST_ID_REUSED = gettext_lazy("This request ID was already used for another request. Nothing was changed.")
 
 
 def describe_cancellation(request: CancellationRequest, history: History) -> Notice:

@@ -99,7 +99,7 @@ class ConsoleMixin(PermissionRequiredMixin, ContextMixin):
         return []
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the context of the shell."""
+        """Add the sidebar, title and breadcrumbs to the context."""
         shell = _get_shell_context(self.request, self.get_title(), self.get_breadcrumbs())
         return shell | super().get_context_data(**kwargs)
 

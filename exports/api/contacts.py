@@ -30,7 +30,7 @@ logger = logging.getLogger(__name__)
 
 
 class ParseQuery(TenantQuery):
-    """The conventions of the submitted values."""
+    """Options for parsing the submitted dates and phone numbers."""
 
     date_order = serializers.ChoiceField([each.value for each in DateOrder], required=False)
     default_country = serializers.CharField(

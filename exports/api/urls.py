@@ -41,6 +41,6 @@ urlpatterns = [
     path("privacy-requests/search/", privacy_requests({"post": "search"}), name="privacy-search"),
     path("privacy-requests/<str:request_id>/", privacy_requests({"get": "retrieve"}), name="privacy-request"),
     path("schema/", SchemaView.as_view(), name="schema"),
-    # Without it, a missing slash would be redirected, and a POST would arrive as a GET without its body.
+    # Without this catch-all, a missing slash would be redirected, and a POST would arrive as a GET without its body.
     re_path(r"^", not_found),
 ]

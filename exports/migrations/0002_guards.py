@@ -639,7 +639,7 @@ INSERT INTO database_identity (installation_id, system_identifier, timeline, tab
 SELECT gen_random_uuid(), system_identifier, timeline, table_oid, clock_timestamp() FROM exports_current_identity();
 
 -- Accepts a new identity and opens the freeze in one transaction. It runs as the owner, so that no role can do the
--- first without the second. Without `is_mark_read`, checked_at stays behind for the next check to compare.
+-- first without the second. If the high-water mark was not read, checked_at is kept for the next check.
 CREATE FUNCTION exports_check_rewind(
     mark_installation uuid, mark timestamptz, is_mark_read boolean, is_synchronous boolean,
     OUT installation uuid, OUT new_mark timestamptz, OUT found_signals text[])
@@ -829,7 +829,7 @@ CREATE TRIGGER tg_schedule_runs_feed AFTER INSERT ON schedule_runs
 
 SUPPRESSIONS = """
 -- The contacts that no file may contain (I11): those that a request names, and those that have a suppressed address or
--- share one with a named contact. An address of over 100 contacts is a placeholder, and sharing it means nothing.
+-- share one with a named contact. An address shared by over 100 contacts is a placeholder and links no contacts.
 -- Hashes are keyed by tenant. OFFSET 0 forces index lookups, so the cost depends on the number of suppressions only.
 CREATE FUNCTION exports_suppressed_contacts(tenant uuid, since timestamptz DEFAULT '-infinity') RETURNS SETOF bigint
 LANGUAGE plpgsql STABLE SET jit = off SET enable_seqscan = off SET enable_nestloop = on AS $suppressed$

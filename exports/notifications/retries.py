@@ -69,8 +69,8 @@ def _defer_event(subscription: Subscription, event: FeedEvent, problem: str, now
             return False
         refused = RefusedEvent(subscription=subscription, event=event, since=now)
     failed_for = now - refused.since
-    # Back off faster than the subscription does, so that other events are tried in between.
     refused.problem = problem
+    # Back off faster than the subscription does, so that other events are tried in between.
     refused.due_at = now + min(5 * failed_for, MAX_RETRY_DELAY)
     if failed_for >= MAX_RETRY_PERIOD:
         refused.due_at = None

@@ -144,7 +144,7 @@ def _record(subscription: Subscription, events: Sequence[FeedEvent], problem: st
     """Record the result of a message and release the lease. Do nothing if the lease was lost."""
     now = cast("datetime", subscription.lease_expires_at) - LEASE  # the database's time when sending began
     attempt = {"at": now.isoformat(), "count": len(events), "problem": problem}
-    tries = [attempt | {"number": event.number, "kind": event.kind} for event in events[:1]]
+    new_attempts = [attempt | {"number": event.number, "kind": event.kind} for event in events[:1]]
     leased = Subscription.objects.filter(id=subscription.id, lease_expires_at=subscription.lease_expires_at)
     with transaction.atomic():
         if not leased.select_for_update().exists():
@@ -156,6 +156,6 @@ def _record(subscription: Subscription, events: Sequence[FeedEvent], problem: st
         )
         leased.update(
             lease_expires_at=None,
-            recent_attempts=[*tries, *subscription.recent_attempts][:MAX_LOGGED_ATTEMPTS],
+            recent_attempts=[*new_attempts, *subscription.recent_attempts][:MAX_LOGGED_ATTEMPTS],
             **changes,
         )

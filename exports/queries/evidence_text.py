@@ -40,7 +40,7 @@ def describe_evidence(record: evidence.Evidence) -> str:  # noqa: C901, PLR0912 
         case evidence.NotPublished(text=text):
             return _("The file was not published{}.").format(_quote(text))
         case evidence.HistoryLost():
-            return _("The database went back in time during this delivery. Later records may have been lost.")
+            return _("The database was rewound during this delivery. Later records may have been lost.")
         case evidence.Interrupted(text=text):
             return _("The delivery was interrupted and tried again{}.").format(_quote(text))
         case evidence.LaterCheck(files=stats):
@@ -49,8 +49,8 @@ def describe_evidence(record: evidence.Evidence) -> str:  # noqa: C901, PLR0912 
         case evidence.Fenced():
             return _("A later export started. It prevents this attempt from publishing out of order.")
         case evidence.Acknowledged(accepted=accepted, text=text):
-            answer = _("The partner acknowledged the file{}.") if accepted else _("The partner rejected the file{}.")
-            return answer.format(_quote(text))
+            response = _("The partner acknowledged the file{}.") if accepted else _("The partner rejected the file{}.")
+            return response.format(_quote(text))
         case evidence.PartnerStatement(lacks_control_files=True, reference=reference):
             return _("The partner said that only the control file is missing ({}).").format(reference)
         case evidence.PartnerStatement(received=received, reference=reference):
@@ -62,7 +62,7 @@ def describe_evidence(record: evidence.Evidence) -> str:  # noqa: C901, PLR0912 
         case evidence.Document(reference=reference, note=note):
             return _("Noted: {}.").format(f"{reference}{_quote(note)}")
         case evidence.Unreadable(text=text):
-            return _("A record that cannot be read.") if text else _("Deleted, because the contract's period is over.")
+            return _("This record is unreadable.") if text else _("Deleted after the retention period.")
         case _:
             assert_never(record)
 
@@ -74,8 +74,8 @@ def _describe_published(file: evidence.PublishedFile) -> str:
         evidence.Reply.NO_RESPONSE: _("the partner's server did not respond"),
         evidence.Reply.NOT_SENT: _("it was not sent"),
     }
-    answer = f"{replies[file.response.reply]}{_quote(file.response.text)}"
-    return _("Publishing {}: {}. Found afterwards: {}.").format(file.final, answer, _describe_stat(file.after))
+    response = f"{replies[file.response.reply]}{_quote(file.response.text)}"
+    return _("Publishing {}: {}. Found afterwards: {}.").format(file.final, response, _describe_stat(file.after))
 
 
 def _describe_stat(stat: evidence.StatResult) -> str:
@@ -207,7 +207,7 @@ class Side(StrEnum):
 
     FOR = "for"
     AGAINST = "against"
-    OPEN = "open"
+    INCONCLUSIVE = "inconclusive"
 
 
 def classify_evidence(record: evidence.Evidence, expected: ExpectedFile | None) -> Side:
@@ -229,14 +229,14 @@ def classify_evidence(record: evidence.Evidence, expected: ExpectedFile | None) 
         case evidence.NotPublished():
             return Side.AGAINST
         case _:
-            return Side.OPEN
+            return Side.INCONCLUSIVE
 
 
 def _classify_stat(stat: evidence.StatResult, expected: ExpectedFile | None) -> Side:
     if stat.found is evidence.Found.ABSENT:
         return Side.AGAINST
     if stat.found is not evidence.Found.PRESENT or (stat.size, stat.sha256) == (None, None):
-        return Side.OPEN
+        return Side.INCONCLUSIVE
     return Side.FOR if expected and identify(stat, expected, size_identifies=True) else Side.AGAINST
 
 

@@ -77,8 +77,8 @@ def filter_by_delivery_key(rows: QuerySet[Any], key: str, scope: TenantScope) ->
     return rows.filter(id__in=ids | _find_replacements(ids))
 
 
-def sort_by_urgency(rows: QuerySet[Any], limit: int) -> list[tuple[UUID, UUID]]:
-    """Return the ID and tenant ID of up to `limit` exports: running, then queued, then all others.
+def sort_by_urgency(rows: QuerySet[Any], limit: int) -> list[UUID]:
+    """Return the IDs of up to `limit` exports: running, then queued, then all others.
 
     A single statement reads all three groups, so an export that is claimed concurrently appears exactly once.
     """
@@ -88,10 +88,10 @@ def sort_by_urgency(rows: QuerySet[Any], limit: int) -> list[tuple[UUID, UUID]]:
         rows.exclude(status__in=(Status.RUNNING, Status.QUEUED)).order_by(*NEWEST_FIRST.ordering()),
     )
     ranked = [
-        part.annotate(rank=Value(rank, IntegerField())).values_list("rank", "created_at", "id", "tenant_id")[:limit]
+        part.annotate(rank=Value(rank, IntegerField())).values_list("rank", "created_at", "id")[:limit]
         for rank, part in enumerate(parts)
     ]
-    return [(job_id, tenant_id) for _, _, job_id, tenant_id in sorted(ranked[0].union(*ranked[1:], all=True))[:limit]]
+    return [job_id for _, _, job_id in sorted(ranked[0].union(*ranked[1:], all=True))[:limit]]
 
 
 def expand_actor_name(name: str) -> list[str]:
@@ -129,7 +129,8 @@ def _find_originals(keys: set[str], scope: TenantScope) -> set[UUID]:
 def _find_by_file_name(name: str, scope: TenantScope) -> set[UUID]:
     """Return the IDs of exports with this file name. Only names without a delivery key are indexed."""
     has_no_key = Func(
-        *("delivery_key", "expected_file_name"),
+        "delivery_key",
+        "expected_file_name",
         template="position(%(expressions)s) = 0",
         arg_joiner=" IN ",
         output_field=BooleanField(),

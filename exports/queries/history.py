@@ -68,7 +68,7 @@ class History:
 
     @property
     def stop_request(self) -> CancellationRequest | None:
-        """The first request to stop, when one is recorded on the export."""
+        """The export's first stop request, if any."""
         return self._cancellation(self.job.stop_request_id)
 
     @property
@@ -87,7 +87,7 @@ class History:
 
     @property
     def waited_until(self) -> datetime | None:
-        """When the export stopped waiting for a worker; None while it still does."""
+        """The time at which the export left the queue, or None if it is still queued."""
         if self.job.status == Status.QUEUED:
             return None
         claims = [event.recorded_at for event in self.events if event.kind == EventKind.CLAIMED]

@@ -114,15 +114,15 @@ def _from_policy(scope: Scope, decision: policy.PolicyHold) -> ActiveHold:
 
 def find_hold(job: ExportJob) -> tuple[ActiveHold | None, tuple[str, ...]]:
     """Return an export's active hold, if any, and the reasons why the policy would reject the export."""
-    if job.status != Status.QUEUED:
-        return find_holds([job]).get(job.id), ()
     held = find_holds([job]).get(job.id)
+    if job.status != Status.QUEUED:
+        return held, ()
     decision = _evaluate_policy(job)
     if isinstance(decision, policy.Reject):
         return held, decision.reasons
-    return (
-        _from_policy(Scope.EXPORT, decision) if held is None and isinstance(decision, policy.PolicyHold) else held
-    ), ()
+    if held is None and isinstance(decision, policy.PolicyHold):
+        return _from_policy(Scope.EXPORT, decision), ()
+    return held, ()
 
 
 def _evaluate_policy(job: ExportJob) -> policy.Decision | None:

@@ -1,4 +1,4 @@
-"""What the records already prove about exports that a user wants to replace (I8)."""
+"""Checks whether the recorded evidence rules out a duplicate delivery by a replacement (I8)."""
 
 from collections.abc import Collection
 from typing import Final

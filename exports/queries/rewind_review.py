@@ -28,11 +28,11 @@ from exports.states import EventKind, Status, derive_delivery_key
 
 UNFINISHED = (Status.QUEUED, Status.RUNNING, Status.DELIVERING)
 MAX_LOST_DAYS = 14
-"""The most recent lost days whose daily sequences are confirmed. Each day adds a form field for each partner."""
+"""The number of lost days for which the review confirms daily sequences. Each adds a form field per partner."""
 
 
 def find_scanned_destinations() -> QuerySet[Destination]:
-    """Return the destinations whose servers are searched after a rewind. Disabled partners are never contacted."""
+    """Return the destinations whose servers are scanned after a rewind. Disabled partners are never contacted."""
     return Destination.objects.filter(is_enabled=True, tenant__is_active=True, active_contract__isnull=False)
 
 
@@ -68,7 +68,7 @@ def list_missed_runs(schedule: Schedule, rewind: DatabaseRewind) -> list[datetim
 
 @dataclass(frozen=True)
 class PartnerState:
-    """A destination with its current contract, and what the search of its server found."""
+    """A destination with its current contract and the scan of its server."""
 
     destination: Destination
     contract: Contract | None
@@ -77,7 +77,7 @@ class PartnerState:
 
     @property
     def is_scan_pending(self) -> bool:
-        """Whether the review is waiting for a search of this server."""
+        """Whether the review is waiting for a scan of this server."""
         return self.is_scanned and (self.scan is None or self.scan.finished_at is None)
 
     @cached_property
@@ -115,7 +115,7 @@ class ReviewItem:
 
     @property
     def is_absent(self) -> bool:
-        """Whether a complete search found no file that could be this item's."""
+        """Whether a complete scan found no file that could be this item's."""
         scan = self.partner.scan
         is_complete = scan is not None and scan.finished_at is not None and not scan.error
         return is_complete and not self.file and not self.partner.has_unattributed_files

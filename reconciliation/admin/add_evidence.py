@@ -42,9 +42,9 @@ class EvidenceForm(ActionForm):
     title: ClassVar[Promise]
     help: ClassVar[Promise]
 
-    attempt_id = forms.ChoiceField(label=gettext_lazy("Which attempt is it about?"))
+    attempt_id = forms.ChoiceField(label=gettext_lazy("Attempt"))
     reference = short_text(gettext_lazy("Reference"), help_text=gettext_lazy("For example, a ticket number."))
-    observed_at = past_time(gettext_lazy("When did you learn it?"))
+    observed_at = past_time(gettext_lazy("Time of observation"))
     note = long_text(
         gettext_lazy("Note"),
         required=False,
@@ -79,7 +79,7 @@ class StatementForm(EvidenceForm):
     title = gettext_lazy("Partner's statement")
     help = gettext_lazy("The records already prove delivery. Record it here if the partner disagrees.")
 
-    says = radio_choice(
+    statement = radio_choice(
         gettext_lazy("What did the partner say?"),
         [
             ("received", gettext_lazy("The file is there")),
@@ -102,7 +102,7 @@ class StatementForm(EvidenceForm):
         error_messages={"invalid": gettext_lazy("A SHA-256 has 64 characters: digits, and letters from a to f.")},
     )
 
-    field_order = ["attempt_id", "says", "size", "sha256", "reference", "observed_at", "note"]
+    field_order = ["attempt_id", "statement", "size", "sha256", "reference", "observed_at", "note"]
 
     def explain(self, case: AttemptCase) -> str:
         """Return the details that the statement needs in order to prove delivery under the attempt's contract."""
@@ -111,8 +111,8 @@ class StatementForm(EvidenceForm):
     def make_record(self, observed_by: str) -> UserEvidence:
         """Return the partner's statement."""
         described = {"size": self.cleaned_data["size"], "sha256": self.cleaned_data["sha256"].lower() or None}
-        says = self.cleaned_data["says"]
-        presence = {"received": says != "missing", "lacks_control_files": says == "incomplete"}
+        statement = self.cleaned_data["statement"]
+        presence = {"received": statement != "missing", "lacks_control_files": statement == "incomplete"}
         return PartnerStatement(**presence, **described, **self.get_common_values(observed_by))
 
 

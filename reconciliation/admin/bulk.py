@@ -37,9 +37,9 @@ MAX_EXAMPLES = 5
 GROUPS = {
     Group.DELIVERED: gettext_lazy("Proved delivered"),
     Group.NOT_DELIVERED: gettext_lazy("Proved not delivered"),
-    Group.NAMED: gettext_lazy("Named by the partner, without proof of the content"),
-    Group.MISSING: gettext_lazy("Not named by the partner"),
-    Group.UNCLEAR: gettext_lazy("Unclear: they stay as they are"),
+    Group.NAMED: gettext_lazy("Listed by the partner, without proof of the content"),
+    Group.MISSING: gettext_lazy("Not listed by the partner"),
+    Group.UNCLEAR: gettext_lazy("Inconclusive, left unchanged"),
 }
 
 
@@ -64,7 +64,7 @@ class ListForm(ActionForm):
     )
     file = forms.FileField(label=gettext_lazy("Or the list as a file"), required=False)
     reference = short_text(
-        gettext_lazy("How do you know?"), help_text=gettext_lazy("For example, a ticket number or an email.")
+        gettext_lazy("Reference"), help_text=gettext_lazy("For example, a ticket number or an email.")
     )
 
     def clean(self) -> dict[str, Any]:
@@ -100,8 +100,8 @@ class DecisionForm(ActionForm):
         super().__init__(*args, **kwargs)
         self.counts = counts
         labels = {
-            "named": _("Record the {} that the partner names as delivered").format(counts[Group.NAMED]),
-            "missing": _("Record the {} that the partner does not name as not delivered").format(counts[Group.MISSING]),
+            "named": _("Mark the listed exports as delivered ({})").format(counts[Group.NAMED]),
+            "missing": _("Mark the unlisted exports as not delivered ({})").format(counts[Group.MISSING]),
         }
         for name, label in labels.items():
             self.fields[name].label = label
@@ -116,7 +116,7 @@ class DecisionForm(ActionForm):
     def clean(self) -> dict[str, Any]:
         """Reject a decision that would reconcile no export."""
         if not any(self.counts[group] for group in self.groups):
-            self.add_error(None, _("This would reconcile no export. Tick what you want to record."))
+            self.add_error(None, _("This would reconcile no export. Select at least one group."))
         return self.cleaned_data
 
 
@@ -144,7 +144,7 @@ def _handle_list(request: HttpRequest, action: BulkAction) -> HttpResponseBase:
             classify_exports(action, listed, form.cleaned_data["reference"])
             return HttpResponseRedirect(bulk_url(action.id))
     status = 400 if form.errors else 200
-    button = _("See what that proves")
+    button = _("Preview the outcomes")
     template = "admin/reconciliation/bulk.html"
     total = action.items.count()
     return render_bulk(
@@ -169,7 +169,7 @@ def _handle_decision(request: HttpRequest, action: BulkAction) -> HttpResponseBa
     ]
     template = "admin/reconciliation/bulk.html"
     status = 400 if form.errors else 200
-    button = _("Record it")
+    button = _("Record the outcomes")
     total = sum(counts.values())
     return render_bulk(
         request,

@@ -43,7 +43,11 @@ class AttemptCase:
     @property
     def sides(self) -> list[tuple[str, list[tuple[str, datetime]]]]:
         """The evidence grouped by what it suggests, each record with its time."""
-        titles = {Side.FOR: _("For delivery"), Side.AGAINST: _("Against delivery"), Side.OPEN: _("Inconclusive")}
+        titles = {
+            Side.FOR: _("For delivery"),
+            Side.AGAINST: _("Against delivery"),
+            Side.INCONCLUSIVE: _("Inconclusive"),
+        }
         return [
             (title, [(text, at) for side, text, at in self.evidence if side is wanted])
             for wanted, title in titles.items()
@@ -143,11 +147,11 @@ def describe_consequences(
 def _describe_duplicate(other: ExportJob) -> SafeString | None:
     """Describe what happens to a replacement once its original is recorded as delivered."""
     texts = {
-        Status.QUEUED: _("waits. It will not be sent."),
+        Status.QUEUED: _("is waiting. It will not be sent."),
         Status.RUNNING: _("is being prepared. It will not be sent."),
         Status.DELIVERING: _("is being sent now and cannot be stopped: the partner may get the file twice."),
         Status.COMPLETED: _("was delivered as well: the partner has the file twice."),
-        Status.OUTCOME_UNKNOWN: _("may have arrived too: that is not known."),
+        Status.OUTCOME_UNKNOWN: _("may also have arrived: its outcome is unknown."),
     }
     text = texts.get(Status(other.status))
     template = _('The <a href="{}">replacement</a> {}')
@@ -183,7 +187,7 @@ class CaseForm(ActionForm):
         seen = self.cleaned_data.get("evidence_count")
         if seen is not None and seen != self.case.evidence_count:
             self.add_error(
-                "evidence_count", _("New evidence has come in. Nothing was recorded. Review it and submit again.")
+                "evidence_count", _("New evidence was added. Nothing was recorded. Review it and submit again.")
             )
         return self.cleaned_data
 

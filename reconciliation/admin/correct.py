@@ -38,7 +38,7 @@ OPPOSITE = {Status.COMPLETED: Status.FAILED, Status.FAILED: Status.COMPLETED}
 """Maps each correctable status to the status that a correction records."""
 FAILURES = {
     FailureReason.NOT_DELIVERED: gettext_lazy("It did not arrive"),
-    FailureReason.ORIGINAL_DELIVERED: gettext_lazy("Nothing was sent: the first export had arrived"),
+    FailureReason.ORIGINAL_DELIVERED: gettext_lazy("Nothing was sent: the original export had arrived"),
 }
 TITLE = gettext_lazy("Correct the record")
 
@@ -70,7 +70,7 @@ class CorrectForm(CaseForm):
 
     @property
     def new_status(self) -> Status:
-        """The status that is to be recorded."""
+        """The status after the correction."""
         return OPPOSITE[Status(self.cleaned_data["recorded_status"])]
 
     @property
@@ -126,8 +126,8 @@ def _find_obstacle(request: HttpRequest, case: AttemptCase) -> Notice | None:
     """Return why `correct_outcome()` would refuse, so that the user does not fill in the form in vain."""
     job = case.job
     if case.corrected is not None:
-        notes = (describe_decision(case.corrected), _("A record is corrected once."))
-        return Notice("grey", _("This record has been corrected already."), notes)
+        notes = (describe_decision(case.corrected), _("A record can be corrected only once."))
+        return Notice("grey", _("This record has already been corrected."), notes)
     if Status(job.status) not in OPPOSITE:
         return Notice("grey", _("Only the record of an export that was delivered or failed can be corrected."))
     if job.delivery_authorized_at is None:

@@ -35,7 +35,8 @@ def make_contacts(tenant_slug: str, count: int) -> Iterator[dict[str, str]]:
     """Yield `count` contacts as rows of an import file."""
     rng = random.Random(tenant_slug)  # noqa: S311 - sample data
     for number in range(1, count + 1):
-        given_name, family_name = rng.choice(_GIVEN_NAMES), rng.choice(_FAMILY_NAMES)
+        given_name = rng.choice(_GIVEN_NAMES)
+        family_name = rng.choice(_FAMILY_NAMES)
         postal_code, city, country, phone_prefix = rng.choice(_CITIES)
         mailbox = unicodedata.normalize("NFKD", f"{given_name}.{family_name}").encode("ascii", "ignore").decode()
         row = {

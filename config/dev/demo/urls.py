@@ -6,7 +6,8 @@ from django.urls import path
 from config import urls
 from config.dev.demo.scenarios import start_scenario
 
-handler404, handler500 = urls.handler404, urls.handler500
+handler404 = urls.handler404
+handler500 = urls.handler500
 urlpatterns = [
     path("admin/demo/<slug:name>/", admin.site.admin_view(start_scenario), name="demo_scenario"),
     *urls.urlpatterns,

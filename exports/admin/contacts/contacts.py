@@ -39,7 +39,7 @@ class ContactListView(ConsoleView):
         return self.get(request)
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the contacts with the values of the listed fields to the context."""
+        """Add the contacts and their values for `LISTED_FIELDS` to the context."""
         if search := self.request.POST.get("q", "").strip():
             page = None
             contacts = search_contacts(self.tenant.id, search, PAGE_SIZE + 1)

@@ -161,7 +161,7 @@ def render_export_notice(
     return render_export_page(request, job, "admin/exports/notice.html", title, status=status, notice=notice)
 
 
-def render_check(
+def render_confirmation(
     request: HttpRequest, job: ExportJob, title: str, form: ActionForm, **context: Any
 ) -> TemplateResponse:
     """Render a form's values for confirmation."""

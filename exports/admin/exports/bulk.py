@@ -106,7 +106,7 @@ RESULTS: dict[str, Promise] = {
     ALREADY_REPLACED: gettext_lazy("Already replaced; nothing was changed"),
     NOT_REPLACEABLE: gettext_lazy("Cannot be replaced; nothing was changed"),
 }
-DONE = (CancellationOutcome.CANCELED_WHILE_QUEUED, DISMISSED, REPLACED)
+SUCCESSFUL_OUTCOMES = (CancellationOutcome.CANCELED_WHILE_QUEUED, DISMISSED, REPLACED)
 """Successful outcomes, which are listed last."""
 
 
@@ -124,7 +124,7 @@ def plan_view(request: HttpRequest) -> HttpResponseBase:
     else:
         ids = [each for each in map(as_uuid, request.POST.getlist("job")) if each is not None]
         rows = visible_exports(tenant_scope(request)).filter(any_of("id", ids))
-    job_ids = [job_id for job_id, _tenant_id in sort_by_urgency(rows, MAX_EXPORTS)]
+    job_ids = sort_by_urgency(rows, MAX_EXPORTS)
     if not job_ids:
         messages.warning(request, _("No exports were selected."))
         return HttpResponseRedirect(reverse("admin:exports_exportjob_changelist"))
@@ -261,7 +261,9 @@ class Result(NamedTuple):
 def _list_results(request: HttpRequest, action: BulkAction, limit: int | None = None) -> list[Result]:
     """Return the results in the user's tenants. Those that may need a follow-up come first."""
     items = tenant_scope(request).narrow(action.items.all(), "job__tenant_id")
-    ordered = items.alias(is_done=Q(outcome__in=DONE, outcome__isnull=False)).order_by("is_done", "outcome", "id")
+    ordered = items.alias(is_done=Q(outcome__in=SUCCESSFUL_OUTCOMES, outcome__isnull=False)).order_by(
+        "is_done", "outcome", "id"
+    )
     rows = ordered.values_list("job_id", "job__tenant__slug", "job__tenant__name", "job__destination__name", "outcome")
     return [Result(*row) for row in rows[:limit]]
 

@@ -31,7 +31,14 @@ from exports.admin.exports.action_page import (
 )
 from exports.admin.forms import ActionForm, hidden_uuid, long_text
 from exports.admin.request_ids import next_request_query, request_id_for
-from exports.admin.status_text import BUSY, BUSY_UNKNOWN, LIKELY, NOT_FOUND, REUSED, describe_cancellation
+from exports.admin.status_text import (
+    BUSY,
+    BUSY_UNKNOWN,
+    CANCEL_PROMPTS,
+    NOT_FOUND,
+    REQUEST_ID_REUSED,
+    describe_cancellation,
+)
 from exports.admin.views import Notice
 from exports.models import CancellationRequest, ExportJob
 from exports.queries.history import load_history
@@ -66,7 +73,7 @@ def cancel_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
 
 
 def _render_form(request: HttpRequest, job: ExportJob, form: CancelForm, *, status: int = 200) -> TemplateResponse:
-    effect, button = LIKELY[decide(Status(job.status), stop_requested=job.stop_request_id is not None)]
+    effect, button = CANCEL_PROMPTS[decide(Status(job.status), stop_requested=job.stop_request_id is not None)]
     earlier = _find_request(job, request_id_for(request, "cancel", job.id))
     context: dict[str, Any] = {"form": form, "effects": [effect], "button": button, "is_dangerous": True}
     if earlier is not None:
@@ -86,7 +93,9 @@ def _respond(request: HttpRequest, job: ExportJob, result: CancellationResult) -
             return render_busy(request, message, export_url(job.id), retry_after_seconds)
         case RequestIdReused():
             links = ((_("Make a new request"), export_url(job.id, "cancel") + next_request_query(request)),)
-            return render_export_notice(request, job, str(TITLE), Notice("red", str(REUSED), links=links), status=409)
+            return render_export_notice(
+                request, job, str(TITLE), Notice("red", str(REQUEST_ID_REUSED), links=links), status=409
+            )
         case NotFound():
             return render_export_notice(request, job, str(TITLE), Notice("red", str(NOT_FOUND)), status=404)
         case _:

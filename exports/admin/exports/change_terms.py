@@ -18,7 +18,7 @@ from exports.admin.exports.action_page import (
     ExportAction,
     export_url,
     render_busy,
-    render_check,
+    render_confirmation,
     render_export_notice,
     render_export_page,
 )
@@ -75,17 +75,17 @@ def terms_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
         case FormStep.FILL_IN:
             status = 400 if form.errors else 200
             return render_export_page(
-                request, job, "admin/exports/form.html", str(TITLE), form=form, status=status, is_checked=True
+                request, job, "admin/exports/form.html", str(TITLE), form=form, status=status, needs_confirmation=True
             )
-        case FormStep.CHECK if job.version != form.cleaned_data["expected_version"] or obstacle:
+        case FormStep.REVIEW if job.version != form.cleaned_data["expected_version"] or obstacle:
             return _render_conflict(request, job, form, job)
-        case FormStep.CHECK:
+        case FormStep.REVIEW:
             effects = [
                 _("It goes to {} instead of {}.").format(form.cleaned_data["destination"].name, job.destination.name),
                 _("If the export starts before you confirm, nothing is changed."),
             ]
-            return render_check(request, job, str(TITLE), form, effects=effects, button=_("Change partner"))
-        case FormStep.ACT:
+            return render_confirmation(request, job, str(TITLE), form, effects=effects, button=_("Change partner"))
+        case FormStep.EXECUTE:
             return _change(request, job, form)
         case step:
             assert_never(step)
@@ -94,9 +94,9 @@ def terms_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
 def _find_obstacle(job: ExportJob, *, has_choice: bool) -> str:
     """Return the reason why the export's partner cannot be changed, or an empty string."""
     if job.replaces_job_id is not None:
-        return _("This export repeats an earlier one, so it goes to the same partner.")
+        return _("A replacement always goes to the same partner as its original.")
     if job.status != Status.QUEUED:
-        return _("Only an export that still waits can be sent elsewhere.")
+        return _("The partner can be changed only while the export is waiting.")
     return "" if has_choice else _("This tenant has no other enabled partner.")
 
 

@@ -43,7 +43,7 @@ from exports.queries.receipts import NO_RECEIPT, build_receipt
 from exports.states import TERMINAL, HoldCause, Status
 
 MAX_DUMP_LENGTH = 65_536
-"""Characters of one table's raw rows under "Technical details"."""
+"""The maximum length of each table's JSON dump under "Technical details"."""
 MAX_CURSOR_DIGITS = 14
 
 
@@ -190,5 +190,4 @@ def contacts_view(request: HttpRequest, job_id: str) -> TemplateResponse:
 
 
 def _get_values(contact: Contact, fields: list[ContactField]) -> list[str]:
-    originals = dict(enumerate(contact.originals, start=1))
-    return [originals.get(field.position) or "" for field in fields]
+    return [contact.get_original(field) or "" for field in fields]

@@ -28,7 +28,7 @@ from exports.admin.exports.cancel import CANCEL
 from exports.admin.exports.replace_form import ReplaceForm, build_form
 from exports.admin.forms import ActionForm, long_text, past_time, posted_data, short_text
 from exports.admin.request_ids import next_request_query, request_id_for
-from exports.admin.status_text import BUSY_UNKNOWN, NOT_FOUND, REUSED, describe_status
+from exports.admin.status_text import BUSY_UNKNOWN, NOT_FOUND, REQUEST_ID_REUSED, describe_status
 from exports.admin.views import Notice
 from exports.contracts.versions import find_contract
 from exports.models import ExportJob
@@ -86,7 +86,7 @@ def _replace(request: HttpRequest, job: ExportJob, form: ReplaceForm) -> HttpRes
             notice = _describe_existing(request, other_id)
         case IdReused():
             links = ((_("Make a new request"), request.path + next_request_query(request)),)
-            notice = Notice("red", str(REUSED), links=links)
+            notice = Notice("red", str(REQUEST_ID_REUSED), links=links)
         case action.OriginalNotFound():
             return render_export_notice(request, job, str(TITLE), Notice("red", str(NOT_FOUND)), status=404)
         case ResultUnknown():

@@ -100,7 +100,7 @@ class ReplaceForm(ActionForm):
         return self.cleaned_data
 
     def get_answers(self) -> Answers | None:
-        """Return the answers of the records and the user, or None if no question applies."""
+        """Combine the user's answers with those derived from the records. Return None if nothing was sent."""
         if self.is_unsent:
             return None
         values = self.cleaned_data
@@ -117,7 +117,7 @@ class ReplaceForm(ActionForm):
 
     @property
     def proposal(self) -> dict[str, Any]:
-        """The decision as a bulk action stores it with each export."""
+        """The answers and the agreement, in the format of `BulkActionItem.proposal`."""
         answers = self.get_answers()
         return {"answers": asdict(answers) if answers else None, "agreement": self.cleaned_data["agreement"] or None}
 

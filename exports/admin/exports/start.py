@@ -27,7 +27,7 @@ from exports.admin.exports.replace import REPLACE
 from exports.admin.forms import CONFIRMED, hidden_uuid
 from exports.admin.match_counts import authorize_count
 from exports.admin.selections import SelectionForm, SelectionFormView, describe_selection
-from exports.admin.status_text import BUSY_UNKNOWN, REUSED
+from exports.admin.status_text import BUSY_UNKNOWN, REQUEST_ID_REUSED
 from exports.admin.views import Breadcrumbs, Notice, render_notice
 from exports.contracts.versions import find_contract
 from exports.errors import SelectionError
@@ -41,7 +41,7 @@ from exports.states import TERMINAL, Status
 
 
 class StartForm(SelectionForm):
-    """A new export. `request_id` makes a repeated submission create only one."""
+    """A new export. `request_id` makes the submission idempotent."""
 
     request_id = hidden_uuid()
     not_before = forms.DateTimeField(
@@ -109,7 +109,8 @@ class StartExportView(SelectionFormView):
         contract = find_contract(partner.active_contract_id)
         if contract is None:
             return {}
-        conditions, numbers = (get_conditions(selection), selection.numbers) if selection else ([], None)
+        conditions = get_conditions(selection) if selection else []
+        numbers = selection.numbers if selection else None
         try:
             query = ContactQuery.load(partner.tenant_id, contract, conditions, numbers)
             user = current_user(self.request)
@@ -138,7 +139,9 @@ class StartExportView(SelectionFormView):
             case creation.Created(job) | creation.Repeated(job):
                 return redirect(export_url(job.id))
             case creation.IdReused():
-                notice = Notice("red", str(REUSED), links=((_("Start again"), self.request.get_full_path()),))
+                notice = Notice(
+                    "red", str(REQUEST_ID_REUSED), links=((_("Start again"), self.request.get_full_path()),)
+                )
                 return render_notice(self.request, self.get_title(), self.get_breadcrumbs(), notice, status=409)
             case creation.ResultUnknown():
                 return render_busy(self.request, BUSY_UNKNOWN, self.get_cancel_url(), seconds=1)

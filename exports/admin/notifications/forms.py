@@ -22,7 +22,7 @@ ROUTINE_KINDS: Final = (FeedKind.COMPLETED, FeedKind.CANCELED, FeedKind.STOPPED,
 
 
 class SubscriptionForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the type checker only
-    """Which events are sent where. Tenant and channel are fixed once the notification exists."""
+    """A notification's events and recipient. Tenant and channel are fixed once the notification exists."""
 
     kinds = forms.MultipleChoiceField(
         label=gettext_lazy("Notify about"),

@@ -213,7 +213,7 @@ class SubscriptionAdmin(ConsoleAdmin):
         return request.user.has_perm("exports.view_exportjob")
 
     def list_links(self, request: HttpRequest) -> list[tuple[str, str]]:  # noqa: ARG002 - the base class's signature
-        """Offer adding a notification."""
+        """Link to the page that adds a notification."""
         return [(_("Add a notification"), reverse("admin:exports_subscription_add"))]
 
     @admin.display(description=gettext_lazy("channel"))

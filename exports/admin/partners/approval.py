@@ -140,7 +140,7 @@ class VersionView(PartnerMixin, ConsoleFormView):
         context = super().get_context_data(
             version=version,
             earlier=earlier,
-            standing=self._describe_state(),
+            status_notice=self._describe_state(),
             authors=self.versions.authors if self.is_proposed else [version.created_by],
             may_test=self.versions.may_test(version),
             redirects_credential=self.is_proposed and self.versions.redirects_credential(version.terms),

@@ -109,7 +109,7 @@ class SettingsView(PartnerMixin, ConsoleFormView):
         step = current_step(self.request, form)
         if step is FormStep.FILL_IN:
             return self.render_to_response(self.get_context_data(form=form))
-        if step is FormStep.CHECK and self.destination.is_enabled and data["state"] == CLOSED:
+        if step is FormStep.REVIEW and self.destination.is_enabled and data["state"] == CLOSED:
             return self._confirm_closing(form)
         if not change_destination(self.destination, name=data["name"], is_enabled=data["state"] == OPEN):
             form.add_error("name", NAME_TAKEN)

@@ -22,7 +22,7 @@ from exports.models import PrivacyRequest, RequestKind
 from exports.privacy.requests import RequestIdReusedError, record_request
 from exports.privacy.suppressions import Subject, SubjectError, find_matches, find_requests
 
-BUSY = _("The contacts are busy, probably with an import. Try again when it has finished.")
+BUSY = _("The contacts are locked, probably by an import. Try again when it has finished.")
 
 
 class SearchForm(forms.Form):
@@ -70,7 +70,7 @@ class SearchView(ConsoleFormView):
         return [(str(_("Privacy requests")), reverse("admin:privacy_requests"))]
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the selected tenant. A user who has not selected a tenant is asked to."""
+        """Add the selected tenant, or raise TenantRequiredError if there is none."""
         return super().get_context_data(tenant=self.tenant, **kwargs)
 
     def form_valid(self, form: SearchForm) -> HttpResponse:

@@ -30,7 +30,7 @@ DAYS: Any = (
 
 
 class ScheduleForm(SelectionForm):
-    """When a partner receives an export, and of which contacts."""
+    """A schedule's partner, run times and contact selection."""
 
     days = forms.ChoiceField(label=gettext_lazy("Days"), choices=DAYS, required=False, initial=DAYS[0][0])
     at = forms.TimeField(

@@ -60,7 +60,7 @@ class AddScheduleView(SelectionFormView):
 
 
 class ScheduleView(AddScheduleView):
-    """Shows a schedule, and edits it if the user may."""
+    """Shows a schedule. Users with the change permission can edit it."""
 
     audit_action = "Changed schedule"
 
@@ -142,7 +142,7 @@ class ScheduleAdmin(ConsoleAdmin):
         return schedules
 
     def list_links(self, request: HttpRequest) -> list[tuple[str, str]]:
-        """Offer adding a schedule."""
+        """Link to the page that adds a schedule."""
         may_add = request.user.has_perm("exports.add_schedule")
         return [(_("Add a schedule"), reverse("admin:exports_schedule_add"))] if may_add else []
 

@@ -39,16 +39,18 @@ def find_outages(request: HttpRequest, _scope: TenantScope) -> Iterator[Attentio
     """Yield the components that are down. A missing process explains its idle queues, so those are then omitted."""
     if not request.user.has_perm("exports.view_exportjob"):
         return
-    parts, _processes = read_heartbeats()
-    down = [part for part in parts if not part.is_healthy]
-    for part in [each for each in down if each.name in PROCESSES] or down:
-        name, impact = map(str, COMPONENTS[part.name])
+    components, _processes = read_heartbeats()
+    down = [component for component in components if not component.is_healthy]
+    for component in [each for each in down if each.name in PROCESSES] or down:
+        name, impact = map(str, COMPONENTS[component.name])
         url = reverse("admin:health")
-        yield AttentionItem("red", gettext("Down"), name, impact, _get_last_seen(part), gettext("Check health"), url)
+        yield AttentionItem(
+            "red", gettext("Down"), name, impact, _get_last_seen(component), gettext("Check health"), url
+        )
 
 
-def _get_last_seen(part: ComponentStatus) -> datetime | None:
-    return None if part.age_seconds is None else timezone.now() - timedelta(seconds=part.age_seconds)
+def _get_last_seen(component: ComponentStatus) -> datetime | None:
+    return None if component.age_seconds is None else timezone.now() - timedelta(seconds=component.age_seconds)
 
 
 class HealthView(ConsoleView):
@@ -60,9 +62,12 @@ class HealthView(ConsoleView):
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         """Add components, processes and links to the raw records."""
-        parts, processes = read_heartbeats()
+        components, processes = read_heartbeats()
         return super().get_context_data(
-            components=[(*COMPONENTS[part.name], part.is_healthy, _get_last_seen(part)) for part in parts],
+            components=[
+                (*COMPONENTS[component.name], component.is_healthy, _get_last_seen(component))
+                for component in components
+            ],
             processes=sorted(processes, key=lambda each: (not each.is_alive, each.kind, each.host, each.pid)),
             records=[entry for entry in RAW_RECORDS if self.request.user.has_perm(entry.permission)],
             **kwargs,

@@ -39,7 +39,7 @@ from exports.admin.formats import count_text, moment_tag, render_component, time
 from exports.admin.forms import ActionForm, hidden_uuid, long_text, posted_data
 from exports.admin.lists import ConsoleAdmin
 from exports.admin.request_ids import request_id_for
-from exports.admin.status_text import END_HOLD, REUSED, label_hold, name_hold
+from exports.admin.status_text import END_HOLD, REQUEST_ID_REUSED, label_hold, name_hold
 from exports.admin.views import Notice, render_notice, render_page
 from exports.models import Destination, ExportJob, Hold, Tenant
 from exports.queries.evidence_text import name_actor
@@ -88,7 +88,7 @@ class HoldAdmin(ConsoleAdmin):
         return [(_("Stop all exports"), reverse("admin:exports_hold_freeze"))] if is_allowed else []
 
     def links(self, request: HttpRequest, obj: Hold) -> Links:
-        """Offer to end the hold, if the user may."""
+        """Return the link that ends the hold, if the user has permission."""
         return end_links(request, [obj])
 
     @admin.display(description=gettext_lazy("applies to"))
@@ -209,7 +209,7 @@ def _open_hold_view(request: HttpRequest, target: _HoldTarget) -> HttpResponseBa
     if active_hold is not None and request.method != "POST":
         notice = Notice(
             "amber",
-            _("It is on hold already: {}").format(active_hold.reason),
+            _("Already on hold: {}").format(active_hold.reason),
             (),
             tuple(end_links(request, [active_hold])),
         )
@@ -229,7 +229,9 @@ def _open_hold_view(request: HttpRequest, target: _HoldTarget) -> HttpResponseBa
                 messages.success(request, _("Done: {}.").format(target.title))
                 return HttpResponseRedirect(target.url)
             case IdReused():
-                return render_notice(request, target.title, _breadcrumbs(), Notice("red", str(REUSED)), status=409)
+                return render_notice(
+                    request, target.title, _breadcrumbs(), Notice("red", str(REQUEST_ID_REUSED)), status=409
+                )
             case result:
                 assert_never(result)
     context = {"effects": _describe_effects(request, target), "button": target.title, "back": target.url}
@@ -243,8 +245,8 @@ def _describe_effects(request: HttpRequest, target: _HoldTarget) -> list[str]:
     running, queued = (_count_exports(request, target, status) for status in (Status.RUNNING, Status.QUEUED))
     if target.scope["tenant_id"] is None:
         return [
-            _("No export starts, of any tenant, to any partner. Waiting now: {}.").format(queued),
-            _("Being prepared now: {}. They are not sent, and wait as well.").format(running),
+            _("No export starts in any tenant. Waiting now: {}.").format(queued),
+            _("Being prepared now: {}. They return to the queue without being sent.").format(running),
             _("Uploads in progress continue. They can no longer be stopped."),
         ]
     return [
@@ -321,4 +323,4 @@ def _get_target_url(hold: Hold) -> str:
 def _describe_ended(hold: Hold) -> Notice:
     assert hold.ended_at is not None  # noqa: S101 - narrows the type
     by = format_html(_("{} ended it {}: {}"), name_actor(hold.ended_by), time_tag(hold.ended_at), hold.ended_reason)
-    return Notice("grey", _("This hold has ended already."), (by,))
+    return Notice("grey", _("This hold has already ended."), (by,))

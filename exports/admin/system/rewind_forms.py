@@ -14,7 +14,7 @@ MAX_SEQUENCE_NUMBER = 999_999_999
 
 
 class Decision(TextChoices):
-    """What to do with an unfinished export or a missed run."""
+    """A reviewer's decision on an unfinished export or a missed run."""
 
     SEND = "send", gettext_lazy("Send")
     DROP = "drop", gettext_lazy("Do not send")

@@ -113,7 +113,7 @@ class AddClientView(ConsoleFormView):
 
 @method_decorator(reauthentication_required, name="post")
 class ClientView(BaseClientView):
-    """Shows a client with its tokens, and edits it if the user may."""
+    """Shows an API client and its tokens. Users who pass `may_change()` can edit it."""
 
     permission_required = "exports.view_client"
     template_name = "admin/exports/client.html"
@@ -178,7 +178,7 @@ def _describe(client: Client) -> str:
 
 
 class TokenForm(ActionForm):
-    """A new token. `request_id` makes a repeated submission issue only one."""
+    """A new token. `request_id` makes the submission idempotent."""
 
     request_id = hidden_uuid()
     days = forms.IntegerField(
@@ -300,7 +300,7 @@ class ClientAdmin(ConsoleAdmin):
         return clients
 
     def list_links(self, request: HttpRequest) -> list[tuple[str, str]]:
-        """Offer adding a client, and the API reference."""
+        """Link to the API reference and to the page that adds a client."""
         may_add = request.user.has_perm("exports.add_client")
         add = [(_("Add an API client"), reverse("admin:exports_client_add"))] if may_add else []
         return [(_("API reference"), reverse("api:docs")), *add]

@@ -97,7 +97,7 @@ class TenantAdmin(ConsoleAdmin):
     fields = (*list_display, "history")
 
     def list_links(self, request: HttpRequest) -> list[tuple[str, str]]:
-        """Offer adding a tenant."""
+        """Link to the page that adds a tenant."""
         return [(_("Add a tenant"), reverse("admin:tenant_new"))] if request.user.has_perm("exports.add_tenant") else []
 
     def links(self, request: HttpRequest, obj: Any) -> list[tuple[str, str]]:

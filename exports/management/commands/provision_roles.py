@@ -29,14 +29,14 @@ class Command(BaseCommand):
         """Print each difference found."""
         urls = {Role(f"exports_{role}"): url for role, url in settings.ROLE_DATABASE_URLS.items() if url}
         try:
-            logins = provisioning.ConnectionUrls(settings.ADMIN_DATABASE_URL, urls)
+            connection_urls = provisioning.ConnectionUrls(settings.ADMIN_DATABASE_URL, urls)
             if print_owner:
-                self.stdout.write(logins.role_urls[Role.OWNER])
+                self.stdout.write(connection_urls.role_urls[Role.OWNER])
                 return
             if check:
-                differences = provisioning.check(logins)
+                differences = provisioning.check(connection_urls)
             else:
-                differences = provisioning.provision(logins, reset_passwords=reset_passwords)
+                differences = provisioning.provision(connection_urls, reset_passwords=reset_passwords)
         except (provisioning.ProvisioningError, psycopg.Error) as error:
             raise CommandError(str(error)) from error
         if verbosity:

@@ -134,7 +134,7 @@ def test_filtering_and_cancelling_work_without_javascript(
     page.get_by_role("button", name="Cancel").first.click()
     page.locator("#id_reason").fill("The wrong list.")
     page.locator("#action-form button[type=submit]").click()
-    assert "1 of 1 exports are still to do." in olga.text()
+    assert "1 of 1 exports remaining." in olga.text()
 
     page = olga.open(get_url(job, "cancel"))
     page.get_by_role("button", name="Cancel this export").click()

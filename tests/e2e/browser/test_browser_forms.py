@@ -57,15 +57,15 @@ def test_unknown_outcomes_are_reconciled_from_uploaded_list(
     lines = ["name,size", *(f"{job.expected_file_name},{job.expected_file_bytes}" for job in jobs[:2])]
     (tmp_path / "list.csv").write_text("\n".join(lines))
     page.get_by_label("Or the list as a file").set_input_files(tmp_path / "list.csv")
-    page.get_by_label("How do you know?").fill("ticket 7")
+    page.get_by_label("Reference").fill("ticket 7")
     rita.check_accessibility("bulk-reconciliation")
-    page.get_by_role("button", name="See what that proves").click()
-    page.get_by_text("Not named by the partner: 1").wait_for()
+    page.get_by_role("button", name="Preview the outcomes").click()
+    page.get_by_text("Not listed by the partner: 1").wait_for()
     rita.check_accessibility("bulk-reconciliation-proved")
     page.get_by_label("Reason").fill("the outage of Monday")
-    page.get_by_label("that the partner names as delivered").check()
-    page.get_by_role("button", name="Record it").click()
-    page.get_by_text("2 of 3 exports are still to do.").wait_for()
+    page.get_by_label("Mark the listed exports as delivered").check()
+    page.get_by_role("button", name="Record the outcomes").click()
+    page.get_by_text("2 of 3 exports remaining.").wait_for()
     while run_as("api", bulk_action.run_batch):
         pass
 

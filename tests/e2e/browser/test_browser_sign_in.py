@@ -68,7 +68,7 @@ def test_authenticator_app_is_required_at_sign_in_after_setup(
     reauthenticate(anonymous)
     anonymous.check_accessibility("add-authenticator-app")
     key = page.locator("code.id").inner_text()
-    enter_code(anonymous, generate_totp_code(key), "Add it")
+    enter_code(anonymous, generate_totp_code(key), "Add authenticator")
     page.get_by_role("heading", name="Recovery Codes").wait_for()
     anonymous.check_accessibility("recovery-codes")
     press(anonymous, "Sign out")

@@ -71,7 +71,7 @@ def test_bulk_cancel_records_an_outcome_for_each_matching_export(
     assert outcomes() == Counter()
     assert operator.post(path).status_code == 400
     assert operator.post(path, REASON)["Location"] == path
-    assert "6 of 6 exports are still to do. Processing continues if you close this page." in text_of(operator.get(path))
+    assert "6 of 6 exports remaining. Processing continues if you close this page." in text_of(operator.get(path))
     assert "Cancel exports: in progress." in text_of(operator.get(LIST))
 
     run_bulk_actions()
@@ -142,7 +142,7 @@ def test_locked_export_is_reported_and_can_be_retried(operator: RoleClient, dest
         holder.execute("SELECT FROM export_jobs WHERE id = %s FOR UPDATE", [job.id])
         run_bulk_actions()
         holder.execute("ROLLBACK")
-    assert "Try the 1 unfinished ones again" in text_of(operator.get(path))
+    assert "Retry the unfinished exports (1)" in text_of(operator.get(path))
     assert download_results(operator, path)[0]["export"] == str(job.id)
 
     operator.post(path)

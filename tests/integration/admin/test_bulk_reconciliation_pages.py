@@ -52,9 +52,9 @@ def test_bulk_reconciliation_records_proven_and_confirmed_exports(
     shown = submit_list(staff, path, "\n".join(lines))
 
     assert "Proved delivered: 1" in shown
-    assert "Named by the partner, without proof of the content: 1" in shown
-    assert "Not named by the partner: 1" in shown
-    assert "Unclear: they stay as they are: 1" in shown
+    assert "Listed by the partner, without proof of the content: 1" in shown
+    assert "Not listed by the partner: 1" in shown
+    assert "Inconclusive, left unchanged: 1" in shown
     assert "The partner's file has 9,999,999 bytes" in shown
     assert ExportAttemptEvent.objects.filter(kind=EventKind.RECONCILED).count() == 0
     assert staff.post(path, {**fields_of(staff.get(path)), **REASON, "named": "on"}).status_code == 302

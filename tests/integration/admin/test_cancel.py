@@ -188,7 +188,7 @@ def test_cancellation_rejects_reused_request_id(operator: RoleClient, destinatio
     response = operator.post(get_url(job), {"request_id": str(taken.id)})
 
     assert response.status_code == 409
-    assert "This request id was already used for another request. Nothing was changed." in text_of(response)
+    assert "This request ID was already used for another request. Nothing was changed." in text_of(response)
     assert operator.post(get_url(job), {"request_id": "x"}).status_code == 400
     assert CancellationRequest.objects.count() == 1
 

@@ -143,4 +143,4 @@ def test_page_explains_why_partner_cannot_be_changed(
     assert "no other enabled partner" in text_of(operator.get(get_url(waiting)))
     DestinationFactory.create(tenant=tenant)
     started = operator.get(get_url(ExportFactory.create(destination=destination, running=True)))
-    assert "Only an export that still waits can be sent elsewhere." in text_of(started)
+    assert "The partner can be changed only while the export is waiting." in text_of(started)

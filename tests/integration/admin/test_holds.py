@@ -70,7 +70,7 @@ def test_pause_is_idempotent_and_can_be_repeated_after_resuming(
     form = {**fields_of(administrator.get(pause_url(destination))), "reason": "The partner moves."}
     for _ in range(2):
         assert administrator.post(pause_url(destination), form).status_code == 302
-    assert "It is on hold already: The partner moves." in text_of(administrator.get(pause_url(destination)))
+    assert "Already on hold: The partner moves." in text_of(administrator.get(pause_url(destination)))
     fill(administrator, end_url(Hold.objects.get()), reason="It has moved.")
 
     fill(administrator, pause_url(destination), reason="It moves again.")

@@ -76,7 +76,7 @@ def test_reconcile_page_shows_evidence_verdict_and_consequences(
     page = staff.get(get_url(job))
 
     shown = text_of(page)
-    sides = shown.partition("For delivery ")[2].partition("What happens then")[0]
+    sides = shown.partition("For delivery ")[2].partition("What happens next")[0]
     arrived, _, rest = sides.partition(" Against delivery ")
     missing, _, neither = rest.partition(" Inconclusive ")
     assert "the partner's server did not respond. Found afterwards: a file" in arrived
@@ -139,7 +139,7 @@ def test_evidence_help_matches_what_the_correction_accepts(
     for action in ("evidence", "correct"):
         assert ("size or SHA-256" in text_of(staff.get(get_url(job, action)))) is size_identifies
 
-    fill(staff, get_url(job, "evidence"), says="received", size=str(job.expected_file_bytes), reference="ticket 1")
+    fill(staff, get_url(job, "evidence"), statement="received", size=str(job.expected_file_bytes), reference="ticket 1")
 
     record = seen.decode(ExportAttemptEvent.objects.latest("id").detail)
     assert isinstance(record, seen.PartnerStatement)
@@ -159,7 +159,7 @@ def test_correction_is_allowed_once_and_not_by_the_reconciling_user(
     assert (status_of(job), reload(job).failure_reason) == (Status.FAILED, FailureReason.NOT_DELIVERED)
     event = ExportAttemptEvent.objects.get(job_id=job.id, kind=EventKind.CORRECTED)
     assert (event.observed_by, event.detail) == ("user:rita", "Completed to Failed: ticket 9; the partner never had it")
-    assert "A record is corrected once." in text_of(staff.get(get_url(job, "correct")))
+    assert "A record can be corrected only once." in text_of(staff.get(get_url(job, "correct")))
     fill(staff, get_url(mine), **ARRIVED)
     refused = fill(staff, get_url(mine, "correct"), **NOT_ARRIVED["correct"])
     assert (refused.status_code, status_of(mine)) == (409, Status.COMPLETED)
@@ -179,7 +179,7 @@ def test_correction_to_delivered_requires_proof(staff: RoleClient, approved_dest
         page = staff.get(get_url(job, "correct"))
         holder.execute("ROLLBACK")
 
-    assert "waits. It will not be sent." in text_of(page)
+    assert "is waiting. It will not be sent." in text_of(page)
     assert fill(staff, get_url(job, "correct"), **CORRECTION).status_code == 302
     assert status_of(job) == Status.COMPLETED
 
@@ -232,7 +232,7 @@ def test_new_evidence_blocks_decision_until_reviewed(
         response = submission.result()
 
     assert response.status_code == 400
-    assert "New evidence has come in. Nothing was recorded." in text_of(response)
+    assert "New evidence was added. Nothing was recorded." in text_of(response)
     assert fields_of(response).items() >= NOT_ARRIVED[action].items()
     assert status_of(job) == before
     assert submit(staff, get_url(job, action), response).status_code == 302
@@ -256,7 +256,7 @@ def test_decision_without_attempt_id_is_rejected(
     assert status_of(job) == job.status
 
 
-STATEMENT = {"says": "received", "reference": "mail of 3 May", "observed_at": "2020-05-03T10:00"}
+STATEMENT = {"statement": "received", "reference": "mail of 3 May", "observed_at": "2020-05-03T10:00"}
 
 
 def test_partner_statement_is_recorded_once_with_its_details(
@@ -284,7 +284,7 @@ def test_missing_control_file_statement_triggers_partner_poll(
     job = ExportFactory.create(destination=approved_destination, unknown=True)
     Destination.objects.update(polled_at=job.created_at)
 
-    fill(staff, f"{get_url(job, 'evidence')}?kind=statement", **STATEMENT | {"says": "incomplete"})
+    fill(staff, f"{get_url(job, 'evidence')}?kind=statement", **STATEMENT | {"statement": "incomplete"})
 
     assert Destination.objects.get(id=job.destination_id).polled_at is None
     assert "The partner said that only the control file is missing" in text_of(staff.get(get_url(job)))

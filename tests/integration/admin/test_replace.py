@@ -274,7 +274,7 @@ def test_replacement_rejects_reused_request_id(
     response = approver.post(get_url(failed), {**REPLACEMENT_ANSWERS, "request_id": str(taken.id)})
 
     assert response.status_code == 409
-    assert "This request id was already used for another request." in text_of(response)
+    assert "This request ID was already used for another request." in text_of(response)
     assert replacements_of(failed) == []
 
 

@@ -55,7 +55,7 @@ def test_records_are_kept_for_the_contracts_retention_period() -> None:
     assert get_retained(successor) == (True, {False})
     assert {get_retained(job) == (True, {True}) for job in (recent, long_lived, unreconciled)} == {True}
     records = load_history(expired).evidence.values()
-    assert set(map(describe_evidence, records)) == {"Deleted, because the contract's period is over."}
+    assert set(map(describe_evidence, records)) == {"Deleted after the retention period."}
 
 
 def test_audit_passes_after_evidence_is_deleted() -> None:
