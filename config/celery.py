@@ -20,6 +20,7 @@ from kombu import Queue
 from redis.exceptions import RedisError
 
 from config import startup
+from exports.compat.kombu_redis import get_redis_client
 from exports.conf import get_settings
 from exports.periodic import PeriodicJob, start_periodic_threads
 
@@ -102,7 +103,7 @@ class BoundedScheduler(Scheduler):
     def apply_async(self, entry: Any, producer: Any = None, advance: bool = True, **options: Any) -> Any:  # noqa: FBT001, FBT002 - inherited signature
         """Send one periodic task, unless MAX_QUEUE_LENGTH messages wait in its queue or the broker is unavailable."""
         try:
-            if producer.channel.client.llen(entry.options["queue"]) < MAX_QUEUE_LENGTH:
+            if get_redis_client(producer.channel).llen(entry.options["queue"]) < MAX_QUEUE_LENGTH:
                 return super().apply_async(entry, producer=producer, advance=advance, **options)
         except (RedisError, SchedulingError) as error:  # omit the traceback; beat retries at the next interval
             logger.warning("periodic_task_not_sent", extra={"task": entry.task, "error": type(error).__name__})

@@ -1,7 +1,7 @@
 """Detects a database that went back in time, and freezes all exports until a user has reviewed it.
 
 Every invariant assumes that a committed transaction stays committed. After a restore, or a failover to a lagging
-replica, a delivered or cancelled export is queued again. Four signals reveal this:
+replica, a delivered or canceled export is queued again. Four signals reveal this:
 
 * the system identifier changes when the data is loaded into another cluster;
 * the WAL timeline changes with a promotion or a point-in-time recovery;
@@ -15,7 +15,6 @@ mark current.
 import logging
 from datetime import datetime
 from functools import cache
-from typing import Any
 from uuid import UUID
 
 from celery import current_app
@@ -29,6 +28,7 @@ from redis.exceptions import RedisError
 from redis.retry import Retry
 
 from exports.compat.connection_expiry import expire_connection
+from exports.compat.kombu_redis import get_redis_client
 from exports.conf import get_settings
 from exports.sql import execute
 from exports.states import Role
@@ -102,7 +102,7 @@ def check_for_rewind() -> bool:
 def _read_mark() -> Mark | None:
     """Return the mark, which is empty if Redis has no valid one, or None if Redis is unreachable."""
     try:
-        return Mark.model_validate_json(_get_channel().client.get(MARK_KEY) or "{}")
+        return Mark.model_validate_json(get_redis_client(_get_channel()).get(MARK_KEY) or "{}")
     except ValidationError:
         return Mark()
     except _REDIS_ERRORS as error:
@@ -113,13 +113,13 @@ def _read_mark() -> Mark | None:
 def _write_mark(installation_id: UUID, checked_at: datetime) -> None:
     mark = Mark(installation_id=installation_id, checked_at=checked_at)
     try:
-        _get_channel().client.set(MARK_KEY, mark.model_dump_json())
+        get_redis_client(_get_channel()).set(MARK_KEY, mark.model_dump_json())
     except _REDIS_ERRORS as error:
         logger.warning("high_water_mark_not_written", extra={"error": type(error).__name__})
 
 
 @cache
-def _get_channel() -> Any:
+def _get_channel() -> object:
     """Return a channel with the broker's TLS and Sentinel settings. Its Redis client is thread-safe and reconnects."""
     timeouts = {"socket_timeout": REDIS_TIMEOUT_SECONDS, "socket_connect_timeout": REDIS_TIMEOUT_SECONDS}
     options = {

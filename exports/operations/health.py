@@ -12,6 +12,7 @@ from django.views.decorators.http import require_safe
 from kombu.exceptions import KombuError
 from redis.exceptions import RedisError
 
+from exports.compat.kombu_redis import get_redis_client
 from exports.queries.rewinds import find_open_rewind
 from exports.queue.heartbeats import MAX_AGE_SECONDS, ComponentStatus, read_heartbeats
 
@@ -70,8 +71,7 @@ def is_broker_ready() -> bool:
     }
     try:
         with current_app.connection_for_write(settings.CELERY_BROKER_URL, transport_options=options) as broker:
-            channel: Any = broker.default_channel
-            return bool(channel.client.ping())
+            return bool(get_redis_client(broker.default_channel).ping())
     except (KombuError, RedisError, OSError) as error:
         logger.warning("broker_unavailable", extra={"error": type(error).__name__})
         return False

@@ -12,11 +12,11 @@ from typing import Any
 from celery import current_app
 from celery.exceptions import Reject
 from kombu import Producer
-from redis import Redis
 from structlog.contextvars import bound_contextvars
 
 from exports import metrics
 from exports.compat.celery_requests import get_current_request
+from exports.compat.kombu_redis import get_redis_client
 from exports.managers import WakeUp
 
 logger = logging.getLogger(__name__)
@@ -56,16 +56,9 @@ def open_producer() -> AbstractContextManager[Producer]:
     return producer
 
 
-def get_redis_client(producer: Producer) -> Redis:
-    """Return the Redis client of a producer's connection."""
-    channel: Any = producer.channel  # The type stubs omit transport-specific attributes.
-    client: Redis = channel.client
-    return client
-
-
 def count_waiting(producer: Producer, queue: str = EXPORTS_QUEUE) -> int:
     """Return the number of messages in a queue that no worker has received yet."""
-    return get_redis_client(producer).llen(queue)
+    return get_redis_client(producer.channel).llen(queue)
 
 
 def publish(wake_ups: Sequence[WakeUp], producer: Any) -> None:

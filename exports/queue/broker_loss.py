@@ -9,6 +9,7 @@ import logging
 from redis import Redis
 from redis.exceptions import ResponseError
 
+from exports.compat.kombu_redis import get_redis_client
 from exports.queue import broker, holds
 
 logger = logging.getLogger(__name__)
@@ -19,7 +20,7 @@ RUN_ID_KEY = "exports:broker-run-id"
 def wake_after_broker_loss() -> None:
     """Wake queued exports if the broker was flushed, restarted or replaced since the last call."""
     with broker.open_producer() as producer:
-        client = broker.get_redis_client(producer)
+        client = get_redis_client(producer.channel)
         run_id = _get_run_id(client)
         if client.get(RUN_ID_KEY) == run_id.encode():
             return

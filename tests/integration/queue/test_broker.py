@@ -1,4 +1,4 @@
-"""Message acknowledgment and redelivery with a real worker. Contract tests for `exports.compat.celery_requests`."""
+"""Message acknowledgment and redelivery with a real worker. Contract tests for the Celery and kombu helpers."""
 
 import signal
 from pathlib import Path
@@ -7,8 +7,9 @@ import pytest
 import redis
 
 from config.dev.stack import Stack
+from exports.compat.kombu_redis import get_redis_client
 from exports.models import ExportJob, OutboxMessage
-from exports.queue import dispatcher
+from exports.queue import broker, dispatcher
 from exports.states import Status
 from tests.support.broker.messages import get_all_messages, get_unacknowledged_messages
 from tests.support.factories import ExportFactory, Recipient
@@ -143,3 +144,10 @@ def test_worker_resumes_after_broker_outage_without_redelivery(
 
     assert reload(first).attempt_count == 1
     assert get_unacknowledged_messages(empty_broker) == []
+
+
+def test_kombu_channel_exposes_the_redis_client_of_the_broker(empty_broker: redis.Redis) -> None:
+    empty_broker.set("probe", "value")
+
+    with broker.open_producer() as producer:
+        assert get_redis_client(producer.channel).get("probe") == b"value"
