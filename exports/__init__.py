@@ -1,1 +1,1 @@
-"""An export's life: created, woken, claimed, built, authorized, delivered or stopped."""
+"""Exports CRM contacts to partners over SFTP, with cancellation and crash recovery."""

@@ -36,7 +36,7 @@ from exports.states import EventKind, Status
 from reconciliation.managers import outcomes
 
 MAX_EXPORTS_PER_POLL: Final = 500
-"""The exports are sampled at random, so that none is starved."""
+"""Above this limit, each poll checks a random sample, so that no export is starved."""
 MAX_RESPONSE_BYTES: Final = 16_384
 """Larger response files are not searched for hashes."""
 COLLECTOR: Final = "rule:acknowledgment"

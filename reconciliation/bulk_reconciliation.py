@@ -118,7 +118,7 @@ def _classify(case: Case, entries: set[ListedFile], statement: PartnerStatement 
         proved = {Conclusion.COMPLETED: Group.DELIVERED, Conclusion.NOT_DELIVERED: Group.NOT_DELIVERED}
         if (group := proved.get(verdict.conclusion)) is not None:
             return group, verdict.reason
-        return Group.MISSING, "The partner did not name this file."
+        return Group.MISSING, "This file is not in the partner's list."
     if difference := _find_difference(statement, case.files[0]):
         return Group.UNCLEAR, difference
     verdict = evaluate(_with_statement(case, statement), Evaluator.USER)
@@ -130,7 +130,7 @@ def _classify(case: Case, entries: set[ListedFile], statement: PartnerStatement 
         _with_statement(case, statement.model_copy(update={"sha256": case.files[0].sha256})), Evaluator.USER
     )
     if verdict_with_hash.conclusion is Conclusion.COMPLETED:
-        return Group.NAMED, "The partner has a file of this name, but did not say what is in it."
+        return Group.NAMED, "The partner has a file of this name, but its list does not identify the content."
     return Group.UNCLEAR, verdict_with_hash.reason
 
 

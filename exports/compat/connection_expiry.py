@@ -2,6 +2,8 @@
 
 A connection whose rewind check was incomplete must serve the current task but not the next. `CONN_MAX_AGE` applies to
 all connections, and `close()` would fail the query that opened the connection. Django is pinned to one feature release.
+
+Contract test: tests/integration/resilience/test_connection_expiry.py.
 """
 
 import time

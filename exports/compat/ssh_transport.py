@@ -2,7 +2,7 @@
 
 - paramiko waits forever if the server does not respond to the authentication service request.
 - It misses an authentication response that arrives before it starts waiting.
-- It knows Curve25519 key exchange only by its pre-standard name, not by the name in RFC 8731.
+- It supports Curve25519 key exchange only by its pre-standard name, not by the name in RFC 8731.
 - It discards the server's algorithm lists, which are needed to explain a failed negotiation.
 
 The contract tests are in tests/integration/delivery/test_ssh_transport.py. requirements/base.in has the upper bound.

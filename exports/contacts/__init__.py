@@ -1,1 +1,1 @@
-"""Where contacts come from: the built-in table, CSV import, and the builder of an export's file."""
+"""The contact store: fields, normalization, search, file imports and database syncs."""

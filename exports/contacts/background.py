@@ -1,4 +1,4 @@
-"""The periodic jobs behind imports. The table is the queue, so a lost broker message loses no import."""
+"""The periodic jobs that run imports. The table is the queue, so a lost broker message loses no import."""
 
 import uuid
 from datetime import timedelta

@@ -1,6 +1,6 @@
 """Renames, converts and deletes fields. None of this is allowed once a contract uses the field (I11).
 
-A conversion or deletion rewrites stored values, so it runs as an import whose table is the field itself.
+A conversion or deletion rewrites stored values, so it runs as an import that reads the field's current values.
 """
 
 from collections.abc import Iterator
@@ -31,7 +31,7 @@ from exports.states import FieldType, Status
 
 def find_partners_using(field: ContactField) -> list[str]:
     """Return the names of the partners with any contract version that uses a field."""
-    uses = Q(terms__notice_fields__contains=[field.key])
+    uses = Q()
     for part in ("columns", "filters"):
         uses |= Q(terms__contains={part: [{"field": field.key}]}) | Q(terms__contains={part: [field.key]})
     versions = DestinationContract.objects.filter(uses, destination__tenant_id=field.tenant_id)

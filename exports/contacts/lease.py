@@ -29,7 +29,7 @@ def lease_expiry() -> CombinedExpression:
 
 
 class ImportLease:
-    """Renews the lease from a thread with its own connection, since the import's transaction is not yet visible.
+    """Renews the lease from a thread with its own connection, outside the import's uncommitted transaction.
 
     Attributes:
         owned: Selects the import only while this attempt owns it. Every status change is fenced by this condition.

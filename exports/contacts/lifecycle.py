@@ -81,8 +81,8 @@ def dismiss_import(record: ContactImport, dismissed_by: str) -> bool:
     return is_dismissed
 
 
-def cancel_open_imports(tenant_id: UUID, reason: str) -> None:
-    """Delete a tenant's stored files. Their imports end as Failed, which notifies users that they must repeat them."""
+def fail_open_imports(tenant_id: UUID, reason: str) -> None:
+    """Fail a tenant's unfinished imports and delete their files. Queued imports without a file are kept."""
     unfinished = ContactImport.objects.filter(tenant_id=tenant_id)
     finish_imports(unfinished.exclude(status=ImportStatus.QUEUED, size=None), ImportStatus.FAILED, detail=reason)
 

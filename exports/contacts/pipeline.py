@@ -30,7 +30,7 @@ from exports.states import FieldType
 
 COUNTS: Final = ("added", "changed", "unchanged", "deleted", "invalid", "skipped", "unreadable")
 MAX_LISTED_PROBLEMS: Final = 100
-"""The number of rows that a report lists of each kind. All rows are counted."""
+"""The maximum number of listed rows per kind of problem. Further rows are only counted."""
 MAX_BATCH_BYTES: Final = 4 * 1024 * 1024
 
 _SCAN_PERCENT: Final = 50

@@ -25,7 +25,7 @@ from exports.contacts.lease import Progress
 from exports.contacts.readers import to_text
 from exports.contacts.uploads import MAX_FILE_BYTES, TOO_LARGE
 from exports.credentials import decrypt
-from exports.database.sessions import limit_waits
+from exports.database.sessions import apply_response_timeout
 from exports.models import DatabaseEngine, DatabaseSync, TlsMode
 from exports.network import AddressError, resolve
 
@@ -74,7 +74,7 @@ def download(sync: DatabaseSync, file: IO[bytes], checkpoint: Progress) -> None:
 
 def _query_postgresql(sync: DatabaseSync, addresses: Sequence[str], password: str) -> _Batches:
     with closing(_connect_postgresql(sync, addresses, password)) as connection:
-        limit_waits(connection, READ_TIMEOUT_SECONDS)
+        apply_response_timeout(connection, READ_TIMEOUT_SECONDS)
         connection.read_only = True
         connection.execute(f"SET LOCAL statement_timeout = '{READ_TIMEOUT_SECONDS}s'; SET LOCAL datestyle = ISO")
         # Python's types cannot represent every value, such as the date 'infinity'.

@@ -1,4 +1,4 @@
-"""Finds the table in a file: its header, its rows, and the notes that reports put above and below them."""
+"""Finds the table in a file: its header, its rows, and any title or footer lines around them."""
 
 import io
 import re

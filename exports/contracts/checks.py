@@ -101,7 +101,7 @@ def check_time_zone(value: str) -> str:
 def check_temporary_name(value: str) -> str:
     """Require a pattern that contains {name} once, with a prefix or suffix."""
     if value == "{name}":
-        raise ValueError("A temporary name must differ from the file's own.")
+        raise ValueError("A temporary name must differ from the final name.")
     return _check_pattern(value, "{name}")
 
 

@@ -13,7 +13,7 @@ HostKey = Annotated[str, AfterValidator(checks.check_host_key)]
 
 
 class ConnectionTerms(Terms):
-    """Where files are sent."""
+    """The server, account and folder to which files are sent."""
 
     host: Host
     """Host name or IP address of the partner's SFTP server."""

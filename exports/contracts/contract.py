@@ -108,7 +108,7 @@ class Contract(DeliveryTerms, FileTerms, SelectionTerms, ConnectionTerms):
 
     @property
     def location(self) -> str:
-        """The user, host and folder, within which a unique name is never given to two delivery keys."""
+        """The user, host and folder: the scope within which file names must be unique."""
         return f"{self.user}@{self.host.lower()}:{self.folder}"
 
     def final_name(self, delivery_key: str, file_time: datetime | None = None, number: int = 1) -> str:

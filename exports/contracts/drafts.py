@@ -51,7 +51,7 @@ class Draft:
         return {**self._base, **self.record.changes}
 
     @property
-    def is_overtaken(self) -> bool:
+    def is_outdated(self) -> bool:
         """Whether another version was proposed after the draft was started."""
         return bool(self.record.base_version != self._versions.latest_number)
 
@@ -102,7 +102,7 @@ def _validate(groups: Iterable[type[Terms]], terms: Mapping[str, Any]) -> list[t
 
 
 def _normalize(name: str, value: Any) -> Any:
-    """Return a valid value in its stored form, so that "22" is not a change from 22. Return others unchanged."""
+    """Return a valid value in its stored form, so that "22" is not a change from 22. Invalid values are kept."""
     with suppress(ValidationError):
         return to_jsonable_python(_get_adapter(name).validate_python(value))
     return value

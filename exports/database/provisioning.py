@@ -212,7 +212,7 @@ def _ensure_schema(owner: Connection[Any], urls: ConnectionUrls) -> list[str]:
 
 
 def _transfer(admin: Connection[Any], target: sql.Composable) -> bool:
-    """Give a database or schema to the table owner. If that is not permitted, grant what is, and return False."""
+    """Transfer a database or schema to the owner role. If that is denied, try to grant access and return False."""
     try:
         admin.execute(sql.SQL("ALTER {} OWNER TO {}").format(target, _OWNER))
     except InsufficientPrivilege:

@@ -63,18 +63,18 @@ def prepare_session(connection: BaseDatabaseWrapper, **_: object) -> None:
     """
     raw = connection.connection
     try:
-        limit_waits(raw, FIRST_QUERY_SECONDS)
+        apply_response_timeout(raw, FIRST_QUERY_SECONDS)
         with connection.cursor() as cursor:  # not execute(): Django also opens connections that have no alias
             cursor.execute(_IDENTITY)
             *identity, statement_seconds = cursor.fetchone()
-        limit_waits(raw, statement_seconds)
+        apply_response_timeout(raw, statement_seconds)
         _sessions[connection] = DatabaseSession(*identity)
     except BaseException:
         connection.close()
         raise
 
 
-def limit_waits(connection: psycopg.Connection[Any], statement_seconds: float) -> None:
+def apply_response_timeout(connection: psycopg.Connection[Any], statement_seconds: float) -> None:
     """Set a response timeout slightly above the server's statement timeout. Zero means no timeout."""
     set_response_timeout(connection, statement_seconds + RESPONSE_MARGIN_SECONDS if statement_seconds else None)
 

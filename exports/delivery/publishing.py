@@ -241,7 +241,7 @@ class PartnerDelivery:
         return observed
 
     def _remove_old_control_files(self, session: SftpSession, observed: dict[str, StatResult]) -> dict[str, StatResult]:
-        """Remove control files that would otherwise vouch for the new data, last first; return their new state."""
+        """Remove the previous delivery's control files in reverse order, and return their new stat results."""
         names = [file.name for file in reversed(self._case.files[1:]) if observed[file.name].found is Found.PRESENT]
         for name in names:
             remove_control_file(session, self._contract, name, self._attempt_id, self._recorder)

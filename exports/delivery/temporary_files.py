@@ -17,7 +17,7 @@ from uuid import UUID
 from exports.contracts.contract import Contract
 from exports.delivery.delivery_connection import RetryableError
 from exports.delivery.session import OpenFile, SftpSession
-from exports.delivery.verdicts.control_files import write_control_file
+from exports.delivery.verdicts.control_files import render_control_file
 from exports.delivery.verdicts.evidence import Found, Reply, ServerResponse, StatResult
 from exports.delivery.verdicts.facts import ExpectedFile
 from exports.failpoints import failpoint
@@ -52,7 +52,7 @@ def list_local_files(
     contract: Contract, files: Sequence[ExpectedFile], open_data: Callable[[], BinaryIO]
 ) -> list[File]:
     """Return the files of a delivery: the data file, then its control files."""
-    contents = [write_control_file(each.content, files[0]) for each in contract.control_files]
+    contents = [render_control_file(each.content, files[0]) for each in contract.control_files]
     controls = [File(file, partial(io.BytesIO, content)) for file, content in zip(files[1:], contents, strict=True)]
     return [File(files[0], open_data), *controls]
 

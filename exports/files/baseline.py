@@ -34,7 +34,7 @@ def apply_contract_change(
 
 
 def resend_all(destination_id: UUID) -> None:
-    """Put every key in doubt: the next delta has a row for each selected contact and a removal for every other key."""
+    """Make the next delta contain every selected contact, and a removal for every other key in the baseline."""
     _flag_files(destination_id, needs_resend=True)
 
 

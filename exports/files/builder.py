@@ -64,7 +64,7 @@ SETTINGS: Final = {
 _NON_BLOCKING: Final = 1
 _UNTRANSLATABLE_CHARACTER: Final = "22P05"
 _FAILURES: Final = {
-    "57014": "The database cancelled the build: it took too long, or an administrator ended it.",
+    "57014": "The database canceled the build: it took too long, or an administrator ended it.",
     "42501": "The worker's database role may not read the contacts. Run provision_roles.",
     "53100": "The disk of the database is full.",
 }
@@ -109,7 +109,7 @@ def build(
         name: The file's name at the partner.
         day: The date for header and trailer records. Defaults to today in the contract's time zone.
         conditions: Narrows the contract's selection with further conditions.
-        numbers: Narrows it to these contact numbers.
+        numbers: Narrows the selection to these contact numbers.
         progress: Called with the rows and bytes written so far, after each block.
 
     Raises:

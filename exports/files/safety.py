@@ -11,7 +11,7 @@ from exports.contracts.selection import SelectionTerms
 from exports.files.counts import BuildCounts
 
 TOLERANCE_PERCENT: Final = 10
-"""A released export is built again, and contacts may have changed a little by then."""
+"""How far a finding may differ from a released finding, because contacts can change before the rebuild."""
 MAX_SIZE_FACTOR: Final = 2
 
 

@@ -42,7 +42,7 @@ class ContactQuery:
 
     Attributes:
         conditions: Narrows the contract's selection with further conditions.
-        numbers: Narrows it to these contact numbers. None means no restriction; an empty list selects no contacts.
+        numbers: Narrows the selection to these contact numbers. None means no restriction; [] selects no contacts.
 
     """
 

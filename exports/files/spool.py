@@ -97,12 +97,12 @@ def _require_private(status: os.stat_result, directory: Path) -> None:
 
 
 def require_space() -> None:
-    """Raise SpoolError if the spool's disk has less free space than EXPORT_SPOOL_FLOOR_BYTES."""
-    floor = get_settings().spool_min_free_bytes
+    """Raise SpoolError if the spool's disk has less free space than EXPORT_SPOOL_MIN_FREE_BYTES."""
+    min_free = get_settings().spool_min_free_bytes
     with open_spool() as directory:
         status = os.fstatvfs(directory)
-    if status.f_bavail * status.f_frsize < floor:
-        raise SpoolError(f"The disk of the spool directory has less than {floor} bytes free.")
+    if status.f_bavail * status.f_frsize < min_free:
+        raise SpoolError(f"The disk of the spool directory has less than {min_free} bytes free.")
 
 
 @contextmanager

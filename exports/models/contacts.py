@@ -36,7 +36,7 @@ class ContactStore(models.Model):
     ciphertext = models.BinaryField()
     """The encrypted key of the tenant's keyed hashes. Rotating CREDENTIAL_KEYS re-encrypts it, so hashes stay valid."""
     revision = models.BigIntegerField(db_default=0)
-    """Increases with every change to the contacts, which invalidates earlier import previews."""
+    """Increases with every change to the contacts, and identifies the snapshot that a file was built from."""
     imported_at = models.DateTimeField(null=True)
     """When the last import completed."""
 

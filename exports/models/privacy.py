@@ -10,7 +10,7 @@ from exports.models.base import ClockTimestamp, unconstrained_foreign_key
 
 
 class RequestKind(models.TextChoices):
-    """What a person has requested. Both kinds suppress the person."""
+    """The kind of privacy request. Both kinds suppress the person."""
 
     OBJECTION = "Objection", gettext_lazy("Objection")
     ERASURE = "Erasure", gettext_lazy("Erasure")

@@ -19,7 +19,7 @@ class Selection(models.Model):
     conditions = models.JSONField()
     """A list of the JSON of exports.contracts.selection.Condition."""
     numbers = ArrayField(models.BigIntegerField(), null=True)
-    """The numbers of the listed contacts. None means no list; an empty list selects nobody."""
+    """The numbers of the listed contacts. None means no list; an empty list selects no contacts."""
     unknown_count = models.PositiveIntegerField()
     """How many of the listed IDs matched no contact. These IDs are not stored."""
     erased_count = models.PositiveIntegerField(default=0)

@@ -1,1 +1,1 @@
-"""Suppressions, erasure, disclosure records, notices to partners and retention."""
+"""Suppressions, erasure, disclosure records and notices to partners."""

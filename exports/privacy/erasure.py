@@ -3,7 +3,7 @@
 from typing import Final
 from uuid import UUID
 
-from exports.contacts.lifecycle import cancel_open_imports
+from exports.contacts.lifecycle import fail_open_imports
 from exports.contacts.locks import lock_store, wait_for_lock
 from exports.contacts.store import delete_contacts
 from exports.models import Destination, PrivacyRequest, RequestKind
@@ -22,7 +22,7 @@ MAX_LOCK_WAIT_SECONDS: Final = 20
 
 def stop_imports(tenant_id: UUID) -> None:
     """End a tenant's unfinished imports and delete their files, which may contain the person to erase."""
-    cancel_open_imports(tenant_id, "A person who may be in this file was erased. Import the file again.")
+    fail_open_imports(tenant_id, "A person who may be in this file was erased. Import the file again.")
 
 
 def start_erasure(request: PrivacyRequest) -> None:

@@ -17,7 +17,7 @@ Identifiers = dict[str, str]
 """The identifying cells of one row, by column header, exactly as written."""
 
 MIN_POSTAL_FIELDS: Final = frozenset({"family_name", "street"})
-"""With fewer fields, a partner could take a name or an address for another person's."""
+"""The fields required to identify a person by postal address. Fewer fields could match another person."""
 _CELLS: Final = sql.SQL("""
 SELECT DISTINCT {cells}
 FROM unnest({contact_ids}::bigint[], {revisions}::bigint[]) sent (contact_id, revision),

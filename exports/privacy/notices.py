@@ -99,7 +99,7 @@ def _send(notice: PrivacyNotice, content: Content) -> str:
     if not content.files:
         raise NoticeError(_("No export with this person counts as received any more. You can dismiss the notice."))
     if not content.identifiers:
-        raise NoticeError(_("We hold no value by which this partner knows the person. Contact the partner."))
+        raise NoticeError(_("No stored value identifies the person to this partner. Contact the partner."))
     contract = find_contract(notice.destination.active_contract_id)
     if contract is None or not contract.notices_to:
         raise NoticeError(_("The contract has no address for notices. Add one, or contact the partner."))

@@ -16,7 +16,7 @@ from exports.errors import ExportError
 from exports.models import Contact, PrivacyRequest
 
 MAX_MATCHES: Final = 100
-"""An address that more contacts share is a placeholder, such as noemail@example.com, and not a person's."""
+"""An address shared by more contacts than this is treated as a placeholder, such as noemail@example.com."""
 
 
 class SubjectError(ExportError):

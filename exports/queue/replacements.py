@@ -32,11 +32,8 @@ def find_replacement_conflict(job: ExportJob, contract: Contract) -> str:
             return UNREADABLE
         if earlier.is_sequential:
             return SEQUENTIAL
-        if (earlier.host.lower(), earlier.port, earlier.folder) != (
-            contract.host.lower(),
-            contract.port,
-            contract.folder,
-        ):
+        is_same_server = earlier.host.lower() == contract.host.lower() and earlier.port == contract.port
+        if not is_same_server or earlier.folder != contract.folder:
             return MOVED
         if (earlier.compression, bool(earlier.pgp_keys)) != (contract.compression, bool(contract.pgp_keys)):
             return REPACKAGED

@@ -1,5 +1,5 @@
 -- Transition: Running → Stopped, with its Stopped event.
--- Guard: the attempt owns the job, and a recorded stop request.
+-- Guard: the attempt owns the job, which has a stop request.
 -- Locks: the job's row.
 -- Role: exports_worker
 -- Returns: one row: the attempt's ID; no row when the attempt no longer owns the job or there is no stop request.

@@ -1,4 +1,4 @@
-"""Fencing: prevent earlier attempts from publishing after this one (I8, I12).
+"""Fencing: prevent earlier attempts from publishing after a later attempt (I8, I12).
 
 A worker can freeze between recording "about to publish" and its rename, lose its lease, and resume much later. Removing
 its temporary files leaves it nothing to rename. Where that is impossible, the later attempt waits out its deadline.

@@ -31,7 +31,7 @@ def find_unreleased(job: ExportJob, contract: Contract, file: ExportFile) -> lis
 
 
 def _load_released(job: ExportJob) -> list[Finding]:
-    """Return the findings released for this version of the export, and the invalid shares accepted for its partner."""
+    """Return the findings released for this export version, and INVALID_VALUES findings released for its partner."""
     holds = Hold.objects.filter(cause=HoldCause.GUARD, job_id__isnull=False, ended_at__isnull=False)
     own = _parse_findings(holds.filter(job_id=job.id, version=job.version))
     # The share of invalid values in a narrowed export is no measure of the whole selection.

@@ -90,7 +90,7 @@ def _reject(job: ExportJob, rejection: Reject) -> None:
     ExportJob.objects.reject(job_id=job.id, checked_version=job.version, reasons=rejection.reasons)
     failpoint("reject.after")
     for reason in rejection.reasons:
-        metrics.rejections.labels(REJECTION_LABELS.get(reason, "own_policy")).inc()
+        metrics.rejections.labels(REJECTION_LABELS.get(reason, "custom_policy")).inc()
     logger.info("export_rejected", extra={"reasons": rejection.reasons})
 
 

@@ -1,5 +1,5 @@
 -- Transition: Running → Stopped by takeover, with its StoppedByRecovery event.
--- Guard: the attempt owns the job, lease expired, a stop request recorded.
+-- Guard: the attempt owns the job, its lease has expired, and the job has a stop request.
 -- Locks: the job's row.
 -- Role: exports_worker
 -- Returns: one row: the attempt's ID; no row if the guard fails.

@@ -8,7 +8,7 @@ from exports.contracts.delivery import ControlContent
 from exports.delivery.verdicts.facts import ExpectedFile
 
 
-def write_control_file(content: ControlContent, data: ExpectedFile) -> bytes:
+def render_control_file(content: ControlContent, data: ExpectedFile) -> bytes:
     """Return the content of a control file for the data file."""
     match content:
         case ControlContent.EMPTY:
@@ -28,6 +28,6 @@ def list_files(contract: Contract, data: ExpectedFile) -> tuple[ExpectedFile, ..
     """Return every file of a delivery in the order of publishing: the data file, then its control files."""
     files = [data]
     for control in contract.control_files:
-        content = write_control_file(control.content, data)
+        content = render_control_file(control.content, data)
         files.append(ExpectedFile(control.get_name(data.name), len(content), hashlib.sha256(content).hexdigest()))
     return tuple(files)

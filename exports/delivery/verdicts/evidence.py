@@ -43,7 +43,6 @@ class NotPublishedReason(StrEnum):
 
     NAME_TAKEN = "name_taken"
     ORIGINAL_DELIVERED = "original_delivered"
-    SERVER_REFUSED = "server_refused"
     NO_CONNECTION = "no_connection"
     DEADLINE = "deadline"
     SHUTDOWN = "shutdown"
@@ -52,7 +51,7 @@ class NotPublishedReason(StrEnum):
 
 
 class Binding(StrEnum):
-    """What an acknowledgment is tied to. KEY: only the file name, which several deliveries can share."""
+    """The delivery that an acknowledgment identifies. KEY means that it could be any delivery with that file name."""
 
     ATTEMPT = "attempt"
     ORIGINAL = "original"

@@ -28,7 +28,7 @@ MAX_CHECK_DELAY_SECONDS: Final = 3_600.0
 
 @dataclass(frozen=True)
 class ExpectedFile:
-    """A file an attempt was authorized to deliver: final name, bytes and SHA-256 (hex)."""
+    """The final name, size and hexadecimal SHA-256 of a file that an attempt is authorized to deliver."""
 
     name: str
     size: int

@@ -63,7 +63,7 @@ class Evaluator(StrEnum):
     ATTEMPT = "attempt"
     RECOVERY = "recovery"
     ACKNOWLEDGER = "acknowledger"
-    USER = "person"
+    USER = "user"
 
 
 @dataclass(frozen=True)
@@ -268,7 +268,7 @@ def _evaluate_denial(case: Case, observed: Verdict) -> Verdict:
 
 
 def _identifies(case: Case, statement: PartnerStatement) -> bool:
-    """Whether a statement describes our file, and no other that was sent under the same name."""
+    """Return whether a statement matches this attempt's file and no other file sent under the same name."""
     described = StatResult(found=Found.PRESENT, size=statement.size, sha256=statement.sha256)
     agreed = case.contract.size_identifies
     others = filter(None, (case.original, *case.namesakes))

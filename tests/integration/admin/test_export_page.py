@@ -70,7 +70,7 @@ def _canceled(destination: Destination) -> ExportJob:
 def _refused(destination: Destination) -> ExportJob:
     export = ExportFactory.create(destination=destination, delivering=True)
     text = "The server does not let us write to /in: Permission denied. Ask the partner to allow it."
-    transitions.append_evidence(export, seen.NotPublished(reason=seen.NotPublishedReason.SERVER_REFUSED, text=text))
+    transitions.append_evidence(export, seen.NotPublished(reason=seen.NotPublishedReason.DEADLINE, text=text))
     return transitions.finish(export, Status.FAILED, FailureReason.NOT_DELIVERED, evidence=[])
 
 

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 from django.utils import timezone
 
-from exports.contacts.lifecycle import cancel_open_imports, start_sync
+from exports.contacts.lifecycle import fail_open_imports, start_sync
 from exports.models import Contact, ContactImport, DatabaseSync, Tenant
 from exports.network import LOOPBACK_NETWORKS
 from tests.support.console.pages import fill, text_of
@@ -195,7 +195,7 @@ def test_unconfirmed_change_is_not_applied_on_schedule(manager: RoleClient, tena
     crm.execute("UPDATE people SET notes = 'unreviewed'")
     start_sync(DatabaseSync.objects.get(), "user:ann", needs_review=True)
     run_imports()
-    cancel_open_imports(tenant.id, "The preview was wrong.")
+    fail_open_imports(tenant.id, "The preview was wrong.")
 
     DatabaseSync.objects.update(next_run_at=timezone.now())
     run_imports()
