@@ -12,6 +12,38 @@ validation:
   anchors: warn
 
 markdown_extensions:
-  - pymdownx.superfences
+  - pymdownx.superfences:
+      custom_fences:
+        - name: mermaid
+          class: mermaid
+          format: !!python/name:pymdownx.superfences.fence_code_format
   - toc:
       permalink: true
+
+nav:
+  - Home: index.md
+  - Tutorial: tutorial.md
+  - How-to guides:
+      - operating.md
+      - contacts.md
+      - partners.md
+      - names-and-deltas.md
+      - privacy.md
+      - team.md
+      - integrating.md
+  - Deployment:
+      - running.md
+      - backups.md
+      - runbook.md
+  - Reference:
+      - settings.md
+      - commands.md
+      - statuses.md
+      - metrics.md
+      - glossary.md
+  - Internals:
+      - design.md
+      - architecture.md
+      - security.md
+      - performance.md
+      - first-change.md

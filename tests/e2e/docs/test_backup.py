@@ -1,4 +1,4 @@
-"""The guide's backup, taken while exports run, restored on another server, and compared with the first."""
+"""Run the backup and restore commands in docs/backups.md while exports are being delivered."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from config.dev.processes import PROJECT
 from config.dev.stack import make_environment
 from exports.models import ExportJob
 from exports.states import Role, Status
-from tests.support.docs.pages import blocks
+from tests.support.docs.pages import get_example
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.processes import running_dispatcher, running_worker, worker_environment
 
@@ -32,13 +32,13 @@ pytestmark = [
     pytest.mark.usefixtures("empty_broker"),
     pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "dispatcher"]),
 ]
-EXPORTS = 12
+EXPORT_COUNT = 12
 
 
 @pytest.fixture
-def second(tmp_path: Path) -> Iterator[dict[str, str]]:
-    """Run an empty server; yield what a process needs that is to use it."""
-    directory = StackDirectory(tmp_path / "second")
+def new_server(tmp_path: Path) -> Iterator[dict[str, str]]:
+    """Start an empty PostgreSQL server, and yield the environment variables for connecting to it."""
+    directory = StackDirectory(tmp_path / "new_server")
     try:
         postgres = Postgres(directory, options=NON_DURABLE_OPTIONS)
         postgres.start()
@@ -47,11 +47,11 @@ def second(tmp_path: Path) -> Iterator[dict[str, str]]:
         directory.remove()
 
 
-def run_block(words: str, environment: Mapping[str, str], directory: Path) -> str:
-    """Run the one block of the guide that has these words, in a directory of its own; return what it printed."""
-    (block,) = [body for body in blocks(PROJECT / "docs/backups.md", "sh") if words in body]
+def run_example(program: str, environment: Mapping[str, str], directory: Path) -> str:
+    """Run the backup guide's shell example that calls `program`, and return its output."""
+    block = get_example("backups.md", program, "sh")
     path = [str(PROJECT), str(Path(sys.executable).parent), str(find_postgres_programs()), os.environ["PATH"]]
-    done = subprocess.run(
+    result = subprocess.run(
         ["/bin/sh", "-ec", block],
         cwd=directory,
         env={**environment, "PATH": ":".join(path)},
@@ -60,40 +60,43 @@ def run_block(words: str, environment: Mapping[str, str], directory: Path) -> st
         check=False,
         timeout=120,
     )
-    assert done.returncode == 0 or words == "diff", done.stdout + done.stderr  # diff ends with 1 where it found any
-    return done.stdout
+    # diff exits with status 1 if the files differ.
+    assert result.returncode == 0 or program == "diff", result.stdout + result.stderr
+    return result.stdout
 
 
-def test_a_backup_taken_while_exports_run_is_whole_elsewhere_and_tells_what_came_after_it(
-    stack: Stack, spool: Path, recipient: Recipient, second: dict[str, str], tmp_path: Path
+def test_live_backup_restores_consistently_and_diff_lists_later_exports(
+    stack: Stack, spool: Path, recipient: Recipient, new_server: dict[str, str], tmp_path: Path
 ) -> None:
-    own = worker_environment(stack.broker.url(), spool)
+    worker_settings = worker_environment(stack.broker.url(), spool)
     database = connection.settings_dict["NAME"]
-    first = stack.postgres.url(Role.OWNER, database)
+    old_server_url = stack.postgres.url(Role.OWNER, database)
     completed = ExportJob.objects.filter(status=Status.COMPLETED)
-    for _ in range(EXPORTS):
+    for _ in range(EXPORT_COUNT):
         ExportFactory.create(destination=recipient.destination)
-    dispatching = worker_environment(stack.broker.url(), spool, "dispatcher")
+    dispatcher_settings = worker_environment(stack.broker.url(), spool, "dispatcher")
     with (
-        running_dispatcher(dispatching, tmp_path / "sent.log"),
-        running_worker(own, tmp_path / "worker.log", slots=1) as worker,
+        running_dispatcher(dispatcher_settings, tmp_path / "sent.log"),
+        running_worker(worker_settings, tmp_path / "worker.log", slots=1) as worker,
     ):
         worker.until(completed.exists)
         before = {str(job.id) for job in completed.all()}
-        run_block(
+        run_example(
             "pg_dump",
             make_environment("config.settings.local", lambda role: stack.postgres.url(role, database)),
             tmp_path,
         )
         after = {str(ExportFactory.create(destination=recipient.destination).id) for _ in range(2)}
-        worker.until(lambda: completed.count() == EXPORTS + len(after))
+        worker.until(lambda: completed.count() == EXPORT_COUNT + len(after))
 
-    run_block("pg_restore", second, tmp_path)
+    run_example("pg_restore", new_server, tmp_path)
     command = [sys.executable, "manage.py", "audit_exports"]
-    audited = subprocess.run(command, cwd=PROJECT, env=second, capture_output=True, text=True, check=False, timeout=120)
-    assert "rewind_not_reviewed" in audited.stdout
-    assert "violations: 1\n" in audited.stdout
-    different = run_block("diff", second | {"FIRST_SERVER": first}, tmp_path)
-    ids = {line.split()[1] for line in different.splitlines() if line.startswith(("<", ">"))}
+    audit = subprocess.run(
+        command, cwd=PROJECT, env=new_server, capture_output=True, text=True, check=False, timeout=120
+    )
+    assert "rewind_not_reviewed" in audit.stdout
+    assert "violations: 1\n" in audit.stdout
+    diff = run_example("diff", new_server | {"FIRST_SERVER": old_server_url}, tmp_path)
+    ids = {line.split()[1] for line in diff.splitlines() if line.startswith(("<", ">"))}
     assert after <= ids
     assert not before & ids

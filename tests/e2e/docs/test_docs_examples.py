@@ -1,4 +1,4 @@
-"""The examples of the guides, run as they stand there."""
+"""Run the Python examples in docs/integrating.md."""
 
 from __future__ import annotations
 
@@ -15,12 +15,11 @@ from config.dev.processes import PROJECT
 from exports.actions.change_contract import ApprovalResult
 from exports.conf import get_settings
 from exports.models import DestinationContract
-from exports.queue.policy import Allow, PolicyHold
-from exports.queue.policy import Reject as Refused
+from exports.queue.policy import Allow, PolicyHold, Reject
 from exports.states import Status
 from reconciliation.polling import poll_destination
 from tests.support.contracts import ANN, BOB, confirm
-from tests.support.docs.pages import block_with
+from tests.support.docs.pages import get_example
 from tests.support.factories import DestinationFactory, ExportFactory, Recipient
 from tests.support.processes import worker_environment
 from tests.support.queries import evaluate_policy, reload
@@ -41,45 +40,41 @@ OLD_AGENCY = "00000000-0000-0000-0000-0000000000a9"
 
 @pytest.fixture
 def acme(monkeypatch: pytest.MonkeyPatch) -> ModuleType:
-    """Return the module of a company's own classes."""
+    """Return an empty, importable module for the example policy."""
     module = ModuleType("acme")
     monkeypatch.setitem(sys.modules, "acme", module)
     return module
 
 
-def _use(module: ModuleType, words: str, settings: Any, **which: Any) -> None:
-    exec(block_with("integrating.md", words), module.__dict__)  # noqa: S102 - the guide's own example
-    settings.EXPORTS = replace(get_settings(), **which)
-
-
-def test_a_policy_of_the_guide_allows_holds_and_refuses(acme: ModuleType, recipient: Recipient, settings: Any) -> None:
-    _use(acme, "class OfficeHours", settings, policy="acme.OfficeHours")
-    refused = ExportFactory.create(
+def test_example_policy_allows_holds_and_rejects_exports(acme: ModuleType, recipient: Recipient, settings: Any) -> None:
+    exec(get_example("integrating.md", "class OfficeHours"), acme.__dict__)  # noqa: S102 - runs the documented example
+    settings.EXPORTS = replace(get_settings(), policy="acme.OfficeHours")
+    rejected = ExportFactory.create(
         destination=DestinationFactory.create(id=OLD_AGENCY, tenant=recipient.tenant, name="old")
     )
-    hours: Any = acme.OfficeHours
+    policy: Any = acme.OfficeHours
 
-    hours.now = staticmethod(lambda: datetime(2030, 1, 4, 12, tzinfo=UTC))
+    policy.now = staticmethod(lambda: datetime(2030, 1, 4, 12, tzinfo=UTC))
     assert isinstance(evaluate_policy(ExportFactory.create(destination=recipient.destination)), Allow)
-    assert evaluate_policy(refused) == Refused(("We no longer work with this agency.",))
-    hours.now = staticmethod(lambda: datetime(2030, 1, 6, 12, tzinfo=UTC))
+    assert evaluate_policy(rejected) == Reject(("We no longer work with this agency.",))
+    policy.now = staticmethod(lambda: datetime(2030, 1, 6, 12, tzinfo=UTC))
     assert evaluate_policy(ExportFactory.create(destination=recipient.destination)) == PolicyHold(
-        "Nothing goes out on a Sunday.", until=datetime(2030, 1, 7, tzinfo=UTC)
+        "Exports are not sent on Sundays.", until=datetime(2030, 1, 7, tzinfo=UTC)
     )
 
 
 @pytest.mark.processes
-def test_a_destination_proposed_as_the_guide_does_receives_an_export_once_another_person_confirms_it(
+def test_partner_created_by_example_script_receives_export_after_approval(
     stack: Stack, spool: Path, recipient: Recipient, local_worker: LocalWorker, partner: PartnerAccount
 ) -> None:
     terms = {name: value for name, value in recipient.contract.terms.items() if name != "credential_id"}
-    printed = in_the_shell(
+    contract_id = run_in_shell(
         worker_environment(stack.broker.url(), spool, "api"),
-        f"""{block_with("integrating.md", "def propose")}
+        f"""{get_example("integrating.md", "def propose")}
 tenant, secret = Tenant.objects.get(id="{recipient.tenant.id}"), Secret(password={partner.password!r})
 print(propose(tenant, "agency", secret, "{ANN}", **{terms!r}).id)""",
     )
-    proposed = DestinationContract.objects.get(id=printed)
+    proposed = DestinationContract.objects.get(id=contract_id)
     job = ExportFactory.create(destination=proposed.destination)
 
     run_as("acknowledger", poll_destination, proposed.destination_id)
@@ -90,11 +85,11 @@ print(propose(tenant, "agency", secret, "{ANN}", **{terms!r}).id)""",
     assert reload(job).status == Status.COMPLETED
 
 
-def in_the_shell(environment: dict[str, str], code: str) -> str:
-    """Run code where the guide says, as a process of its own under its own login; return the last line it printed."""
+def run_in_shell(environment: dict[str, str], code: str) -> str:
+    """Run code with `manage.py shell`, and return the last line of its output."""
     command = [sys.executable, "manage.py", "shell", "-c", code]
-    done = subprocess.run(
+    result = subprocess.run(
         command, cwd=PROJECT, env=environment, capture_output=True, text=True, check=False, timeout=60
     )
-    assert done.returncode == 0, done.stderr
-    return done.stdout.splitlines()[-1]
+    assert result.returncode == 0, result.stderr
+    return result.stdout.splitlines()[-1]

@@ -14,7 +14,7 @@ from exports.api.serializers import DESTINATION_ID, EXPORT_ID
 from exports.models import ClientScope, ExportJob
 from exports.states import Status
 from tests.support.browser.live_server import serving
-from tests.support.docs.pages import blocks
+from tests.support.docs.pages import find_code_blocks
 from tests.support.factories import Caller, CallerFactory, DestinationFactory, ExportFactory, UserFactory
 
 if TYPE_CHECKING:
@@ -89,7 +89,7 @@ def test_guide_shell_example_creates_and_reads_export(caller: Caller, destinatio
     if shutil.which("curl") is None:
         pytest.skip("no curl is installed here")
     settings.MIDDLEWARE = ["tests.support.browser.live_server.AsWebProcess", *settings.MIDDLEWARE]
-    (lines,) = blocks(PROJECT / "docs/integrating.md", "sh")
+    (lines,) = find_code_blocks(PROJECT / "docs/integrating.md", "sh")
     with serving() as address:
         variables = {"ADDRESS": address, "TOKEN": caller.token, "DESTINATION": str(destination.id), "NO_PROXY": "*"}
         done = subprocess.run(

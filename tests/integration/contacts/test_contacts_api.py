@@ -15,7 +15,7 @@ from exports.contacts.imports import import_file
 from exports.contacts.store import changing_contacts
 from exports.models import ClientScope, Contact, ContactImport, ImportMode, Tenant
 from tests.support.contacts import read_values, run_imports
-from tests.support.docs.pages import blocks
+from tests.support.docs.pages import find_code_blocks
 from tests.support.factories import Caller, CallerFactory, ContactFactory, ImportFactory, TenantFactory
 from tests.support.routing import RoleClient
 
@@ -184,7 +184,7 @@ def test_examples_in_the_guide_work(caller: Caller, address: str, tmp_path: Path
         "IMPORT_ID": str(uuid.uuid4()),
     }
 
-    for example in blocks(PROJECT / "docs/contacts.md", "bash"):
+    for example in find_code_blocks(PROJECT / "docs/contacts.md", "bash"):
         subprocess.run(["/bin/sh", "-ec", example], cwd=tmp_path, env=environment, check=True, timeout=60)
     run_imports()
 

@@ -20,7 +20,7 @@ from tests.support import decisions
 from tests.support.console.pages import EXPORTS, fields_of, fill, sign_in_as, text_of
 from tests.support.constants import ALIASES
 from tests.support.contacts import delete
-from tests.support.docs.pages import blocks
+from tests.support.docs.pages import find_code_blocks
 from tests.support.factories import ContactFactory, ContractFactory, DestinationFactory, ScheduleFactory, TenantFactory
 from tests.support.privacy import erase
 from tests.support.routing import RoleClient, run_as
@@ -175,7 +175,9 @@ def test_saving_a_schedule_whose_contacts_are_gone_does_not_widen_it(german: Ger
 
 
 def test_documented_example_works(german: GermanList) -> None:
-    (example,) = (block for block in blocks(PROJECT / "docs/integrating.md", "json") if '"selection"' in block)
+    (example,) = (
+        block for block in find_code_blocks(PROJECT / "docs/integrating.md", "json") if '"selection"' in block
+    )
 
     assert german.receive(german.create(**json.loads(example))) == ["ann"]
 

@@ -1,6 +1,6 @@
-"""The parts of the documentation that are made from the code: `python -m tests.support.docs.generated` writes them.
+"""Generate documentation tables from the code. Run `python -m tests.support.docs.generated` to update the pages.
 
-A part stands between `<!-- begin NAME -->` and `<!-- end NAME -->`; a test holds each equal to what the code says.
+Each table is written between the markers `<!-- begin NAME -->` and `<!-- end NAME -->`.
 """
 
 import ast
@@ -9,44 +9,45 @@ import re
 from collections.abc import Callable, Iterable
 from itertools import pairwise
 
-from config.dev.processes import PROJECT
+from prometheus_client.metrics import MetricWrapperBase
+
 from config.env import VARIABLES, Environment
 from config.processes import PROCESSES
+from exports import metrics
 from exports.conf import ExportSettings
 from exports.database.roles import DEFAULTS
 from exports.delivery.verdicts.proof_rules import RULES, UNPROVEN
 from exports.states import TRANSITIONS
+from tests.support.docs.pages import DOCS
 
-DOCS = PROJECT / "docs"
 
-
-def _table(head: Iterable[str], rows: Iterable[Iterable[str]]) -> str:
-    head = list(head)
-    lines = [head, ["---"] * len(head), *(list(row) for row in rows)]
+def _format_table(header: Iterable[str], rows: Iterable[Iterable[str]]) -> str:
+    header = list(header)
+    lines = [header, ["---"] * len(header), *(list(row) for row in rows)]
     return "\n".join(f"| {' | '.join(cells)} |" for cells in lines)
 
 
-def verdicts() -> str:
-    """Return the table of verdicts."""
+def render_verdicts() -> str:
+    """Return the table of proof rules and their verdicts."""
     rows = [(row.name, row.verdict) for row in RULES] + [("anything else", UNPROVEN)]
-    return _table(("evidence", "outcome", "because"), ((name, each.conclusion, each.reason) for name, each in rows))
+    return _format_table(("Rule", "Verdict", "Reason"), ((name, each.conclusion, each.reason) for name, each in rows))
 
 
-def _listed(values: Iterable[object]) -> str:
+def _join_sorted(values: Iterable[object]) -> str:
     return ", ".join(sorted(str(value) for value in values))
 
 
-def transitions() -> str:
-    """Return the table of transitions with the logins that may make them."""
-    rows = ((str(before or "(born)"), str(after), _listed(roles)) for (before, after), roles in TRANSITIONS.items())
-    return _table(("from", "to", "by"), rows)
+def render_transitions() -> str:
+    """Return the table of status transitions and the database roles that may perform them."""
+    rows = ((str(before or "(new)"), str(after), _join_sorted(roles)) for (before, after), roles in TRANSITIONS.items())
+    return _format_table(("From", "To", "Database roles"), rows)
 
 
-def role_defaults() -> str:
-    """Return what each login starts with."""
+def render_role_defaults() -> str:
+    """Return the table of session defaults for each database role."""
     names = sorted({name for defaults in DEFAULTS.values() for name in defaults})
     rows = ((f"`{role}`", *(defaults.get(name, "") for name in names)) for role, defaults in DEFAULTS.items())
-    return _table(("login", *(f"`{name}`" for name in names)), rows)
+    return _format_table(("Role", *(f"`{name}`" for name in names)), rows)
 
 
 def _read_field_docstrings(cls: type) -> dict[str, str]:
@@ -59,44 +60,58 @@ def _read_field_docstrings(cls: type) -> dict[str, str]:
     }
 
 
-def settings() -> str:
-    """Return the table of environment variables. Raises KeyError for a setting without a docstring."""
+def render_settings() -> str:
+    """Return the table of environment variables. Raise KeyError for a setting without a docstring."""
     docstrings = _read_field_docstrings(Environment) | _read_field_docstrings(ExportSettings)
     rows = []
     for variable, name in VARIABLES.items():
         field = Environment.model_fields.get(name)
         default = field.default if field else getattr(ExportSettings(), name)
         rows.append((f"`{variable}`", "" if default in ("", (), None) else f"`{default}`", docstrings[name]))
-    return _table(("variable", "default", "meaning"), rows)
+    return _format_table(("Variable", "Default", "Description"), rows)
 
 
-def processes() -> str:
+def render_processes() -> str:
     """Return the table of processes."""
     rows = (
-        (f"`{name}`", process.purpose, _listed(f"`exports_{role}`" for role in process.roles))
+        (f"`{name}`", process.purpose, _join_sorted(f"`exports_{role}`" for role in process.roles))
         for name, process in PROCESSES.items()
     )
-    return _table(("process", "purpose", "database roles"), rows)
+    return _format_table(("Process", "Purpose", "Database roles"), rows)
 
 
-PARTS: dict[str, Callable[[], str]] = {
-    "processes": processes,
-    "settings": settings,
-    "verdicts": verdicts,
-    "transitions": transitions,
-    "role defaults": role_defaults,
+def render_metrics() -> str:
+    """Return the table of per-process metrics."""
+    rows = []
+    for metric in vars(metrics).values():
+        if isinstance(metric, MetricWrapperBase):
+            (family,) = metric.describe()
+            name = f"{family.name}_total" if family.type == "counter" else family.name
+            labels = _join_sorted(f"`{label}`" for label in metric._labelnames)
+            rows.append((f"`{name}`", family.type, labels, family.documentation))
+    return _format_table(("Metric", "Type", "Labels", "Description"), sorted(rows))
+
+
+TABLES: dict[str, Callable[[], str]] = {
+    "metrics": render_metrics,
+    "processes": render_processes,
+    "settings": render_settings,
+    "verdicts": render_verdicts,
+    "transitions": render_transitions,
+    "role defaults": render_role_defaults,
 }
-"""Each part by its name in the documents."""
+"""The function that renders each table, by the name in its markers."""
 
 
-def filled(text: str) -> str:
-    """Return a document with every part as the code says it now."""
-    for name, make in PARTS.items():
-        pattern = rf"(?<=<!-- begin {name} -->\n).*?(?=<!-- end {name} -->)"
-        text = re.sub(pattern, lambda _, make=make: f"{make()}\n", text, flags=re.DOTALL)  # type: ignore[misc]
+def update_tables(text: str) -> str:
+    """Return a page's text with its generated tables brought up to date."""
+    for name, render in TABLES.items():
+        if match := re.search(rf"<!-- begin {name} -->(.*?)<!-- end {name} -->", text, re.DOTALL):
+            # Without the blank lines, MkDocs would treat the markers as part of the table.
+            text = f"{text[: match.start(1)]}\n\n{render()}\n\n{text[match.end(1) :]}"
     return text
 
 
 if __name__ == "__main__":
     for page in DOCS.glob("*.md"):
-        page.write_text(filled(page.read_text()))
+        page.write_text(update_tables(page.read_text()))

@@ -1,31 +1,31 @@
-"""The documents as tests read them: their text, their blocks of code, and what they name in backticks."""
-
-from __future__ import annotations
+"""Extract code blocks, inline code and commands from the documentation."""
 
 import re
 from pathlib import Path
 
 from config.dev.processes import PROJECT
 
-PAGES = sorted([PROJECT / "README.md", *(PROJECT / "docs").glob("*.md")])
-_BLOCK = re.compile(r"^```(\w+)\n(.*?)^```$", re.DOTALL | re.MULTILINE)
+DOCS = PROJECT / "docs"
+PAGES = [PROJECT / "README.md", PROJECT / "CONTRIBUTING.md", PROJECT / "SECURITY.md", *sorted(DOCS.glob("*.md"))]
+_CODE_BLOCK = re.compile(r"^```(\w+)\n(.*?)^```$", re.DOTALL | re.MULTILINE)
 
 
-def blocks(page: Path, language: str) -> list[str]:
-    return [body for name, body in _BLOCK.findall(page.read_text()) if name == language]
+def find_code_blocks(page: Path, language: str) -> list[str]:
+    """Return the contents of a page's unindented code blocks in the given language."""
+    return [body for name, body in _CODE_BLOCK.findall(page.read_text()) if name == language]
 
 
-def block_with(name: str, words: str) -> str:
-    """Return the one block of Python on a page that has these words in it."""
-    (found,) = [body for body in blocks(PROJECT / "docs" / name, "python") if words in body]
-    return found
+def get_example(page_name: str, text: str, language: str = "python") -> str:
+    """Return the only code block on a page that contains `text`."""
+    (example,) = [body for body in find_code_blocks(DOCS / page_name, language) if text in body]
+    return example
 
 
-def named(page: Path) -> list[str]:
-    """Return what stands in backticks in running text."""
-    return re.findall(r"`([^`\n]+)`", _BLOCK.sub("", page.read_text()))
+def find_inline_code(page: Path) -> list[str]:
+    """Return the contents of a page's inline code spans."""
+    return re.findall(r"`([^`\n]+)`", _CODE_BLOCK.sub("", page.read_text()))
 
 
-def commands(page: Path) -> set[str]:
-    """Return every `manage.py …` the page names, in text or in a block, up to the end of the line."""
-    return {found.strip() for found in re.findall(r"manage\.py ([^`\n#]+)", page.read_text())}
+def find_commands(page: Path) -> set[str]:
+    """Return the management commands that a page mentions, each with its arguments."""
+    return {command.strip() for command in re.findall(r"manage\.py ([^`\n#)]+)", page.read_text())}

@@ -5,7 +5,6 @@ import re
 import shutil
 import subprocess
 from pathlib import Path
-from typing import Any
 
 import yaml
 from django.core.management import get_commands
@@ -68,13 +67,16 @@ def test_stop_timeouts_exceed_drain_timeout() -> None:
     assert min(map(int, timeouts)) > ExportSettings().drain_seconds + EXIT_SECONDS
 
 
-def test_each_alert_asks_for_metrics_that_exist_and_has_its_section_in_the_runbook() -> None:
+def test_alerts_use_only_existing_metrics() -> None:
     families = list(metrics.REGISTRY.collect())
     known = {f"exports_{name}" for name in (*GAUGES, "database_up", "broker_up")}
     known |= {sample.name for family in families for sample in family.samples}
     known |= {name for family in families for name in (family.name, f"{family.name}_total")}
     assert {name for rule in RULES for name in re.findall(r"exports_\w+", rule["expr"])} <= known
+
+
+def test_each_alert_links_to_its_runbook_section() -> None:
     sections = re.findall(r"^## (\w+)$", (PROJECT / "docs/runbook.md").read_text(), re.MULTILINE)
     assert sections == [rule["alert"] for rule in RULES]
-    links: list[Any] = [rule["annotations"]["runbook"] for rule in RULES]
+    links = [rule["annotations"]["runbook"] for rule in RULES]
     assert links == [f"docs/runbook.md#{section.lower()}" for section in sections]

@@ -1,0 +1,101 @@
+"""The documentation is consistent with the code."""
+
+import re
+from enum import StrEnum
+from pathlib import Path
+
+import pytest
+from django.core.management import get_commands, load_command_class
+
+from config.dev.processes import PROJECT
+from config.env import VARIABLES
+from exports.access import GROUPS
+from exports.models import ClientScope
+from exports.operations.prometheus import GAUGES
+from exports.states import TRANSITIONS, CancellationOutcome, FailureReason, HoldCause, Status
+from tests.support.docs.generated import TABLES, update_tables
+from tests.support.docs.pages import DOCS, PAGES, find_commands, find_inline_code, get_example
+
+for_each_page = pytest.mark.parametrize("page", PAGES, ids=[page.name for page in PAGES])
+PATH_SUFFIXES = (".py", ".md", ".sql", ".yml", ".in", ".txt", ".service", "Dockerfile", "/")
+
+
+@for_each_page
+def test_generated_tables_are_up_to_date(page: Path) -> None:
+    assert page.read_text() == update_tables(page.read_text()), "Run: python -m tests.support.docs.generated"
+
+
+def test_each_generated_table_appears_once() -> None:
+    text = "".join(page.read_text() for page in PAGES)
+
+    assert {name: text.count(f"<!-- begin {name} -->") for name in TABLES} == dict.fromkeys(TABLES, 1)
+
+
+@for_each_page
+def test_relative_links_point_to_existing_files(page: Path) -> None:
+    links = re.findall(r"\]\(([^)#:\s]+)(?:#[^)]*)?\)", page.read_text())
+
+    assert [link for link in links if not (page.parent / link).exists()] == []
+
+
+@for_each_page
+def test_documented_paths_exist(page: Path) -> None:
+    paths = [code for code in find_inline_code(page) if re.fullmatch(r"[\w.-]+/[\w./-]*", code)]
+
+    assert [path for path in paths if path.endswith(PATH_SUFFIXES) and not (PROJECT / path).exists()] == []
+
+
+@for_each_page
+def test_documented_commands_and_options_exist(page: Path) -> None:
+    for command in find_commands(page):
+        name, *arguments = command.split()
+        options = {argument for argument in arguments if argument.startswith("--")}
+        parser = load_command_class(get_commands()[name], name).create_parser("manage.py", name)
+
+        assert options <= set(re.findall(r"--[\w-]+", parser.format_usage())), command
+
+
+@for_each_page
+def test_documented_settings_exist(page: Path) -> None:
+    variables = re.findall(r"\b(?:EXPORT_(?!TEST_)\w+|LOG_\w+|[A-Z_]+_(?:URL|KEYS?|SECRET))\b", page.read_text())
+
+    assert set(variables) <= VARIABLES.keys()
+
+
+@pytest.mark.parametrize("codes", [Status, FailureReason, CancellationOutcome, HoldCause])
+def test_status_reference_lists_every_code(codes: type[StrEnum]) -> None:
+    text = (DOCS / "statuses.md").read_text()
+
+    assert [code for code in codes if f"| `{code}` |" not in text] == []
+
+
+def test_command_reference_lists_every_command() -> None:
+    documented = {command.split()[0] for command in find_commands(DOCS / "commands.md")}
+
+    assert documented == {
+        name for name, app in get_commands().items() if app in ("config", "exports", "reconciliation")
+    }
+
+
+def test_metric_reference_lists_every_gauge() -> None:
+    assert {f"exports_{name}" for name in GAUGES} <= set(find_inline_code(DOCS / "metrics.md"))
+
+
+def test_team_guide_lists_every_role_and_scope() -> None:
+    page = DOCS / "team.md"
+
+    assert [role for role in GROUPS if f"| {role} |" not in page.read_text()] == []
+    assert set(ClientScope.values) <= set(find_inline_code(page))
+
+
+def test_state_diagram_matches_allowed_transitions() -> None:
+    arrows = re.findall(r"(\S+) --> (\w+)", get_example("design.md", "stateDiagram", "mermaid"))
+
+    assert set(arrows) == {(source or "[*]", target) for source, target in TRANSITIONS}
+
+
+def test_architecture_page_lists_every_compat_module() -> None:
+    modules = {str(path.relative_to(PROJECT)) for path in PROJECT.glob("exports/compat/[!_]*.py")}
+
+    assert modules
+    assert modules <= set(find_inline_code(DOCS / "architecture.md"))
