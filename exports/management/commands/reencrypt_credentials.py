@@ -26,8 +26,11 @@ class Command(BaseCommand):
             *DatabaseSync.objects.all(),
         ]
         for row in rows:
+            ciphertext = bytes(row.ciphertext)
+            # Compare and swap, so that a password changed during this run is not overwritten.
+            unchanged = type(row).objects.filter(pk=row.pk, ciphertext=ciphertext)
             try:
-                type(row).objects.filter(pk=row.pk).update(ciphertext=rotate(bytes(row.ciphertext), keys))
+                unchanged.update(ciphertext=rotate(ciphertext, keys))
             except SecretError as error:
                 problems.append(f"{row._meta.db_table} {row.pk}: {error}")  # noqa: SLF001 - _meta is public API
         self.stdout.write(f"{len(rows) - len(problems)} credentials are encrypted with the newest key.")
