@@ -166,5 +166,5 @@ class ClientViewSet(GenericViewSet[Any]):
 
     @property
     def actor(self) -> str:
-        """The client's name in the history."""
+        """The actor name that history records use for this API client."""
         return f"client:{self.client.name}"

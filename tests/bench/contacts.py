@@ -50,6 +50,6 @@ def time_import() -> float:
 
 
 def vacuum(bench: Bench) -> None:
-    """Do the work of autovacuum now, so that it does not run during a measurement."""
+    """Vacuum the contact tables now, so that autovacuum does not run during a measurement."""
     with bench.session() as admin:
         admin.execute("VACUUM ANALYZE contacts, contact_import_chunks, delta_rows")

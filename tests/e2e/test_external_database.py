@@ -185,7 +185,7 @@ def test_memory_stays_within_budget(installation: Installation) -> None:
     assert used / 2**20 < MAX_MEMORY_MIB
 
 
-def test_only_monitoring_is_served_under_other_host_names(installation: Installation) -> None:
+def test_other_host_names_serve_only_monitoring_endpoints(installation: Installation) -> None:
     assert installation.get("/healthz/live").status == 200
     assert installation.get("/metrics").status == 401
     assert b"exports_database_up 1.0" in installation.get("/metrics", Authorization="Bearer scraper").data
@@ -206,7 +206,7 @@ def test_setup_is_idempotent(installation: Installation) -> None:
     assert "No migrations to apply" in output
 
 
-def test_crashed_process_is_restarted_alone(installation: Installation) -> None:
+def test_only_the_crashed_process_is_restarted(installation: Installation) -> None:
     before = installation.find_children()
 
     before["dispatcher"].kill()

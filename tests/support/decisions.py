@@ -74,7 +74,7 @@ def correct(job: ExportJob, status: Status = Status.FAILED, **changes: Any) -> D
 
 
 def correct_to_delivered(job: ExportJob) -> DecisionResult:
-    """Record the partner's confirmation of a failed export, and correct the export on that evidence."""
+    """Record the partner's confirmation of receipt, and correct the failed export to Completed."""
     assert add_evidence(job.tenant_id, job.id, get_attempt_id(job), proof(job))
     return correct(job, Status.COMPLETED)
 

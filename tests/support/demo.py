@@ -20,7 +20,7 @@ class Demo:
     password: str
 
     def sign_in(self, browser: Browser) -> Page:
-        """Return the overview, signed in as the superuser."""
+        """Sign in as the superuser, and return the overview page."""
         page = browser.new_page(viewport={"width": 1280, "height": 800}, timezone_id="Europe/Berlin")
         page.goto(self.url)
         page.get_by_label("Username").fill("root")

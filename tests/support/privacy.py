@@ -1,4 +1,4 @@
-"""Records and processes privacy requests under the database roles that do so in production."""
+"""Records and processes privacy requests under the production database roles."""
 
 import json
 from typing import Any

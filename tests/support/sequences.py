@@ -55,7 +55,7 @@ class Series:
 
     @contextmanager
     def freeze(self, point: str = "delivery.before_publish", job: ExportJob | None = None) -> Iterator[ExportJob]:
-        """Yield an export that became unknown while its worker is frozen at a failpoint; then resume the worker."""
+        """Freeze a worker at a failpoint, and yield its export with an unknown outcome. Resume the worker on exit."""
         job = job or ExportFactory.create(destination=self.recipient.destination)
         with paused_at(point) as pause:
             worker = self.local_worker.start(job)

@@ -204,7 +204,7 @@ class IssueTokenView(BaseClientView):
     submit_label = gettext_lazy("Issue token")
 
     def has_permission(self) -> bool:
-        """Require all of the client's access: the user will see the token."""
+        """Allow only users with at least the client's access, because the page reveals the token."""
         return super().has_permission() and may_change(self.request, self.client)
 
     def get_form(self, form_class: Any = None) -> Any:

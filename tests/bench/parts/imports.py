@@ -84,7 +84,7 @@ def _measure_daily_job(bench: Bench, tenant: Tenant, worker: Executor) -> Iterat
 
 
 def _time_copy(bench: Bench, path: Path) -> float:
-    """Return the seconds that COPY takes to fill a table with indexes on its number, ID and email address."""
+    """Time a plain COPY into a table that is indexed by contact number, ID and email address."""
     columns = ", ".join(f"{name} text" for name in HEADER)
     with bench.session() as admin, path.open("rb") as file:
         admin.execute("DROP SCHEMA IF EXISTS anchor CASCADE; CREATE SCHEMA anchor; SET search_path = anchor")

@@ -1,4 +1,4 @@
-"""A privacy request from search to lifting, in a real browser."""
+"""Recording and lifting an objection in a browser."""
 
 from collections.abc import Callable
 

@@ -1,4 +1,4 @@
-"""From the setup link to a second user, in a real browser."""
+"""Creating the first user and inviting a second user in a browser."""
 
 from collections.abc import Callable
 

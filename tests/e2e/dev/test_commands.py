@@ -47,7 +47,7 @@ def test_devstack_interrupted_during_migration_leaves_no_processes(directory: Pa
 
 @pytest.mark.soak
 def test_demo_runs_again_after_documented_first_change(directory: Path, tmp_path: Path) -> None:
-    """The second run finds port 8000 taken, the data of the first one, and code with another column."""
+    """The second run starts with port 8000 in use, existing data, and a new database column."""
     run = RunningCommand("manage.py", "demo", directory, "--once")
     assert run.wait() == 0, run.output
     assert_every_outcome(run, directory)

@@ -40,7 +40,8 @@ def test_process_does_not_run_if_recording_fails(tmp_path: Path, monkeypatch: py
         raise OSError(28, "No space left on device")
 
     monkeypatch.setattr(processes, "write_private", fill_disk)
-    mark, running = tmp_path / "it ran", Processes(tmp_path)
+    mark = tmp_path / "it ran"
+    running = Processes(tmp_path)
     with pytest.raises(OSError, match="No space left"):
         running.start("mark", ["/bin/touch", mark])
     running.stop_all()

@@ -75,7 +75,7 @@ def test_owner_recovers_an_account_without_mail(administrator: User, owner: User
     assert sign_in(NEW_PASSWORD)["Location"] == "/admin/"
 
 
-def test_owner_changes_an_address_to_an_unused_one(administrator: User, owner: User) -> None:
+def test_owner_can_change_user_email_to_unused_address(administrator: User, owner: User) -> None:
     browser = signed_in(owner)
     path = f"/admin/team/{administrator.id}/email/"
 

@@ -1,4 +1,4 @@
-"""From an empty database to the first user and tenant."""
+"""Creating the first user and tenant in an empty database."""
 
 import logging
 from concurrent.futures import ThreadPoolExecutor
@@ -66,7 +66,7 @@ def test_self_approval_is_recorded(browser: RoleClient) -> None:
     assert (entry.actor, entry.detail) == ("user:owen", "Active. Self-approval of contracts is on.")
 
 
-def test_link_works_once(browser: RoleClient) -> None:
+def test_setup_link_works_only_once(browser: RoleClient) -> None:
     link = setup_link()
     browser.post(link, FORM)
 
@@ -104,7 +104,7 @@ def test_concurrent_setups_create_one_owner() -> None:
     assert (User.objects.count(), Tenant.objects.count()) == (1, 1)
 
 
-def test_logs_omit_the_token(browser: RoleClient, caplog: pytest.LogCaptureFixture) -> None:
+def test_logs_omit_the_setup_token(browser: RoleClient, caplog: pytest.LogCaptureFixture) -> None:
     options = logging_config(as_json=True)["formatters"]["structured"]
     formatter = options.pop("()")(**options)
     link = setup_link()

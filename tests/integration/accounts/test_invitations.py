@@ -55,7 +55,7 @@ def test_link_can_be_copied_when_mail_fails(administrator: User, tenant: Tenant,
     assert accept(page.context["link"]).status_code == 302
 
 
-def test_inviter_cannot_grant_more_than_they_have(administrator: User, tenant: Tenant) -> None:
+def test_inviter_cannot_grant_more_than_their_own_access(administrator: User, tenant: Tenant) -> None:
     assert invite(administrator, tenant, "Export replacement approvers").status_code == 400
     assert invite(administrator, TenantFactory.create()).status_code == 400
     assert not Invitation.objects.exists()
@@ -76,7 +76,7 @@ def test_addresses_and_usernames_are_unique_ignoring_case(administrator: User, t
 
 
 @pytest.mark.parametrize("cause", ["expired", "revoked", "replaced", "deactivated", "demoted", "removed", "taken"])
-def test_link_stops_working(administrator: User, tenant: Tenant, cause: str) -> None:
+def test_invalidated_invitation_link_returns_404(administrator: User, tenant: Tenant, cause: str) -> None:
     page = invite(administrator, tenant)
     changes: dict[str, Any] = {
         "expired": lambda: Invitation.objects.update(expires_at=timezone.now()),
@@ -93,7 +93,7 @@ def test_link_stops_working(administrator: User, tenant: Tenant, cause: str) -> 
     assert accept(page.context["link"]).status_code == 404
 
 
-def test_only_the_inviter_sees_the_link(owner: User, administrator: User, tenant: Tenant) -> None:
+def test_only_the_inviter_sees_the_invitation_link(owner: User, administrator: User, tenant: Tenant) -> None:
     path = invite(owner, tenant, is_owner="on").wsgi_request.path
     outsider = sign_in_as("Export administrators", TenantFactory.create())
 
@@ -106,7 +106,9 @@ def test_only_the_inviter_sees_the_link(owner: User, administrator: User, tenant
     assert "vera@" not in text_of(outsider.get("/admin/team/"))
 
 
-def test_copied_link_does_not_claim_the_address(administrator: User, tenant: Tenant, mail_server: MailServer) -> None:
+def test_account_from_copied_invitation_link_has_no_email_address(
+    administrator: User, tenant: Tenant, mail_server: MailServer
+) -> None:
     other = TenantFactory.create()
     invite(UserFactory.create(tenants=[other], role="Export administrators"), other, send_email="on")
     (emailed_link,) = re.findall(r"http\S+", mail_server.mails[0].get_content())
@@ -120,7 +122,9 @@ def test_copied_link_does_not_claim_the_address(administrator: User, tenant: Ten
     assert User.objects.get(email="vera@example.com").memberships.get().tenant == other
 
 
-def test_acceptance_keeps_other_tenants_invitation(owner: User, administrator: User, tenant: Tenant) -> None:
+def test_accepting_invitation_keeps_invitation_from_another_tenant(
+    owner: User, administrator: User, tenant: Tenant
+) -> None:
     page = invite(administrator, tenant)
 
     accept(invite(owner, TenantFactory.create()).context["link"])

@@ -76,7 +76,9 @@ def test_export_review_counts_individuals_only_with_permission(browser: RoleClie
 
 
 @pytest.mark.usefixtures("editor_url")
-def test_other_counts_are_audited_and_limited_per_day(browser: RoleClient, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_non_identifying_counts_are_audited_and_limited_per_day(
+    browser: RoleClient, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(match_counts, "MAX_SELECTIONS_PER_DAY", 2)
 
     def count(city: str) -> object:

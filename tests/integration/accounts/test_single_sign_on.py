@@ -46,14 +46,14 @@ def sign_in(subject: str) -> Any:
     return browser.get(callback)
 
 
-def test_sign_in_keeps_the_emergency_password(administrator: User) -> None:
+def test_single_sign_on_keeps_the_emergency_password(administrator: User) -> None:
     assert sign_in("first").client.get("/admin/team/").status_code == 200
 
     administrator.refresh_from_db()
     assert administrator.check_password(PASSWORD)
 
 
-def test_second_subject_is_rejected_until_an_owner_unlinks_the_first(administrator: User, owner: User) -> None:
+def test_second_oidc_identity_is_rejected_until_owner_unlinks_the_first(administrator: User, owner: User) -> None:
     sign_in("first")
 
     rejected = sign_in("second")

@@ -263,7 +263,7 @@ def test_lost_edit_is_not_confused_with_concurrent_edit(
     assert TermsChange.objects.count() == 1
 
 
-def test_edit_sets_woken_at_from_database_clock(destination: Destination, other_destination: Destination) -> None:
+def test_edit_takes_wake_up_time_from_database_clock(destination: Destination, other_destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     with capture_statements("api") as captured:
         submit_edit(build_edit(job, other_destination))

@@ -63,7 +63,7 @@ def test_entries_without_a_tenant_require_access_to_all_tenants(tenant: Tenant) 
     assert list_actions(signed_in(UserFactory.create(is_superuser=True))) == ["Deactivated user"]
 
 
-def test_pages_contain_each_line_once(tenant: Tenant, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_pagination_lists_each_audit_entry_once(tenant: Tenant, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("exports.admin.system.audit_log.PAGE_SIZE", 2)
     admin = sign_in_as("Export administrators", tenant)
     for action in "abc":

@@ -112,7 +112,9 @@ def test_list_with_reused_name_proves_only_identified_delivery(
     assert outcomes(*twins, distinct) == ["Skipped", "Skipped", "Completed"]
 
 
-def test_nothing_received_reply_marks_all_exports_failed(staff: RoleClient, approved_destination: Destination) -> None:
+def test_reply_that_nothing_was_received_marks_all_exports_failed(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
     jobs = [ExportFactory.create(destination=approved_destination, unknown=True) for _ in range(2)]
     path = plan(staff, *jobs)
     staff.post(path, {"answer": "none", **TICKET})

@@ -1,4 +1,4 @@
-"""API clients and their tokens: what an administrator may grant."""
+"""Managing API clients and their tokens in the console."""
 
 import uuid
 from concurrent.futures import ThreadPoolExecutor
@@ -147,7 +147,7 @@ def test_api_replacement_requires_token_bound_to_an_approver(ada: RoleClient, de
     assert f"API client {caller.name}" in text_of(ada.get(f"/admin/exports/exportjob/{replacement['id']}/change/"))
 
 
-def test_partial_administrator_can_revoke_but_not_grant_client_access(ada: RoleClient, tenant: Tenant) -> None:
+def test_administrator_with_less_access_than_client_can_revoke_but_not_grant(ada: RoleClient, tenant: Tenant) -> None:
     caller = CallerFactory.create(tenants=[tenant, TenantFactory.create()])
 
     assert ada.get(get_url(caller)).status_code == 200
@@ -182,7 +182,7 @@ def test_client_page_shows_token_use_and_expiry(ada: RoleClient, tenant: Tenant)
 
 
 @pytest.mark.parametrize("scope", sorted(set(ClientScope.values) - {"create", "view", "cancel", "terms", "replace"}))
-def test_token_gives_its_issuer_no_access_to_contacts(ada: RoleClient, tenant: Tenant, scope: str) -> None:
+def test_user_without_contact_access_cannot_grant_contact_scopes(ada: RoleClient, tenant: Tenant, scope: str) -> None:
     privileged = CallerFactory.create(tenants=[tenant], scopes=[scope])
 
     assert fill(ada, f"{CLIENTS}add/", name="crm", scopes=[scope]).status_code == 400
@@ -191,7 +191,7 @@ def test_token_gives_its_issuer_no_access_to_contacts(ada: RoleClient, tenant: T
 
 
 @pytest.mark.parametrize(("tenant_count", "scopes"), [(2, ["view"]), (1, ["view", "create"])])
-def test_additional_access_revokes_existing_tokens(tenant: Tenant, tenant_count: int, scopes: list[str]) -> None:
+def test_granting_client_more_access_revokes_its_tokens(tenant: Tenant, tenant_count: int, scopes: list[str]) -> None:
     tenants = [tenant, TenantFactory.create()][:tenant_count]
     administrator = sign_in_as("Export administrators", *tenants)
     caller = CallerFactory.create(tenants=[tenant], scopes=["view"])

@@ -76,7 +76,7 @@ def submit(browser: RoleClient, destination: Destination) -> DestinationContract
     return destination.contracts.latest("version")
 
 
-def test_add_partner_is_idempotent_and_offers_the_host_key_unselected(ann: RoleClient) -> None:
+def test_adding_partner_is_idempotent_and_does_not_preselect_host_key(ann: RoleClient) -> None:
     data = fields_of(ann.get(ADD)) | {"name": "Post", "host": "sftp.example", "port": "2222"}
 
     assert [ann.post(ADD, data).status_code for _ in range(2)] == [302, 302]
@@ -248,7 +248,7 @@ def test_concurrent_proposal_needs_a_new_review(ann: RoleClient, bob: RoleClient
 @pytest.mark.parametrize(
     "change", [{"host": "evil.example"}, {"port": "2222"}, {"user": "root"}, {"pasted_host_keys": OTHER_KEY}], ids=str
 )
-def test_stored_credential_reaches_a_changed_server_only_after_approval(
+def test_stored_credential_is_not_sent_to_new_server_before_approval(
     ann: RoleClient, bob: RoleClient, destination: Destination, change: dict[str, str]
 ) -> None:
     activate(destination)
@@ -268,7 +268,7 @@ def test_stored_credential_reaches_a_changed_server_only_after_approval(
     assert get_active_version_id(destination) == open_tests.get().contract_id == second.id
 
 
-def test_new_credential_is_tested_only_at_its_own_server(
+def test_new_credential_is_tested_only_at_the_server_it_was_entered_for(
     ann: RoleClient, bob: RoleClient, destination: Destination
 ) -> None:
     contract = activate(destination)
@@ -298,7 +298,7 @@ def test_generated_key_is_shown_and_used_only_after_approval(ann: RoleClient, de
     assert public_key in text_of(ann.get(partner_page))
 
 
-def test_approval_shows_the_effect(bob: RoleClient, destination: Destination) -> None:
+def test_approval_page_summarizes_contact_and_column_changes(bob: RoleClient, destination: Destination) -> None:
     for country in ("DE", "FR", "AT"):
         ContactFactory.create(tenant=destination.tenant, country=country)
     activate(destination, filters=GERMAN, columns=[{"field": "email", "format": "sha256"}, "city"])

@@ -15,7 +15,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 SWITCH = "/admin/tenant/"
 
 
-def test_switcher_narrows_lists_but_not_access(destination: Destination) -> None:
+def test_tenant_switcher_filters_lists_without_restricting_access(destination: Destination) -> None:
     other = DestinationFactory.create()
     first = ExportFactory.create(destination=destination)
     second = ExportFactory.create(destination=other)
@@ -40,7 +40,7 @@ def test_switcher_rejects_other_tenants_and_external_redirects(viewer: RoleClien
     assert viewer.post(f"{SWITCH}?next=//evil.example/", {"_tenant": ""})["Location"] == "/admin/"
 
 
-def test_sidebar_omits_forbidden_entries_and_a_switcher_with_one_tenant(viewer: RoleClient) -> None:
+def test_sidebar_hides_forbidden_entries_and_unneeded_tenant_switcher(viewer: RoleClient) -> None:
     text = text_of(viewer.get("/admin/"))
 
     assert "Schedules" in text

@@ -138,7 +138,7 @@ def test_partner_pages_show_contract_state(ann: RoleClient, destination: Destina
     assert "Approved by bob: as in the letter" in text_of(ann.get("/admin/exports/destinationcontract/"))
 
 
-# Who may do what
+# Permissions
 
 
 @pytest.mark.parametrize("group", ["Export viewers", "Export operators", "Reconciliation staff"])

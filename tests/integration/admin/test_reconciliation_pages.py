@@ -278,7 +278,7 @@ def test_partner_statement_is_recorded_once_with_its_details(
     assert (event.attempt_id, status_of(job)) == (job.attempt_id, Status.OUTCOME_UNKNOWN)
 
 
-def test_missing_control_file_statement_triggers_partner_poll(
+def test_reporting_missing_control_file_triggers_partner_poll(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, unknown=True)

@@ -63,7 +63,9 @@ def test_unsent_export_is_replaced_once_with_only_a_reason(approver: RoleClient,
 
 
 @pytest.mark.parametrize("later", ["statement", "blanked"])
-def test_later_evidence_withdraws_the_proof(approver: RoleClient, destination: Destination, later: str) -> None:
+def test_new_evidence_adds_duplicate_warning_to_replacement_form(
+    approver: RoleClient, destination: Destination, later: str
+) -> None:
     attempt = transitions.finish(
         ExportFactory.create(destination=destination, delivering=True),
         Status.FAILED,
@@ -81,7 +83,9 @@ def test_later_evidence_withdraws_the_proof(approver: RoleClient, destination: D
     assert replacements_of(attempt) == []
 
 
-def test_questions_that_the_records_answer_are_not_asked(approver: RoleClient, destination: Destination) -> None:
+def test_replacement_form_omits_questions_answered_by_recorded_evidence(
+    approver: RoleClient, destination: Destination
+) -> None:
     job = ExportFactory.create(destination=destination, publish_timed_out=True)
     decisions.reconcile(job, Status.FAILED)
 
@@ -103,7 +107,9 @@ def doubtful(failed: ExportJob) -> ExportJob:
 
 
 @pytest.mark.parametrize("missing", REPLACEMENT_ANSWERS)
-def test_every_question_and_every_source_is_required(approver: RoleClient, doubtful: ExportJob, missing: str) -> None:
+def test_replacement_form_requires_every_answer_and_its_source(
+    approver: RoleClient, doubtful: ExportJob, missing: str
+) -> None:
     response = fill(approver, get_url(doubtful), **{**REPLACEMENT_ANSWERS, missing: ""})
 
     assert response.status_code == 400
@@ -115,7 +121,7 @@ def test_every_question_and_every_source_is_required(approver: RoleClient, doubt
 @pytest.mark.parametrize(
     ("question", "against"), [("may_still_upload", "yes"), ("was_tried", "no"), ("deduplicates", "no")]
 )
-def test_risky_answer_requires_justification(
+def test_risky_replacement_requires_justification(
     approver: RoleClient, doubtful: ExportJob, question: str, against: str
 ) -> None:
     response = fill(approver, get_url(doubtful), **{**REPLACEMENT_ANSWERS, question: against})

@@ -51,7 +51,7 @@ def test_approver_chooses_baseline_for_new_folder(series: Series, choice: Baseli
     assert [file.read_text().count(marker) for file in live.iterdir()] == [2]
 
 
-def test_new_key_offers_only_new_list_and_can_be_declined_without_it(series: Series) -> None:
+def test_key_column_change_requires_new_baseline_to_approve_but_not_to_decline(series: Series) -> None:
     approver = sign_in_as("Export administrators", series.recipient.tenant)
     url = propose_change(series, key_column="email")
 

@@ -54,7 +54,7 @@ def test_exports_have_partner_name_contact_count_and_end_time(caller: Caller, de
             assert body["destination_name"] == destination.name
 
 
-def test_reference_covers_every_operation_and_loads_nothing_remote(browser: RoleClient) -> None:
+def test_api_reference_covers_every_operation_without_remote_assets(browser: RoleClient) -> None:
     page = browser.get("/api/v1/docs/")
     document = browser.get("/api/v1/schema/?format=json").json()
     html = page.content.decode()

@@ -98,7 +98,7 @@ def test_replacing_a_replacement_replaces_its_original(caller: Caller, failed: E
     assert post_replacement(caller, uuid.UUID(first)).json()["replaces_job_id"] == str(failed.id)
 
 
-def test_token_without_approver_returns_person_required(tenant: Tenant, failed: ExportJob) -> None:
+def test_token_without_approver_returns_person_required_error(tenant: Tenant, failed: ExportJob) -> None:
     for scopes in (("replace",), ("add", "view")):
         assert_error(post_replacement(bound_to(None, tenant, scopes=scopes), failed), 403, "PersonRequired")
     assert count_replacements() == 0
@@ -222,7 +222,7 @@ def test_replacement_leaves_original_status_unchanged(caller: Caller, failed: Ex
     assert ExportJob.objects.get(id=failed.id).status == Status.FAILED
 
 
-def test_answers_are_optional_only_if_nothing_was_sent(caller: Caller, failed: ExportJob) -> None:
+def test_replacement_answers_are_optional_only_if_nothing_was_sent(caller: Caller, failed: ExportJob) -> None:
     unknown = ExportFactory.create(destination=failed.destination, publish_timed_out=True)
 
     proven = caller.post({"reason": "Fixed."}, f"{failed.id}/replacements/")

@@ -84,6 +84,6 @@ def test_list_rejects_filters_in_the_body(caller: Caller, browser: RoleClient) -
     assert response.status_code == 400
 
 
-def test_schema_accepts_only_a_format(browser: RoleClient) -> None:
+def test_schema_endpoint_accepts_only_format_parameter(browser: RoleClient) -> None:
     assert browser.get("/api/v1/schema/?format=json").status_code == 200
     assert browser.get("/api/v1/schema/?colour=red").status_code == 400

@@ -86,7 +86,7 @@ def test_lock_out_is_shared_through_sentinel(servers: Stack, settings: Any, tmp_
         assert is_locked_out()
 
 
-def test_rejected_delete_hides_the_key_and_is_retried(servers: Stack, caplog: pytest.LogCaptureFixture) -> None:
+def test_failed_cache_delete_hides_the_key_and_is_retried(servers: Stack, caplog: pytest.LogCaptureFixture) -> None:
     cache.set("failures", 4)
     with Redis.from_url(servers.broker.url()) as redis:
         redis.replicaof("127.0.0.1", 1)  # A replica serves reads and rejects writes.

@@ -46,7 +46,7 @@ def test_bulk_process_runs_confirmed_action_and_exits_with_parent(
 
 
 @pytest.mark.skipif(sys.platform != "linux", reason="requires /proc")
-def test_served_processes_hide_their_memory_from_the_same_account(stack: Stack, spool: Path) -> None:
+def test_process_memory_is_unreadable_by_the_same_system_user(stack: Stack, spool: Path) -> None:
     # Without capabilities, root is subject to the same checks as any other account.
     unprivileged = ["setpriv", "--bounding-set=-all", "--inh-caps=-all"] if os.geteuid() == 0 else []
 

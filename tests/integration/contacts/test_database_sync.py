@@ -82,7 +82,7 @@ def test_sync_is_mapped_once_and_then_runs_on_schedule(manager: RoleClient, tena
 
 def test_connection_cut_mid_sync_deletes_no_contacts(manager: RoleClient, crm: CrmDatabase) -> None:
     class CutNearTheEnd(Wire):
-        """Cuts so late that the missing contacts would be too few to need confirmation."""
+        """Drops the connection so late that too few contacts are missing to trigger the deletion check."""
 
         def from_server(self, data: bytes) -> None:
             before, marker, _ = data.partition(b"CUT")

@@ -1,4 +1,4 @@
-"""Files as real programs write them are read correctly, and damaged files are reported by line."""
+"""Imports read the files of common programs, and report damaged files by line."""
 
 import io
 import os
@@ -52,7 +52,7 @@ def test_layout_is_detected_and_skipped_lines_are_reported(tenant: Tenant, layou
 
 
 @pytest.mark.parametrize("content", ["id,name\nC 1,\n", "id\nC 1\n", "last name,id\nTotal,C 1\n"])
-def test_sparse_last_contact_is_not_a_footer(tenant: Tenant, content: str) -> None:
+def test_last_row_with_empty_cells_is_not_mistaken_for_a_footer(tenant: Tenant, content: str) -> None:
     import_text(tenant, content)
 
     assert Contact.objects.get().external_id == "C 1"
@@ -144,7 +144,7 @@ def test_xlsx_dates_booleans_and_numbers_are_parsed(tenant: Tenant) -> None:
         assert read_values(tenant, key, normalized=True) == {"1": value, "2": None}
 
 
-def test_zip_bomb_is_rejected_unread(tenant: Tenant) -> None:
+def test_zip_bomb_is_rejected_before_extraction(tenant: Tenant) -> None:
     with zipfile.ZipFile(content := io.BytesIO(), "w", zipfile.ZIP_DEFLATED, compresslevel=1) as archive:
         archive.writestr("xl/sharedStrings.xml", bytes(51 * 1024 * 1024))
 

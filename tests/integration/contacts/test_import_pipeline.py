@@ -127,7 +127,7 @@ def test_invalid_values_are_counted_on_every_import(tenant: Tenant) -> None:
         assert (get_latest().invalid, len(get_latest().problems)) == (2_100, 100)
 
 
-def test_deleted_contact_leaves_a_tombstone_and_returns_with_its_number(tenant: Tenant, settings: Any) -> None:
+def test_deleted_contact_leaves_tombstone_and_keeps_its_number_on_reimport(tenant: Tenant, settings: Any) -> None:
     other = ContactFactory.create()
     import_text(tenant, make_csv("12345"))
     contact = ContactFactory.create(tenant=tenant, external_id="5", email="moved@example.org", city="Bonn")
@@ -154,7 +154,9 @@ def test_deleted_contact_leaves_a_tombstone_and_returns_with_its_number(tenant: 
         ("123456", make_csv("12345") + "6", "unreadable rows", "12345"),
     ],
 )
-def test_risky_deletion_waits_and_notifies(tenant: Tenant, before: str, content: str, reason: str, after: str) -> None:
+def test_risky_deletion_waits_for_confirmation_and_sends_notification(
+    tenant: Tenant, before: str, content: str, reason: str, after: str
+) -> None:
     import_text(tenant, make_csv(before))
 
     with pytest.raises(CommandError, match="--allow-deletions") as waiting:
@@ -168,7 +170,7 @@ def test_risky_deletion_waits_and_notifies(tenant: Tenant, before: str, content:
     assert (get_latest().sample, ContactImportChunk.objects.count()) == ([], 0)
 
 
-def test_allowed_deletions_supersede_the_waiting_import(tenant: Tenant) -> None:
+def test_import_that_allows_deletions_supersedes_unconfirmed_import(tenant: Tenant) -> None:
     import_text(tenant, make_csv("12"))
     with pytest.raises(CommandError):
         import_text(tenant, make_csv("1"), "--full")

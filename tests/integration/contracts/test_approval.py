@@ -192,7 +192,7 @@ def test_proposal_cannot_use_credential_of_another_destination(destination: Dest
         try_to_propose(destination, contract=make_contract(credential_id=other.id))
 
 
-def test_find_contract_caches_valid_versions_and_returns_none_otherwise(destination: Destination) -> None:
+def test_contract_lookup_caches_valid_versions_and_returns_none_for_others(destination: Destination) -> None:
     version = propose(destination)
     outdated = DestinationContract.objects.create(
         destination=destination, version=2, terms={"host": ""}, reason="old", created_by=ANN

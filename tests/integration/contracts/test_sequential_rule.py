@@ -16,7 +16,7 @@ DELTAS = {"only_changes": True, "key_column": "email"}
     ("terms", "expected"),
     [({}, False), ({"file_name": "{nnn}"}, False), ({"file_name": "n{unix}"}, True), (OVERWRITE, True), (DELTAS, True)],
 )
-def test_database_and_model_agree_on_is_sequential(terms: dict[str, Any], *, expected: bool) -> None:
+def test_sql_and_python_agree_on_which_contracts_are_sequential(terms: dict[str, Any], *, expected: bool) -> None:
     contract = make_contract(**terms)
     with connection.cursor() as cursor:
         cursor.execute("SELECT exports_is_sequential(%s::jsonb)", [contract.model_dump_json()])

@@ -133,7 +133,7 @@ SWEEPS: list[tuple[str, dict[str, Any], str]] = [
 
 
 @pytest.mark.parametrize(("changes", "result"), [case[1:] for case in SWEEPS], ids=[case[0] for case in SWEEPS])
-def test_sweep_must_advance_woken_at_and_increment_count_by_one(sandbox: Sandbox, changes: Row, result: str) -> None:
+def test_sweep_must_advance_wake_up_time_and_increment_count(sandbox: Sandbox, changes: Row, result: str) -> None:
     row = job(Status.QUEUED, sweep_count=2)
     sandbox.seed(row)
     assert sandbox.update(Role.WORKER, row, changes) == result

@@ -280,7 +280,7 @@ def test_database_created_by_provider_is_usable(urls: ConnectionUrls, attributes
     assert provision(managed) == []
 
 
-def test_inaccessible_schema_error_names_a_working_fix(urls: ConnectionUrls) -> None:
+def test_schema_permission_error_suggests_a_working_fix(urls: ConnectionUrls) -> None:
     managed = as_manager(urls, "CREATEROLE CREATEDB")
     execute_as_admin(urls, f"CREATE DATABASE {DATABASE} OWNER {MANAGER}")
     execute_as_admin(urls, "ALTER SCHEMA public OWNER TO postgres; REVOKE ALL ON SCHEMA public FROM PUBLIC", DATABASE)
@@ -300,7 +300,7 @@ def test_database_of_another_application_is_not_taken_over(urls: ConnectionUrls)
         provision(urls)
 
 
-def test_other_secret_does_not_lock_out_existing_installation(provisioned: ConnectionUrls) -> None:
+def test_changing_all_role_passwords_requires_reset_option(provisioned: ConnectionUrls) -> None:
     changed = replace(
         provisioned, role_urls={role: make_conninfo(url, password="new") for role, url in provisioned.role_urls.items()}
     )

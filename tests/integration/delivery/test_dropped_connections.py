@@ -39,7 +39,7 @@ def deliver_many(partner: TestPartner, count: int) -> dict[str, Conclusion]:
 
 
 def assert_outcomes_match_server(outcomes: dict[str, Conclusion], arrived: Counter[str]) -> None:
-    """Assert that no file arrived twice, every definite outcome is true, and at least 99% completed."""
+    """Assert that no file arrived twice, every definite outcome is correct, and at least 99% completed."""
     certain = {name: each for name, each in outcomes.items() if each is not Conclusion.OUTCOME_UNKNOWN}
     assert certain == {name: Conclusion.COMPLETED if arrived[name] else Conclusion.NOT_DELIVERED for name in certain}
     assert set(arrived.values()) == {1}

@@ -1,4 +1,4 @@
-"""A file is published at most once, and its outcome is true, wherever the server fails."""
+"""Whenever the server fails, a file is published at most once and the recorded outcome is correct."""
 
 import asyncio
 import itertools
@@ -109,7 +109,7 @@ def test_data_file_is_not_uploaded_again_if_a_control_file_is_retried(
     assert seen.count("write") == 1
 
 
-def test_rename_requires_the_about_to_publish_record(partner: TestPartner, behaviour: Behaviour) -> None:
+def test_rename_requires_recorded_publish_intent(partner: TestPartner, behaviour: Behaviour) -> None:
     export = Export(partner, recorder=MemoryRecorder(may_publish=lambda _: False))
     assert export.deliver().conclusion is Conclusion.NOT_DELIVERED
     assert not behaviour.published
@@ -243,7 +243,7 @@ def test_only_atomic_rename_is_repeated_with_immediate_pickup(
     assert ("rename" in behaviour.requests) is not offered
 
 
-def test_full_disk_holds_the_partner_until_the_delivery_succeeds(partner: TestPartner, behaviour: Behaviour) -> None:
+def test_full_remote_disk_opens_hold_until_delivery_succeeds(partner: TestPartner, behaviour: Behaviour) -> None:
     refusals = itertools.count()
 
     async def refuse_some(request: str, _files: FlakyFiles) -> None:
@@ -258,7 +258,7 @@ def test_full_disk_holds_the_partner_until_the_delivery_succeeds(partner: TestPa
     assert export.recorder.ended_holds == 1
 
 
-def test_collection_on_close_pauses_the_partner(partner: TestPartner, behaviour: Behaviour) -> None:
+def test_partner_is_paused_if_it_collects_temporary_files(partner: TestPartner, behaviour: Behaviour) -> None:
     async def take(request: str, _files: FlakyFiles) -> None:
         if request == "close":
             for path in partner.root.iterdir():
@@ -289,7 +289,7 @@ def test_large_file_deleted_on_close_is_treated_as_over_quota(partner: TestPartn
     assert "Our quota may be exceeded" in export.recorder.holds[0][1]
 
 
-def test_direct_write_creates_no_file_before_the_about_to_publish_record(
+def test_direct_write_creates_no_file_before_publish_intent_is_recorded(
     partner: TestPartner, behaviour: Behaviour
 ) -> None:
     opened_before = []
@@ -325,7 +325,7 @@ def test_delivery_completes_if_the_server_omits_sizes(partner: TestPartner, monk
     Export(partner.with_terms(may_read=True)).deliver_completely()
 
 
-def test_refused_rename_is_not_delivered(partner: TestPartner, behaviour: Behaviour) -> None:
+def test_refused_rename_is_recorded_as_not_delivered(partner: TestPartner, behaviour: Behaviour) -> None:
     async def refuse(request: str, _files: FlakyFiles) -> None:
         if request == "rename":
             raise asyncssh.SFTPOpUnsupported("renaming is switched off")

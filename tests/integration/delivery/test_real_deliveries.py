@@ -64,7 +64,7 @@ def test_replacement_overwrites_with_an_agreement(partner: TestPartner) -> None:
     assert original.delivered == replacement.content
 
 
-def test_overwrite_without_read_back_is_unknown(partner: TestPartner) -> None:
+def test_overwrite_without_read_back_has_unknown_outcome(partner: TestPartner) -> None:
     original = Export(partner)
     partner.put(original.file.name, b"damaged")
     assert original.replace(may_overwrite=True).deliver().conclusion is Conclusion.OUTCOME_UNKNOWN
@@ -133,7 +133,7 @@ def test_move_fails_after_another_session_removes_the_trash_folder(partner: Test
     assert partner.read("later.ready") == b"later"
 
 
-def test_overwrite_with_marker_holds_partner_that_forbids_mkdir(tmp_path: Path) -> None:
+def test_overwrite_with_marker_opens_hold_if_server_forbids_mkdir(tmp_path: Path) -> None:
     with run_openssh(tmp_path, "ForceCommand internal-sftp -P mkdir") as partner:
         partner.put("people.csv.ready", b"old")
         export = Export(partner.with_terms(**OVERWRITE_WITH_MARKER), may_overwrite=True)

@@ -42,7 +42,7 @@ def test_erlang_server_passes_the_connection_test_and_receives_a_file(tmp_path: 
 
 
 @pytest.mark.parametrize("publishing", ["rename", "direct"])
-def test_server_that_requires_trunc_receives_a_file_that_is_never_truncated(
+def test_truncate_flag_required_by_server_never_truncates_a_file(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, publishing: str
 ) -> None:
     original_open = FlakyFiles.open
@@ -99,7 +99,7 @@ def test_refused_posix_rename_falls_back_to_one_plain_rename(
     assert behaviour.requests.count("rename") == 1
 
 
-def test_unsupported_rename_holds_the_partner(tmp_path: Path) -> None:
+def test_unsupported_rename_opens_partner_hold(tmp_path: Path) -> None:
     async def refuse(request: str, _files: FlakyFiles) -> None:
         if "rename" in request:
             raise asyncssh.SFTPOpUnsupported("Not here")

@@ -1,4 +1,4 @@
-"""Typed conditions fail closed (I11), and builds count what they leave out (I13)."""
+"""Filters exclude contacts with invalid values (I11), and builds count the excluded contacts (I13)."""
 
 from datetime import UTC, datetime, timedelta
 from typing import Any
@@ -84,7 +84,7 @@ def test_opt_out_is_honoured_in_every_usual_spelling(tenant: Tenant) -> None:
     assert select(tenant, where("opt_out", "is_not", "TRUE")) == "a"
 
 
-def test_within_days_includes_both_ends_and_excludes_the_future(tenant: Tenant) -> None:
+def test_within_days_filter_includes_both_bounds_and_excludes_future_dates(tenant: Tenant) -> None:
     today = datetime.now(UTC).date()
     for key, days_ago in {"p": 31, "q": 30, "r": 0, "s": -1}.items():
         ContactFactory.create(tenant=tenant, external_id=key, birthday=str(today - timedelta(days_ago)))
@@ -104,7 +104,7 @@ def test_condition_that_does_not_fit_its_field_fails_the_build(tenant: Tenant) -
             select(tenant, condition)
 
 
-def test_narrowing_never_widens_the_contract(tenant: Tenant) -> None:
+def test_selection_cannot_add_contacts_excluded_by_contract(tenant: Tenant) -> None:
     german = where("country", "is", "DE")
     everyone = list(tenant.contacts.values_list("id", flat=True))
 

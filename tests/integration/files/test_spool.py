@@ -1,4 +1,4 @@
-"""The spool is private, follows no symlinks, and is cleaned up after attempts error_type."""
+"""The spool is private, follows no symlinks, and is cleaned up after attempts end."""
 
 import logging
 import os

@@ -83,7 +83,9 @@ def test_empty_export_is_sent_if_contract_allows_it(local_worker: LocalWorker, p
     assert reload(job).status == Status.COMPLETED
 
 
-def test_release_covers_only_similar_findings(local_worker: LocalWorker, partner: PartnerAccount) -> None:
+def test_released_export_is_held_again_if_safety_findings_change_substantially(
+    local_worker: LocalWorker, partner: PartnerAccount
+) -> None:
     recipient = RecipientFactory.create(account=partner, contacts=30, terms={"max_contacts": 20})
     job = ExportFactory.create(destination=recipient.destination)
     local_worker.run(job)

@@ -32,7 +32,7 @@ def release(job: ExportJob) -> None:
 
 
 @uses_database
-def test_size_is_compared_with_the_last_delivery(local_worker: LocalWorker, partner: PartnerAccount) -> None:
+def test_safety_check_compares_size_with_last_delivery(local_worker: LocalWorker, partner: PartnerAccount) -> None:
     recipient = RecipientFactory.create(account=partner, contacts=2)
     assert run(local_worker, ExportFactory.create(destination=recipient.destination)) == []
     ContactFactory.create_batch(3, tenant=recipient.tenant)
@@ -49,7 +49,7 @@ def test_size_is_compared_with_the_last_delivery(local_worker: LocalWorker, part
 
 
 @uses_database
-def test_accepted_invalid_share_is_raised_again_only_when_it_grows(
+def test_accepted_invalid_value_rate_causes_new_hold_only_if_it_grows(
     local_worker: LocalWorker, partner: PartnerAccount
 ) -> None:
     recipient = RecipientFactory.create(account=partner, contacts=3)

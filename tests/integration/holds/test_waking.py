@@ -100,7 +100,7 @@ def test_ended_hold_wakes_each_export_once_without_counting_a_sweep() -> None:
     assert wake() == WakeResult()
 
 
-def test_wake_ups_fill_free_slots_and_then_follow_one_per_attempt() -> None:
+def test_wake_ups_are_limited_to_free_concurrency_slots() -> None:
     destination = DestinationFactory.create(approved=True, terms={"max_running": 2})
     jobs = [create_overdue_export(destination) for _ in range(5)]
     for hold in (
@@ -121,14 +121,14 @@ def test_wake_ups_fill_free_slots_and_then_follow_one_per_attempt() -> None:
         assert sum(were_woken(*jobs)) == number
 
 
-def test_wake_next_does_nothing_without_a_full_hold() -> None:
+def test_next_export_is_not_woken_without_a_concurrency_hold() -> None:
     destination = DestinationFactory.create(approved=True)
     job = create_overdue_export(destination)
     run_as("worker", wake_next, destination.id)
     assert were_woken(job) == [False]
 
 
-def test_export_under_full_hold_is_woken_after_30_seconds_if_a_slot_is_free() -> None:
+def test_concurrency_hold_wakes_export_after_30_seconds_if_slot_is_free() -> None:
     destination = DestinationFactory.create(approved=True, terms={"max_running": 1})
     job = ExportFactory.create(destination=destination)
     for _ in range(3):
@@ -195,7 +195,7 @@ def test_locked_export_is_woken_by_the_next_run() -> None:
     assert wake().woken == 1
 
 
-def test_expired_unreachable_hold_wakes_its_exports() -> None:
+def test_expired_outage_hold_wakes_its_exports() -> None:
     destination = DestinationFactory.create(approved=True)
     job = create_overdue_export(destination)
     run_as("worker", hold_destination, destination.id, HoldCause.UNREACHABLE, "Timed out", "worker:test")

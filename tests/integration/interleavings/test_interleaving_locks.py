@@ -76,7 +76,7 @@ def test_authorization_fails_if_lease_expires_during_lock_wait(harness: Harness,
         ("replacement", "reconcile as Failed (original)", EARLY_CLOCK),
     ],
 )
-def test_early_clock_variant_wrongly_authorizes_expired_lease(
+def test_reading_clock_before_lock_wrongly_authorizes_expired_lease(
     harness: Harness, state: str, holder: str, text: str
 ) -> None:
     differences = [

@@ -115,7 +115,7 @@ def test_failed_scrapes_fire_an_alert(scrape: Scrape, tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("row", ALL_COMPONENTS)
-def test_stale_heartbeat_fires_component_down(row: str, scrape: Scrape, tmp_path: Path) -> None:
+def test_stale_heartbeat_fires_component_down_alert(row: str, scrape: Scrape, tmp_path: Path) -> None:
     set_heartbeats(row, seconds_ago=200)
     check_firing(tmp_path, [(scrape(), 5)], {"ExportsComponentDown"})
 
@@ -135,7 +135,7 @@ def test_stopped_partner_poll_fires_an_alert(scrape: Scrape, tmp_path: Path) -> 
     check_firing(tmp_path, [(scrape(), 10)], set())
 
 
-def test_flapping_partner_fires_unreachable_after_30_minutes(scrape: Scrape, tmp_path: Path) -> None:
+def test_flapping_partner_fires_unreachable_alert_after_30_minutes(scrape: Scrape, tmp_path: Path) -> None:
     without = scrape()
     held = scrape() + '# TYPE exports_holds gauge\nexports_holds{cause="Unreachable"} 1\n'
     check_firing(

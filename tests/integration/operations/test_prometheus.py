@@ -65,7 +65,7 @@ def test_gauges_reflect_exports_holds_outbox_and_heartbeats(browser: RoleClient)
     assert gauges["database_up", ""] == gauges["broker_up", ""] == 1
 
 
-def test_database_outage_leaves_only_the_up_gauges(browser: RoleClient) -> None:
+def test_only_availability_gauges_are_reported_during_database_outage(browser: RoleClient) -> None:
     with database_unavailable():
         assert read_gauges(browser) == {("database_up", ""): 0, ("broker_up", ""): 1}
 

@@ -1,4 +1,4 @@
-"""The servers that the oracle runs against."""
+"""Server fixtures for the model-based tests."""
 
 import logging
 from collections.abc import Iterator

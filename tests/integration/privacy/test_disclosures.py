@@ -110,7 +110,7 @@ def test_disclosures_agree_with_the_partners_files(
         assert received == {job_id for job_id, ids in files.items() if contact.external_id in ids}
 
 
-def test_retention_forgets_a_contact_only_after_the_partner_dropped_it(
+def test_disclosure_record_is_retained_while_partner_still_has_the_contact(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     recipient = RecipientFactory.create(

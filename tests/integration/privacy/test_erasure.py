@@ -1,4 +1,4 @@
-"""After an erasure, its notices and its removal rows, the database holds none of the person's values."""
+"""The database contains none of a person's data once their erasure is complete."""
 
 import io
 import subprocess

@@ -1,4 +1,4 @@
-"""A notice names a person only as the partner knows them (I11), or becomes an operator task."""
+"""Privacy notices contain only identifiers that the partner received (I11). Unsendable notices become tasks."""
 
 import base64
 import json
@@ -85,7 +85,9 @@ def test_export_that_is_being_sent_counts_as_received(partner: PartnerAccount, l
         assert len(collect_notices(recipient)) == 1
 
 
-def test_late_correction_triggers_a_notice_or_a_task(partner: PartnerAccount, local_worker: LocalWorker) -> None:
+def test_late_correction_creates_privacy_notice_or_operator_task(
+    partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"columns": ["email"], "notices_to": "/privacy"})
     job = deliver_unknown(recipient, local_worker)
     decisions.reconcile(job, Status.FAILED)
@@ -99,7 +101,7 @@ def test_late_correction_triggers_a_notice_or_a_task(partner: PartnerAccount, lo
 
 
 @pytest.mark.parametrize("pgp_keys", ["", PUBLIC_KEY], ids=["plain", "encrypted"])
-def test_email_notice_is_encrypted_if_files_are(
+def test_email_notice_is_encrypted_if_contract_encrypts_files(
     partner: PartnerAccount, local_worker: LocalWorker, settings: Any, pgp_keys: str
 ) -> None:
     recipient = RecipientFactory.create(
@@ -136,7 +138,7 @@ def test_webhook_notice_is_signed_and_encrypted(partner: PartnerAccount, local_w
     assert read_encrypted(base64.b64decode(event["data"]["pgp_message"]))["identifiers"] == [{"email": ADDRESS}]
 
 
-def test_notice_with_an_expired_key_becomes_a_task(
+def test_expired_pgp_key_turns_notice_into_operator_task(
     partner: PartnerAccount, local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"notices_to": "/privacy", "pgp_keys": PUBLIC_KEY})

@@ -97,7 +97,9 @@ def test_objection_becomes_an_erasure_that_waits_for_its_notices(
     assert text_of(officer.get(LIST)).count("Completed") == 2
 
 
-def test_lifting_needs_a_reason(recipient: Recipient, local_worker: LocalWorker, officer: RoleClient) -> None:
+def test_lifting_suppression_requires_a_reason(
+    recipient: Recipient, local_worker: LocalWorker, officer: RoleClient
+) -> None:
     lift = f"{LIST}{suppress(recipient.tenant, external_id=ID).id}/lift/"
     assert officer.post(lift).status_code == 400
     assert "Consented again" in text_of(officer.post(lift, {"reason": "Consented again"}, follow=True))

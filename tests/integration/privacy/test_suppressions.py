@@ -47,7 +47,9 @@ def get_left_out(recipient: Recipient, local_worker: LocalWorker) -> set[str]:
     return left_out
 
 
-def test_suppression_keeps_its_address_and_follows_the_contact(recipient: Recipient, local_worker: LocalWorker) -> None:
+def test_suppression_covers_original_and_current_email_of_contact(
+    recipient: Recipient, local_worker: LocalWorker
+) -> None:
     request = suppress(recipient.tenant, external_id=ID)
     moved = {"email": "moved@example.org"}
     save_contacts(recipient.tenant.id, {ID: moved, "old": {"email": ADDRESS.upper()}, "new": moved, "none": {}})
@@ -74,7 +76,7 @@ def test_suppression_applies_to_later_contacts_after_secret_rotation(
 
 
 @pytest.mark.parametrize(("placeholder", "count"), [("n/a", 2), ("none@example.org", MAX_MATCHES + 1)])
-def test_placeholder_address_matches_nobody(
+def test_placeholder_email_address_matches_no_contact(
     recipient: Recipient, local_worker: LocalWorker, placeholder: str, count: int
 ) -> None:
     save_contacts(recipient.tenant.id, {f"P{number}": {"email": placeholder} for number in range(count)})

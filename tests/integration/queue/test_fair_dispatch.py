@@ -52,7 +52,7 @@ def depth(settings: Any) -> int:
 
 
 def get_queued_job_ids(broker: redis.Redis) -> list[uuid.UUID]:
-    """Return the exports in the order in which workers will be woken for them."""
+    """Return the export IDs in the broker's queue, in delivery order."""
     return [message.job_id for message in reversed(get_queued_messages(broker))]
 
 

@@ -153,7 +153,7 @@ class FailingPolicy(policy.BuiltInPolicy):
 
 
 def count_loss_reports(job: ExportJob) -> int:
-    """Lose the export's wake-up once more than the warning threshold, and return the number of warnings."""
+    """Lose enough wake-ups to exceed the warning threshold, and return the number of warnings."""
     reports = 0
     for _ in range(sweeper.MIN_SWEEPS_TO_WARN + 1):
         publish(job)
@@ -188,7 +188,7 @@ def test_failing_policy_does_not_abort_sweep_or_hide_losses(destination: Destina
     assert count_loss_reports(ExportFactory.create(destination=destination)) == 2
 
 
-def test_policy_checks_are_limited_to_the_newest_losses(
+def test_sweep_evaluates_policy_only_for_newest_lost_wake_ups(
     destination: Destination, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
 ) -> None:
     monkeypatch.setattr(sweeper, "MAX_POLICY_CHECKS", 1)

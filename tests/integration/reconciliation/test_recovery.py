@@ -41,7 +41,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
 def crash_before_publish(destination: Destination, **file: Any) -> ExportJob:
-    """Return an export whose worker died right after it recorded that it is about to publish."""
+    """Return an export whose worker died right after recording its intent to publish."""
     job = ExportFactory.create(destination=destination, delivering=True, **file)
     append_evidence(job, about_to_publish(job))
     return job
@@ -59,7 +59,9 @@ def get_check_results(job: ExportJob) -> list[Found]:
 # Verdicts
 
 
-def test_file_found_on_server_completes_announced_delivery(reachable: Destination, partner: PartnerAccount) -> None:
+def test_recovery_completes_export_if_its_file_is_found_on_server(
+    reachable: Destination, partner: PartnerAccount
+) -> None:
     job = crash_before_publish(reachable)
     put_file(partner, job)
     expire_lease(job)

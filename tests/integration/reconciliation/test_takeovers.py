@@ -169,7 +169,7 @@ def test_requeue_waits_for_concurrent_renewal_and_is_refused(destination: Destin
     assert get_event_kinds(job) == ["Claimed"]
 
 
-def test_crash_between_authorization_and_publishing_ends_not_delivered(
+def test_crash_between_authorization_and_publishing_fails_as_not_delivered(
     destination: Destination,
 ) -> None:
     job = ExportFactory.create(destination=destination, delivering=True)

@@ -50,7 +50,9 @@ def detect() -> list[str]:
 
 @pytest.mark.parametrize("is_synchronous", [False, True])
 @pytest.mark.parametrize("signal", ["system_identifier", "timeline", "table_oid", "high_water_mark"])
-def test_synchronous_replication_waives_only_the_timeline(signal: str, settings: Any, *, is_synchronous: bool) -> None:
+def test_synchronous_replication_disables_only_the_timeline_check(
+    signal: str, settings: Any, *, is_synchronous: bool
+) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, synchronous_replication=is_synchronous)
     if signal == "high_water_mark":
         lose_an_hour()
@@ -67,7 +69,7 @@ def test_synchronous_replication_waives_only_the_timeline(signal: str, settings:
     [None, b"\x80garbage", f'{{"installation_id": "{uuid4()}", "checked_at": "2999-01-01T00:00:00Z"}}'],
     ids=["missing", "invalid", "another installation"],
 )
-def test_unusable_mark_does_not_freeze(mark: bytes | str | None, empty_broker: redis.Redis) -> None:
+def test_invalid_high_water_mark_does_not_freeze_exports(mark: bytes | str | None, empty_broker: redis.Redis) -> None:
     lose_an_hour()
     empty_broker.delete(MARK_KEY)
     if mark is not None:
@@ -114,7 +116,7 @@ def sentinel_url(stack: Stack, tmp_path: Path) -> Iterator[str]:
 
 @pytest.mark.processes
 @pytest.mark.parametrize("url_fixture", ["tls_url", "sentinel_url"])
-def test_first_connection_of_a_process_reads_and_advances_the_mark(
+def test_first_connection_reads_and_advances_high_water_mark(
     request: pytest.FixtureRequest, url_fixture: str, services: Services, empty_broker: redis.Redis
 ) -> None:
     broker = {"BROKER_URL": request.getfixturevalue(url_fixture), "BROKER_MASTER": MASTER_NAME}
@@ -142,7 +144,7 @@ def test_frozen_installation_counts_as_started_although_it_is_not_ready(services
     assert RoleClient().get("/healthz/ready").status_code == 503
 
 
-def test_running_attempt_is_not_authorized(recipient: Recipient, local_worker: LocalWorker) -> None:
+def test_running_attempt_is_not_authorized_after_rewind(recipient: Recipient, local_worker: LocalWorker) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     with paused_at("authorize.before") as stand:
         running = local_worker.start(job)
@@ -154,7 +156,7 @@ def test_running_attempt_is_not_authorized(recipient: Recipient, local_worker: L
     assert recipient.list_files() == []
 
 
-def test_tables_restored_under_an_open_session_refuse_authorization() -> None:
+def test_authorization_is_refused_after_in_place_restore() -> None:
     destination = DestinationFactory.create(approved=True)
     job = ExportFactory.create(destination=destination, running=True)
     DatabaseIdentity.objects.update(table_oid=F("table_oid") + 1)
@@ -183,7 +185,7 @@ def test_schedules_do_not_run_while_frozen(recipient: Recipient) -> None:
     assert not ExportJob.objects.exists()
 
 
-def test_freeze_cannot_be_ended_like_other_holds() -> None:
+def test_rewind_freeze_cannot_be_ended_like_other_holds() -> None:
     ending = EndHoldRequest(hold_id=rewind_database().hold_id, ended_by="user:ann", reason="in a hurry")
     assert run_as("api", end_hold, ending) == NotEndable()
 

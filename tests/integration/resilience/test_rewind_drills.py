@@ -36,7 +36,7 @@ Backup = Callable[[Cluster, Path], Restore]
 
 
 @pytest.fixture
-def cluster(stack: Stack, recipient: Recipient) -> Iterator[Cluster]:  # noqa: ARG001 - the copy must contain the world
+def cluster(stack: Stack, recipient: Recipient) -> Iterator[Cluster]:  # noqa: ARG001 - the copy must contain the test data
     with use_cluster(stack) as cluster:
         yield cluster
 
@@ -91,7 +91,7 @@ def count_completed() -> int:
         pytest.param(data_directory_copy, ["high_water_mark"], marks=pytest.mark.soak),
     ],
 )
-def test_rewind_freezes_before_anything_is_sent(
+def test_rewind_freezes_exports_before_anything_is_sent(
     back_up: Backup, signals: list[str], *, recipient: Recipient, cluster: Cluster, services: Services, tmp_path: Path
 ) -> None:
     delivered = ExportFactory.create(destination=recipient.destination)
@@ -120,7 +120,7 @@ def test_rewind_freezes_before_anything_is_sent(
 
 
 @pytest.mark.soak
-def test_review_after_failover_repeats_no_run_and_reuses_no_number(
+def test_failover_repeats_no_scheduled_run_and_reuses_no_sequence_number(
     stack: Stack, partner: PartnerAccount, recipient: Recipient, *, cluster: Cluster, services: Services, tmp_path: Path
 ) -> None:
     ContractFactory.create(
@@ -148,7 +148,9 @@ def test_review_after_failover_repeats_no_run_and_reuses_no_number(
 
 
 @pytest.mark.soak
-def test_restart_and_crash_do_not_freeze(recipient: Recipient, cluster: Cluster, services: Services) -> None:
+def test_database_restart_or_crash_does_not_freeze_exports(
+    recipient: Recipient, cluster: Cluster, services: Services
+) -> None:
     worker = services.start("worker", "dispatcher", "beat")
     for count, interrupt in enumerate((cluster.primary.stop, cluster.primary.crash, cluster.primary.crash), start=1):
         interrupt()

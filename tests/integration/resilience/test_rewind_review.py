@@ -101,7 +101,7 @@ def test_cancellation_warns_if_the_export_predates_a_rewind(
     assert ("nothing was sent" in page) is not predates_rewind
 
 
-def test_missed_runs_start_only_by_decision(
+def test_runs_missed_during_rewind_start_only_if_reviewer_chooses(
     recipient: Recipient, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
     schedule = ScheduleFactory.create(destination=recipient.destination)
@@ -125,7 +125,7 @@ def test_missed_runs_start_only_by_decision(
     assert schedule.runs.filter(outcome=RunOutcome.MISSED).count() == 2
 
 
-def test_retry_of_a_lost_request_is_not_sent_again(
+def test_retrying_request_lost_in_rewind_sends_no_duplicate(
     recipient: Recipient, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
     during_freeze = uuid4()
@@ -146,7 +146,7 @@ def test_retry_of_a_lost_request_is_not_sent_again(
     assert [file.read_bytes() for file in recipient.inbox.iterdir()] == [b"", b""]
 
 
-def test_later_scan_overrides_a_release_and_keeps_collected_files(
+def test_file_found_by_rescan_blocks_release_even_after_collection(
     recipient: Recipient, administrator: RoleClient
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -160,7 +160,7 @@ def test_later_scan_overrides_a_release_and_keeps_collected_files(
         assert "File found" in text_of(finish(administrator))
 
 
-def test_sequence_continues_and_delta_baseline_starts_empty(
+def test_rewind_review_continues_sequence_and_resets_delta_baseline(
     partner: PartnerAccount, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
     delta = {"only_changes": True, "key_column": "external_id", "columns": ["external_id", "email"]}
@@ -186,7 +186,7 @@ def test_sequence_continues_and_delta_baseline_starts_empty(
     assert (recipient.inbox / "delta-005.csv").read_text().count("@example.org") == CONTACT_COUNT
 
 
-def test_daily_sequence_is_confirmed_for_lost_days_without_files(
+def test_rewind_review_sets_daily_sequence_for_days_without_files(
     partner: PartnerAccount, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"file_name": "{yyyy}-{mm}-{dd}_{nnn}.csv"})
@@ -248,7 +248,7 @@ def test_new_server_is_scanned_only_after_approval(recipient: Recipient) -> None
     assert RewindScan.objects.get().files == ["moved-1.csv"]
 
 
-def test_found_file_counts_as_possibly_disclosed(recipient: Recipient, administrator: RoleClient) -> None:
+def test_file_found_after_rewind_counts_as_possible_disclosure(recipient: Recipient, administrator: RoleClient) -> None:
     name = f"contacts-{uuid4()}.csv"
     (recipient.inbox / name).touch()
     rewind_and_scan()
@@ -270,7 +270,9 @@ def test_found_file_counts_as_possibly_disclosed(recipient: Recipient, administr
         assert [each["file_names"] for each in gap["possible_disclosures"]] == expected
 
 
-def test_reusable_name_is_reported_although_it_is_recorded(partner: PartnerAccount, local_worker: LocalWorker) -> None:
+def test_rewind_scan_reports_reusable_file_name_of_completed_export(
+    partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
     job = ExportFactory.create(
         destination=RecipientFactory.create(account=partner, terms={"file_name": "people.csv"}).destination
     )

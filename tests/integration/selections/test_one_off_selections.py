@@ -41,7 +41,7 @@ def run_schedule() -> Any:
     return ExportJob.objects.latest("created_at")
 
 
-def test_selection_narrows_within_the_contract(german: GermanList) -> None:
+def test_selection_sends_subset_of_contacts_allowed_by_contract(german: GermanList) -> None:
     both = {"conditions": [BERLIN], "external_ids": ["bob", "cy", "dee"]}
 
     assert german.receive(german.create()) == ["ann", "bob", "cy"]
@@ -129,7 +129,7 @@ def test_console_reviews_and_sends_a_selection(german: GermanList, operator: Rol
     assert german.receive(ExportJob.objects.get()) == ["ann"]
 
 
-def test_truncated_form_does_not_send_everyone(operator: RoleClient) -> None:
+def test_truncated_form_does_not_export_all_contacts(operator: RoleClient) -> None:
     fields = fields_of(operator.get(START)) | BERLIN_ROW | {"confirmed": "yes"}
     del fields["filters-TOTAL_FORMS"]
 
@@ -163,7 +163,7 @@ def test_schedule_edit_applies_to_later_runs_only(german: GermanList) -> None:
     assert german.receive(run_schedule()) == ["ann", "bob", "cy"]
 
 
-def test_saving_a_schedule_whose_contacts_are_gone_does_not_widen_it(german: GermanList) -> None:
+def test_saving_schedule_with_deleted_contacts_does_not_widen_its_selection(german: GermanList) -> None:
     german.change_contract(send_empty=True)
     browser = sign_in_as("Export administrators", german.tenant)
     page = fill(browser, ADD_SCHEDULE, at="06:00", external_ids="ann")["Location"]
@@ -182,7 +182,7 @@ def test_documented_example_works(german: GermanList) -> None:
     assert german.receive(german.create(**json.loads(example))) == ["ann"]
 
 
-def test_erasure_removes_the_person_and_keeps_the_rest(german: GermanList) -> None:
+def test_erasure_removes_only_that_person_from_selection(german: GermanList) -> None:
     addresses = ["ann@example.org", "CY@Example.org", "stranger@example.org"]
     by_email = {"field": "email", "operator": "one_of", "values": addresses}
     by_id = {"field": "external_id", "operator": "one_of", "values": ["ann", "cy"]}
@@ -199,7 +199,7 @@ def test_erasure_removes_the_person_and_keeps_the_rest(german: GermanList) -> No
     assert german.receive(job) == ["ann"]
 
 
-def test_condition_emptied_by_erasure_rejects_the_export(german: GermanList, operator: RoleClient) -> None:
+def test_export_is_rejected_if_erasure_empties_its_condition(german: GermanList, operator: RoleClient) -> None:
     job = german.create(
         selection={"conditions": [{"field": "phone", "operator": "is", "values": ["+49 (30) 1234567"]}]}
     )

@@ -128,7 +128,7 @@ def test_start_time_survives_a_change_of_partner_and_a_custom_policy(german: Ger
     german.deliver(job)
 
 
-def test_waiting_exports_take_no_slot_at_the_partner(german: GermanList, operator: RoleClient) -> None:
+def test_delayed_exports_do_not_count_toward_concurrency_limit(german: GermanList, operator: RoleClient) -> None:
     german.change_contract(max_running=1)
     reach_start_time(start(operator))
     start(operator)

@@ -1,4 +1,4 @@
-"""Deltas: a partner that applies the files in order holds the current selection (I11, I12, I13)."""
+"""Applying deltas in order gives the partner exactly the currently selected contacts (I11, I12, I13)."""
 
 import csv
 import hashlib
@@ -89,7 +89,7 @@ def test_delta_lists_removed_changed_and_added_contacts(series: Series) -> None:
     assert find_violations() == []
 
 
-def test_suppressed_contact_is_rechangedce_without_data(series: Series) -> None:
+def test_suppressed_contact_gets_one_removal_row_without_data(series: Series) -> None:
     suppress(series.recipient.tenant, external_id=ONE)
 
     assert export(series) == ["000001,,gone"]
@@ -118,7 +118,7 @@ def test_delta_without_marker_has_no_removal_rows(series: Series) -> None:
     assert export(series) == ["000000,person0@example.org"]
 
 
-def test_lowest_contact_number_wins_duplicate_key(series: Series) -> None:
+def test_duplicate_key_uses_contact_with_lowest_number(series: Series) -> None:
     series.change_contract(key_column="email")
     save(series, ONE, email="person0@example.org")
     save(series, TWO, email="")
@@ -147,7 +147,7 @@ def test_delta_that_would_remove_everyone_is_held(series: Series) -> None:
     assert export(series) == []
 
 
-def test_keys_of_unknown_delta_are_sent_again(series: Series) -> None:
+def test_rows_of_delta_with_unknown_outcome_are_sent_again(series: Series) -> None:
     save(series, ONE, email="new@example.org")
     save(series, TWO, email="two@example.org")
     series.lose()
@@ -180,7 +180,7 @@ def test_keys_of_disputed_delta_are_sent_again_after_compaction(series: Series, 
     assert export(series) == []
 
 
-def test_failed_delta_counts_only_once_corrected(series: Series) -> None:
+def test_failed_delta_enters_baseline_only_after_correction(series: Series) -> None:
     save(series, TWO)
     failed = series.lose()
     assert decisions.reconcile(failed, Status.FAILED) is DecisionResult.RECORDED
@@ -227,7 +227,7 @@ def test_new_location_receives_all_contacts(series: Series, choice: BaselineChoi
     assert [file.read_text() for file in live.iterdir()] == [expected]
 
 
-def test_resend_lasts_until_a_delta_arrives(series: Series) -> None:
+def test_full_resend_stays_pending_until_a_delta_is_delivered(series: Series) -> None:
     run_as("api", resend_all, series.recipient.destination.id)
     assert decisions.reconcile(series.lose(), Status.FAILED) is DecisionResult.RECORDED
 
@@ -241,7 +241,7 @@ def test_header_change_resends_all_contacts(series: Series) -> None:
     assert export(series) == ["000000,person0@example.org,changed", "000001,person1@example.org,changed"]
 
 
-def test_late_commit_is_in_next_delta(series: Series) -> None:
+def test_late_committed_change_appears_in_next_delta(series: Series) -> None:
     with psycopg.connect(**connection.get_connection_params()) as late:
         late.execute("UPDATE contacts SET originals[1] = 'late@example.org' WHERE external_id = '000000'")
         save(series, ONE, email="soon@example.org")
@@ -287,7 +287,7 @@ def test_dismissed_removal_erases_key_immediately(series: Series) -> None:
 
 @pytest.mark.parametrize("steps", [15, pytest.param(40, marks=pytest.mark.soak)])
 def test_partner_converges_after_random_history(series: Series, steps: int) -> None:
-    """Files arrive or not, their outcomes are known or not, and unknown outcomes are reconciled later."""
+    """Deliveries randomly succeed, fail or end with an unknown outcome that is reconciled later."""
     rng = random.Random(15)  # noqa: S311 - reproducible test data
     at_partner = {ZERO: "person0@example.org", ONE: "person1@example.org"}
     unknown: list[tuple[ExportJob, bool]] = []

@@ -1,4 +1,4 @@
-"""An earlier attempt is fenced at the location, and until the deadline, of its own contract."""
+"""Fencing an earlier attempt uses the folder and deadline of that attempt's contract."""
 
 import time
 from datetime import timedelta

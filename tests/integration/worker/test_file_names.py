@@ -1,4 +1,4 @@
-"""File names: patterns, sequence numbers, and the one name of a delivery key (I8)."""
+"""File name patterns, sequence numbers, and the rule that a delivery key has one file name (I8)."""
 
 import secrets
 from datetime import UTC, date, datetime, timedelta
@@ -73,7 +73,7 @@ def test_name_follows_pattern_in_contract_time_zone(series: Series) -> None:
     assert find_violations() == []
 
 
-def test_sequence_restarts_daily_only_with_full_date(series: Series) -> None:
+def test_sequence_restarts_daily_only_if_pattern_has_full_date(series: Series) -> None:
     tomorrow = CREATED_AT + timedelta(days=1)
     assert [deliver_created_at(series, at) for at in (CREATED_AT, tomorrow)] == ["c_01.csv", "c_02.csv"]
 
@@ -134,7 +134,7 @@ def test_database_refuses_to_release_or_reuse_consumed_name(series: Series) -> N
             FileName.objects.create(**taken | change)
 
 
-def test_takeover_keeps_reserved_number(series: Series) -> None:
+def test_takeover_keeps_reserved_sequence_number(series: Series) -> None:
     job = ExportFactory.create(destination=series.recipient.destination, running=True)
     contract = Contract.model_validate(series.recipient.contract.terms)
     assert run_as("worker", reserve_name, job, get_attempt_id(job), contract, job.created_at) == "c_01.csv"
@@ -145,7 +145,7 @@ def test_takeover_keeps_reserved_number(series: Series) -> None:
     assert series.deliver(job).expected_file_name == "c_01.csv"
 
 
-def test_queued_export_follows_new_contract_or_destination(series: Series) -> None:
+def test_queued_export_is_named_by_its_new_contract_or_destination(series: Series) -> None:
     stays = ExportFactory.create(destination=series.recipient.destination)
     moves = ExportFactory.create(destination=series.recipient.destination)
     series.change_contract(file_name="new_{n}.csv")
@@ -162,7 +162,7 @@ def test_queued_export_follows_new_contract_or_destination(series: Series) -> No
     assert series.recipient.list_files() == ["new_1.csv", "other_1.csv"]
 
 
-def test_advanced_sequence_never_moves_back(series: Series) -> None:
+def test_sequence_number_never_decreases(series: Series) -> None:
     contract = Contract.model_validate(series.recipient.contract.terms)
     for next_number in (8, 8, 3):
         advance_sequence(series.recipient.destination.id, contract, date(2026, 1, 31), next_number)

@@ -54,7 +54,7 @@ def list_waiting() -> list[Any]:
     return list(holds.order_by("created_at").values_list("job_id", flat=True))
 
 
-def test_taken_name_holds_exports_until_collected(series: Series) -> None:
+def test_exports_wait_until_file_with_same_name_is_collected(series: Series) -> None:
     file = series.path(series.deliver())
     waiting = []
     for _ in range(3):
@@ -76,7 +76,7 @@ def test_taken_name_holds_exports_until_collected(series: Series) -> None:
     assert find_violations() == []
 
 
-def test_name_taken_during_build_holds_export(series: Series) -> None:
+def test_name_conflict_during_build_holds_export(series: Series) -> None:
     with paused_at("build.after") as pause:
         worker = series.local_worker.start(job := ExportFactory.create(destination=series.recipient.destination))
         pause.wait()
@@ -116,7 +116,7 @@ def test_overwrite_removes_old_marker_first_and_accepts_identical_bytes(series: 
     assert series.recipient.list_files() == ["people.csv", "people.csv.ready"]
 
 
-def test_worker_frozen_during_upload_leaves_later_marker(series: Series) -> None:
+def test_worker_frozen_during_upload_does_not_remove_newer_marker(series: Series) -> None:
     series.change_contract(**OVERWRITE, **MARKER)
     with series.freeze("delivery.before_write"):
         series.deliver()
@@ -125,7 +125,7 @@ def test_worker_frozen_during_upload_leaves_later_marker(series: Series) -> None
 
 
 @pytest.mark.parametrize("is_fenced", [True, False], ids=["fenced", "negative control"])
-def test_worker_frozen_before_marker_removal_leaves_later_marker(
+def test_worker_frozen_before_marker_removal_does_not_remove_newer_marker(
     series: Series, monkeypatch: pytest.MonkeyPatch, *, is_fenced: bool
 ) -> None:
     move_to_trash = SftpSession.move_to_trash
@@ -164,7 +164,7 @@ def test_non_sequential_exports_do_not_fence_each_other(series: Series) -> None:
     assert series.path(frozen).exists()
 
 
-def test_numbers_follow_delivery_order_without_gaps(series: Series) -> None:
+def test_sequence_numbers_follow_delivery_order_without_gaps(series: Series) -> None:
     series.change_contract(**DELTAS)
     stopped, *jobs = (ExportFactory.create(destination=series.recipient.destination) for _ in range(9))
     with paused_at("authorize.before") as pause:
@@ -179,7 +179,7 @@ def test_numbers_follow_delivery_order_without_gaps(series: Series) -> None:
     assert names == [f"d_{number}.csv" for number in range(1, 9)]
 
 
-def test_overtaken_delta_is_not_dated_before_its_predecessor(series: Series) -> None:
+def test_delta_file_dates_follow_delivery_order(series: Series) -> None:
     series.change_contract(**DELTAS | {"file_name": "d_{yyyy}{mm}{dd}_{n}.csv"})
     overtaken = ExportFactory.create(destination=series.recipient.destination)
     ExportJob.objects.update(created_at=F("created_at") - timedelta(days=1))
@@ -227,7 +227,7 @@ def test_fencing_reaches_previous_folder(series: Series) -> None:
 
 
 @pytest.mark.parametrize("terms", [{"may_remove": False}, {"publishing": "direct"}], ids=["no removal", "direct"])
-def test_export_waits_out_deadline_if_nothing_can_be_removed(series: Series, terms: dict[str, Any]) -> None:
+def test_export_waits_for_deadline_of_attempt_that_cannot_be_fenced(series: Series, terms: dict[str, Any]) -> None:
     series.change_contract(**DELTAS, **terms)
     with series.freeze() as frozen:
         worker = series.local_worker.start(waiting := ExportFactory.create(destination=series.recipient.destination))
@@ -272,7 +272,7 @@ def test_sequential_file_cannot_be_replaced_under_any_contract(series: Series) -
     assert decisions.replacement(lost) == ReplacementRefused(SEQUENTIAL)
 
 
-def test_existing_acknowledgment_counts_only_once_rewritten_with_hash(series: Series) -> None:
+def test_preexisting_acknowledgment_is_ignored_until_it_contains_file_hash(series: Series) -> None:
     series.change_contract(file_name="c_{n}.csv", **ACKNOWLEDGED)
     acknowledgment = series.recipient.inbox / "c_1.csv.ack"
     acknowledgment.write_text("received")
@@ -301,7 +301,7 @@ def test_acknowledgment_of_reused_name_must_identify_delivery(
     assert (reload(first).status, reload(second).status) == (Status.OUTCOME_UNKNOWN, status)
 
 
-def test_overwrites_without_read_back_complete_by_acknowledgment(series: Series) -> None:
+def test_acknowledgment_completes_overwrite_without_read_back(series: Series) -> None:
     series.change_contract(may_read=False, **OVERWRITE, **ACKNOWLEDGED)
     for status in (Status.COMPLETED, Status.OUTCOME_UNKNOWN, Status.OUTCOME_UNKNOWN):
         job = series.run()

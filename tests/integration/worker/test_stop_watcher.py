@@ -31,7 +31,7 @@ TIMEOUT_SECONDS = 10.0
 
 
 def watch(watcher: StopWatcher, job: ExportJob) -> threading.Event:
-    """Watch a claimed job; the event is set when a stop is seen."""
+    """Watch a claimed export, and return an event that is set on a stop request."""
     seen = threading.Event()
     assert job.attempt_id is not None
     watcher.watch(job.id, job.attempt_id, seen.set)

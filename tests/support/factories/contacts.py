@@ -32,7 +32,7 @@ class ContactFieldFactory(DjangoModelFactory[ContactField]):
 
 
 class ContactFactory(DjangoModelFactory[Contact]):
-    """Adds or updates a contact. Further keyword arguments are values by field key."""
+    """Adds or updates a contact. Extra keyword arguments set the contact's field values."""
 
     class Meta:
         model = Contact
@@ -43,7 +43,8 @@ class ContactFactory(DjangoModelFactory[Contact]):
 
     @classmethod
     def _create(cls, *_: Any, **values: Any) -> Contact:
-        tenant, external_id = values.pop("tenant"), values.pop("external_id")
+        tenant = values.pop("tenant")
+        external_id = values.pop("external_id")
         save_contacts(tenant.id, {external_id: values})
         return Contact.objects.get(tenant=tenant, external_id=external_id)
 

@@ -34,7 +34,7 @@ def converge(scenario: Scenario, job_id: uuid.UUID) -> ExportJob:
     for _ in range(MAX_STEPS):
         job = ExportJob.objects.filter(id=job_id).first()
         if job is not None and (
-            job.status in scenario.final_statuses or (job.status in TERMINAL and not asks_again(scenario))
+            job.status in scenario.final_statuses or (job.status in TERMINAL and not retries_after_crash(scenario))
         ):
             return job
         advance(scenario, job_id)
@@ -46,7 +46,7 @@ def advance(scenario: Scenario, job_id: uuid.UUID) -> None:
     for connection in connections.all(initialized_only=True):
         connection.close()  # In production, a different process would continue.
     job = ExportJob.objects.filter(id=job_id).first()
-    if asks_again(scenario):
+    if retries_after_crash(scenario):
         scenario.act(job_id, scenario.role)
     if job is not None and job.status == Status.QUEUED:
         wake(job_id, "worker")
@@ -55,7 +55,7 @@ def advance(scenario: Scenario, job_id: uuid.UUID) -> None:
         run_as("worker", recovery.recover)
 
 
-def asks_again(scenario: Scenario) -> bool:
+def retries_after_crash(scenario: Scenario) -> bool:
     """Return whether the scenario's caller repeats its action after a crash."""
     return scenario.role in {"api", "acknowledger"}
 

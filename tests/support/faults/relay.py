@@ -129,12 +129,6 @@ class Relay:
             for link in self._links:
                 link.muted.set()
 
-    def unmute(self) -> None:
-        """Resume forwarding. Discarded data is not resent."""
-        with self._lock:
-            for link in self._links:
-                link.muted.clear()
-
     def _start(self) -> None:
         threading.Thread(target=self._accept, args=(self._listener,), name="relay", daemon=True).start()
 

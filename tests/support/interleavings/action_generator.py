@@ -25,18 +25,18 @@ _FOREIGN = "another tenant's "
 
 def actions_on(setup: Setup) -> list[Action]:
     """Return all actions for an initial state, in a fixed order and with unique names."""
-    found = [action for history in setup.histories for action in _on_a_job(setup, history)]
+    found = [action for history in setup.histories for action in _job_actions(setup, history)]
     names = [action.name for action in found]
     assert len(set(names)) == len(names), "two actions have one name"
     return found
 
 
-def _on_a_job(setup: Setup, history: History) -> Iterator[Action]:
+def _job_actions(setup: Setup, history: History) -> Iterator[Action]:
     job = history.job
     call = Call(target=job.name, version=job.version, key=job.original or job.name, request=f"request on {job.name}")
     suffix = "" if len(setup.jobs) == 1 else f" ({job.name})"
     found = [*_without_attempt(job, call), *_with_attempts(history, call)]
-    found += [*_of_the_sweeper(setup, job, call), *_on_an_original(setup, job, call)]
+    found += [*_sweeper_actions(setup, job, call), *_original_actions(setup, job, call)]
     for action in found:
         yield replace(action, name=action.name + suffix)
 
@@ -71,7 +71,7 @@ def _edits(call: Call, older: Call) -> Iterator[Action]:
         yield Action(f"edit to a {destination} destination", "change_terms", moved, is_edge=True)
 
 
-def _evidence_in(history: History) -> int:
+def _count_evidence(history: History) -> int:
     last = f"{history.job.name}.{history.job.claims}"
     return sum(event.kind is EventKind.DELIVERY_EVIDENCE and event.attempt == last for event in history.events)
 
@@ -81,20 +81,20 @@ def _with_attempts(history: History, call: Call) -> Iterator[Action]:
     last = job.attempt or (f"{job.name}.{job.claims}" if job.claims else None)
     if last is None:
         return
-    evidence = _evidence_in(history)
-    yield from _of_an_attempt("", replace(call, attempt=last), evidence, is_edge=False)
+    evidence = _count_evidence(history)
+    yield from _attempt_actions("", replace(call, attempt=last), evidence, is_edge=False)
     if job.claims > 1:
-        yield from _of_an_attempt("late ", replace(call, attempt=f"{job.name}.1"), evidence, is_edge=True)
+        yield from _attempt_actions("late ", replace(call, attempt=f"{job.name}.1"), evidence, is_edge=True)
     uncounted = replace(call, attempt=last, evidence_count=evidence + 1)
     for program in ("complete_acknowledged", "reconcile"):
         yield Action(f"{program} on other evidence", program, uncounted, is_edge=True)
     strange = replace(call, attempt="other bystander.1")
     yield Action("evidence of another export's attempt", "append_evidence", strange, is_edge=True)
-    yield from _misuses(replace(call, attempt=last, evidence_count=evidence))
+    yield from _invalid_actions(replace(call, attempt=last, evidence_count=evidence))
     yield from _decisions(job, replace(call, attempt=last, evidence_count=evidence))
 
 
-def _of_an_attempt(prefix: str, call: Call, evidence: int, *, is_edge: bool) -> Iterator[Action]:
+def _attempt_actions(prefix: str, call: Call, evidence: int, *, is_edge: bool) -> Iterator[Action]:
     build_failed = replace(call, to=Status.FAILED, reason=FailureReason.BUILD_FAILED)
     for program in ("authorize_delivery", "finish_stopped", "renew_lease", "return_lease", "append_evidence"):
         yield Action(prefix + program, program, call, is_edge)
@@ -113,7 +113,7 @@ def _of_an_attempt(prefix: str, call: Call, evidence: int, *, is_edge: bool) -> 
         yield Action(f"{prefix}reconcile as {to}", "reconcile", replace(counted, to=to), is_edge)
 
 
-def _misuses(call: Call) -> Iterator[Action]:
+def _invalid_actions(call: Call) -> Iterator[Action]:
     """Yield calls with invalid arguments, which the statements must refuse."""
     stopped = replace(call, to=Status.STOPPED)
     for program in ("finish_delivery", "resolve", "reconcile"):
@@ -154,14 +154,14 @@ def _wrong_corrections(job: Job, call: Call) -> Iterator[Action]:
     yield Action("correction by the reconciling user, allowed", "correct", allowed, is_edge=True)
 
 
-def _of_the_sweeper(setup: Setup, job: Job, call: Call) -> Iterator[Action]:
+def _sweeper_actions(setup: Setup, job: Job, call: Call) -> Iterator[Action]:
     """Yield a sweep action if `job` is the export that the sweeper would select."""
     due = [each for each in setup.jobs.values() if each.woken is Woken.LONG_AGO] or [setup.subject.job]
     if job == due[0]:
         yield Action("sweep", "sweep", call)
 
 
-def _on_an_original(setup: Setup, job: Job, call: Call) -> Iterator[Action]:
+def _original_actions(setup: Setup, job: Job, call: Call) -> Iterator[Action]:
     again = replace(call, new=SUCCESSOR)
     yield Action("replace", "create_replacement", again, is_edge=job.original is not None)
     yield Action(f"{_FOREIGN}replacement", "create_replacement", replace(again, tenant=THEIRS), is_edge=True)

@@ -1,4 +1,4 @@
-"""The transactions that sessions run in a schedule, with their parameters and result codes."""
+"""The transactions that the interleaving tests run, with their parameters and result codes."""
 
 from collections.abc import Callable, Generator, Mapping
 from dataclasses import dataclass, replace

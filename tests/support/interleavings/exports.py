@@ -61,7 +61,7 @@ class Lease(Enum):
 
     @property
     def is_over(self) -> bool:
-        """Whether a takeover may happen."""
+        """Whether the lease has ended, so that recovery may take over."""
         return self in {Lease.EXPIRED, Lease.RELEASED}
 
 
@@ -131,7 +131,7 @@ class Job:
         return self.claims >= 10 * MAX_ATTEMPTS or self.counted_attempts >= MAX_ATTEMPTS
 
     @property
-    def holds_the_slot(self) -> bool:
+    def blocks_replacement(self) -> bool:
         """Whether this is a replacement that prevents another replacement of the same original."""
         free = self.status in FREES_THE_SLOT and self.reason is not FailureReason.ORIGINAL_DELIVERED
         return self.original is not None and not free

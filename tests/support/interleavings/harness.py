@@ -1,4 +1,4 @@
-"""The connections that all schedules share, and the loading and verification of their rows."""
+"""Database sessions, data loading and result checks for the interleaving tests."""
 
 import json
 import time

@@ -105,13 +105,17 @@ class Transactions:
         return View(self.committed | self.open[name].changes, frozenset(held))
 
 
-def _holds(transaction: Transaction, wanted: Lock, certain_only: bool) -> bool:  # noqa: FBT001 - passed on
+def _holds(transaction: Transaction, wanted: Lock, certain_only: bool) -> bool:  # noqa: FBT001 - passed through from the caller
     held = [lock for lock in transaction.locks if lock.is_certain or not certain_only]
     return any(lock.resource == wanted.resource and conflict(lock.mode, wanted.mode) for lock in held)
 
 
 def _locks_of_change(name: str, before: Any, after: Any) -> list[Lock]:
     locks = [Lock(name, Mode.CHANGE)]
-    if isinstance(after, Job) and after is not before and (after.holds_the_slot or (before and before.holds_the_slot)):
+    if (
+        isinstance(after, Job)
+        and after is not before
+        and (after.blocks_replacement or (before and before.blocks_replacement))
+    ):
         locks.append(Lock(slot_of(after.original), Mode.INSERT))
     return locks

@@ -36,7 +36,7 @@ class Correct(Rule):
         """Lock the job, and the replacement index entry if a replacement becomes Completed."""
         job = view.job(call.target)
         locks = super().required_locks(view, call)
-        moves_in = job.original is not None and not job.holds_the_slot and call.to is Status.COMPLETED
+        moves_in = job.original is not None and not job.blocks_replacement and call.to is Status.COMPLETED
         return (
             [*locks, Lock(slot_of(job.original), Mode.INSERT)] if moves_in and self.allows(job, call, view) else locks
         )

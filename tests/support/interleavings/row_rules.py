@@ -55,7 +55,7 @@ def _has_attempts_left(job: Job, _: Call, __: View) -> bool:
     return not job.is_exhausted
 
 
-def _an_original(job: Job, _: Call, __: View) -> bool:
+def _is_original(job: Job, _: Call, __: View) -> bool:
     return job.original is None
 
 
@@ -133,7 +133,7 @@ RULES: dict[str, Rule] = {
     "change_terms": Rule(
         Role.API,
         _stay(Status.QUEUED),
-        (_same_tenant, _same_version, _an_original, _to_an_own_enabled_destination),
+        (_same_tenant, _same_version, _is_original, _to_an_own_enabled_destination),
         _edited,
         locked_conditions=(),  # the query plan determines whether a non-matching row is locked
     ),

@@ -155,7 +155,7 @@ class Rule:
         to = self.target(job, call)
         assert to is not None
         moved = self.sets(replace(job, status=to), call)
-        if moved.holds_the_slot and not job.holds_the_slot and slot_holder(view, moved.original) is not None:
+        if moved.blocks_replacement and not job.blocks_replacement and slot_holder(view, moved.original) is not None:
             return TAKEN, {}
         return APPLIED, {job.name: moved}
 
@@ -173,4 +173,4 @@ def publishing_of(attempt: str) -> str:
 def slot_holder(view: View, original: str | None) -> str | None:
     """Return the name of the replacement that prevents another replacement of `original`, if any."""
     jobs = (row for row in view.rows.values() if isinstance(row, Job))
-    return next((job.name for job in jobs if job.original == original and job.holds_the_slot), None)
+    return next((job.name for job in jobs if job.original == original and job.blocks_replacement), None)

@@ -1,4 +1,4 @@
-"""The initial states from which schedules start."""
+"""Initial database states for the interleaving tests."""
 
 from dataclasses import dataclass
 

@@ -1,4 +1,4 @@
-"""Checks for the guards that depend on contracts and reserved names, which the interleaving model does not have.
+"""Checks for the SQL guards on contracts and reserved names, which the interleaving model omits.
 
 Each check returns whether the database behaved correctly.
 """

@@ -67,7 +67,7 @@ COLUMNS = {
 
 
 class Outcome(Enum):
-    """The fate of an export's file."""
+    """The simulated result of delivering an export's file."""
 
     UNKNOWN_ARRIVED = auto()
     UNKNOWN_LOST = auto()
@@ -97,7 +97,7 @@ INTERRUPTED_AT = {
 
 @dataclass(frozen=True)
 class Servers:
-    """The worker and the two SFTP accounts that all histories share."""
+    """The worker and the two SFTP accounts that all oracle runs share."""
 
     worker: LocalWorker
     accounts: tuple[PartnerAccount, ...]
@@ -216,7 +216,7 @@ class Product:
         ConnectionTest.objects.all().delete()  # the next partner poll would spend most of its time on them
 
     def resend_all(self, index: int) -> None:
-        """Put every key of a partner's delta baseline in doubt."""
+        """Request that a partner's next delta contains all contacts."""
         with role("api"):
             resend_all(self.destinations[index].id)
 

@@ -323,7 +323,7 @@ class Oracle(RuleBasedStateMachine):
                         assert names <= partner.notified, f"I14: no notice named {names}"
 
     def teardown(self) -> None:
-        """Remove this history's rows and files."""
+        """Delete the rows and files that this run created."""
         self.product.close()
 
 

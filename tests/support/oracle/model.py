@@ -30,7 +30,7 @@ IDENTIFIERS = ("id", "email", "hash", "phone")
 
 @dataclass(frozen=True)
 class Terms:
-    """What the company and a partner have agreed. `key` and `has_removals` apply to deltas only."""
+    """The model's contract terms. `key` and `has_removals` apply to deltas only."""
 
     key: str = "id"
     other_columns: tuple[str, ...] = ("email", "notes")
@@ -64,7 +64,7 @@ class Terms:
 
     @property
     def may_reject(self) -> bool:
-        """Whether the partner can reject a file. Under a reusable name, a rejection would identify no delivery."""
+        """Whether the partner can reject a file, which requires unique file names."""
         return self.reports_rejections and self.has_unique_names
 
     def matches(self, values: Values) -> bool:
@@ -129,7 +129,7 @@ class Company:
         return {EMAILS[self.contacts[person]["email"]] for person in people if person in self.contacts} - {""}
 
     def search(self, text: str) -> set[str]:
-        """Return the contact with an ID, and everyone who has or had its address or the given address."""
+        """Return the contacts that match an ID or email address, including by shared or former addresses."""
         addresses = {EMAILS[text]} if text in EMAILS else self.get_addresses([text])
         return {person for person, known in self.known_addresses.items() if person == text or known & addresses}
 
@@ -144,7 +144,7 @@ class Company:
         return request
 
     def is_suppressed(self, person: str) -> bool:
-        """Whether a request names a contact, its address, or another contact that has its address."""
+        """Whether a privacy request covers a contact, directly or through its email address."""
         own = self.get_addresses([person])
         return any(
             person in each.people or own & (each.addresses | self.get_addresses(each.people)) for each in self.requests

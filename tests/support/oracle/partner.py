@@ -19,7 +19,7 @@ PUBLIC_KEY = str(PRIVATE_KEY.extract_certificate())
 
 @dataclass(eq=False)
 class Export:
-    """The model's record of one export: its actual content and fate, and the status that the product recorded."""
+    """The model's record of one export: its content, its actual outcome and its recorded status."""
 
     id: UUID
     delivery_key: str
@@ -52,12 +52,12 @@ class Export:
 
     @property
     def is_replaceable(self) -> bool:
-        """Whether an operator could want a replacement."""
+        """Whether the export is a candidate for replacement."""
         return self.status != "Completed"
 
     @property
     def is_misrecorded(self) -> bool:
-        """Whether the status is definite and wrong."""
+        """Whether the recorded status contradicts the actual outcome of the delivery."""
         return self.status == ("Failed" if self.has_arrived else "Completed")
 
     @property
@@ -90,7 +90,7 @@ def parse(content: bytes, terms: Terms) -> list[Row]:
 
 
 class Partner:
-    """Applies files to its list in order of arrival, and drops a file whose unique name it has seen."""
+    """A simulated partner that applies files to its contact list in order, and ignores duplicate unique names."""
 
     def __init__(self, terms: Terms) -> None:
         self.terms = terms
@@ -110,7 +110,7 @@ class Partner:
         self.terms = terms
 
     def check_name(self, export: Export, name: str) -> bool:
-        """Check I8 for a file that has arrived, and return whether the file is a repeat."""
+        """Check a received file's name (I8), and return whether the file is a duplicate."""
         names = {known for known, key in self._delivery_keys.items() if key == export.delivery_key}
         assert names <= {name}, f"I8: {names} was delivered again as {name}"
         is_repeat = any(each.has_arrived and each.delivery_key == export.delivery_key for each in self.exports)
@@ -121,7 +121,7 @@ class Partner:
         return is_repeat
 
     def check_content(self, content: bytes, selection: dict[str, Row]) -> tuple[dict[str, Row], set[str]]:
-        """Check I11 for a file that left the company. Return its data rows by person, and its removed keys."""
+        """Check that a sent file has only allowed data (I11). Return its rows by person, and its removed keys."""
         rows: dict[str, Row] = {}
         removed: set[str] = set()
         for row in parse(content, self.terms):
@@ -147,7 +147,7 @@ class Partner:
             self.held[row[self.terms.key] if self.terms.is_delta else person] = person, row
 
     def check_convergence(self, selection: dict[str, Row]) -> None:
-        """Check I12 after an accepted file."""
+        """Check that the partner's list matches the selected contacts after an accepted file (I12)."""
         if not self.terms.is_delta:
             assert self.held.keys() >= selection.keys(), f"I12: the partner lacks some of {selection}"
             return
@@ -162,7 +162,7 @@ class Partner:
             assert not stale, f"I12: the partner still holds {stale}"
 
     def read_notice(self, content: bytes, requesters: set[str]) -> None:
-        """Check I11 for a notice: it names only people who made a request, by values that were sent here."""
+        """Check that a notice names only people who made a request, using values the partner received (I11)."""
         if self.terms.packaging == "pgp":
             assert not content.startswith(b"{"), "I11: files are encrypted, but a notice is not"
             content = unpack(content, "pgp")
@@ -176,7 +176,7 @@ class Partner:
             self.notified |= cells.items()
 
     def check_disclosures(self, records: dict[tuple[str, UUID], list[str]]) -> None:
-        """Check I14, given the recorded columns by person and export. Only expired records may be missing."""
+        """Check that the disclosure records match the sent files (I14). Only expired records may be missing."""
         sent = {(who, each.id): each for each in self.exports if each.counts_as_received for who in each.rows}
         assert records.keys() <= sent.keys(), f"I14: recorded but never sent: {records.keys() - sent.keys()}"
         for entry, export in sent.items():

@@ -26,7 +26,7 @@ PROGRAMS = Path(_OTHER_PROGRAMS) if _OTHER_PROGRAMS else None
 
 
 def run_program(name: str, *arguments: str | Path) -> None:
-    """Run one of PostgreSQL's client programs, and fail with its output if it does."""
+    """Run a PostgreSQL client program. On error, fail the test with the program's output."""
     command = [(PROGRAMS or find_postgres_programs()) / name, *arguments]
     done = subprocess.run(command, capture_output=True, text=True, check=False, timeout=120)
     assert done.returncode == 0, done.stderr

@@ -21,7 +21,7 @@ from tests.support.sftp.servers import require_program
 
 @dataclass(frozen=True)
 class CrmDatabase:
-    """A server with the database `crm`. Its user `crm` may write, so that tests can show that a sync does not."""
+    """A server with the database `crm`. Its user has write access, so tests can verify that syncs are read-only."""
 
     engine: str
     port: int

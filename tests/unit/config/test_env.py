@@ -60,7 +60,7 @@ def _empty_environment() -> Iterator[None]:
         ("EXPORT_API_CANCELS_PER_MINUTE", "0"),
     ],
 )
-def test_invalid_setting_is_named_without_its_password(name: str, value: str) -> None:
+def test_invalid_setting_error_names_the_setting_but_hides_its_password(name: str, value: str) -> None:
     os.environ.update(REQUIRED | {name: value})
     with pytest.raises(ImproperlyConfigured, match=name) as raised:
         read_environment()
@@ -76,7 +76,7 @@ def test_derived_secrets_are_distinct_and_stable() -> None:
     assert variables["CREDENTIAL_KEYS"] == "0H3DSxctedcrHoB7muIUO1KM_xHtuS-VJGftj_lWKP4="
 
 
-def test_shown_settings_suffice_for_that_process_only(tmp_path: Path) -> None:
+def test_printed_environment_has_only_the_settings_its_process_needs(tmp_path: Path) -> None:
     (tmp_path / "key").write_text("first line\n\nit's the last\n")
     with mock.patch.dict(os.environ, REQUIRED, PGP_SIGNING_KEY_FILE=str(tmp_path / "key")):
         expected = build_environment("worker", resolve_variables())
@@ -101,7 +101,7 @@ def test_shown_settings_suffice_for_that_process_only(tmp_path: Path) -> None:
         (["run-data"], {"WORKER_DATABASE_URL_FILE": "elsewhere"}, None),
     ],
 )
-def test_local_installation_precedence(
+def test_local_installation_is_chosen_in_order_of_precedence(
     tmp_path: Path,
     monkeypatch: pytest.MonkeyPatch,
     existing: list[str],

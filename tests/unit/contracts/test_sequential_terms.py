@@ -54,5 +54,5 @@ def test_unsafe_combination_is_rejected(terms: dict[str, Any], field: str) -> No
         ("{yyyy}{mm}{dd}", "20270231", None),
     ],
 )
-def test_parse_name_inverts_pattern(pattern: str, name: str, expected: ParsedName | None) -> None:
+def test_parsing_a_file_name_recovers_its_pattern_values(pattern: str, name: str, expected: ParsedName | None) -> None:
     assert parse_name(pattern, name) == expected

@@ -145,7 +145,9 @@ def test_evidence_yields_the_expected_conclusion(evidence: list[Evidence], outco
         (LaterCheck(files={FILE.name: OURS_BY_CONTENT}), "people.csv", UNKNOWN),
     ],
 )
-def test_fence_discounts_only_later_ambiguous_evidence(proof: Evidence, pattern: str, after_fence: Conclusion) -> None:
+def test_ambiguous_evidence_is_ignored_only_if_recorded_after_fencing(
+    proof: Evidence, pattern: str, after_fence: Conclusion
+) -> None:
     fence = Fenced(by_job_id=UUID(int=1))
     assert conclude(plan(), proof, fence, file_name=pattern, immediate_pickup=True) is COMPLETED
     assert conclude(plan(), fence, proof, file_name=pattern, immediate_pickup=True) is after_fence
@@ -159,7 +161,9 @@ def test_fence_discounts_only_later_ambiguous_evidence(proof: Evidence, pattern:
         (Reply.ACCEPTED, OURS, UNKNOWN),
     ],
 )
-def test_identical_overwrite_needs_response_and_read_back(reply: Reply, after: StatResult, outcome: Conclusion) -> None:
+def test_overwrite_with_same_content_is_proved_only_by_response_and_read_back(
+    reply: Reply, after: StatResult, outcome: Conclusion
+) -> None:
     assert conclude(plan(OURS_BY_CONTENT), result(reply, after), if_name_taken=IfNameTaken.OVERWRITE) is outcome
 
 
@@ -171,7 +175,7 @@ def test_immediate_pickup_proves_delivery_only_within_an_hour() -> None:
     assert conclude(*late, immediate_pickup=True) is UNKNOWN
 
 
-def test_response_proves_a_hidden_file_only_if_the_contract_agrees() -> None:
+def test_rename_response_proves_hidden_file_only_if_contract_allows() -> None:
     hidden: list[Evidence] = [plan(HIDDEN), result(Reply.ACCEPTED, HIDDEN)]
 
     assert conclude(*hidden) is UNKNOWN
@@ -283,14 +287,14 @@ def test_acknowledged_original_blocks_its_replacement() -> None:
     assert find_obstacle(replace(case, evidence=[]), {}) is None
 
 
-def test_statement_proves_a_replacement_only_if_the_original_differs() -> None:
+def test_partner_statement_proves_replacement_only_if_original_file_differs() -> None:
     case = Case(CONTRACT, (FILE,), [*INCONCLUSIVE, RECEIVED])
 
     assert evaluate(replace(case, original=FILE), Evaluator.USER).conclusion is UNKNOWN
     assert evaluate(replace(case, original=replace(FILE, sha256="dd" * 32)), Evaluator.USER).conclusion is COMPLETED
 
 
-def test_reason_omits_inapplicable_details() -> None:
+def test_verdict_reason_omits_inapplicable_details() -> None:
     both = Case(CONTRACT, (FILE, MARKER), [plan()])
     interrupted = Case(CONTRACT, (FILE,), [Interrupted(step="writing")])
 
@@ -298,7 +302,7 @@ def test_reason_omits_inapplicable_details() -> None:
     assert evaluate(interrupted, Evaluator.ATTEMPT).reason == proof_rules.RULES[0].verdict.reason
 
 
-def test_missing_file_after_a_direct_write_is_unknown() -> None:
+def test_missing_file_after_direct_write_has_unknown_outcome() -> None:
     contract = CONTRACT.model_copy(update={"publishing": Publishing.DIRECT})
     case = Case(contract, (FILE,), [plan(directly=True), result(Reply.ACCEPTED, ABSENT)])
 

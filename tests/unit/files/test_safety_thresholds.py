@@ -33,7 +33,9 @@ NOW = datetime(2027, 1, 31, tzinfo=UTC)
         ({"imported_at": NOW - timedelta(hours=24)}, {"max_import_age_hours": 24}, []),
     ],
 )
-def test_checks_apply_their_thresholds(counts: dict[str, Any], terms: dict[str, Any], expected: list[Check]) -> None:
+def test_safety_checks_apply_their_thresholds(
+    counts: dict[str, Any], terms: dict[str, Any], expected: list[Check]
+) -> None:
     built = BuildCounts.model_validate({"selected": 100} | counts)
 
     findings = run_checks(make_contract(**terms), built, rows=0, previous_size=100, now=NOW)

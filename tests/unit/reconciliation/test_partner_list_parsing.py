@@ -51,7 +51,7 @@ def test_list_value_that_cannot_be_compared_is_an_error(content: bytes, message:
         read_partner_list(content, ["a.csv"])
 
 
-def test_every_decidable_group_maps_to_a_status() -> None:
+def test_every_reconciliation_group_except_unclear_maps_to_a_status() -> None:
     assert set(bulk_reconciliation.STATUS_BY_GROUP) == set(bulk_reconciliation.Group) - {
         bulk_reconciliation.Group.UNCLEAR
     }

@@ -7,7 +7,7 @@ from typing import Any
 from exports.worker.process import Drain
 
 
-def test_begin_does_not_deadlock_in_a_signal_handler() -> None:
+def test_starting_drain_in_signal_handler_does_not_deadlock() -> None:
     drain = Drain()
     done = threading.Event()
 
@@ -21,7 +21,7 @@ def test_begin_does_not_deadlock_in_a_signal_handler() -> None:
     assert drain.wait_until_begun(5)
 
 
-def test_second_begin_keeps_the_first_deadline() -> None:
+def test_starting_drain_twice_keeps_the_first_deadline() -> None:
     drain = Drain()
     drain.begin()
     ends_at = drain.ends_at
