@@ -59,7 +59,7 @@ def _is_original(job: Job, _: Call, __: View) -> bool:
     return job.original is None
 
 
-def _to_an_own_enabled_destination(_: Job, call: Call, __: View) -> bool:
+def _valid_destination(_: Job, call: Call, __: View) -> bool:
     return call.destination in {"first", "second"}
 
 
@@ -133,7 +133,7 @@ RULES: dict[str, Rule] = {
     "change_terms": Rule(
         Role.API,
         _stay(Status.QUEUED),
-        (_same_tenant, _same_version, _is_original, _to_an_own_enabled_destination),
+        (_same_tenant, _same_version, _is_original, _valid_destination),
         _edited,
         locked_conditions=(),  # the query plan determines whether a non-matching row is locked
     ),

@@ -66,7 +66,7 @@ def _without_comments(file: Path) -> str:
     return re.sub(r"--.*", "", file.read_text(encoding="utf-8"))
 
 
-def _names_a_model(node: ast.expr) -> bool:
+def _refers_to_model(node: ast.expr) -> bool:
     """Return whether an expression refers to one of the protected models."""
     return any(isinstance(part, ast.Name) and part.id in MODELS for part in ast.walk(node))
 
@@ -78,7 +78,7 @@ def orm_writes(tree: ast.AST) -> Iterator[int]:
             isinstance(node, ast.Call)
             and isinstance(node.func, ast.Attribute)
             and node.func.attr in WRITING_METHODS
-            and _names_a_model(node.func.value)
+            and _refers_to_model(node.func.value)
         ):
             yield node.lineno
 
