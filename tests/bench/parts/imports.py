@@ -1,4 +1,4 @@
-"""Compares imports with COPY and the whole daily job with a script, and measures contact search."""
+"""Benchmarks for imports (against COPY), the daily job (against a plain script) and contact search."""
 
 import hashlib
 import time

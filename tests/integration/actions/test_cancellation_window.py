@@ -39,7 +39,7 @@ def test_console_replacement_waits_for_cancellation_window(*, in_bulk: bool) -> 
 
 
 @pytest.mark.parametrize("seconds", [0, 300])
-def test_api_replacement_uses_api_window(seconds: int) -> None:
+def test_api_replacement_uses_api_cancellation_window(seconds: int) -> None:
     destination = DestinationFactory.create(approved=True, terms={"cancellation_seconds": seconds})
     original = ExportFactory.create(destination=destination, failed=True)
     approver = UserFactory.create(tenants=[destination.tenant], role=APPROVERS)

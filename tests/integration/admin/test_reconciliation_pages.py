@@ -131,7 +131,7 @@ def test_unproven_outcome_requires_a_reference_and_a_reason(
 
 
 @pytest.mark.parametrize("size_identifies", [True, False])
-def test_evidence_help_matches_what_the_correction_accepts(
+def test_help_text_describes_evidence_required_for_correction(
     staff: RoleClient, tenant: Tenant, *, size_identifies: bool
 ) -> None:
     job = failed(DestinationFactory.create(approved=True, tenant=tenant, terms={"size_identifies": size_identifies}))

@@ -247,7 +247,7 @@ def test_missing_privilege_fails_before_any_change(urls: ConnectionUrls, attribu
     assert value(urls.admin_url, "SELECT to_regrole('exports_owner')") is None
 
 
-def test_database_is_created_while_postgres_database_is_closed(urls: ConnectionUrls) -> None:
+def test_provisioning_works_without_access_to_postgres_database(urls: ConnectionUrls) -> None:
     managed = as_manager(urls, "CREATEROLE CREATEDB")
     execute_as_admin(urls, "REVOKE CONNECT ON DATABASE postgres FROM PUBLIC")
     try:
@@ -323,7 +323,7 @@ def test_missing_url_error_names_required_settings(urls: ConnectionUrls, missing
         replace(urls, **missing)
 
 
-def test_command_reports_differences_and_check_option_fails(provisioned: ConnectionUrls, settings: Any) -> None:
+def test_provision_check_reports_differences_and_exits_with_error(provisioned: ConnectionUrls, settings: Any) -> None:
     settings.ADMIN_DATABASE_URL = provisioned.admin_url
     settings.ROLE_DATABASE_URLS = {role.removeprefix("exports_"): url for role, url in provisioned.role_urls.items()}
     execute_as_admin(provisioned, "ALTER ROLE exports_api CREATEDB")

@@ -42,7 +42,7 @@ def test_connection_test_passes_and_leaves_the_folder_unchanged(partner: TestPar
     assert partner.names() == before
 
 
-def test_hidden_files_suggest_disabling_the_existence_check(shared_directory: Path) -> None:
+def test_report_suggests_disabling_existence_check_if_server_hides_files(shared_directory: Path) -> None:
     with run_openssh(shared_directory / "box", HIDES_FILES) as partner:
         report, changes = run_test(partner)
         assert list(partner.root.iterdir()) == []
@@ -68,7 +68,7 @@ def test_forbidden_removal_is_reported(shared_directory: Path) -> None:
 
 
 async def _change(request: str, _: FlakyFiles, *, after: str, change: Callable[[], None]) -> None:
-    """Call `change` if the completed request is the one named by `after`."""
+    """A server hook that calls `change` after each SFTP request of the type `after`."""
     if request == after:
         change()
 

@@ -217,7 +217,7 @@ def test_frozen_worker_publishes_late_without_fencing(
     assert find_violations() == [f"I12 sequence_out_of_order: {later.id} did not fence {frozen.id}"]
 
 
-def test_fencing_reaches_previous_folder(series: Series) -> None:
+def test_earlier_attempt_is_fenced_after_folder_change(series: Series) -> None:
     (series.recipient.inbox / "new").mkdir()
     with series.freeze():
         series.change_contract(folder="/new")
