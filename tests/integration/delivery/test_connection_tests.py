@@ -68,7 +68,7 @@ def test_forbidden_removal_is_reported(shared_directory: Path) -> None:
 
 
 async def _change(request: str, _: FlakyFiles, *, after: str, change: Callable[[], None]) -> None:
-    """A server hook that calls `change` after each SFTP request of the type `after`."""
+    """Call `change` whenever the server completes an SFTP request of the given type."""
     if request == after:
         change()
 
