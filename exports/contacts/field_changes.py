@@ -4,6 +4,8 @@ A conversion or deletion rewrites stored values, so it runs as an import that re
 """
 
 from collections.abc import Iterator
+from contextlib import contextmanager
+from typing import Any, Final
 from uuid import UUID
 
 from django.db import transaction
@@ -11,22 +13,29 @@ from django.db.models import Q
 
 from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields, validate_key
 from exports.contacts.import_settings import ImportSettings
-from exports.contacts.locks import lock_fields
+from exports.contacts.lifecycle import finish_imports
+from exports.contacts.locks import lock_fields, lock_store
 from exports.contacts.readers import Row
 from exports.contacts.store import BATCH_SIZE
 from exports.contacts.tables import Table
+from exports.contracts.selection import Operator
 from exports.models import (
     Contact,
     ContactField,
     ContactImport,
+    ContractDraft,
     CreationRequest,
     DestinationContract,
     ExportJob,
     ImportSource,
+    ImportStatus,
     Schedule,
     Selection,
 )
+from exports.sql import execute
 from exports.states import FieldType, Status
+
+_OUTDATED: Final = "The field has been renamed or deleted since this change was requested."
 
 
 def find_partners_using(field: ContactField) -> list[str]:
@@ -46,7 +55,12 @@ def rename_field(field: ContactField, key: str) -> None:
         _require_unused(field)
         if key in get_fields(field.tenant_id):
             raise ContactDataError(f"The field “{key}” already exists.")
+        lock_store(field.tenant_id)  # an erasure also rewrites conditions
+        _update_conditions(field, {"field": key})
         _remap_columns(field, key)
+        # A pending change would apply to whichever field takes over the old key.
+        changes = ContactImport.objects.filter(tenant_id=field.tenant_id, source=ImportSource.FIELD)
+        finish_imports(changes.filter(settings__columns__has_key=field.key), ImportStatus.FAILED, detail=_OUTDATED)
         field.key = key
         field.save(update_fields=["key"])
 
@@ -85,20 +99,52 @@ def read_field(tenant_id: UUID, settings: ImportSettings) -> Table:
     return Table([EXTERNAL_ID, field.key], read_rows(), lambda: 100 * line // max(total, line, 1))
 
 
-def begin_field_change(tenant_id: UUID, settings: ImportSettings) -> None:
-    """Set a converted field's new type before its values are parsed. Raise ContactDataError if the field is in use."""
+@contextmanager
+def changing_field(tenant_id: UUID, settings: ImportSettings) -> Iterator[None]:
+    """Convert or delete a field around a block that rewrites its values. Hold the field and store locks.
+
+    Raises:
+        ContactDataError: The field is in use, or a suppressed contact could be exported after the change.
+    """
     field = _get_unused_field(tenant_id, settings)
+    suppressed = _find_suppressed(tenant_id)
     if not settings.deletes_field:
         field.type = settings.field_types[field.key]
         field.save(update_fields=["type"])
 
+    yield
 
-def finish_field_change(tenant_id: UUID, settings: ImportSettings) -> None:
-    """Check that the changed field is still unused, and complete a deletion by removing the field's definition."""
-    field = _get_unused_field(tenant_id, settings)
+    _require_unused(field)
+    if released := sorted(suppressed - _find_suppressed(tenant_id)):
+        raise ContactDataError(
+            f"Some contacts are suppressed only through an address in this field ({len(released):,}, such as contact "
+            f"number {released[0]}). Record an objection for the ID of each first."
+        )
     if settings.deletes_field:
+        # An erasure could no longer recognize these values. A condition without a value fails validation.
+        _update_conditions(field, {"operator": Operator.IS, "values": []})
         _remap_columns(field, "")
         field.delete()
+
+
+def _find_suppressed(tenant_id: UUID) -> set[int]:
+    return {number for (number,) in execute("SELECT exports_suppressed_contacts(%(id)s)", {"id": tenant_id})}
+
+
+def _update_conditions(field: ContactField, changes: dict[str, Any]) -> None:
+    """Apply `changes` to every condition on a field in selections and contract drafts."""
+
+    def update(conditions: list[dict[str, Any]]) -> list[dict[str, Any]]:
+        return [each | changes if each.get("field") == field.key else each for each in conditions]
+
+    on_field = [{"field": field.key}]
+    for selection in Selection.objects.filter(tenant_id=field.tenant_id, conditions__contains=on_field):
+        selection.conditions = update(selection.conditions)
+        selection.save(update_fields=["conditions"])
+    drafts = ContractDraft.objects.filter(destination__tenant_id=field.tenant_id, changes__filters__contains=on_field)
+    for draft in drafts.select_for_update(of=["self"]):
+        draft.changes["filters"] = update(draft.changes["filters"])
+        draft.save(update_fields=["changes"])
 
 
 def _queue_preview(field: ContactField, name: str, settings: ImportSettings, created_by: str) -> ContactImport:
@@ -125,7 +171,7 @@ def _remap_columns(field: ContactField, key: str) -> None:
 def _get_unused_field(tenant_id: UUID, settings: ImportSettings) -> ContactField:
     field = ContactField.objects.filter(tenant_id=tenant_id, key__in=settings.columns).first()
     if field is None:
-        raise ContactDataError("The field has been renamed or deleted since this change was requested.")
+        raise ContactDataError(_OUTDATED)
     _require_unused(field)
     return field
 

@@ -14,7 +14,7 @@ from uuid import UUID
 
 from django.db import Error, connection, transaction
 
-from exports.contacts.field_changes import begin_field_change, finish_field_change, read_field
+from exports.contacts.field_changes import changing_field, read_field
 from exports.contacts.fields import ContactDataError, add_field, get_fields
 from exports.contacts.hashing import get_store
 from exports.contacts.import_settings import AUTOMATIC, ImportSettings
@@ -22,7 +22,7 @@ from exports.contacts.lease import ImportLease, ImportStoppedError, Progress, le
 from exports.contacts.lifecycle import finish_imports
 from exports.contacts.locks import is_lock_timeout, lock_fields, lock_store, wait_for_lock
 from exports.contacts.mapping import resolve_settings
-from exports.contacts.pipeline import COUNTS, Pipeline
+from exports.contacts.pipeline import COUNTS, Pipeline, Report
 from exports.contacts.store import changing_contacts
 from exports.contacts.sync import download
 from exports.contacts.tables import Table, open_table
@@ -165,21 +165,14 @@ def _import_transaction(tenant_id: UUID, checkpoint: Progress) -> Iterator[None]
 def _apply(record: ContactImport, table: Table, settings: ImportSettings, checkpoint: Progress) -> dict[str, Any]:
     """Change the fields and contacts, and return the result as attributes of ContactImport."""
     tenant_id = record.tenant_id
-    is_field_change = record.source == ImportSource.FIELD
-    if is_field_change:
+    if record.source == ImportSource.FIELD:
         # The table is read from the store, so a write during the scan would be lost.
         wait_for_lock(lock_store, tenant_id, MAX_LOCK_WAIT_SECONDS, lambda: checkpoint(0, 0))
-        begin_field_change(tenant_id, settings)
+        with changing_field(tenant_id, settings):
+            report = _save_rows(record, table, settings, checkpoint)
     else:
         _add_fields(tenant_id, table, settings)
-    pipeline = Pipeline(tenant_id, table, settings, is_full=record.mode == ImportMode.FULL, checkpoint=checkpoint)
-    with TemporaryFile() as spool:
-        pipeline.scan(spool)
-        wait_for_lock(lock_store, tenant_id, MAX_LOCK_WAIT_SECONDS, pipeline.report_progress)
-        with changing_contacts(tenant_id):
-            report = pipeline.apply(spool)
-    if is_field_change:
-        finish_field_change(tenant_id, settings)
+        report = _save_rows(record, table, settings, checkpoint)
     used = {settings.id_column, *(name for name, key in settings.columns.items() if key)}
     return {
         **{name: report.counts[name] for name in COUNTS},
@@ -188,6 +181,16 @@ def _apply(record: ContactImport, table: Table, settings: ImportSettings, checkp
         "settings": settings.as_json(),
         "preview_digest": report.get_digest(settings),
     }
+
+
+def _save_rows(record: ContactImport, table: Table, settings: ImportSettings, checkpoint: Progress) -> Report:
+    tenant_id = record.tenant_id
+    pipeline = Pipeline(tenant_id, table, settings, is_full=record.mode == ImportMode.FULL, checkpoint=checkpoint)
+    with TemporaryFile() as spool:
+        pipeline.scan(spool)
+        wait_for_lock(lock_store, tenant_id, MAX_LOCK_WAIT_SECONDS, pipeline.report_progress)
+        with changing_contacts(tenant_id):
+            return pipeline.apply(spool)
 
 
 def _add_fields(tenant_id: UUID, table: Table, settings: ImportSettings) -> None:

@@ -15,7 +15,14 @@ from pydantic_core import to_json
 from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields
 from exports.contacts.hashing import get_hasher
 from exports.contacts.locks import lock_store
-from exports.contacts.normalization import DEFAULT_OPTIONS, ParseOptions, Parser, get_parser, normalize_phone
+from exports.contacts.normalization import (
+    DEFAULT_OPTIONS,
+    ParseOptions,
+    Parser,
+    get_parser,
+    normalize_email,
+    normalize_phone,
+)
 from exports.contacts.search import is_searchable, split_terms
 from exports.models import Contact, ContactStore, PrivacyRequest, RequestKind
 from exports.models.base import ClockTimestamp
@@ -178,6 +185,10 @@ class ContactWriter:
             outcome = Outcome.CHANGED
         invalid = [key for index, key in self._typed.items() if originals[index] and not normalized[index]]
         addresses = [address for index in self._emails if (address := normalized[index])]
+        # Some lists use addresses as IDs, without storing them in an email field.
+        id_address = normalize_email(change.external_id) if "@" in change.external_id else None
+        if id_address and id_address not in addresses:
+            addresses.append(id_address)
         row: _ContactRow = {
             "id": stored.number,
             "external_id": change.external_id,

@@ -22,7 +22,7 @@ SEQUENTIAL: Final = (
     "This partner receives deltas or reuses a file name, so it would take a partial file for its whole list."
     " Export all contacts instead."
 )
-ERASED: Final = "A condition of the selection named a person who has been erased. Choose the contacts again."
+ERASED: Final = "A condition of the selection named an erased person or a deleted field. Choose the contacts again."
 
 
 class BuiltSelection(NamedTuple):
@@ -65,7 +65,7 @@ def save_selection(selection: Selection) -> None:
 
 
 def get_conditions(selection: Selection) -> list[Condition]:
-    """Return a selection's conditions. Raise SelectionError if erasure has left one without a value."""
+    """Return a selection's conditions. Raise SelectionError if an erasure or field deletion emptied one."""
     try:
         return [Condition.model_validate(condition) for condition in selection.conditions]
     except ValidationError:

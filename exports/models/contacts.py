@@ -106,7 +106,7 @@ class Contact(models.Model):
     normalized = ArrayField(models.TextField(null=True), db_default=[])
     has_invalid = models.BooleanField(db_default=False)
     email_hashes = ArrayField(models.BinaryField(), db_default=[])
-    """Keyed hashes of the valid values of all email fields."""
+    """Keyed hashes of the valid values of all email fields, and of the external ID if it is an address."""
     known_email_hashes = ArrayField(models.BinaryField(), db_default=[])
     """Keyed hashes of current and former addresses, for search only."""
     search_terms = SearchVectorField(null=True)

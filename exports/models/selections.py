@@ -10,7 +10,7 @@ class Selection(models.Model):
     """Conditions, a list of contacts, or both. A contact must satisfy all of them, and the contract's filter.
 
     Exports and schedules refer to a selection by ID, which keeps personal values out of the append-only tables.
-    Only erasure changes a row, and it never widens the selection.
+    A row changes only through erasure, or when a field is renamed or deleted. That never widens the selection.
     """
 
     id = models.UUIDField(primary_key=True)

@@ -11,7 +11,7 @@ from exports.contacts.fields import EXTERNAL_ID, get_fields
 from exports.contacts.hashing import get_hasher
 from exports.contacts.normalization import normalize, normalize_email
 from exports.contracts.selection import Operator
-from exports.models import Contact, ContractDraft, DestinationContract, Selection
+from exports.models import Contact, ContractDraft, DestinationContract, FormerIdentifiers, Selection
 from exports.states import FieldType
 
 _NAMING_OPERATORS: Final = (Operator.IS, Operator.IS_NOT, Operator.ONE_OF, Operator.CONTAINS)
@@ -36,7 +36,9 @@ class PersonalValues:
         self._hasher = get_hasher(tenant_id)
         contacts = list(Contact.all_objects.filter(id__in=numbers))
         self._hashes = {*hashes, *(bytes(each) for contact in contacts for each in contact.known_email_hashes)}
-        self._values = {value for contact in contacts for value in enumerate(contact.normalized, start=1) if value[1]}
+        versions = [contact.normalized for contact in contacts]
+        versions += FormerIdentifiers.objects.filter(contact_id__in=numbers).values_list("normalized", flat=True)
+        self._values = {(position, value) for each in versions for position, value in enumerate(each, start=1) if value}
         self._is_shared = cache(self._query_is_shared)
 
     def remove_from(self, conditions: list[dict[str, Any]]) -> int:

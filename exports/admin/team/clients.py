@@ -223,6 +223,9 @@ class IssueTokenView(BaseClientView):
             return self.form_invalid(form)
         days = form.cleaned_data["days"]
         with transaction.atomic():
+            # Check again under the lock: a concurrent edit that adds access revokes only the tokens that exist.
+            if not may_change(self.request, Client.objects.select_for_update().get(id=self.client.id)):
+                raise PermissionDenied
             token = ClientToken.issue(self.client, timedelta(days=days), form.cleaned_data["request_id"], approver)
             if token is None:
                 return self._render_duplicate()

@@ -13,6 +13,7 @@ from django.db import connections
 from django.utils import timezone
 
 from exports.access import APPROVERS
+from exports.admin.team.clients import TokenForm
 from exports.models import Client, ClientScope, ClientToken, Destination, Tenant
 from tests.support.console.pages import fields_of, fill, sign_in_as, signed_in, text_of
 from tests.support.factories import Caller, CallerFactory, ExportFactory, TenantFactory, UserFactory, issue_token
@@ -200,3 +201,15 @@ def test_granting_client_more_access_revokes_its_tokens(tenant: Tenant, tenant_c
     fill(administrator, get_url(caller), tenants=[str(each.id) for each in tenants], scopes=scopes, is_active="on")
 
     assert caller.get().status_code == 401
+
+
+def test_token_is_refused_if_the_client_gains_a_tenant_meanwhile(
+    ada: RoleClient, tenant: Tenant, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    caller = CallerFactory.create(tenants=[tenant])
+    other = TenantFactory.create()
+    # The form is validated between the permission check and the creation of the token.
+    monkeypatch.setattr(TokenForm, "clean", lambda _form: caller.client.tenants.add(other))
+
+    assert fill(ada, get_url(caller, "tokens/issue")).status_code == 403
+    assert caller.client.tokens.count() == 1

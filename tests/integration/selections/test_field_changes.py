@@ -1,0 +1,101 @@
+"""Changes to fields and contacts must not undo a privacy request or change the meaning of a selection (I11)."""
+
+import pytest
+
+from exports.contacts.fields import get_fields
+from exports.contacts.store import save_contacts
+from exports.models import ContactImport, ContractDraft, ImportStatus, Selection
+from tests.support.console.pages import EXPORTS, fill, sign_in_as
+from tests.support.constants import ALIASES
+from tests.support.contacts import delete, import_text, read_values, run_imports
+from tests.support.factories import DestinationFactory
+from tests.support.privacy import erase, suppress
+from tests.support.routing import RoleClient
+from tests.support.selections import GermanList
+from tests.support.transitions import cancel
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
+
+BY_PHONE = {"field": "phone", "operator": "is", "values": ["+49 30 1234567"]}
+
+
+@pytest.fixture
+def manager(german: GermanList) -> RoleClient:
+    return sign_in_as("Contact managers", german.tenant)
+
+
+def get_field_url(german: GermanList, key: str, page: str = "") -> str:
+    return f"/admin/fields/{get_fields(german.tenant.id)[key].id}/{page}"
+
+
+def confirm_change(manager: RoleClient, preview_url: str) -> ContactImport:
+    """Compute the preview of a field change, confirm it if possible, and return the finished import."""
+    run_imports()
+    fill(manager, preview_url, action="confirm")
+    run_imports()
+    return ContactImport.objects.latest("created_at")
+
+
+@pytest.mark.parametrize("page", ["", "delete/"], ids=["conversion", "deletion"])
+def test_email_field_change_cannot_end_a_suppression(german: GermanList, manager: RoleClient, page: str) -> None:
+    suppress(german.tenant, email="eve@example.org")
+    save_contacts(german.tenant.id, {"eve": {"email": "eve@example.org", "country": "DE"}})
+    url = get_field_url(german, "email", page)
+
+    refused = confirm_change(manager, fill(manager, url, type="text").url)
+
+    assert german.receive(german.create()) == ["ann", "bob", "cy"]
+    assert "suppressed only through an address in this field" in refused.detail
+    suppress(german.tenant, external_id="eve")
+    assert confirm_change(manager, fill(manager, url, type="text").url).status == ImportStatus.COMPLETED
+
+
+def test_suppressed_address_matches_a_contact_id(german: GermanList) -> None:
+    suppress(german.tenant, email="eve@example.org")
+    erase(german.tenant, email="fay@example.org")
+
+    import_text(german.tenant, "id,country\nEve@example.org,DE\nfay@example.org,DE\ngus@example.org,DE\n")
+
+    assert german.receive(german.create()) == ["ann", "bob", "cy", "gus@example.org"]
+    assert "fay@example.org" not in read_values(german.tenant, "country")
+
+
+def test_erasure_finds_conditions_on_a_renamed_field(german: GermanList, manager: RoleClient) -> None:
+    cancel(german.create(selection={"conditions": [BY_PHONE]}))
+    ContractDraft.objects.create(destination=german.destination, base_version=1, changes={"filters": [BY_PHONE]})
+    assert fill(manager, get_field_url(german, "phone"), key="mobile").status_code == 302
+
+    erase(german.tenant, external_id="cy")
+
+    conditions = [*Selection.objects.get().conditions, *ContractDraft.objects.get().changes["filters"]]
+    assert [(each["field"], each["values"]) for each in conditions] == [("mobile", [])] * 2
+
+
+def test_field_deletion_empties_its_conditions(german: GermanList, manager: RoleClient, operator: RoleClient) -> None:
+    job = german.create(selection={"conditions": [BY_PHONE]})
+    cancel(job)
+
+    confirm_change(manager, fill(manager, get_field_url(german, "phone", "delete/")).url)
+
+    assert Selection.objects.get().conditions[0]["values"] == []
+    assert fill(operator, operator.get(f"{EXPORTS}{job.id}/again/")["Location"], confirmed="yes").status_code == 400
+
+
+def test_erasure_finds_conditions_on_a_deleted_contact(german: GermanList) -> None:
+    DestinationFactory.create(tenant=german.tenant, approved=True, terms={"columns": ["phone"]})
+    german.create(selection={"conditions": [BY_PHONE]})
+    delete(german.tenant, "cy")
+
+    erase(german.tenant, external_id="cy")
+
+    assert Selection.objects.get().conditions[0]["values"] == []
+
+
+def test_pending_deletion_spares_a_field_that_takes_over_the_key(german: GermanList, manager: RoleClient) -> None:
+    preview_url = fill(manager, get_field_url(german, "city", "delete/")).url
+    run_imports()
+    fill(manager, get_field_url(german, "city"), key="town")
+    fill(manager, get_field_url(german, "email"), key="city")
+
+    assert confirm_change(manager, preview_url).status == ImportStatus.FAILED
+    assert read_values(german.tenant, "city")["ann"] == "ann@example.org"
