@@ -7,7 +7,8 @@ from functools import cached_property
 from typing import Any, TypeVar
 from uuid import UUID
 
-from django.db.models import Model, Q, QuerySet
+from django.db.models import Model, Q, QuerySet, Window
+from django.db.models.functions import RowNumber
 
 from exports.delivery.verdicts.evidence import Evidence, Published, decode
 from exports.models import (
@@ -29,7 +30,7 @@ from exports.queries.exports import as_uuid
 from exports.states import EventKind, Status
 
 MAX_HISTORY_ROWS = 1_000
-"""The number of rows read from each table, newest first."""
+"""The number of rows read from each table for each export, newest first."""
 
 
 Row = TypeVar("Row", bound=Model)
@@ -205,8 +206,10 @@ def load_history(job: ExportJob) -> History:
 
 
 def _group_by_job(rows: QuerySet[Any], *columns: str) -> dict[UUID, list[Any]]:
+    """Return the last `MAX_HISTORY_ROWS` rows of each export, in ascending order of `columns`."""
+    position = Window(RowNumber(), partition_by="job_id", order_by=[f"-{column}" for column in columns])
     found = defaultdict(list)
-    for row in _newest(rows, *columns):
+    for row in rows.annotate(position=position).filter(position__lte=MAX_HISTORY_ROWS).order_by(*columns):
         found[row.job_id].append(row)
     return found
 

@@ -15,6 +15,7 @@ from django.utils.html import strip_tags
 from exports.delivery.verdicts import evidence as seen
 from exports.models import Destination, ExportJob, Hold
 from exports.queries.evidence_text import failure_detail
+from exports.queries.history import load_histories
 from exports.queue import policy
 from exports.states import FailureReason, HoldCause, Status
 from tests.support import transitions
@@ -229,6 +230,18 @@ def test_long_timeline_is_truncated_without_extra_queries(
 
     assert counts[1] <= counts[0]
     assert "Only the newest 20 events are shown." in text
+
+
+def test_history_limit_applies_to_each_export(destination: Destination, monkeypatch: pytest.MonkeyPatch) -> None:
+    jobs = ExportFactory.create_batch(2, destination=destination, unknown=True)
+    complete = load_histories(jobs)
+    monkeypatch.setattr("exports.queries.history.MAX_HISTORY_ROWS", 2)
+
+    limited = load_histories(jobs)
+
+    for job in jobs:
+        assert len(complete[job.id].events) > 2
+        assert limited[job.id].events == complete[job.id].events[-2:]
 
 
 class SundayPolicy(policy.BuiltInPolicy):
