@@ -212,7 +212,7 @@ CREATE INDEX ix_x_export_rejections_time ON export_rejections USING brin (record
 AUDIT_LOG = """
 CREATE INDEX ix_x_attempt_events_audit ON export_attempt_events (recorded_at) WHERE observed_by LIKE 'user:%';
 CREATE INDEX ix_x_holds_audit_created ON holds (created_at) WHERE created_by LIKE 'user:%';
-CREATE INDEX ix_x_holds_audit_ended ON holds (ended_at) WHERE ended_by LIKE 'user:%';
+CREATE INDEX ix_x_holds_audit_ended ON holds (ended_at) WHERE ended_by LIKE 'user:%' OR ended_by LIKE 'client:%';
 CREATE INDEX ix_x_terms_changes_audit ON terms_changes (recorded_at);
 CREATE INDEX ix_x_dismissals_audit ON dismissals (recorded_at);
 CREATE INDEX ix_x_overwrite_agreements_audit ON overwrite_agreements (recorded_at);

@@ -20,6 +20,7 @@ from exports.queries.exports import expand_actor_name, match_creators
 from exports.states import Approval, EventKind, HoldCause
 
 USER = "user:"
+CLIENT = "client:"
 
 
 class Category(TextChoices):
@@ -197,7 +198,7 @@ def _list_hold_sources() -> Iterator[QuerySet[Any]]:
         **common,
     )
     yield _select(
-        models.Hold.objects.filter(ended_by__startswith=USER),
+        models.Hold.objects.filter(Q(ended_by__startswith=USER) | Q(ended_by__startswith=CLIENT)),
         at="ended_at",
         who="ended_by",
         what=_label(

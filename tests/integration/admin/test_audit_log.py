@@ -1,8 +1,10 @@
 """The Audit log page: completeness, tenant isolation, filters and pagination."""
 
+from datetime import timedelta
 from typing import Any
 
 import pytest
+from django.utils import timezone
 
 from exports.models import AuditEntry, Destination, Hold, Tenant
 from exports.states import Status
@@ -10,7 +12,14 @@ from tests.support import decisions
 from tests.support.console.pages import EXPORTS, fill, sign_in_as, signed_in, text_of
 from tests.support.constants import ALIASES
 from tests.support.contracts import confirm, propose
-from tests.support.factories import DestinationFactory, ExportFactory, ScheduleFactory, TenantFactory, UserFactory
+from tests.support.factories import (
+    CallerFactory,
+    DestinationFactory,
+    ExportFactory,
+    ScheduleFactory,
+    TenantFactory,
+    UserFactory,
+)
 from tests.support.queries import reload
 from tests.support.routing import RoleClient
 from tests.support.transitions import cancel
@@ -84,3 +93,14 @@ def test_audit_log_includes_exports_of_schedules_and_api_clients(destination: De
     assert f"crm (API client) Started export {destination.name}" in text
     assert list_actions(admin, actor="crm") == ["Started export"]
     assert list_actions(admin, category="exports") == []
+
+
+def test_audit_log_lists_send_now_by_api_client(approved_destination: Destination) -> None:
+    caller = CallerFactory.create(tenants=[approved_destination.tenant])
+    body = {"destination_id": approved_destination.id, "not_before": timezone.now() + timedelta(days=1)}
+    job_id = caller.post(body).json()["id"]
+
+    caller.post({}, f"{job_id}/send-now/")
+
+    admin = sign_in_as("Export administrators", approved_destination.tenant)
+    assert list_actions(admin, actor=caller.name, category="holds") == ["Started export early"]
