@@ -20,6 +20,7 @@ from exports.delivery.verdicts.evidence import AccessRevoked, Document, PartnerS
 from exports.delivery.verdicts.proof_rules import Conclusion, Evaluator, Verdict, evaluate
 from exports.failpoints import failpoint
 from exports.models import ExportAttemptEvent, ExportJob
+from exports.outcome_detail import OutcomeDetail
 from exports.queries.delivery_case import load_case
 from exports.states import EventKind, FailureReason, Status, WriteResult
 from reconciliation.apps import ALIAS
@@ -238,11 +239,13 @@ def _read_result(decision: Decision, kind: EventKind) -> DecisionResult:
     """Re-read the export to determine whether a decision was recorded and, if not, why."""
     job = ExportJob.objects.get(id=decision.job_id)
     event = find_event(job, kind)
-    if (
-        event is not None
-        and event.observed_by == decision.decided_by
-        and (event.detail or "").endswith(decision.reason)
-    ):
+    expected = OutcomeDetail.for_decision(
+        decision.status,
+        decision.evidence_ref,
+        decision.reason,
+        corrected_from=decision.found_status if kind is EventKind.CORRECTED else None,
+    )
+    if event is not None and event.observed_by == decision.decided_by and event.detail == str(expected):
         return DecisionResult.RECORDED
     if event is not None or job.status != decision.found_status:
         return DecisionResult.ALREADY_DECIDED

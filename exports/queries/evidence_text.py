@@ -10,6 +10,7 @@ from django.utils.translation import ngettext
 from exports.delivery.verdicts import evidence
 from exports.delivery.verdicts.facts import ExpectedFile, identify
 from exports.models import ExportAttemptEvent, ExportJob
+from exports.outcome_detail import OutcomeDetail
 from exports.printable import make_printable
 from exports.queries.delivery_case import read_expected_file
 from exports.queries.history import History, load_history
@@ -188,7 +189,7 @@ def describe_proof(history: History) -> str:
         return _("{} confirmed it: {}.").format(name_actor(transition.observed_by), get_decision_reference(transition))
     if transition.kind == EventKind.RECONCILED:
         return _("The partner acknowledged it.")
-    reason = (transition.detail or "").partition(": ")[2]
+    reason = OutcomeDetail.parse(transition.detail).explanation
     return make_printable(_(reason)) if reason else ""
 
 
@@ -198,8 +199,8 @@ def is_user_decision(event: ExportAttemptEvent) -> bool:
 
 
 def get_decision_reference(event: ExportAttemptEvent) -> str:
-    """Return the evidence reference of a decision, whose detail is "STATUS: REFERENCE; REASON"."""
-    return make_printable((event.detail or "").partition(": ")[2].partition("; ")[0])
+    """Return the evidence reference of a reconciliation or correction, for display."""
+    return make_printable(OutcomeDetail.parse(event.detail).reference)
 
 
 class Side(StrEnum):

@@ -11,6 +11,7 @@ from django.utils.translation import gettext_lazy
 from exports.admin.formats import clock_tag, format_duration
 from exports.admin.status_text import BADGES, OUTCOMES, StatusText, label_hold
 from exports.models import ExportAttemptEvent
+from exports.outcome_detail import OutcomeDetail
 from exports.printable import make_printable
 from exports.queries.evidence_text import describe_evidence, name_actor
 from exports.queries.history import History
@@ -92,8 +93,10 @@ def _describe(event: ExportAttemptEvent, history: History) -> Entry:
         case EventKind.DELIVERY_AUTHORIZED | EventKind.STOPPED:
             return Entry(at, str(TITLES[kind]))
     note = make_printable(event.detail or "")
-    status, _separator, reason = note.partition(": ")  # outcomes are stored as "Completed: <reason>"
-    return Entry(at, str(TITLES[kind]), actor, f"{BADGES[status].label}. {reason}" if status in BADGES else note)
+    detail = OutcomeDetail.parse(note)
+    if detail.outcome in BADGES:
+        note = f"{BADGES[detail.outcome].label}. {detail.explanation}"
+    return Entry(at, str(TITLES[kind]), actor, note)
 
 
 @dataclass(frozen=True, slots=True)

@@ -8,6 +8,7 @@ import psycopg
 import pytest
 from django.db import DatabaseError, IntegrityError, connections
 
+from exports import failpoints
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.states import EventKind, Status
 from reconciliation.actions import DecisionResult, add_evidence, correct_outcome, reconcile_outcome
@@ -189,3 +190,33 @@ def test_export_without_delivery_authorization_cannot_be_corrected() -> None:
             "UPDATE export_jobs SET status = 'Failed', failure_reason = 'BuildFailed' WHERE id = %s", [job.id]
         )
     assert decisions.correct(reload(job), Status.COMPLETED) is DecisionResult.NOT_AUTHORIZED
+
+
+@pytest.mark.parametrize(
+    ("first_status", "expected"),
+    [(Status.COMPLETED, DecisionResult.RECORDED), (Status.FAILED, DecisionResult.ALREADY_DECIDED)],
+)
+def test_double_submitted_reconciliation_succeeds_only_with_same_status(
+    first_status: Status, expected: DecisionResult
+) -> None:
+    job = ExportFactory.create(unknown=True)
+
+    def submit_first() -> None:
+        failpoints.disarm("decision.before")
+        assert decisions.reconcile(job, first_status) is DecisionResult.RECORDED
+
+    failpoints.arm("decision.before", submit_first)
+
+    assert decisions.reconcile(job, Status.COMPLETED) is expected
+
+
+def test_double_submitted_correction_is_reported_as_recorded() -> None:
+    job = ExportFactory.create(completed_without_proof=True)
+
+    def submit_first() -> None:
+        failpoints.disarm("decision.before")
+        assert decisions.correct(job) is DecisionResult.RECORDED
+
+    failpoints.arm("decision.before", submit_first)
+
+    assert decisions.correct(job) is DecisionResult.RECORDED
