@@ -58,10 +58,10 @@ class PeriodicThread:
         self._thread.start()
         return self
 
-    def stop(self) -> None:
-        """Stop the thread, and wait for its current run to finish."""
+    def stop(self, timeout: float = 30.0) -> None:
+        """Stop the thread, and wait up to `timeout` seconds for its current run to finish."""
         self._stopped.set()
-        self._thread.join()
+        self._thread.join(timeout)
 
     def _run(self) -> None:
         while not self._stopped.is_set():

@@ -8,6 +8,7 @@ from celery import shared_task, signals
 from exports.compat.celery_requests import ManualAckTask
 from exports.queue import broker
 from exports.worker.process import get_worker_process
+from exports.worker.retries import FINISH_SECONDS
 from exports.worker.runner import run_wake_up
 
 
@@ -29,5 +30,6 @@ def begin_drain(**_: object) -> None:
 @signals.worker_shutdown.connect
 def wait_for_retries(**_: object) -> None:
     """Keep the process alive until the deliveries outside Celery's pool have recorded their outcomes."""
-    get_worker_process().drain.begin()
-    get_worker_process().retries.join()
+    worker = get_worker_process()
+    worker.drain.begin()
+    worker.retries.join(give_up_at=worker.drain.ends_at + FINISH_SECONDS)

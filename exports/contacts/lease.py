@@ -50,7 +50,8 @@ class ImportLease:
 
     def __exit__(self, *_: object) -> None:
         self._released.set()
-        self._thread.join()
+        # A renewal that outlasts this wait is harmless, because it is fenced by `owned`.
+        self._thread.join(get_settings().lease_seconds)
 
     def checkpoint(self, rows_read: int, percent: int) -> None:
         """Record progress. Raise ImportStoppedError if the attempt no longer owns the import."""

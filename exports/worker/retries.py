@@ -3,6 +3,7 @@
 import contextvars
 import logging
 import threading
+import time
 from collections.abc import Callable
 
 from django.db import connections
@@ -11,6 +12,8 @@ logger = logging.getLogger(__name__)
 
 MAX_RETRY_THREADS = 64
 """Per worker process. Each holds one SSH connection and one spool file."""
+FINISH_SECONDS = 60.0
+"""How long after the drain timeout a delivery may take to record its outcome."""
 
 
 class RetryThreads:
@@ -26,17 +29,24 @@ class RetryThreads:
         if not self._start(retry):
             retry()
 
-    def join(self) -> None:
-        """Wait for all threads. During shutdown, deliveries end themselves at the drain timeout."""
+    def join(self, *, give_up_at: float) -> None:
+        """Wait for all threads until the `time.monotonic()` deadline `give_up_at`.
+
+        A thread that is still running then ends with the process, and recovery resolves its attempt.
+        """
         for thread in list(self._threads):
-            thread.join()
+            thread.join(max(0.0, give_up_at - time.monotonic()))
+            if thread.is_alive():
+                logger.warning("delivery_retry_abandoned")
 
     def _start(self, retry: Callable[[], None]) -> bool:
         with self._lock:
             self._threads = [thread for thread in self._threads if thread.is_alive()]
             if len(self._threads) >= self._max_threads:
                 return False
-            thread = threading.Thread(target=contextvars.copy_context().run, args=(_run, retry), name="delivery-retry")
+            thread = threading.Thread(
+                target=contextvars.copy_context().run, args=(_run, retry), name="delivery-retry", daemon=True
+            )
             try:
                 thread.start()
             except RuntimeError:  # The operating system's thread limit.
