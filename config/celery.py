@@ -20,6 +20,7 @@ from kombu import Queue
 from redis.exceptions import RedisError
 
 from config import startup
+from exports.compat.celery_connections import PERSISTENT_CONNECTION_SETTINGS
 from exports.compat.kombu_redis import get_redis_client
 from exports.conf import get_settings
 from exports.periodic import PeriodicJob, start_periodic_threads
@@ -77,9 +78,8 @@ def configure() -> dict[str, Any]:
         "worker_pool": "threads",
         "worker_prefetch_multiplier": 1,
         "worker_cancel_long_running_tasks_on_connection_loss": False,  # never interrupt a running delivery
-        # By default, Celery reconnects for each task, which repeats authentication and query planning.
         # close_stale_connections() closes only expired or broken connections, as Django does for requests.
-        "CELERY_DB_REUSE_MAX": sys.maxsize,
+        **PERSISTENT_CONNECTION_SETTINGS,
         "beat_scheduler": "config.celery:BoundedScheduler",
         "beat_schedule": {job.name: _make_beat_entry(job) for job in settings.PERIODIC_JOBS if job.queue},
         "timezone": "UTC",

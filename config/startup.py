@@ -19,6 +19,7 @@ from django.db.backends.signals import connection_created
 from config.env import URL_VARIABLE
 from config.processes import EXIT_MISCONFIGURED
 from config.service_urls import LOOPBACK_HOSTS
+from exports.compat.connection_params import get_connection_params
 from exports.conf import get_settings
 from exports.database.sessions import UNSUPPORTED_POOLER, is_transaction_pooler
 
@@ -105,7 +106,7 @@ def _check_connection(process: str, alias: str, role: str) -> list[str]:
 
 
 def _find_database_problems(connection: BaseDatabaseWrapper) -> list[str]:
-    parameters = connection.get_connection_params()
+    parameters = get_connection_params(connection)
     if is_transaction_pooler(**parameters):
         return [UNSUPPORTED_POOLER]
     with psycopg.connect(**parameters, autocommit=True) as session:

@@ -9,13 +9,14 @@ from django.db.backends.signals import connection_created
 from django.db.models.signals import post_migrate, pre_migrate
 
 from exports import failpoints
+from exports.compat.connection_params import get_connection_params
 from exports.conf import get_settings
 from exports.database import grant_check, rewinds, sessions
 
 
 def reject_transaction_pooler(*, using: str, **_: Any) -> None:
     """Refuse to migrate through a transaction pooler, which would leak session settings and locks to other clients."""
-    if sessions.is_transaction_pooler(**connections[using].get_connection_params()):
+    if sessions.is_transaction_pooler(**get_connection_params(connections[using])):
         raise CommandError(sessions.UNSUPPORTED_POOLER)
 
 

@@ -172,7 +172,7 @@ SPECTACULAR_SETTINGS = {
 }
 
 globals().update(mail_options(ENVIRONMENT.mail_url))
-EMAIL_BACKEND = "exports.notifications.connections.TimeoutEmailBackend"
+EMAIL_BACKEND = "exports.compat.smtp_timeout.TimeoutEmailBackend"
 EMAIL_TIMEOUT = 10
 DEFAULT_FROM_EMAIL = ENVIRONMENT.mail_from
 

@@ -1,64 +1,26 @@
-"""Webhook and SMTP clients with a total timeout, so that a slow receiver cannot block a worker."""
+"""A webhook client with a total timeout, so that a slow receiver cannot block a worker."""
 
 import http.client
 import io
-import smtplib
-import socket
-import threading
 from contextlib import closing
-from typing import Any, Final
+from typing import Final
 from urllib.parse import unquote
 
 import h11
-from django.core.mail.backends.smtp import EmailBackend
 from urllib3.exceptions import LocationParseError
 from urllib3.util import Url, make_headers, parse_url
 
 from exports.conf import get_settings
 from exports.errors import ExportError
-from exports.network import AddressError, OutboundConnection, is_listed, resolve, shut_down
+from exports.network import AddressError, OutboundConnection, is_listed, resolve
 
 TIMEOUT_SECONDS: Final = 15.0
-"""The total timeout of one webhook or email. Standard Webhooks recommends at least 15 seconds."""
+"""The total timeout of one webhook. Standard Webhooks recommends at least 15 seconds."""
 DEFAULT_PORTS: Final = {"http": 80, "https": 443}
 
 
 class NotificationError(ExportError):
     """A receiver did not accept a notification. The message is shown to users."""
-
-
-class _TimeoutMixin:
-    """Adds a total timeout to an smtplib client."""
-
-    sock: socket.socket | None = None
-
-    def __init__(self, *args: Any, **kwargs: Any) -> None:
-        self._timer = threading.Timer(TIMEOUT_SECONDS, lambda: shut_down(self.sock))
-        self._timer.daemon = True
-        self._timer.start()
-        super().__init__(*args, **kwargs)
-
-    def close(self) -> None:
-        """Cancel the timeout and close the connection."""
-        self._timer.cancel()
-        super().close()  # type: ignore[misc] # defined by the smtplib class
-
-
-class _SMTP(_TimeoutMixin, smtplib.SMTP):
-    pass
-
-
-class _SMTPOverTLS(_TimeoutMixin, smtplib.SMTP_SSL):
-    pass
-
-
-class TimeoutEmailBackend(EmailBackend):
-    """Django's SMTP backend with a total timeout for each connection."""
-
-    @property
-    def connection_class(self) -> type[smtplib.SMTP]:
-        """The smtplib class for the configured TLS mode."""
-        return _SMTPOverTLS if self.use_ssl else _SMTP
 
 
 def _parse_url(url: str) -> tuple[Url, str, int]:

@@ -24,7 +24,7 @@ def administrator(tenant: Tenant) -> User:
 
 @pytest.fixture
 def mail_server(settings: Any) -> Iterator[MailServer]:
-    settings.EMAIL_BACKEND = "exports.notifications.connections.TimeoutEmailBackend"
+    settings.EMAIL_BACKEND = "exports.compat.smtp_timeout.TimeoutEmailBackend"
     with MailServer() as server:
         for name, value in mail_options(server.url).items():
             setattr(settings, name, value)

@@ -46,7 +46,7 @@ def test_redis_password_is_sent_only_to_verified_server(stack: Stack, tmp_path: 
 @pytest.mark.parametrize("scheme", ["smtps", "smtp+ssl"])
 def test_mail_is_sent_only_to_verified_server(tmp_path: Path, settings: Any, scheme: str) -> None:
     certificate = make_certificate(tmp_path)
-    settings.EMAIL_BACKEND = "exports.notifications.connections.TimeoutEmailBackend"
+    settings.EMAIL_BACKEND = "exports.compat.smtp_timeout.TimeoutEmailBackend"
     with MailServer() as server, terminate_tls(certificate, urlsplit(server.url).port or 0) as (port, received):
         for name, value in mail_options(f"{scheme}://127.0.0.1:{port}").items():
             setattr(settings, name, value)

@@ -16,7 +16,6 @@ from django.utils import timezone
 from config.dev.demo.receivers import MailServer
 from config.service_urls import mail_options
 from exports.models import FeedEvent, Membership
-from exports.notifications import connections as receivers
 from exports.notifications.subscribe import change_subscription
 from exports.queue.holds import hold_destination
 from exports.states import FeedKind, HoldCause
@@ -38,7 +37,7 @@ CONSOLE = "https://exports.example.org"
 @pytest.fixture
 def use_server(settings: Any) -> Callable[[str], None]:
     """Return a function that configures the SMTP server from a MAIL_URL value."""
-    settings.EMAIL_BACKEND = "exports.notifications.connections.TimeoutEmailBackend"
+    settings.EMAIL_BACKEND = "exports.compat.smtp_timeout.TimeoutEmailBackend"
     settings.EXPORTS = type(settings.EXPORTS)(public_url=CONSOLE)
 
     def use(url: str) -> None:
@@ -118,7 +117,7 @@ def test_email_is_retried_after_server_failure(
     destination: Destination,
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr(receivers, "TIMEOUT_SECONDS", 0.6)
+    monkeypatch.setattr("exports.compat.smtp_timeout.TIMEOUT_SECONDS", 0.6)
     subscription = SubscriptionFactory.create(tenant=tenant, by_email=True)
     cancel(ExportFactory.create(destination=destination))
     with MailServer(handler) as bad:

@@ -109,7 +109,7 @@ def test_email_notice_is_encrypted_if_contract_encrypts_files(
     )
     deliver(recipient, local_worker)
     erase(recipient.tenant, external_id=ID)
-    settings.EMAIL_BACKEND = "exports.notifications.connections.TimeoutEmailBackend"
+    settings.EMAIL_BACKEND = "exports.compat.smtp_timeout.TimeoutEmailBackend"
     with MailServer() as server:
         for name, value in mail_options(server.url).items():
             setattr(settings, name, value)

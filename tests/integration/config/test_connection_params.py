@@ -1,0 +1,17 @@
+"""Contract test for the undocumented Django method that `exports.compat.connection_params` uses."""
+
+import psycopg
+import pytest
+from django.db import connections
+
+from exports.compat.connection_params import get_connection_params
+
+
+@pytest.mark.django_db(databases=["default", "worker"])
+def test_connection_params_select_the_configured_database_and_role() -> None:
+    connection = connections["worker"]
+
+    with psycopg.connect(**get_connection_params(connection), autocommit=True) as session:
+        identity = session.execute("SELECT current_database(), current_user").fetchone()
+
+    assert identity == (connection.settings_dict["NAME"], "exports_worker")
