@@ -467,3 +467,18 @@ def test_rule_detects_schema_change(rule: str, admin_url: str) -> None:
     with changed_schema(admin_url, *SCHEMA_VIOLATIONS[rule]):
         assert {name for name, _ in find_violations()} == {rule}
     assert find_violations() == set()
+
+
+@pytest.mark.usefixtures("exports")
+def test_trigger_disabled_rule_covers_every_trigger() -> None:
+    rules = [rule for rule in RULES if rule.name == "trigger_disabled"]
+    with transaction.atomic(), connections["default"].cursor() as cursor:
+        cursor.execute("SELECT tgrelid::regclass::text, tgname FROM pg_trigger WHERE NOT tgisinternal")
+        triggers = cursor.fetchall()
+        for table, name in triggers:
+            cursor.execute(f"ALTER TABLE {table} DISABLE TRIGGER {name}")
+        found = {(finding.subject, finding.message) for finding in run_audit("default", rules)}
+        transaction.set_rollback(True)
+
+    assert triggers
+    assert found == {(table, f"has no enabled trigger {name}") for table, name in triggers}

@@ -1,15 +1,16 @@
 """`manage.py reencrypt_credentials` moves stored credentials to the newest key."""
 
 import io
+from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any
 
 import pytest
 from django.core.management import CommandError, call_command
 
-from exports.credentials import Secret, decrypt, encrypt, new_key
-from exports.models import DestinationSecret, Subscription, SubscriptionSecret
-from tests.support.factories import DestinationFactory
+from exports.credentials import Secret, decrypt, encrypt, new_key, rotate
+from exports.models import DatabaseSync, DestinationSecret, Subscription, SubscriptionSecret
+from tests.support.factories import DestinationFactory, TenantFactory
 
 OLD = new_key()
 NEW = new_key()
@@ -37,3 +38,21 @@ def test_all_credentials_are_reencrypted_with_the_newest_key(settings: Any) -> N
     DestinationSecret.objects.create(destination=destination, ciphertext=encrypt(SECRET, [new_key()]))
     with pytest.raises(CommandError, match="Keep the older keys"):
         call_command("reencrypt_credentials", stdout=output)
+
+
+@pytest.mark.django_db
+def test_sync_password_changed_during_reencryption_is_kept(settings: Any, monkeypatch: pytest.MonkeyPatch) -> None:
+    settings.EXPORTS = replace(settings.EXPORTS, credential_keys=(NEW, OLD))
+    sync = DatabaseSync.objects.create(tenant=TenantFactory.create(), port=5432, ciphertext=encrypt(SECRET, [OLD]))
+    changed = Secret(password="battery staple")
+
+    def change_password_and_rotate(ciphertext: bytes, keys: Sequence[str]) -> bytes:
+        DatabaseSync.objects.filter(id=sync.id).update(ciphertext=encrypt(changed, keys))
+        return rotate(ciphertext, keys)
+
+    monkeypatch.setattr("exports.management.commands.reencrypt_credentials.rotate", change_password_and_rotate)
+
+    call_command("reencrypt_credentials", stdout=io.StringIO())
+
+    sync.refresh_from_db()
+    assert decrypt(bytes(sync.ciphertext), [NEW]) == changed
