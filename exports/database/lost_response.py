@@ -94,17 +94,17 @@ def reread_after_loss(reread: Callable[[], Result], *, unknown: Result, using: s
     return unknown
 
 
-def retry_read(read: Callable[[], Result], *, give_up_at: float) -> Result:
-    """Return the result of `read`, reconnecting and retrying after a lost connection or a transient error.
+def retry_idempotent(statement: Callable[[], Result], *, give_up_at: float) -> Result:
+    """Run a read or an idempotent write, reconnecting and retrying after a lost connection or a transient error.
 
     The last error is raised once the `time.monotonic()` deadline `give_up_at` has passed.
     """
     while True:
         try:
-            return read()
+            return statement()
         except (DatabaseError, InterfaceError) as error:
             if classify_failure(error) is Failure.ERROR or time.monotonic() >= give_up_at:
                 raise
-            logger.warning("database_read_failed", extra={"error": type(error).__name__})
+            logger.warning("database_statement_retried", extra={"error": type(error).__name__})
             connection.close()
         time.sleep(PAUSE_SECONDS)

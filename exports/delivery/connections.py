@@ -14,7 +14,7 @@ from exports.conf import get_settings
 from exports.contracts.checks import HOST_KEY_TYPES
 from exports.contracts.contract import Contract
 from exports.credentials import Secret, SecretError, decrypt
-from exports.database.lost_response import retry_read
+from exports.database.lost_response import retry_idempotent
 from exports.delivery.session import SftpSession
 from exports.models import DestinationSecret
 from exports.sftp.connection import ConnectError, ConnectFailure, SftpConnection
@@ -67,7 +67,7 @@ def _create_connection(host: str, port: int, timeout_seconds: float) -> SftpConn
 def _read_secret(contract: Contract) -> Secret:
     stored = DestinationSecret.objects.filter(id__in=[contract.credential_id])
     try:
-        row = retry_read(stored.first, give_up_at=time.monotonic() + contract.timeout_seconds)
+        row = retry_idempotent(stored.first, give_up_at=time.monotonic() + contract.timeout_seconds)
     except (DatabaseError, InterfaceError) as error:
         raise ConnectError(
             ConnectFailure.CREDENTIAL, "The stored credential could not be read from the database."

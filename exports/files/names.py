@@ -14,7 +14,7 @@ from django.db.models import Exists, Max, OuterRef, Q, QuerySet
 from exports.contracts import name_patterns
 from exports.contracts.contract import Contract
 from exports.errors import BuildStoppedError
-from exports.models import ExportJob, FileName, ScheduleRun
+from exports.models import ExportJob, FileName, Schedule, ScheduleRun
 from exports.models.base import ClockTimestamp
 from exports.sql import execute
 from exports.states import Status
@@ -41,9 +41,8 @@ def find_file_time(job: ExportJob, contract: Contract) -> datetime:
     if job.replaces_job_id or not hasattr(job, "delayed_until"):
         original = ExportJob.objects.find_for_policy(job.original_id) or job
     file_time: datetime = original.delayed_until or original.created_at
-    creator, _, creator_id = original.created_by.partition(":")
-    if creator == "schedule":
-        runs = ScheduleRun.objects.filter(schedule_id=creator_id, job_id=original.id)
+    if schedule_id := Schedule.parse_actor(original.created_by):
+        runs = ScheduleRun.objects.filter(schedule_id=schedule_id, job_id=original.id)
         file_time = runs.values_list("due_at", flat=True).first() or file_time
     if contract.only_changes:
         sent = FileName.objects.filter(destination_id=job.destination_id, is_consumed=True)

@@ -81,9 +81,9 @@ class ContactQuery:
         """Return `select()` in file order. A fixed order makes the same contacts produce the same bytes."""
         return sql.SQL("{} ORDER BY contact.external_id").format(self.select(expressions))
 
-    def rows(self) -> sql.Composed:
-        """Return an unordered SELECT of `number, cell_0, cell_1, ...`."""
-        return self.select(sql.SQL("contact.id AS number, {}").format(self.cells()))
+    def validate(self) -> None:
+        """Raise SelectionError if a column or condition does not fit the tenant's fields."""
+        self.select(self.cells())
 
     def count(self) -> int:
         """Count the contacts that are selected now."""

@@ -60,6 +60,12 @@ class Schedule(models.Model):
         """The `created_by` value of this schedule's exports."""
         return f"schedule:{self.id}"
 
+    @staticmethod
+    def parse_actor(actor: str) -> uuid.UUID | None:
+        """Return the schedule ID in an export's `created_by`, or None if no schedule created the export."""
+        kind, _, schedule_id = actor.partition(":")
+        return uuid.UUID(schedule_id) if kind == "schedule" else None
+
     def export_id(self, due_at: datetime) -> uuid.UUID:
         """Return the deterministic export ID for a due time, which prevents duplicate runs."""
         return derive_id(self.id, due_at.astimezone(UTC).isoformat())

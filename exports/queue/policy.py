@@ -7,6 +7,7 @@ EXPORT_POLICY to a class that implements `Policy`.
 from __future__ import annotations
 
 from dataclasses import dataclass
+from enum import StrEnum
 from typing import TYPE_CHECKING, Protocol, cast
 
 from django.utils.module_loading import import_string
@@ -52,19 +53,18 @@ class PolicyHold:
 
 Decision = Allow | Reject | PolicyHold
 
-TENANT_NOT_ACTIVE = "The tenant is not active."
-NO_DESTINATION = "The destination does not exist for this tenant."
-DESTINATION_DISABLED = "The partner is disabled."
 NO_CONTRACT = "The contract is not approved yet."
 OUTDATED_CONTRACT = "The contract no longer passes validation. Edit it and approve the new version."
 EXPIRED_KEY = "The partner's PGP key has expired. Enter a new one in the contract."
 NO_SIGNING_KEY = "This partner gets signed files, and the workers' PGP_SIGNING_KEY is missing or has expired."
-REJECTION_LABELS = {
-    TENANT_NOT_ACTIVE: "tenant_not_active",
-    NO_DESTINATION: "no_destination",
-    DESTINATION_DISABLED: "destination_disabled",
-}
-"""The metric label of each built-in reason. A custom policy's reasons share one label, to limit cardinality."""
+
+
+class BuiltInReason(StrEnum):
+    """A reason for which the built-in policy rejects an export. The lowercase name is its metric label."""
+
+    TENANT_NOT_ACTIVE = "The tenant is not active."
+    NO_DESTINATION = "The destination does not exist for this tenant."
+    DESTINATION_DISABLED = "The partner is disabled."
 
 
 class Policy(Protocol):
@@ -92,7 +92,7 @@ class BuiltInPolicy:
         return decision
 
 
-def find_rejection_reasons(*, is_active: bool | None, is_enabled: bool | None) -> Iterator[str]:
+def find_rejection_reasons(*, is_active: bool | None, is_enabled: bool | None) -> Iterator[BuiltInReason]:
     """Yield the reasons to reject an export.
 
     Args:
@@ -100,11 +100,11 @@ def find_rejection_reasons(*, is_active: bool | None, is_enabled: bool | None) -
         is_enabled: Whether the destination is enabled, or None if it does not exist.
     """
     if not is_active:
-        yield TENANT_NOT_ACTIVE
+        yield BuiltInReason.TENANT_NOT_ACTIVE
     if is_enabled is None:
-        yield NO_DESTINATION
+        yield BuiltInReason.NO_DESTINATION
     elif not is_enabled:
-        yield DESTINATION_DISABLED
+        yield BuiltInReason.DESTINATION_DISABLED
 
 
 def evaluate_contract(contract_id: UUID | None) -> Allow | PolicyHold:

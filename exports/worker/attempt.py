@@ -12,7 +12,7 @@ from django.db import DatabaseError, InterfaceError
 
 from exports import metrics
 from exports.contracts.contract import Contract
-from exports.database.lost_response import retry_read
+from exports.database.lost_response import retry_idempotent
 from exports.delivery.verdicts.evidence import AboutToPublish, Evidence, Interrupted, encode
 from exports.files.names import find_file_time, reserve_name
 from exports.models import ExportJob, Selection
@@ -62,7 +62,9 @@ class Attempt:
     @cached_property
     def final_name(self) -> str:
         """The file's name at the partner. The first access reserves its sequence number."""
-        return self.write(partial(reserve_name, self.job, self.writes.attempt_id, self.contract, self.file_time))
+        return self.write_idempotent(
+            partial(reserve_name, self.job, self.writes.attempt_id, self.contract, self.file_time)
+        )
 
     @contextmanager
     def watch(self, claimed_at: float) -> Iterator[None]:
@@ -89,14 +91,14 @@ class Attempt:
 
     def read(self, read: Callable[[], T]) -> T:
         """Run a read-only query, retrying after a lost connection while the lease is valid."""
-        return retry_read(read, give_up_at=self.lease.current_until)
+        return retry_idempotent(read, give_up_at=self.lease.current_until)
 
-    def write(self, statement: Callable[[], T]) -> T:
+    def write_idempotent(self, statement: Callable[[], T]) -> T:
         """Run an idempotent write, retrying after a lost connection while the lease is valid.
 
         Status changes are not idempotent and must go through `writes`.
         """
-        return retry_read(statement, give_up_at=self.lease.current_until)
+        return retry_idempotent(statement, give_up_at=self.lease.current_until)
 
     def append(self, record: Evidence) -> None:
         """Append evidence of this attempt."""
@@ -138,6 +140,6 @@ class Attempt:
     def _write_hold(self, write: Callable[[], object]) -> None:
         """Write a hold or wake-up. Database errors are only logged, because later attempts and jobs repeat it."""
         try:
-            self.write(write)
+            self.write_idempotent(write)
         except (DatabaseError, InterfaceError):
             logger.exception("hold_write_failed")

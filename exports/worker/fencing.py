@@ -68,7 +68,7 @@ def begin_fencing(attempt: Attempt) -> list[EarlierFile]:
     """
     earlier: list[_EarlierAttempt] = []
     if attempt.contract.is_sequential or attempt.read(partial(_was_sequential, attempt.contract_id)):
-        earlier += attempt.write(partial(_mark_predecessors, attempt))
+        earlier += attempt.write_idempotent(partial(_mark_predecessors, attempt))
     if attempt.job.replaces_job_id:
         earlier += attempt.read(partial(_find_attempts_for_key, attempt))
     return [file for each in earlier for file in _fence(attempt, each)]

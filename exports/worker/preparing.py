@@ -98,7 +98,7 @@ def _hold_if_name_taken(attempt: Attempt) -> bool:
 
 def _wait_for_collection(attempt: Attempt) -> None:
     worker = attempt.worker
-    attempt.write(partial(hold_uncollected, attempt.job, attempt.final_name, worker.worker_id))
+    attempt.write_idempotent(partial(hold_uncollected, attempt.job, attempt.final_name, worker.worker_id))
     _release(attempt)
 
 
@@ -129,7 +129,7 @@ def _hold_if_unsafe(attempt: Attempt, file: ExportFile) -> bool:
     findings = attempt.read(lambda: find_unreleased(attempt.job, attempt.contract, file))
     if not findings:
         return False
-    attempt.write(lambda: hold_for_review(attempt.job, findings, attempt.worker.worker_id))
+    attempt.write_idempotent(lambda: hold_for_review(attempt.job, findings, attempt.worker.worker_id))
     _release(attempt)
     return True
 
@@ -191,7 +191,7 @@ def _authorize_once(attempt: Attempt, file: ExportFile) -> Authorization:
     """Store the file's disclosure record, writing its last piece in the authorization statement."""
     *earlier, last = split(file.contacts)
     for piece in earlier:
-        if attempt.write(
+        if attempt.write_idempotent(
             partial(record_recipients, attempt.job.tenant_id, attempt.writes.attempt_id, file.revision, piece)
         ):
             return Authorization.CONTACT_SUPPRESSED

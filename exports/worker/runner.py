@@ -11,13 +11,13 @@ from uuid import UUID
 from structlog.contextvars import bound_contextvars
 
 from exports import metrics
-from exports.database.lost_response import retry_read
+from exports.database.lost_response import retry_idempotent
 from exports.failpoints import failpoint
 from exports.files.spool import SpoolError, require_space
 from exports.models import ExportJob, Selection
 from exports.queue.holds import hold_full
-from exports.queue.policy import REJECTION_LABELS, Allow, PolicyHold, Reject, decide
-from exports.states import Claim, Status
+from exports.queue.policy import Allow, BuiltInReason, PolicyHold, Reject, decide
+from exports.states import Claim, Status, WriteResult
 from exports.worker.attempt import Attempt
 from exports.worker.delivering import run_attempt
 from exports.worker.process import WorkerProcess
@@ -37,7 +37,7 @@ def run_wake_up(job_id: UUID, acknowledge: Callable[[], None], worker: WorkerPro
     if worker.drain.has_begun:
         return
     find = partial(ExportJob.objects.find_for_policy, job_id)
-    job = retry_read(find, give_up_at=time.monotonic() + CLAIM_RETRY_SECONDS)
+    job = retry_idempotent(find, give_up_at=time.monotonic() + CLAIM_RETRY_SECONDS)
     if job is None or job.status != Status.QUEUED:
         _acknowledge(acknowledge)
         return
@@ -87,10 +87,14 @@ def _claim_and_run(
 def _reject(job: ExportJob, rejection: Reject) -> None:
     """Record that the policy rejected this version of the export."""
     failpoint("reject.before")
-    ExportJob.objects.reject(job_id=job.id, checked_version=job.version, reasons=rejection.reasons)
+    written = ExportJob.objects.reject(job_id=job.id, checked_version=job.version, reasons=rejection.reasons)
     failpoint("reject.after")
+    if written is not WriteResult.APPLIED:
+        return
     for reason in rejection.reasons:
-        metrics.rejections.labels(REJECTION_LABELS.get(reason, "custom_policy")).inc()
+        # Free-text reasons share one label, to limit cardinality.
+        label = reason.name.lower() if isinstance(reason, BuiltInReason) else "custom_policy"
+        metrics.rejections.labels(label).inc()
     logger.info("export_rejected", extra={"reasons": rejection.reasons})
 
 

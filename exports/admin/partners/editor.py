@@ -87,7 +87,7 @@ class EditorMixin(PartnerMixin):
         problems = [(steps[name], f"{get_label(name)}: {message}") for name, message in find_problems(terms)]
         if not problems:
             try:
-                self.get_query(Contract.model_validate(terms)).rows()
+                self.get_query(Contract.model_validate(terms)).validate()
             except SelectionError as error:
                 problems.append((steps["columns"], str(error)))
         if not terms.get("credential_id"):

@@ -11,7 +11,7 @@ import pytest
 from django.db import DatabaseError, IntegrityError, connections
 
 from exports.database import lost_response
-from exports.database.lost_response import Failure, classify_failure, retry_read, write_or_reread
+from exports.database.lost_response import Failure, classify_failure, retry_idempotent, write_or_reread
 from exports.database.sessions import end_session, get_session
 from exports.models import Tenant
 from tests.support.factories import ExportFactory, Recipient, TenantFactory
@@ -153,13 +153,13 @@ def test_read_is_retried_after_an_idle_connection_is_lost(superuser_connection: 
     assert old is not None
     superuser_connection.execute("SELECT pg_terminate_backend(%s, 5000)", [old.pid])
 
-    assert run_as("worker", retry_read, read_name, give_up_at=time.monotonic() + 5) == name
+    assert run_as("worker", retry_idempotent, read_name, give_up_at=time.monotonic() + 5) == name
 
 
 def test_read_raises_at_its_deadline(proxy: WireProxy, lossy: str) -> None:
     proxy.set_accept_mode(AcceptMode.CLOSED)
     with pytest.raises(DatabaseError):
-        run_as(lossy, retry_read, lambda: run("SELECT 1", lossy), give_up_at=time.monotonic() + 0.2)
+        run_as(lossy, retry_idempotent, lambda: run("SELECT 1", lossy), give_up_at=time.monotonic() + 0.2)
 
 
 def test_read_is_not_retried_after_a_permanent_error() -> None:
@@ -170,7 +170,7 @@ def test_read_is_not_retried_after_a_permanent_error() -> None:
         run("SELECT * FROM no_such_table")
 
     with pytest.raises(DatabaseError):
-        run_as("worker", retry_read, read, give_up_at=time.monotonic() + 5)
+        run_as("worker", retry_idempotent, read, give_up_at=time.monotonic() + 5)
     assert len(tries) == 1
 
 

@@ -9,7 +9,9 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 from django.db import DatabaseError
+from prometheus_client import REGISTRY
 
+from exports import failpoints
 from exports.conf import get_settings
 from exports.models import Destination, ExportJob, ExportRejection, Hold
 from exports.states import Status
@@ -106,6 +108,23 @@ def test_policy_rejection_is_recorded_with_its_reasons(recipient: Recipient, loc
     assert reload(job).status == Status.REJECTED
     assert ExportRejection.objects.get(job_id=job.id).reasons == ["The partner is disabled."]
     assert local_worker.message.acknowledged == 1
+
+
+def test_refused_rejection_is_not_counted_or_logged(
+    recipient: Recipient, local_worker: LocalWorker, caplog: pytest.LogCaptureFixture
+) -> None:
+    job = ExportFactory.create(destination=recipient.destination)
+    Destination.objects.filter(id=recipient.destination.id).update(is_enabled=False)
+    labels = {"reason": "destination_disabled"}
+    count_before = REGISTRY.get_sample_value("exports_rejections_total", labels)
+    caplog.set_level("INFO", "exports.worker.runner")
+    failpoints.arm("reject.before", lambda: transitions.cancel(job))
+
+    assert local_worker.run(job)
+
+    assert reload(job).status == Status.CANCELED
+    assert REGISTRY.get_sample_value("exports_rejections_total", labels) == count_before
+    assert "export_rejected" not in caplog.messages
 
 
 def test_held_export_stays_queued_and_its_message_is_acknowledged(
