@@ -144,6 +144,7 @@ def test_old_upload_is_stuck_only_without_progress(viewer: RoleClient, approved_
     ExportJob.objects.update(delivery_authorized_at=timezone.now() - timedelta(minutes=10))
     assert "Upload stuck" in overview(viewer)
 
+    assert attempt.attempt_id is not None
     AttemptProgress.objects.create(attempt_id=attempt.attempt_id, job=attempt, bytes_done=64, bytes_total=100)
 
     assert "Upload stuck" not in overview(viewer)

@@ -79,6 +79,7 @@ def test_takeover_and_lost_renewal_are_counted(recipient: Recipient, counters: C
     ExportJob.objects.filter(id=export.id).update(lease_expires_at=ClockTimestamp())
 
     run_as("worker", recovery.recover)
+    assert export.attempt_id is not None
     run_as("worker", HeldLease(export.id, export.attempt_id, lambda: None, 0.0).renew)
 
     assert counters.increase("takeovers_total", result="requeued") == 1
