@@ -69,7 +69,10 @@ VIEW_PERMISSIONS = frozenset(
         "view_contactimport",
     }
 )
-"""The permissions of every role. Viewing contacts is excluded, because operating exports does not require it."""
+"""The permissions that all roles share.
+
+Viewing contacts is not included, because operating exports does not require it.
+"""
 
 ADMIN_PERMISSIONS = frozenset(
     {
@@ -125,7 +128,11 @@ SCOPE_PERMISSIONS: dict[ClientScope, str] = {
 
 
 def get_grantable_scopes(user: User) -> list[ClientScope]:
-    """Return the API scopes that a user may grant. A token must not give its issuer access to contacts."""
+    """Return the API scopes that a user may grant.
+
+    Granting a scope for personal data requires the matching permission. Otherwise users could gain access to contacts
+    by issuing a token.
+    """
     return [scope for scope in ClientScope if user.has_perm(SCOPE_PERMISSIONS.get(scope, "exports.change_client"))]
 
 

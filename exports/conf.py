@@ -14,7 +14,7 @@ from django.conf import settings
 from pydantic import Field, NonNegativeInt, PositiveFloat, PositiveInt
 
 MIN_RENEWALS_PER_LEASE = 3
-"""Two consecutive renewals may fail before a lease expires."""
+"""The minimum number of renewal intervals in a lease, which allows for two consecutive failed renewals."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -73,9 +73,9 @@ class ExportSettings:
     signing_key: Annotated[str, Field(alias="PGP_SIGNING_KEY")] = field(default="", repr=False)
     """Armored PGP private key without a passphrase, for partners that require signed files."""
     allowed_networks: tuple[IPv4Network | IPv6Network, ...] = ()
-    """CIDR blocks of the private networks in which partners and webhook receivers may be."""
+    """Private networks, as CIDR blocks, that connections to partners and webhook receivers may reach."""
     sync_allowed_networks: tuple[IPv4Network | IPv6Network, ...] = ()
-    """CIDR blocks of the private networks in which a database sync may connect to a server."""
+    """Private networks, as CIDR blocks, that database syncs may connect to."""
     outbound_proxy: str = field(default="", repr=False)
     """Proxy for SFTP and webhooks: `socks5://[user:password@]host:port` or `http://…`. Names are resolved locally."""
 

@@ -102,7 +102,9 @@ class ExportJobManager(StatementManager[Model]):
         window_seconds: int = 0,
         web_request_id: str | None = None,
     ) -> WriteResult:
-        """Create a replacement, held for `window_seconds`. Return REFUSED if the original cannot be replaced.
+        """Create a replacement export, or return REFUSED if the original cannot be replaced.
+
+        The new export is held for `window_seconds`, so that it can still be canceled.
 
         Raises:
             IntegrityError: The ID is in use, or another replacement exists (uq_export_jobs_one_replacement).
@@ -170,7 +172,7 @@ class ExportJobManager(StatementManager[Model]):
         return job
 
     def authorized_for_key(self, original_id: UUID) -> models.QuerySet[Model]:
-        """Return the exports that share an original's delivery key and were authorized for delivery."""
+        """Return the authorized exports among an original export and its replacements."""
         same_key = models.Q(id=original_id) | models.Q(replaces_job_id=original_id)
         return self.filter(same_key, delivery_authorized_at__isnull=False)
 
@@ -353,9 +355,10 @@ class AttemptEventManager(StatementManager[Model]):
     def record_publishing(
         self, *, job_id: UUID, attempt_id: UUID, observed_by: str, detail: str, deadline_seconds: float
     ) -> PublishingRecord:
-        """Record that an attempt is about to publish, unless `deadline_seconds` have passed since its authorization.
+        """Record that an attempt is about to publish its files.
 
-        `detail` is an encoded `AboutToPublish` record. Without this record, recovery concludes that nothing arrived.
+        The write is refused if the delivery was authorized more than `deadline_seconds` ago. `detail` is an encoded
+        `AboutToPublish` record. Without this record, recovery concludes that nothing arrived.
         """
         [(result,)] = self._execute(
             "record_publishing",
@@ -419,9 +422,10 @@ class HoldManager(StatementManager[Model]):
         for_seconds: float | None,
         has_new_host_key: bool,
     ) -> WriteResult:
-        """Hold a destination's exports, or extend its open hold with the same cause.
+        """Open a hold on a destination's exports.
 
-        A new hold expires after `for_seconds`, or never if that is None.
+        If the destination already has an open hold with the same cause, that hold is extended instead. A new hold
+        expires after `for_seconds`. Pass None for a hold that does not expire.
         """
         return self._write(
             "open_hold",

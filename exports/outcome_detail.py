@@ -23,7 +23,10 @@ class OutcomeDetail:
 
     @classmethod
     def parse(cls, detail: str | None) -> Self:
-        """Split a stored detail. For an event that records no outcome, `outcome` is arbitrary text."""
+        """Split an event's stored `detail` into its outcome and explanation.
+
+        The parsed `outcome` is meaningful only for event kinds that record an outcome.
+        """
         outcome, _, explanation = (detail or "").partition(": ")
         return cls(outcome, explanation)
 

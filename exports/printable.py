@@ -10,7 +10,10 @@ _MAX_CHARACTER_BYTES: Final = 4  # In UTF-8.
 
 
 def make_printable(raw: bytes | str, max_length: int = MAX_TEXT_LENGTH) -> str:
-    """Truncate text to `max_length` and escape control characters, which could forge log lines or reverse names."""
+    """Truncate text to `max_length` and escape its control characters.
+
+    Unescaped control characters could forge log lines or reverse the direction of displayed text.
+    """
     # Truncate before decoding, so that the cost does not depend on the size of the input.
     truncated = raw[: (max_length + 1) * _MAX_CHARACTER_BYTES]
     text = truncated.decode("utf-8", "replace") if isinstance(truncated, bytes) else truncated

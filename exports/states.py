@@ -51,7 +51,10 @@ class EventKind(StrEnum):
 
 
 RETURNED = "returned"
-"""The detail of a RequeuedByRecovery event whose attempt released its lease. Such an attempt is not counted."""
+"""The `detail` of a RequeuedByRecovery event when the worker released its lease voluntarily.
+
+Such an attempt does not count toward the attempt limit.
+"""
 
 
 class FailureReason(StrEnum):
@@ -103,7 +106,7 @@ TERMINAL = frozenset(
 REPLACEABLE_FAILURES = frozenset(
     {FailureReason.BUILD_FAILED, FailureReason.ATTEMPTS_EXHAUSTED, FailureReason.NOT_DELIVERED}
 )
-"""The failures that prove that no file was published, so a replacement is allowed."""
+"""The failure reasons that allow a replacement, because they prove that no file was published."""
 
 Transition = tuple[Status | None, Status]
 
@@ -167,9 +170,12 @@ class Authorization(StrEnum):
 
     AUTHORIZED = "Authorized"
     CONTRACT_CHANGED = "ContractChanged"
-    """A replacement, or an export to a sequential destination, must start again under the active contract."""
+    """The contract changed during the attempt, so the export must start again.
+
+    This applies only to replacements and to destinations whose files must arrive in order.
+    """
     NAME_NOT_RESERVED = "NameNotReserved"
-    """The file name does not belong to this delivery key; the next attempt chooses it again."""
+    """The file name is not reserved for this delivery key. The next attempt chooses a name again."""
     FROZEN = "Frozen"
     CONTACT_SUPPRESSED = "ContactSuppressed"
     """A contact in the file was suppressed during the build, so the file must be built again."""
@@ -238,7 +244,7 @@ class Approval(StrEnum):
 
 
 class BaselineChoice(StrEnum):
-    """Whether a partner that receives deltas keeps its list after a contract change, or starts an empty list."""
+    """The effect of a contract change on deltas: keep the partner's current list, or start from an empty list."""
 
     SAME_LIST = "SameList"
     NEW_LIST = "NewList"

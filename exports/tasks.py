@@ -29,7 +29,7 @@ def begin_drain(**_: object) -> None:
 
 @signals.worker_shutdown.connect
 def wait_for_retries(**_: object) -> None:
-    """Keep the process alive until the deliveries outside Celery's pool have recorded their outcomes."""
+    """Delay the worker's exit until deliveries in background retry threads have recorded their outcomes."""
     worker = get_worker_process()
     worker.drain.begin()
     worker.retries.join(give_up_at=worker.drain.ends_at + FINISH_SECONDS)

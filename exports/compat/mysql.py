@@ -7,6 +7,9 @@ from typing import Any
 
 
 def abandon_result(cursor: Any) -> None:
-    """Stop an unbuffered cursor's finalizers from reading the remaining rows, which fails on a closed connection."""
+    """Discard an unbuffered cursor's result without reading the remaining rows.
+
+    Otherwise PyMySQL's finalizers would try to read those rows, which fails on a closed connection.
+    """
     if result := cursor._result:  # noqa: SLF001
         result.unbuffered_active = False

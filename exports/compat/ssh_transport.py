@@ -38,7 +38,7 @@ class _AuthHandler(AuthOnlyHandler):
 
 
 class Transport(paramiko.ServiceRequestingTransport):  # type: ignore[name-defined,misc] # not in the stubs
-    """Requests the authentication service only once, as servers written in Go require."""
+    """An SSH transport that requests the authentication service only once. Servers written in Go require this."""
 
     def __init__(self, sock: socket.socket) -> None:
         super().__init__(sock)

@@ -32,7 +32,7 @@ _ALIASES: Final[dict[str, str]] = {
 
 
 def simplify(header: str) -> str:
-    """Return a header as it is compared: without case, accents, punctuation or Pipedrive's "Person - " prefix."""
+    """Normalize a header for comparison by removing case, accents, punctuation and Pipedrive's "Person - " prefix."""
     return re.sub(r"[\W_]+", "", fold(header).removeprefix("person - "))
 
 

@@ -80,7 +80,10 @@ def request_deletion(field: ContactField, created_by: str) -> ContactImport:
 
 
 def read_field(tenant_id: UUID, settings: ImportSettings) -> Table:
-    """Return the table of a field change: a row for each contact with a value. For a deletion, the cells are empty."""
+    """Return a field's stored values as the input table for converting or deleting the field.
+
+    The table has a row for each contact that has a value. For a deletion, the value cells are empty.
+    """
     field = _get_unused_field(tenant_id, settings)
     contacts = Contact.objects.filter(tenant_id=tenant_id).order_by("external_id")
     values = contacts.values_list("external_id", f"originals__{field.position - 1}")
@@ -101,7 +104,9 @@ def read_field(tenant_id: UUID, settings: ImportSettings) -> Table:
 
 @contextmanager
 def changing_field(tenant_id: UUID, settings: ImportSettings) -> Iterator[None]:
-    """Convert or delete a field around a block that rewrites its values. Hold the field and store locks.
+    """Convert or delete a field. The body of the `with` block must rewrite the field's values.
+
+    The caller must hold the field lock and the store lock.
 
     Raises:
         ContactDataError: The field is in use, or a suppressed contact could be exported after the change.

@@ -22,7 +22,10 @@ class UnknownColumns(StrEnum):
 
 
 class ImportSettings(BaseModel):
-    """File format, column mapping and parsing conventions. A setting that is None is detected or remembered."""
+    """The file format, column mapping and parsing conventions of an import.
+
+    A setting that is None is detected from the file or taken from an earlier import.
+    """
 
     model_config = ConfigDict(frozen=True, extra="forbid")
 

@@ -90,7 +90,10 @@ def import_file(
 def check_file(
     tenant_id: UUID, file: IO[bytes], mode: ImportMode, settings: ImportSettings, on_progress: Progress
 ) -> ContactImport:
-    """Return an unsaved import with the counts that a file would have. Raise ContactDataError if it would fail."""
+    """Import a file as a dry run, and return an unsaved ContactImport with the resulting counts.
+
+    Raise ContactDataError if the import would fail.
+    """
     record = ContactImport(tenant_id=tenant_id, mode=mode, settings=settings.as_json())
     table, settings = _open_mapped(record, file)
     with _import_transaction(tenant_id, on_progress):
@@ -204,7 +207,10 @@ def _add_fields(tenant_id: UUID, table: Table, settings: ImportSettings) -> None
 
 
 def _find_reason_to_wait(record: ContactImport, result: dict[str, Any]) -> str | None:
-    """Return None if the import may commit. Otherwise return a warning, which is empty for a routine preview."""
+    """Return the warning to show if the import needs a user's confirmation, or None if it may commit.
+
+    An empty string means that confirmation is needed but there is nothing to warn about.
+    """
     risk = _describe_risk(result)
     if not record.confirmed_by:
         return risk if risk or record.needs_review else None

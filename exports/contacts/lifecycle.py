@@ -57,7 +57,10 @@ def request_preview(record: ContactImport, settings: ImportSettings) -> bool:
 
 
 def confirm_import(record: ContactImport, preview_digest: str, confirmed_by: str) -> bool:
-    """Queue a waiting import to be applied. Return False unless `preview_digest` is that of its current preview."""
+    """Confirm a waiting import's preview, and queue the import.
+
+    Return False if the import is no longer waiting or `preview_digest` does not match its current preview.
+    """
     waiting = ContactImport.objects.filter(id=record.id, status=ImportStatus.WAITING, preview_digest=preview_digest)
     with transaction.atomic():
         if is_confirmed := _queue(waiting, confirmed_by=confirmed_by):
@@ -67,7 +70,10 @@ def confirm_import(record: ContactImport, preview_digest: str, confirmed_by: str
 
 
 def cancel_import(record: ContactImport, canceled_by: str) -> bool:
-    """Cancel an import, which then changes nothing even if it is running. Return False if it had finished."""
+    """Cancel an import, or return False if it has already finished.
+
+    A canceled import changes no contacts, even if it was running.
+    """
     imports = ContactImport.objects.filter(id=record.id)
     return finish_imports(imports, ImportStatus.CANCELED, detail=f"Canceled by {canceled_by}.")
 

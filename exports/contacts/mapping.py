@@ -1,4 +1,7 @@
-"""Maps a table's columns to fields. Explicit settings take precedence over earlier imports, then over header names."""
+"""Maps a table's columns to contact fields.
+
+Explicit settings are used first, then the mappings of earlier imports, and finally the header names.
+"""
 
 import re
 from collections import Counter
@@ -19,7 +22,7 @@ REMEMBERED_IMPORTS: Final = 50
 MIN_TYPE_SHARE: Final = 0.8
 """The share of a column's sample values that must parse as a type for that type to be suggested."""
 FALLBACK_TYPES: Final = (FieldType.EMAIL, FieldType.PHONE)
-"""Several columns can map to a field of these types. The first that is not empty is used."""
+"""The field types that several columns can map to. The first non-empty column supplies the value."""
 
 _HEADER_HINTS: Final = {
     FieldType.PHONE: re.compile(r"phone|mobil|^tel|fax"),
@@ -90,7 +93,10 @@ def validate_columns(settings: ImportSettings, fields: Mapping[str, ContactField
 
 
 def with_new_fields(settings: ImportSettings, types: Mapping[str, FieldType], taken: Collection[str]) -> ImportSettings:
-    """Return settings that add a field for each header in `types`, with keys that are not in `taken`."""
+    """Return a copy of `settings` that creates a new field for each header in `types`.
+
+    The generated field keys avoid the keys in `taken`.
+    """
     columns = dict(settings.columns)
     field_types = dict(settings.field_types)
     for name, field_type in types.items():
@@ -134,7 +140,10 @@ def _make_key(name: str) -> str:
 
 
 def _get_earlier_imports(record: ContactImport) -> QuerySet[ContactImport]:
-    """Return the completed imports of the same database sync, or else of the tenant's files, newest first."""
+    """Return the completed imports that are comparable to `record`, newest first.
+
+    For a database sync, these are the runs of the same sync. Otherwise they are the tenant's file imports.
+    """
     completed = ContactImport.objects.filter(tenant_id=record.tenant_id, status=ImportStatus.COMPLETED)
     if record.sync_id:
         return completed.filter(sync_id=record.sync_id).order_by("-created_at")
@@ -149,7 +158,11 @@ def _recall_settings(record: ContactImport, header: Sequence[str]) -> ImportSett
 
 
 def _require_previous_columns(record: ContactImport, settings: ImportSettings, fields: Collection[str]) -> None:
-    """Fail an unattended full import or sync that lost a column. A field such as consent would silently go stale."""
+    """Raise ContactDataError if a column of the previous import is missing.
+
+    This applies to unattended full imports and syncs. Without the check, a field such as consent could silently go
+    stale.
+    """
     if record.mode != ImportMode.FULL and not record.sync_id:
         return
     earlier = _get_earlier_imports(record)
@@ -170,7 +183,10 @@ def _require_previous_columns(record: ContactImport, settings: ImportSettings, f
 
 
 def _find_column(name: str, header: Sequence[str], columns: Mapping[str, str] | None = None) -> str:
-    """Return the header that a user's `name` refers to. With `columns`, the name can also be a field key."""
+    """Return the header that matches a column name entered by a user.
+
+    If the mapping `columns` is given, `name` can also be a field key.
+    """
     matches = [each for each in header if each == name]
     matches += [each for each in header if simplify(each) == simplify(name)]
     matches += [each for each in header if columns and columns.get(each) == name]

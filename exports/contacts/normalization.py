@@ -22,7 +22,7 @@ import pycountry
 from exports.states import FieldType as FieldType  # noqa: PLC0414 - part of this module's interface
 
 PARSER_VERSION: Final = (1, version("phonenumbers"), version("pycountry"))
-"""Increase the number when a rule changes: the next import then parses every row again."""
+"""The version of the parsing rules. Increase it when a rule changes, so that the next import parses every row."""
 
 MAX_EMAIL_LENGTH: Final = 254
 MAX_NUMBER_LENGTH: Final = 50

@@ -48,19 +48,25 @@ FROM (SELECT id, external_id FROM contacts WHERE tenant_id = %(tenant_id)s AND e
 """
 
 _Batch = dict[str, tuple[int, bytes, bytes]]
-"""Each row's line number, hash and data, by external ID. The data is the ID cell and the mapped cells, joined."""
+"""Maps each external ID to its row's line number, hash and data.
+
+The data is the ID cell and the mapped cells, joined into one byte string.
+"""
 
 
 @dataclass(slots=True)
 class Report:
-    """The effect of an import (I13). `counts` has the keys in COUNTS. Problems name lines, never values."""
+    """The counts and problems of an import (I13).
+
+    The keys of `counts` are listed in COUNTS. Problems refer to line numbers and never quote values.
+    """
 
     counts: Counter[str] = field(default_factory=Counter)
     problems: list[dict[str, int | str]] = field(default_factory=list)
     deleted_hash: blake2b = field(default_factory=lambda: blake2b(digest_size=16))
 
     def add_problem(self, kind: str, line: int, message: str) -> None:
-        """Count a problem row, and list it unless enough of its kind are listed."""
+        """Count a row that has a problem. Only the first MAX_LISTED_PROBLEMS rows of each kind are also listed."""
         self.counts[kind] += 1
         if self.counts[kind] <= MAX_LISTED_PROBLEMS:
             self.problems.append({"line": line, "message": message})
@@ -70,7 +76,10 @@ class Report:
         self.add_problem("skipped", line, f"Skipped: {reason}.")
 
     def reject(self, line: int, reason: str) -> None:
-        """Record an unreadable row, which may be a contact that a full import would delete."""
+        """Record an unreadable row.
+
+        The row may belong to an existing contact, which a full import would then delete as missing.
+        """
         self.counts["skipped"] += 1
         self.add_problem("unreadable", line, f"Unreadable: {reason}.")
 

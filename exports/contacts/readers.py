@@ -85,7 +85,10 @@ def read_csv(file: IO[bytes], settings: ImportSettings) -> Iterator[Row]:
 
 
 def _rate_delimiter(lines: Sequence[str], delimiter: str) -> tuple[int, int]:
-    """Return the largest number of records that a delimiter splits into equally many cells, and that width."""
+    """Score a candidate delimiter by how consistently it splits the lines.
+
+    Return (number of records, cells per record) for the most common record width.
+    """
     widths: Counter[int] = Counter()
     with suppress(csv.Error):
         widths.update(len(cells) for cells in csv.reader(lines, delimiter=delimiter) if len(cells) > 1)

@@ -15,7 +15,10 @@ from exports.states import FieldType
 MAX_TERM_LENGTH: Final = 100
 MAX_SEARCH_TERMS: Final = 8
 MIN_PREFIX_LENGTH: Final = 3
-"""Shorter terms match only whole words. As prefixes, they would read much of the index."""
+"""The minimum length of a search term for prefix matching.
+
+Shorter terms match only whole words, because a short prefix would read much of the index.
+"""
 
 _WORD: Final = re.compile(r"\S+@\S+|\w+")
 _PHONE: Final = re.compile(r"(\+|00)([\d ()/.-]+)")

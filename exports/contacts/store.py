@@ -161,7 +161,7 @@ class ContactWriter:
         return list(results.values())
 
     def _skip_erased(self, rows: list[_ContactRow], results: dict[str, Saved]) -> list[_ContactRow]:
-        """Return the rows that do not add an erased ID or address, and mark the results of the others.
+        """Filter out the rows that would re-create an erased person, and set their results to ERASED.
 
         An existing contact that has an erased address is only suppressed, so it is still updated.
         """
@@ -225,7 +225,11 @@ class ContactWriter:
         return originals, normalized
 
     def _get_phone_country(self, originals: Values, normalized: Values) -> str:
-        """Return the country of national phone numbers. The default does not replace an invalid country."""
+        """Return the country to assume for a contact's phone numbers that have no country code.
+
+        The default country applies only if the contact has no country. If the contact's country is invalid, return an
+        empty string.
+        """
         if self._country is None or originals[self._country] is None:
             return self._options.default_country
         return normalized[self._country] or ""
@@ -254,7 +258,10 @@ def _bytea(value: bytes) -> str:
 
 @contextmanager
 def changing_contacts(tenant_id: UUID) -> Iterator[None]:
-    """Run a block in one transaction that holds the tenant's lock, so that a build sees all of it or none."""
+    """Run a block in one transaction that locks the tenant's contacts.
+
+    A concurrent build sees either all of the block's changes or none.
+    """
     with transaction.atomic():
         lock_store(tenant_id)
         yield

@@ -61,7 +61,10 @@ class Table:
             on_footer(line)
 
     def _is_footer(self, cells: list[str], id_index: int) -> bool:
-        """Recognize a total or remark. A row that is only short is not a footer: the file may be truncated."""
+        """Return whether a row is a footer, such as a total or a remark.
+
+        Missing cells alone do not make a row a footer, because the file may be truncated.
+        """
         filled = _get_filled(cells)
         if not filled:
             return True
@@ -115,7 +118,11 @@ def open_table(file: IO[bytes], settings: ImportSettings) -> Table:
 
 
 def _find_header(rows: Sequence[Row], settings: ImportSettings) -> int:
-    """Return the index of the first row that has several known headers or fills the table's width."""
+    """Return the index of the header row.
+
+    Unless the settings specify a line, this is the first row with several known headers. The fallback is the first row
+    that is as wide as the table.
+    """
     filled = [_get_filled(cells) for _, cells in rows]
     if not any(filled):
         raise ContactDataError("The file is empty.")
@@ -134,7 +141,10 @@ def _find_header(rows: Sequence[Row], settings: ImportSettings) -> int:
 
 
 def _is_contact(header: Sequence[str], sample: Sequence[list[str]], settings: ImportSettings) -> bool:
-    """Detect a missing header. Column names stay in the import history, so they must not be personal data."""
+    """Return whether the supposed header row looks like a contact's data.
+
+    Column names are kept in the import history, so they must not contain personal data.
+    """
     known_count = len(KNOWN_HEADERS.intersection(map(simplify, header)))
     if known_count > 1:
         return False

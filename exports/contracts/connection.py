@@ -39,5 +39,5 @@ class ConnectionTerms(Terms):
     """How long to wait for one response from the server."""
 
     def add_contact(self, message: str) -> str:
-        """Return an error message followed by the contact at the partner, if the contract has one."""
+        """Append the partner's contact details to an error message, if the contract has any."""
         return f"{message} Ask {self.contact}." if self.contact else message

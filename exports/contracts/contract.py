@@ -24,7 +24,7 @@ Account = tuple[str, int, str]
 
 @dataclass(frozen=True, slots=True)
 class ResponseFile:
-    """A file whose appearance, or disappearance, is the partner's acknowledgment or rejection of a delivery."""
+    """A file that the partner creates or removes to acknowledge or reject a delivery."""
 
     folder: str
     name: str
@@ -53,7 +53,10 @@ class Contract(DeliveryTerms, FileTerms, SelectionTerms, ConnectionTerms):
         yield from self._find_related_name_conflicts()
 
     def _find_related_name_conflicts(self) -> Iterator[tuple[str, str]]:
-        """Require that control, acknowledgment and rejection files have distinct names that identify one data file."""
+        """Yield conflicts in the names of the control, acknowledgment and rejection files.
+
+        Each name must be distinct, and must keep all placeholders of the data file's name.
+        """
         patterns = [("control_files", control.pattern) for control in self.control_files]
         if self.acknowledgment_name and self.acknowledged_by is AcknowledgedBy.APPEARS:
             patterns.append(("acknowledgment_name", self.acknowledgment_name))
@@ -112,7 +115,10 @@ class Contract(DeliveryTerms, FileTerms, SelectionTerms, ConnectionTerms):
         return f"{self.user}@{self.host.lower()}:{self.folder}"
 
     def final_name(self, delivery_key: str, file_time: datetime | None = None, number: int = 1) -> str:
-        """Fill in the name pattern. The defaults, the current time and the first number, give an example name."""
+        """Return the file name that the contract's pattern produces.
+
+        The time defaults to now and the sequence number to the first number, which is useful for an example name.
+        """
         local_time = (file_time or datetime.now(UTC)).astimezone(ZoneInfo(self.time_zone))
         return name_patterns.format_name(self.file_name, delivery_key, local_time, number)
 

@@ -18,7 +18,10 @@ _EXTENSION: Final = re.compile(r"(?<=.)\.[^.]+(\.(gz|zip|pgp|gpg|asc))*$", re.IG
 
 
 def expand_name(pattern: str, data_name: str) -> str:
-    """Replace {name} with the data file's name, and {stem} with that name less its extension (.csv, .csv.gz.pgp)."""
+    """Fill in the {name} and {stem} placeholders of a pattern.
+
+    {name} is the data file's name. {stem} is that name without its extension, such as .csv or .csv.gz.pgp.
+    """
     return pattern.replace("{stem}", _EXTENSION.sub("", data_name)).replace("{name}", data_name)
 
 
@@ -98,7 +101,7 @@ class DeliveryTerms(Terms):
     may_remove: bool = Field(default=True, title="Remove temporary files")
     """The server allows us to remove our own temporary files."""
     accepted_is_delivered: bool = Field(default=False, title="The server's response proves delivery")
-    """For folders in which a delivered file is never visible."""
+    """Count a file as delivered once the server accepts it. For folders that never show delivered files."""
     size_identifies: bool = Field(default=False, title="Name and size identify a file")
     """The partner agrees that no other file can have the same name and size."""
     control_files: tuple[ControlFile, ...] = Field((), max_length=MAX_CONTROL_FILES)
@@ -125,7 +128,7 @@ class DeliveryTerms(Terms):
     """A new export created by an API client or a schedule waits this long."""
 
     max_running: int = Field(4, ge=1, le=1_000, title="Concurrent exports")
-    """The limit across all workers. Many servers restrict the number of connections."""
+    """The maximum number of simultaneous exports to this partner. Many servers limit connections."""
     deadline_seconds: int = Field(3_600, ge=10, le=86_400, title="Delivery deadline (seconds)")
     """How long a delivery may take, including reconnections."""
 

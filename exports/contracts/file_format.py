@@ -73,11 +73,11 @@ class FileTerms(Terms):
     header: bool = Field(default=True, title="Header row")
     """Write the column names above the data."""
     quote_all: bool = Field(default=False, title="Quote every value")
-    """Otherwise values are quoted only where necessary."""
+    """Put quotes around every value. By default, values are quoted only where necessary."""
     unquoted_header: bool = Field(default=False, title="Do not quote the header row")
     """Leave the column names unquoted, even if every value is quoted."""
     line_breaks: LineBreaks = Field(LineBreaks.KEEP, title="Line breaks in values")
-    """Replace them if the partner reads the file line by line."""
+    """Replace line breaks inside values if the partner reads the file line by line."""
     header_record: Record = ""
     """An extra first line, such as HDR|{yyyy}{mm}{dd}. It may also contain {name}, {rows} and {tab}."""
     trailer_record: Record = ""

@@ -24,7 +24,10 @@ class ParsedName:
 
 
 def list_parts(pattern: str) -> list[str]:
-    """Return the pattern's placeholders in order, with `year` and `number` standing for all their widths."""
+    """Return the pattern's placeholders in order.
+
+    Year and sequence placeholders of any width are returned as `year` and `number`.
+    """
     return [_get_part(placeholder) for placeholder in PLACEHOLDER.findall(pattern)]
 
 
@@ -77,9 +80,9 @@ def parse_name(pattern: str, name: str) -> ParsedName | None:
 
 
 def convert_name(name: str, source_pattern: str, target_pattern: str) -> str | None:
-    """Return the name that `target_pattern` gives for the values in `name`, or None if `source_pattern` does not match.
+    """Convert a file name from one pattern to another, keeping the values of its placeholders.
 
-    Both patterns must have the same placeholders.
+    Return None if `name` does not match `source_pattern`. Both patterns must have the same placeholders.
     """
     match = _match(source_pattern, name)
     if match is None:

@@ -14,9 +14,12 @@ from pysequoia import Cert, Tsk, encrypt
 from pysequoia.packet import Packet, PacketPile, PublicKeyAlgorithm, SignatureType
 
 EXPIRY_WARNING_PERIOD: Final = timedelta(days=30)
-"""Enough time to get a new key from the partner and approve it."""
+"""How long before a key expires the warning starts. This leaves time to obtain and approve a new key."""
 MAX_CHARACTERS: Final = 100_000
-"""Keys are passed to the encryption process as arguments, whose size the operating system limits."""
+"""The maximum length of the key text.
+
+Keys are passed to the encryption process as arguments, and the operating system limits their size.
+"""
 _NEVER: Final = datetime.max.replace(tzinfo=UTC)
 _ENCRYPTION_ALGORITHMS: Final = (
     PublicKeyAlgorithm.RSAEncryptSign,

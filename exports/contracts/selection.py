@@ -43,7 +43,7 @@ class Condition(ContractPart):
     operator: Operator = Operator.IS
     """The comparison to apply."""
     values: tuple[Line, ...] = Field((), max_length=1_000)
-    """None for `empty` and `not_empty`, one or more for `one_of`, otherwise exactly one."""
+    """The values to compare with. `empty` and `not_empty` take none, `one_of` one or more, and others exactly one."""
     include_empty: bool = False
     """Also match contacts that have no value in the field."""
 
@@ -123,7 +123,7 @@ class Column(ContractPart):
 
     @model_validator(mode="after")
     def check_value(self) -> Self:
-        """Require the words that the format needs, and reject a value that it would ignore."""
+        """Require a suitable `value` if the column's format uses one, and reject a `value` otherwise."""
         match self.format, self.words:
             case ColumnFormat.BOOLEAN, [true, false] if true != false:
                 pass
@@ -152,17 +152,17 @@ class SelectionTerms(Terms):
     """For deltas: the header of the column by which the partner identifies a contact."""
 
     send_empty: bool = Field(default=False, title="Send empty files")
-    """Otherwise an export that selects no contacts is held for review."""
+    """Send a file even if no contacts are selected. By default, such an export is held for review."""
     check_size_change: bool = Field(default=True, title="Hold on a large change in size")
     """Hold an export if the selection is under half or over twice its size at the last delivery."""
     max_contacts: int | None = Field(None, ge=1, title="Maximum contacts in a file")
-    """A larger export is held for review. Leave empty for no limit."""
+    """An export with more contacts than this is held for review. Leave empty for no limit."""
     max_removed_percent: int = Field(20, ge=0, le=100, title="Maximum removals in a delta (%)")
-    """A delta that removes more of the partner's list is held for review. 100 turns the check off."""
+    """Hold a delta for review if it removes more than this share of the partner's list. 100 turns the check off."""
     max_invalid_percent: int = Field(10, ge=0, le=100, title="Maximum invalid values in a column (%)")
-    """An export with more invalid values is held for review. 100 turns the check off."""
+    """Hold an export for review if the share of invalid values exceeds this limit. 100 turns the check off."""
     max_import_age_hours: int | None = Field(None, ge=1, title="Maximum age of the last import (hours)")
-    """An export of older data is held for review. Leave empty for no limit."""
+    """Hold an export for review if the last import is older than this. Leave empty for no limit."""
 
     @property
     def field_keys(self) -> set[str]:

@@ -69,10 +69,10 @@ class Versions:
         ]
 
     def redirects_credential(self, terms: Mapping[str, Any]) -> bool:
-        """Return whether `terms` would send a stored credential to a server that it was not entered or approved for.
+        """Return whether `terms` would send a stored credential to a different server or account.
 
-        A credential belongs to the host, port, user and host keys of the version in force if that version uses it, and
-        otherwise to those of the first version that used it.
+        Each credential is tied to the host, port, user and host keys of one contract version. This is the active
+        version if it uses the credential. Otherwise it is the first version that used the credential.
         """
         credential_id = terms.get("credential_id")
         with_credential = [version for version in self.all if version.terms.get("credential_id") == credential_id]

@@ -16,7 +16,7 @@ Result = TypeVar("Result")
 logger = logging.getLogger(__name__)
 
 TRANSIENT_SQLSTATES = frozenset({"55P03", "57014", "40001", "40P01"})
-"""lock_not_available, query_canceled, serialization_failure, deadlock_detected."""
+"""The transient errors: lock_not_available, query_canceled, serialization_failure and deadlock_detected."""
 REREAD_SECONDS = 5.0
 """How long a re-read is retried while the database is unreachable."""
 PAUSE_SECONDS = 0.1
@@ -79,7 +79,10 @@ def write_or_reread(
 
 
 def reread_after_loss(reread: Callable[[], Result], *, unknown: Result, using: str = DEFAULT_DB_ALIAS) -> Result:
-    """Terminate the lost session and return the result of `reread`, or `unknown` if either keeps failing."""
+    """Terminate the lost database session, then call `reread` and return its result.
+
+    Both steps are retried for up to REREAD_SECONDS. If they still fail, return `unknown`.
+    """
     old = get_session(using)
     connections[using].close()
     deadline = time.monotonic() + REREAD_SECONDS

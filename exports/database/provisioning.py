@@ -119,7 +119,11 @@ def _connect(url: str, **overrides: Any) -> Connection[Any]:
 
 
 def _connect_to_any_database(url: str) -> Connection[Any]:
-    """Connect as the administrator: providers may close `postgres`, and the URL's database may not exist yet."""
+    """Connect as the administrator to the first available database.
+
+    Several databases are tried, because hosting providers may block `postgres` and the URL's database may not exist
+    yet.
+    """
     with suppress(psycopg.OperationalError):
         return _connect(url, dbname="postgres")
     try:
@@ -225,7 +229,10 @@ def _transfer(admin: Connection[Any], target: sql.Composable) -> bool:
 
 @contextmanager
 def _as_member_of_owner(admin: Connection[Any]) -> Iterator[None]:
-    """Temporarily join the owner role, which a non-superuser must do to transfer an object to it."""
+    """Make the administrator a member of the owner role during the block.
+
+    A non-superuser needs this membership to transfer objects to the role.
+    """
     if _fetch_value(admin, "SELECT rolsuper FROM pg_roles WHERE rolname = current_user"):
         yield
         return

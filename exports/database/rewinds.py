@@ -37,7 +37,10 @@ logger = logging.getLogger(__name__)
 
 MARK_KEY = "exports:high-water-mark"
 REDIS_TIMEOUT_SECONDS = 0.5
-"""Short, because cancellations and lease renewals wait for the check while Redis is down."""
+"""The Redis timeout of the rewind check.
+
+It is short because cancellations and lease renewals wait for the check, even while Redis is down.
+"""
 CHECKED_ROLES = frozenset({Role.API, Role.WORKER, Role.ACKNOWLEDGER})
 """The roles that create exports or connect to partners."""
 
@@ -46,7 +49,10 @@ _REDIS_ERRORS = (KombuError, RedisError, OSError)
 
 
 class Mark(BaseModel):
-    """The high-water mark. The empty mark, and a mark from another installation, never cause a freeze."""
+    """The high-water mark: the time of the last rewind check, as stored in Redis.
+
+    An empty mark or a mark from another installation never freezes exports.
+    """
 
     installation_id: UUID | None = None
     checked_at: AwareDatetime | None = None
@@ -100,7 +106,10 @@ def check_for_rewind() -> bool:
 
 
 def _read_mark() -> Mark | None:
-    """Return the mark, which is empty if Redis has no valid one, or None if Redis is unreachable."""
+    """Read the high-water mark from Redis.
+
+    Return an empty mark if no valid mark is stored, or None if Redis is unreachable.
+    """
     try:
         return Mark.model_validate_json(get_redis_client(_get_channel()).get(MARK_KEY) or "{}")
     except ValidationError:

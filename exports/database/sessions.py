@@ -24,7 +24,7 @@ FIRST_QUERY_SECONDS = 5.0
 TERMINATE_TIMEOUT_MS = 2_000
 """How long to wait for a terminated session to exit. This is much shorter than a lease."""
 POOLER_PROBES = 5
-"""The number of probes for a pooler. In a single probe, each client may keep its session by chance."""
+"""How many times to probe for a connection pooler. A single probe can miss a pooler by chance."""
 
 UNSUPPORTED_POOLER = (
     "The database is behind a pooler that shares sessions (PgBouncer: pool_mode=transaction or statement)."

@@ -23,7 +23,7 @@ MAX_TEST_SECONDS = 60.0
 MAX_RESPONSE_SECONDS = 20
 """Caps the contract's response timeout, because a user is waiting for the result."""
 FILE_BYTES = 256 * 1024
-"""Large enough to need several pipelined writes, like a real delivery."""
+"""The size of the test file. It needs several pipelined writes, like a real delivery."""
 
 SaveReport = Callable[[ConnectionReport], None]
 
@@ -134,7 +134,10 @@ class _Test:
         return session.write(file, io.BytesIO(content), len(content))()
 
     def _check_visibility(self, session: SftpSession) -> bool:
-        """Determine how files can be checked. Return False if the test file was collected on close."""
+        """Determine whether the server shows the test file through stat, through a listing, or not at all.
+
+        Return False if the partner collected the file as soon as it was closed.
+        """
         found = self._find(session, self._first, self._temporary_folder)
         if found is Found.ABSENT:
             self.findings |= {"publishing": Publishing.DIRECT, "immediate_pickup": True}

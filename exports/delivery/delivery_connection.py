@@ -21,7 +21,10 @@ BACKOFF_SECONDS: Final = (0.0, 1.0, 2.0, 5.0, 10.0, 20.0, 30.0)
 MAX_DISCONNECTED_SECONDS: Final = 600.0
 """A delivery is aborted after the partner has been unreachable for this long."""
 GRACE_SECONDS: Final = 60.0
-"""Time for a final stat after the deadline. The database refuses to allow publishing during this time."""
+"""Extra time after the delivery deadline for a final check of the remote files.
+
+The database does not allow publishing during this time.
+"""
 SHUTDOWN_SECONDS: Final = 5.0
 """Time for pending requests on shutdown. The process manager's kill timeout must be longer."""
 
@@ -142,7 +145,10 @@ class DeliveryConnection:
 
     @contextmanager
     def publishing(self) -> Iterator[None]:
-        """Keep a shutdown from closing the session during the block, whose responses prove what was published."""
+        """Keep the session open during the block, even if the worker is shutting down.
+
+        The server's responses to publish requests are needed to prove which files were published.
+        """
         self._is_publishing = True
         try:
             yield

@@ -32,7 +32,7 @@ from exports.sftp.packets import PERMISSION_DENIED, UNSUPPORTED
 from exports.sftp.upload import Progress
 
 MIN_RENAME_WAIT_SECONDS: Final = 2.0
-"""The wait after a rename without a response, which the server may still be processing."""
+"""The minimum wait after a rename gets no response. The server may still be processing the rename."""
 
 NOT_OBSERVED: Final = StatResult(found=Found.NO_RESPONSE)
 _NOT_SENT: Final = ServerResponse(reply=Reply.NOT_SENT)
@@ -105,7 +105,11 @@ class FinalNames:
         return self.before[name].found is Found.PRESENT
 
     def _rename(self, file: File, all_files: Sequence[File]) -> ServerResponse:
-        """Rename a file, atomically if it overwrites another file or the partner collects files immediately."""
+        """Rename a temporary file to its final name.
+
+        The atomic posix-rename extension is preferred if the final name is taken or the partner collects files
+        immediately.
+        """
         session = self._connection.session
         is_posix = (self._was_taken(file.expected.name) or self._contract.immediate_pickup) and self.has_posix_rename
         wait = session.begin_rename(file.temporary, file.expected.name, replace=is_posix)

@@ -21,9 +21,10 @@ class PartnerRefusedError(ExportError):
 
 @dataclass(frozen=True)
 class EarlierFile:
-    """A temporary file or trash folder that an earlier attempt can still use, until `harmless_at` (monotonic).
+    """A temporary file or trash folder left by an earlier attempt.
 
-    `folder` is None if this delivery cannot remove the file.
+    That attempt can still use the file until the monotonic time `harmless_at`. `folder` is None if the current delivery
+    cannot remove the file.
     """
 
     name: str
@@ -40,7 +41,9 @@ class EarlierFile:
 def remove_earlier_files(
     session: SftpSession, contract: Contract, files: Sequence[EarlierFile], stop: StopSignal
 ) -> None:
-    """Fence earlier attempts by removing their temporary files, or else wait out their deadlines (I8, I12).
+    """Prevent earlier attempts from publishing by removing their temporary files (I8, I12).
+
+    If a file cannot be removed, wait until the deadline of its attempt has passed.
 
     Raises:
         BuildStoppedError: `stop` was set during a wait.
@@ -53,7 +56,11 @@ def remove_earlier_files(
 
 
 def require_visibility(contract: Contract, results: Collection[StatResult]) -> None:
-    """Raise PartnerRefusedError if a stat of a final name failed, or the server hides files that must be visible."""
+    """Raise PartnerRefusedError if the delivery folder cannot be checked as the contract requires.
+
+    A failed stat request is always an error. Hidden files are an error if the contract reuses file names or needs
+    visible files as proof of delivery.
+    """
     for result in results:
         if result.found is Found.NO_RESPONSE:
             raise PartnerRefusedError(f"The delivery folder cannot be checked: {result.text}.")

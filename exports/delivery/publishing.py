@@ -157,11 +157,14 @@ class PartnerDelivery:
         return verdict
 
     def request_shutdown(self) -> None:
-        """End the delivery early because the process is shutting down. A pending rename is still awaited."""
+        """End the delivery early because the process is shutting down. A rename in progress is allowed to finish."""
         self._connection.request_shutdown()
 
     def close(self) -> None:
-        """Remove leftover temporary files and pool the session. After a success, end this delivery's Refused hold."""
+        """Remove leftover temporary files and return the session to the pool.
+
+        If the delivery opened a Refused hold and then succeeded, also end that hold.
+        """
         if self.last_evidence is not None:
             self._connection.end_hold()
         self._connection.close(self._temporaries.remove, reconnect=self._temporaries.has_leftovers)
@@ -189,7 +192,10 @@ class PartnerDelivery:
         return evaluate(self._case, Evaluator.ATTEMPT)
 
     def _identify(self, session: SftpSession, observed: dict[str, StatResult]) -> None:
-        """Hash an existing file under the data file's name, because it may be the original export's file."""
+        """Hash the remote file that already has the data file's name, if there is one.
+
+        The hash shows whether the original export delivered that file.
+        """
         data = self._case.files[0].name
         if data in observed and observed[data].found is Found.PRESENT:
             observed[data] = session.identify(data, observed[data])
@@ -266,7 +272,7 @@ class PartnerDelivery:
         failpoint("delivery.after_announce")
 
     def _list_remaining(self) -> list[Facts]:
-        """Drop the delivered files from the unpublished list, and return the facts about the rest."""
+        """Remove delivered files from the unpublished list, and return the `Facts` of each remaining file."""
         known = [(file, read_facts(self._case, file.expected)) for file in self._unpublished]
         remaining = [
             (file, facts) for file, facts in known if apply_rules(facts).conclusion is not Conclusion.COMPLETED
@@ -301,7 +307,11 @@ class PartnerDelivery:
         self._case = replace(self._case, evidence=(*self._case.evidence, record))
 
     def _record_end(self, reason: NotPublishedReason, text: str) -> None:
-        """Record why the delivery was aborted. After "about to publish", an abort does not prove non-delivery."""
+        """Record why the delivery was aborted.
+
+        The record is `NotPublished` only if there is no `AboutToPublish` record. Otherwise a file may have arrived, and
+        the record is `Interrupted`.
+        """
         is_announced = any(isinstance(each, AboutToPublish) for each in self._case.evidence)
         self._record(Interrupted(step=reason, text=text) if is_announced else NotPublished(reason=reason, text=text))
 

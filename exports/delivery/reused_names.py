@@ -1,4 +1,7 @@
-"""Checks for files that an earlier delivery, or the partner's response to it, left under the same name."""
+"""Handles files left on the partner's server by an earlier delivery that had the same file name.
+
+These include the partner's acknowledgment and rejection files.
+"""
 
 from uuid import UUID
 
@@ -11,15 +14,16 @@ from exports.sftp.packets import NO_SUCH_FILE
 
 
 def stat_final_names(session: SftpSession, contract: Contract, name: str) -> set[Found]:
-    """Return the distinct results of a stat of the data file `name` and its control files."""
+    """Check whether the data file `name` and its control files exist, and return the set of results."""
     names = [name, *(control.get_name(name) for control in contract.control_files)]
     return {result.found for result in session.stat_many(names).values()}
 
 
 def find_existing_responses(session: SftpSession, contract: Contract, name: str) -> dict[str, StatResult]:
-    """Return the acknowledgment and rejection files that exist for `name` before it is published, by path.
+    """Return existing acknowledgment and rejection files for the data file `name`, keyed by path.
 
-    Under a reusable name an old response is likely, so a path that cannot be checked counts as existing.
+    Call this before publishing. If the contract reuses file names, such leftovers are likely, so a path that cannot be
+    checked is assumed to exist.
 
     Raises:
         RetryableError: The connection was lost.
@@ -36,18 +40,18 @@ def find_existing_responses(session: SftpSession, contract: Contract, name: str)
 
 
 def make_trash_name(contract: Contract, attempt_id: UUID) -> str:
-    """Return the name of the temporary folder through which an attempt removes old control files."""
+    """Return the name of an attempt's trash folder, into which the attempt moves old control files."""
     return contract.temporary_name.replace("{name}", f"trash.{attempt_id}")
 
 
 def remove_control_file(
     session: SftpSession, contract: Contract, name: str, attempt_id: UUID, recorder: DeliveryRecorder
 ) -> None:
-    """Remove an earlier delivery's control file in a way that a later export can fence (I12).
+    """Remove an earlier delivery's control file by moving it to a trash folder (I12).
 
     SFTP has no conditional removal, so a frozen worker could resume and remove a later export's file. Instead, the
-    attempt creates a trash folder, confirms its ownership, and moves the file there. A later export removes the
-    folder before it publishes, which makes a late move fail.
+    attempt creates a trash folder, confirms its ownership, and moves the file there. A later export removes the folder
+    before it publishes, which makes a late move fail.
 
     Raises:
         RetryableError: A request failed.

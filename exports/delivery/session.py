@@ -74,7 +74,7 @@ class SftpSession:
         return self.identify(name, self.stat_many([name], folder)[name], folder)
 
     def stat(self, name: str, folder: str = "") -> StatResult:
-        """Send a stat request for one name, whichever check method the contract specifies."""
+        """Send a stat request for one file, even if the contract specifies another existence check."""
         return self._begin_stat(self._path(name, folder))()
 
     def identify(
@@ -93,9 +93,10 @@ class SftpSession:
         return self._read_content(self._path(name, folder), observed, opened)
 
     def open_early(self, names: Sequence[str], folder: str = "") -> dict[str, Callable[[], bytes]]:
-        """Open files for read-back in the same round trip as their stat, and return the pending handles by name.
+        """Start opening files for reading, and return the pending handles by name.
 
-        The result is empty unless the contract allows reading and the server processes requests in order.
+        This lets the open and stat requests share one round trip. The result is empty unless the contract allows
+        reading and the server processes requests in order.
         """
         if not (
             self._contract.may_read
@@ -169,7 +170,10 @@ class SftpSession:
     def stat_and_create(
         self, finals: Sequence[str], temporary: str
     ) -> tuple[dict[str, StatResult], OpenFile | ServerResponse]:
-        """Stat the final names and create an empty temporary file, in one round trip if the contract uses stat."""
+        """Check whether the final names exist, and create an empty temporary file.
+
+        If the contract's existence check is stat, both steps share one round trip.
+        """
         if self._contract.existence_check is not ExistenceCheck.STAT:
             return self.stat_many(finals), self.create_unused(temporary, self._contract.temporary_folder)
         waits = {name: self._begin_stat(self._path(name, "")) for name in finals}
@@ -281,7 +285,10 @@ class SftpSession:
         return create
 
     def _probe_hidden(self, observed: dict[str, StatResult], folder: str) -> dict[str, StatResult]:
-        """Open hidden names to find out whether they exist, if the contract allows reading."""
+        """Check whether files with a HIDDEN stat result exist by trying to open them.
+
+        Nothing is opened unless the contract allows reading.
+        """
         if not self._contract.may_read:
             return observed
         hidden = [name for name, result in observed.items() if result.found is Found.HIDDEN]

@@ -37,8 +37,8 @@ class CollectedOnCloseError(Exception):
 class File:
     """One file of a delivery, and the state of its upload.
 
-    `open` opens the local content or raises OSError. A checked file is never uploaded again, because its absence means
-    that it was renamed.
+    `open` opens the local content or raises OSError. Once `is_checked` is set, the file is never uploaded again: if the
+    temporary file disappears after that, it was renamed.
     """
 
     expected: ExpectedFile
@@ -180,7 +180,10 @@ class TemporaryFiles:
         return finish
 
     def _take_empty(self, session: SftpSession) -> OpenFile | None:
-        """Consume the handle from `create_first`. Return None if it was already used or belongs to another session."""
+        """Return the handle of the empty file that `create_first` opened.
+
+        Return None if the handle was already taken or belongs to another session.
+        """
         opened_in, opened = self._empty or (None, None)
         self._empty = None
         return opened if opened_in is session else None
@@ -209,9 +212,10 @@ class TemporaryFiles:
         file.is_checked = True
 
     def _diagnose_missing(self, session: SftpSession, file: File) -> StatResult:
-        """Determine whether a file that is missing after its close is delayed, over quota or collected.
+        """Determine why an uploaded file is missing after it was closed.
 
-        If a one-byte probe file stays on the server, the missing file was over quota.
+        The server may show new files late, the quota may be exceeded, or the partner may have collected the file. If a
+        one-byte probe file stays on the server, the cause was the quota.
         """
         observed = self._poll_until_found(session, file.temporary)
         if observed.found is not Found.ABSENT:
@@ -242,7 +246,11 @@ def _require_written(response: ServerResponse) -> None:
 
 
 def explain_refusal(step: str, message: str, response: ServerResponse) -> RetryableError:
-    """Return the error for a failed request. `message` introduces the server's text if the server refused it."""
+    """Build the RetryableError for a failed SFTP request.
+
+    If the server refused the request, the error text is `message` followed by the server's reason. If there was no
+    response, `message` is not used.
+    """
     if response.reply is Reply.NO_RESPONSE:
         return RetryableError(step, response.text)
     return RetryableError(step, f"{message} (“{response.text or response.code}”).", is_refusal=True)

@@ -1,6 +1,7 @@
-"""Changes to a destination's delta baseline: the keys that its partner holds, according to the files sent (I12).
+"""Updates a destination's delta baseline (I12).
 
-These functions only flag files, so they are fast for any size of list. The next build or retention run deletes rows.
+The baseline is the set of contact keys that the partner has, according to the files sent so far. These functions only
+flag files, so they are fast for any size of list. The next build or retention run deletes rows.
 """
 
 from uuid import UUID
@@ -26,7 +27,11 @@ def list_choices(old: Contract | None, new: Contract) -> tuple[BaselineChoice, .
 def apply_contract_change(
     destination_id: UUID, old: Contract | None, new: Contract, choice: BaselineChoice | None
 ) -> None:
-    """Update the baseline in the transaction that activates `new`. Old keys never reach a new key column (I11)."""
+    """Update the delta baseline after a contract change.
+
+    Call this in the transaction that activates `new`. Keys from the old key column are never sent in a new key column
+    (I11).
+    """
     if old is None or not _has_same_key(old, new) or choice is BaselineChoice.NEW_LIST:
         reset_baseline(destination_id)
     elif old.columns != new.columns or choice is BaselineChoice.SAME_LIST:
@@ -34,7 +39,10 @@ def apply_contract_change(
 
 
 def resend_all(destination_id: UUID) -> None:
-    """Make the next delta contain every selected contact, and a removal for every other key in the baseline."""
+    """Make the next delta resend every selected contact.
+
+    That delta also removes the keys in the baseline that are no longer selected.
+    """
     _flag_files(destination_id, needs_resend=True)
 
 

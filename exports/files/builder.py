@@ -41,7 +41,7 @@ from exports.files.spool import ExportFile, create_file, file_name
 from exports.stop_signal import StopSignal
 
 BLOCK_BYTES: Final = 32 * 1024
-"""Small enough to stay in the processor's cache while it is hashed and written; larger is slower."""
+"""The size of a block. It fits in the CPU cache while it is hashed and written, and larger blocks are slower."""
 STOP_POLL_MS: Final = 50
 """How often a build that is waiting for the server checks its stop signal."""
 CANCEL_SECONDS: Final = 1.0
@@ -342,6 +342,9 @@ def _translate_error(error: Exception, contract: Contract, row: int) -> ExportEr
 
 
 def _find_character(message: bytes) -> str:
-    """Name the character in an encoding error. PostgreSQL lists its bytes in every translation of the message."""
+    """Describe the character that caused a PostgreSQL encoding error.
+
+    The character is decoded from the bytes listed in the error message, which works in every server language.
+    """
     found = bytes(int(byte, 16) for byte in re.findall(rb"0x([0-9a-f]{2})\b", message))
     return describe_character(found.decode()[0]) if found else "a character"

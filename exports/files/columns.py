@@ -35,7 +35,11 @@ _TEMPLATES: Final = {
     **_DATES,
     **_HASHES,
 }
-"""SQL for each format, given the normalized value and the column's words. Each returns NULL for a NULL value."""
+"""The SQL template for each column format.
+
+`{0}` is the normalized value. `{1}` and `{2}` are the column's words for true and false. Every template evaluates to
+NULL for a NULL value.
+"""
 
 _GENERAL: Final = (ColumnFormat.AS_STORED, ColumnFormat.NORMALIZED, ColumnFormat.SHA256)
 FORMATS: Final[dict[str, tuple[ColumnFormat, ...]]] = {

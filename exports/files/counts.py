@@ -13,7 +13,7 @@ class BuildCounts(BaseModel):
     selected: int = 0
     """Contacts that match all conditions and are not suppressed. A delta contains only those that changed."""
     before_narrowing: int | None = None
-    """The size of the contract's own selection. None unless the export narrowed it."""
+    """The number of contacts selected by the contract alone. None if the export has no selection of its own."""
     suppressed: int = 0
     """Contacts that match all conditions but are suppressed."""
     unmatched_invalid: int = 0
@@ -21,14 +21,14 @@ class BuildCounts(BaseModel):
     invalid: dict[str, int] = {}
     """Invalid values of the selected contacts in the file's columns, by field key."""
     blanked: dict[str, int] = {}
-    """The entries of `invalid` that a formatted or hashed column writes as empty."""
+    """The number of invalid values that formatted or hashed columns write as empty cells, by field key."""
     imported_at: datetime | None = None
     """The time of the tenant's last successful import."""
 
     baseline: int = 0
-    """Deltas: the keys that the partner held before this file."""
+    """For a delta, the number of keys that the partner had before this file."""
     removed: int = 0
-    """Deltas: removal rows."""
+    """For a delta, the number of removal rows."""
     empty_keys: int = 0
     """Deltas: contacts that were left out because their key is empty."""
     duplicate_keys: int = 0
@@ -36,5 +36,5 @@ class BuildCounts(BaseModel):
 
     @property
     def contract_size(self) -> int:
-        """The number of contacts that the contract selects, ignoring any narrowing."""
+        """The number of contacts selected by the contract alone, ignoring the export's own selection."""
         return self.selected if self.before_narrowing is None else self.before_narrowing

@@ -14,7 +14,7 @@ from exports.files.columns import compose_cell, compose_constant
 from exports.files.source import ContactQuery
 
 REMOVAL_NUMBER: Final = b"0" * 16
-"""The hexadecimal contact number of a removal row, which disclosure records leave out."""
+"""The placeholder contact number of a removal row, in hexadecimal. Disclosure records omit this number."""
 
 SETTINGS: Final = {
     # Both sides are sorted for a merge join, which needs no row estimates and spills to disk gracefully.
@@ -102,9 +102,10 @@ def compose_comparison(query: ContactQuery, attempt_id: UUID) -> sql.Composed:
 
 
 def compose_rows(query: ContactQuery, attempt_id: UUID) -> sql.Composed:
-    """Return the SELECT of the delta's rows, each preceded by its contact number, or by 0 for a removal.
+    """Return the SELECT statement for the delta's rows.
 
-    It must run in the same snapshot as the comparison.
+    The first column is the contact number, or 0 for a removal. The statement must run in the same snapshot as the one
+    from `compose_comparison()`.
     """
     cells = [_compose_delta_cell(column, query) for column in query.contract.columns]
     return _ROWS.format(attempt_id=attempt_id, cells=sql.SQL(", ").join(cells))

@@ -31,7 +31,10 @@ def compose_copy(select: sql.Composable, contract: Contract) -> sql.Composed:
 
 
 def begin_file(contract: Contract, name: str, day: date, rows: int) -> bytes:
-    """Return the byte order mark, header record and header row, each if the contract requires it."""
+    """Return the start of a file: the byte order mark, header record and header row.
+
+    Each part is included only if the contract requires it.
+    """
     start = BOM_UTF8 if contract.encoding is Encoding.UTF_8_SIG else b""
     if contract.header_record:
         start += _encode_line(render_record(contract.header_record, name, day, rows), contract)

@@ -91,7 +91,7 @@ def reserve_name(job: ExportJob, attempt_id: UUID, contract: Contract, file_time
 
 
 def next_sequence_number(destination_id: UUID, contract: Contract, day: date) -> int:
-    """Return the number after the highest that is reserved or consumed.
+    """Return the next sequence number, which follows the highest number reserved or used so far.
 
     The sequence belongs to the destination, whatever its contract, and is shared with destinations that write the same
     pattern to the same location. It restarts each `day` only if the pattern contains a full date.
@@ -104,7 +104,10 @@ def next_sequence_number(destination_id: UUID, contract: Contract, day: date) ->
 
 
 def advance_sequence(destination_id: UUID, contract: Contract, day: date, next_number: int) -> None:
-    """Ensure that no file gets a number below `next_number`, such as after a database restore. Never moves back."""
+    """Advance a destination's sequence to at least `next_number`, for example after a database restore.
+
+    The sequence never moves backward.
+    """
     names = FileName.objects.filter(destination_id=destination_id)
     period = _get_period(contract, day)
     names.filter(is_consumed=False).delete()
@@ -127,9 +130,10 @@ def _get_period(contract: Contract, day: date) -> str:
 
 
 def _find_abandoned(job: ExportJob, contract: Contract) -> QuerySet[FileName]:
-    """Return the export's previous reservation, and those at its destination that no export will consume.
+    """Return the file name reservations that are no longer needed.
 
-    At a sequential destination a waiting export loses its number, so that numbers follow the order of delivery.
+    These are the export's own previous reservation and any abandoned reservations at its destination. If files must
+    arrive in order, queued exports also lose their reservations, so that the numbers follow the order of delivery.
     """
     statuses = [Status.RUNNING] if contract.is_sequential else [Status.RUNNING, Status.QUEUED]
     holders = ExportJob.objects.filter(id=OuterRef("job_id"), destination_id=job.destination_id, status__in=statuses)

@@ -1,4 +1,7 @@
-"""Safety checks between the build and delivery authorization. A finding holds the export until it is released."""
+"""Safety checks that run between the build and delivery authorization.
+
+If a check fails, the export is held until a user releases it.
+"""
 
 from collections.abc import Iterator
 from datetime import datetime, timedelta
@@ -11,7 +14,10 @@ from exports.contracts.selection import SelectionTerms
 from exports.files.counts import BuildCounts
 
 TOLERANCE_PERCENT: Final = 10
-"""How far a finding may differ from a released finding, because contacts can change before the rebuild."""
+"""How much a finding's value may change after a user has accepted it.
+
+A released export is built again, and its contacts may have changed in the meantime.
+"""
 MAX_SIZE_FACTOR: Final = 2
 
 
@@ -38,7 +44,7 @@ class Finding(BaseModel):
     field: str = ""
 
     def covers(self, other: Self) -> bool:
-        """Return whether releasing this finding also releases `other`, a finding of a later build."""
+        """Return whether a user's acceptance of this finding also applies to `other`, a later build's finding."""
         if (self.check, self.field) != (other.check, other.field):
             return False
         if self.check is Check.INVALID_VALUES:

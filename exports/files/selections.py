@@ -65,7 +65,10 @@ def save_selection(selection: Selection) -> None:
 
 
 def get_conditions(selection: Selection) -> list[Condition]:
-    """Return a selection's conditions. Raise SelectionError if an erasure or field deletion emptied one."""
+    """Return a selection's conditions.
+
+    Raise SelectionError if a condition has lost its values through an erasure or the deletion of a field.
+    """
     try:
         return [Condition.model_validate(condition) for condition in selection.conditions]
     except ValidationError:
@@ -73,7 +76,10 @@ def get_conditions(selection: Selection) -> list[Condition]:
 
 
 def check_selection(selection: Selection, contract: Contract | None) -> None:
-    """Raise SelectionError if the partner is sequential, or a condition does not fit the tenant's fields."""
+    """Raise SelectionError if a one-off selection cannot be used.
+
+    Its conditions must be valid for the tenant's fields, and the contract must not require files to arrive in order.
+    """
     if contract is not None and contract.is_sequential:
         raise SelectionError(SEQUENTIAL)
     fields = get_fields(selection.tenant_id)

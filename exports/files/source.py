@@ -38,12 +38,13 @@ WHERE contact.has_invalid AND {in_scope} AND {matches_or_invalid} AND contact.id
 
 @dataclass(frozen=True)
 class ContactQuery:
-    """A contract's selection from one tenant's contacts. Methods raise SelectionError if it does not fit the fields.
+    """Builds the SQL queries for the contacts that a contract selects.
+
+    Methods raise SelectionError if a column or condition is not valid for the tenant's fields.
 
     Attributes:
         conditions: Narrows the contract's selection with further conditions.
         numbers: Narrows the selection to these contact numbers. None means no restriction; [] selects no contacts.
-
     """
 
     tenant_id: UUID
@@ -91,9 +92,10 @@ class ContactQuery:
         return int(count)
 
     def statistics(self, *, count_selected: bool) -> sql.Composed:
-        """Return a one-row SELECT of the store's `revision` and of columns named after the fields of BuildCounts.
+        """Return a SELECT statement that computes the build's statistics as one row.
 
-        `selected` is NULL unless requested, because it takes a full scan.
+        The row contains the contact store's `revision`, and columns named after the fields of BuildCounts. `selected`
+        needs a full scan, so it is NULL unless `count_selected` is true.
         """
         count = sql.SQL("count(*)")
         whole = replace(self, conditions=(), numbers=None)
@@ -127,7 +129,10 @@ class ContactQuery:
         return sql.SQL(" AND ").join(predicates) if predicates else sql.SQL("true")
 
     def _count_invalid(self, columns: Iterable[Column]) -> sql.Composed:
-        """Return an aggregate: a JSON object with the number of invalid values for each field that has any."""
+        """Return an SQL aggregate that counts invalid values by field, as a JSON object.
+
+        Fields without invalid values are omitted.
+        """
         fields = {column.field: get_field(column.field, self.fields) for column in columns}
         matches = self._matches()
         entry = sql.SQL(" || jsonb_build_object({}, nullif(count(*) FILTER (WHERE {} AND {}), 0))")

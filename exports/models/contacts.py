@@ -34,7 +34,10 @@ class ContactStore(models.Model):
 
     tenant = models.OneToOneField(Tenant, on_delete=models.PROTECT, primary_key=True, related_name="+")
     ciphertext = models.BinaryField()
-    """The encrypted key of the tenant's keyed hashes. Rotating CREDENTIAL_KEYS re-encrypts it, so hashes stay valid."""
+    """The tenant's hashing key, encrypted.
+
+    Rotating CREDENTIAL_KEYS only re-encrypts this key, so existing hashes stay valid.
+    """
     revision = models.BigIntegerField(db_default=0)
     """Increases with every change to the contacts, and identifies the snapshot that a file was built from."""
     imported_at = models.DateTimeField(null=True)

@@ -115,7 +115,7 @@ class ContactImport(models.Model):
     sample = models.JSONField(default=list)
     """The header and the first rows, for the mapping page."""
     needs_review = models.BooleanField(default=False)
-    """Whether a user confirms the preview even if the import deletes few contacts."""
+    """Whether a user must confirm the preview, even if the import would delete few or no contacts."""
 
     added = models.IntegerField(default=0)
     changed = models.IntegerField(default=0)
@@ -130,7 +130,7 @@ class ContactImport(models.Model):
     """The first problem rows, each as `{"line": ..., "message": ...}`."""
     ignored_columns = models.JSONField(default=list)
     preview_digest = models.TextField(default="")
-    """Identifies the previewed effect. A confirmation applies only to the same effect."""
+    """A digest of the previewed changes. A confirmation is valid only while this digest stays the same."""
     detail = models.TextField(default="")
     """Why the import failed, waits or was canceled."""
 

@@ -1,4 +1,4 @@
-"""Privacy requests, their suppressions and notices, and the identifier history that notices are written from."""
+"""Models for privacy requests, suppressions, notices to partners, and contacts' former identifiers."""
 
 import uuid
 
@@ -32,11 +32,14 @@ class PrivacyRequest(models.Model):
     process_at = models.DateTimeField(db_default=ClockTimestamp(), null=True)
     """When a worker next plans notices and continues the erasure; None if nothing is left to do."""
     planned_at = models.DateTimeField(null=True)
-    """When notices had been planned for every export that began before the request."""
+    """When notice planning was completed for all exports that began before the request."""
     mentioned_in = ArrayField(models.UUIDField(), default=list)
-    """Contract versions with one of the erased person's values in a condition. Versions are immutable."""
+    """The contract versions whose conditions contain a value of the erased person.
+
+    These values cannot be erased, because versions are immutable.
+    """
     dismissed_removals = ArrayField(models.UUIDField(), default=list)
-    """Destinations whose removal row the erasure no longer waits for."""
+    """The destinations for which a user allowed the erasure to finish without a removal row."""
     erased_at = models.DateTimeField(null=True)
     """When the last identifier was deleted."""
     lifted_by = models.TextField(default="")
@@ -69,7 +72,10 @@ class PrivacyRequest(models.Model):
 
 
 class Suppression(models.Model):
-    """The keyed hash of a contact ID or email address that no file may contain until its request is lifted."""
+    """The keyed hash of a suppressed contact ID or email address.
+
+    Matching contacts are excluded from all files until the privacy request is lifted.
+    """
 
     pk = models.CompositePrimaryKey("hash", "request_id")
     hash = models.BinaryField()

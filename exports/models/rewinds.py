@@ -81,7 +81,7 @@ class RewindScan(models.Model):
         return f"scan of {self.destination_id}"
 
     def find_file(self, delivery_key: str) -> str | None:
-        """Return the found file that has this delivery key in its name."""
+        """Return the name in `files` that contains the delivery key, or None."""
         return next((name for name in self.files if delivery_key in name), None)
 
 

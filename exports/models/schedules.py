@@ -84,7 +84,7 @@ class RunOutcome(models.TextChoices):
 
 
 class ScheduleRun(models.Model):
-    """One due time of a schedule, written with its export in one transaction; append-only."""
+    """The record of one scheduled run. It is append-only, and is written in the same transaction as its export."""
 
     id = models.BigAutoField(primary_key=True)
     schedule = models.ForeignKey(Schedule, on_delete=models.PROTECT, related_name="runs", db_index=False)

@@ -14,16 +14,19 @@ class Selection(models.Model):
     """
 
     id = models.UUIDField(primary_key=True)
-    """Derived from the request and a keyed hash of its content, so that a retry has the same ID even after erasure."""
+    """An ID derived from the request ID and a keyed hash of the selection's content.
+
+    A retried request therefore gets the same ID, even after an erasure.
+    """
     tenant = models.ForeignKey(Tenant, on_delete=models.PROTECT, related_name="+")
     conditions = models.JSONField()
-    """A list of the JSON of exports.contracts.selection.Condition."""
+    """The conditions, each stored as the JSON of `exports.contracts.selection.Condition`."""
     numbers = ArrayField(models.BigIntegerField(), null=True)
     """The numbers of the listed contacts. None means no list; an empty list selects no contacts."""
     unknown_count = models.PositiveIntegerField()
     """How many of the listed IDs matched no contact. These IDs are not stored."""
     erased_count = models.PositiveIntegerField(default=0)
-    """How many listed contacts and condition values erasure has removed."""
+    """The number of listed contacts and condition values that were removed by erasures."""
 
     class Meta:
         db_table = "selections"

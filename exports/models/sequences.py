@@ -12,7 +12,7 @@ class FileName(models.Model):
     id = models.BigAutoField(primary_key=True)
     destination_id = models.UUIDField()
     job_id = models.UUIDField(null=True, unique=True)
-    """Null for a number that was skipped after a database restore."""
+    """The export that reserved the name, or None for a number that was skipped after a database restore."""
     location = models.TextField()
     """User, host and folder. Several destinations can share them."""
     pattern = models.TextField()
@@ -55,11 +55,14 @@ class DeltaFile(models.Model):
     job_id = models.UUIDField()
     destination = models.ForeignKey("exports.Destination", on_delete=models.PROTECT, related_name="+")
     is_rejected = models.BooleanField(db_default=False)
-    """Set by a trigger on the partner's rejection, because retention eventually deletes that evidence."""
+    """Whether the partner rejected the file.
+
+    A trigger copies this from the delivery evidence, which is deleted after the retention period.
+    """
     needs_resend = models.BooleanField(db_default=False)
     is_discarded = models.BooleanField(db_default=False)
     is_compacted = models.BooleanField(db_default=False)
-    """The rows of earlier files that this file supersedes have been deleted."""
+    """Whether the older delta rows superseded by this file have been deleted."""
 
     class Meta:
         db_table = "delta_files"
@@ -70,19 +73,22 @@ class DeltaFile(models.Model):
 
 
 class DeltaRow(models.Model):
-    """One key in a delta. The baseline is the latest row of each key among the files that may have arrived."""
+    """One contact key in a delta file.
+
+    The baseline consists of the latest row for each key, counting only files that may have arrived.
+    """
 
     pk = models.CompositePrimaryKey("file_id", "position")
     file_id = models.BigIntegerField()
     position = models.BigIntegerField()
     contact_id = models.BigIntegerField()
     key_hash = models.BigIntegerField()
-    """For sorting and lookups: a key can be too long to index."""
+    """A hash of the key, used for sorting and lookups because the key itself can be too long to index."""
     row_hash = models.BigIntegerField(null=True)
-    """Null for a removal."""
+    """A hash of the row's cells, or None for a removal row."""
     is_addition = models.BooleanField()
     key = models.TextField(db_collation="C")
-    """Exactly as written to the file. This is personal data; see `exports_erase_delta_keys`."""
+    """The key exactly as it was written to the file. This is personal data; see `exports_erase_delta_keys`."""
 
     class Meta:
         db_table = "delta_rows"

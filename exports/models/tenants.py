@@ -125,7 +125,10 @@ class ClientToken(models.Model):
     """The first characters, which identify the token in the console."""
     client = models.ForeignKey(Client, on_delete=models.PROTECT, related_name="tokens")
     approver = models.ForeignKey(settings.AUTH_USER_MODEL, on_delete=models.PROTECT, related_name="+", null=True)
-    """The user who issued the token, if they allowed it to replace exports in their name."""
+    """The user in whose name the token may replace exports.
+
+    This is the token's issuer, or None if the issuer did not allow replacements.
+    """
     request_id = models.UUIDField(unique=True)
     """The idempotency key of the request that issued the token."""
     created_at = models.DateTimeField(db_default=ClockTimestamp())
@@ -155,7 +158,7 @@ class ClientToken(models.Model):
     def issue(
         cls, client: Client, lifetime: timedelta, request_id: uuid.UUID, approver: User | None = None
     ) -> str | None:
-        """Return a new token, or None if `request_id` has already issued one."""
+        """Issue and return a new token, or return None if a token was already issued for `request_id`."""
         token = secrets.token_hex(32)
         values = {"digest": cls.digest_of(token), "prefix": token[:8], "client": client, "approver": approver}
         _, is_new = cls.objects.get_or_create(

@@ -24,7 +24,7 @@ ORDER BY j.delivery_authorized_at DESC
 
 @dataclass(frozen=True, slots=True)
 class Disclosure:
-    """An authorized export whose file had a data row for each of `contact_ids`."""
+    """An authorized export whose file contained the contacts in `contact_ids`."""
 
     export: ExportJob
     contract: DestinationContract
@@ -35,7 +35,7 @@ class Disclosure:
 
     @property
     def may_have_arrived(self) -> bool:
-        """Whether the export counts as received, which includes Delivering and OutcomeUnknown."""
+        """Whether the partner may have received the file. This is true unless the export failed."""
         return self.export.status != Status.FAILED
 
     @property
@@ -45,7 +45,10 @@ class Disclosure:
 
 
 def find_disclosures(tenant_id: UUID, contact_ids: Sequence[int]) -> list[Disclosure]:
-    """Return every authorized export that contained one of these contacts, newest first, failed ones included."""
+    """Return the authorized exports that contained any of the given contacts, newest first.
+
+    Failed exports are included.
+    """
     parameters = {"tenant_id": tenant_id, "contact_ids": list(contact_ids)}
     files = execute(_FILES, parameters, prepare=False)
     exports = ExportJob.objects.select_related("destination").in_bulk([job_id for job_id, *_ in files])

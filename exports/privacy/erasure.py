@@ -17,7 +17,10 @@ from exports.privacy.suppressions import find_named_contacts
 from exports.sql import execute
 
 MAX_LOCK_WAIT_SECONDS: Final = 20
-"""A stopped import releases the store's lock after its current batch, normally within two seconds."""
+"""How long an erasure waits for the contact store's lock.
+
+A stopped import releases the lock after its current batch, normally within two seconds.
+"""
 
 
 def stop_imports(tenant_id: UUID) -> None:
@@ -47,7 +50,10 @@ def continue_erasure(request: PrivacyRequest) -> bool:
 
 
 def find_pending_removals(request: PrivacyRequest) -> list[Destination]:
-    """Return the partners for which an erasure keeps the person's key until a delta has delivered the removal row."""
+    """Return the partners that still need a removal row for an erased person.
+
+    The person's key is kept until a delta has delivered that row.
+    """
     if request.kind != RequestKind.ERASURE or request.erased_at or request.lifted_at:
         return []
     query = "SELECT exports_pending_removals(%(contact_ids)s::bigint[])"

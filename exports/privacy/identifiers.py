@@ -30,9 +30,10 @@ LATERAL (SELECT last_revision, external_id, originals, normalized FROM former_id
 
 
 def find_identifiers(tenant_id: UUID, disclosures: Iterable[Disclosure]) -> list[Identifiers]:
-    """Return the distinct identifiers in these files, with the values and formats that applied when each was built.
+    """Return a person's identifiers as they appeared in the disclosed files, without duplicates.
 
-    The list is empty if the files had no identifying column with a valid value, or the values have been erased.
+    Each file's identifiers are reconstructed from the contact values and column formats at the time of its build. The
+    list is empty if the files had no identifying column with a valid value, or the values have been erased.
     """
     rows_by_contract: dict[UUID, list[tuple[int, int]]] = defaultdict(list)
     for each in disclosures:
@@ -46,7 +47,10 @@ def find_identifiers(tenant_id: UUID, disclosures: Iterable[Disclosure]) -> list
 
 
 def _read_identifiers(tenant_id: UUID, contract_id: UUID, rows: list[tuple[int, int]]) -> Iterator[Identifiers]:
-    """Yield the identifiers of (contact number, store revision) pairs under one contract version."""
+    """Yield contacts' identifiers, formatted as one contract version specifies.
+
+    Each item in `rows` is a contact number and the revision of the contact store to read.
+    """
     contract = find_contract(contract_id)
     fields = get_fields(tenant_id)
     is_postal: dict[str, bool] = dict(

@@ -30,7 +30,7 @@ from exports.privacy.identifiers import Identifiers, find_identifiers
 logger = logging.getLogger(__name__)
 
 LEASE: Final = timedelta(minutes=5)
-"""Longer than sending takes, so that only one worker sends a notice at a time."""
+"""The duration of a worker's lease on a notice. It outlasts sending, so two workers never send a notice at once."""
 RETRY_AFTER: Final = timedelta(hours=1)
 SFTP_DEADLINE_SECONDS: Final = 60.0
 MAX_FILE_NAMES: Final = 20
@@ -85,7 +85,7 @@ def send_next_notice() -> bool:
 
 
 def _redact(message: str, content: Content) -> str:
-    """Remove the identifiers that a partner's error message may quote, because the message outlives an erasure."""
+    """Remove the person's identifiers from a partner's error message, which is kept even after an erasure."""
     for identifiers in content.identifiers:
         for value in identifiers.values():
             message = message.replace(value, "…")
@@ -142,7 +142,10 @@ def _upload(contract: Contract, name: str, body: bytes) -> None:
 
 
 def _post(notice: PrivacyNotice, contract: Contract, body: bytes) -> None:
-    """Post a notice, signed with the secret of the tenant's webhook for the same URL if there is one."""
+    """Post a notice to a URL.
+
+    If the tenant has a webhook with the same URL, the notice is signed with that webhook's secret.
+    """
     if contract.pgp_keys:
         body = _serialize(notice, {"pgp_message": base64.b64encode(body).decode()})
     webhooks = Subscription.objects.filter(tenant=notice.request.tenant_id, channel=Channel.WEBHOOK)

@@ -25,7 +25,10 @@ MIN_DELAY = timedelta(seconds=5)
 MAX_DELAY = timedelta(hours=1)
 """An unfinished request is retried after a delay equal to its age, between MIN_DELAY and MAX_DELAY."""
 COMMIT_MARGIN: Final = timedelta(minutes=1)
-"""A request is invisible until it commits, so exports and corrections that begin this soon after may have missed it."""
+"""The time allowed for a privacy request's transaction to commit.
+
+Exports and corrections that begin within this time may not have seen the request.
+"""
 
 
 def run() -> None:
@@ -71,7 +74,10 @@ def _process(request: PrivacyRequest) -> bool:
 
 
 def _plan_notices(request: PrivacyRequest) -> None:
-    """Create one notice for each partner with exports of the person that no earlier notice covers."""
+    """Create a notice for each partner that may have received the person's data.
+
+    Exports covered by an earlier notice are skipped.
+    """
     covered = {export_id for notice in request.notices.all() for export_id in notice.export_ids}
     uncovered: dict[UUID, list[UUID]] = defaultdict(list)
     for each in find_disclosures(request.tenant_id, request.contact_ids):
@@ -86,9 +92,11 @@ def _plan_notices(request: PrivacyRequest) -> None:
 
 
 def _find_possible_recipients(request: PrivacyRequest) -> set[UUID]:
-    """Return partners without a notice at which files of unknown content were found after a database rewind.
+    """Return the partners that may have received the person's data in a file that the database has no record of.
 
-    Their notices cover no export, and become operator tasks: sending one could reveal a person they never had (I11).
+    Such files are found after a database rewind. Partners that already have a notice are excluded. Notices for the
+    returned partners become operator tasks, because sending them could disclose a person that the partner never
+    received (I11).
     """
     gaps = find_disclosure_gaps(request.tenant_id) if request.contact_ids else []
     notified = {notice.destination_id for notice in request.notices.all()}

@@ -53,7 +53,10 @@ def record_request(request: PrivacyRequest, subject: Subject, confirmed: Collect
 
 
 def escalate_to_erasure(objection: PrivacyRequest, actor: str) -> PrivacyRequest:
-    """Record and return the erasure of the person who made an objection. Idempotent; the objection stays in force."""
+    """Create and return an erasure request for a person who has already objected.
+
+    This is idempotent. The objection stays in force.
+    """
     erasure = PrivacyRequest(
         id=get_erasure_id(objection),
         tenant_id=objection.tenant_id,
@@ -69,7 +72,7 @@ def escalate_to_erasure(objection: PrivacyRequest, actor: str) -> PrivacyRequest
 
 
 def get_erasure_id(objection: PrivacyRequest) -> UUID:
-    """Return the ID that an objection's erasure has or would have."""
+    """Return the deterministic ID of the erasure request that is created when an objection is escalated."""
     return derive_id(objection.id, RequestKind.ERASURE)
 
 
@@ -125,7 +128,10 @@ def dismiss_notices(request: PrivacyRequest, destination: Destination, actor: st
 
 
 def dismiss_removal(request: PrivacyRequest, destination: Destination, actor: str, reason: str) -> None:
-    """Let an erasure delete the person's delta key at a partner, which will then get no removal row."""
+    """Let an erasure finish without sending a removal row to this partner.
+
+    The erasure can then delete the person's key from the partner's delta baseline.
+    """
     with transaction.atomic():
         in_force = PrivacyRequest.objects.filter(id=request.id, lifted_at=None)
         locked = in_force.select_for_update().first()

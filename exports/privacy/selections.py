@@ -19,9 +19,10 @@ _CATEGORY_TYPES: Final = (FieldType.BOOLEAN, FieldType.COUNTRY)
 
 
 class PersonalValues:
-    """Recognizes a person's ID and addresses, and any other of their values that no remaining contact shares.
+    """Recognizes the values that identify a person.
 
-    Create an instance under the contact store's lock, before deleting the person's contacts.
+    These are the person's ID and addresses, and any other value that only this person's contacts have. Create an
+    instance under the contact store's lock, before deleting the person's contacts.
 
     Args:
         tenant_id: The person's tenant.

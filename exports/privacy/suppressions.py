@@ -51,7 +51,7 @@ class Match:
     has_id: bool = False
     """The contact has the subject's ID, so it is always part of the request."""
     has_address: bool = False
-    """The contact has the subject's address now, rather than a former or shared one."""
+    """Whether the subject's email address is one of the contact's current addresses."""
 
 
 def find_matches(tenant_id: UUID, subject: Subject) -> list[Match]:
@@ -85,13 +85,16 @@ def _is_placeholder(address: bytes) -> bool:
 
 
 def find_named_contacts(request: PrivacyRequest) -> list[Contact]:
-    """Return a request's confirmed contacts, and the contact with its ID if that was imported only later."""
+    """Return the contacts whose external ID is suppressed by a privacy request.
+
+    These are the confirmed contacts, and any contact that was later imported with the submitted ID.
+    """
     named = Contact.all_objects.filter(tenant_id=request.tenant_id, id_hash__in=request.suppressions.values("hash"))
     return sorted(named, key=lambda contact: contact.id)
 
 
 def find_requests(tenant_id: UUID, hashes: list[bytes]) -> QuerySet[PrivacyRequest]:
-    """Return the requests, lifted ones included, that cover any of these keyed hashes, newest first."""
+    """Return the privacy requests that cover any of the keyed hashes, newest first. Lifted requests are included."""
     covering = PrivacyRequest.objects.filter(tenant_id=tenant_id, suppressions__hash__in=hashes)
     return covering.distinct().order_by("-created_at")
 

@@ -24,7 +24,10 @@ from exports.models.base import ClockTimestamp
 MAX_PROCESS_AGE_SECONDS = 20.0
 """A process counts as down after three missed heartbeats."""
 MAX_QUEUE_AGE_SECONDS = 45.0
-"""Longer than the limit for processes, because beat's tasks wait behind other messages."""
+"""The maximum age of a queue's heartbeat.
+
+This is longer than the limit for processes, because Celery beat's tasks wait behind other messages.
+"""
 RETENTION = timedelta(hours=1)
 """How long the row of a stopped process is kept for incident analysis."""
 
@@ -107,7 +110,7 @@ def receive_ping() -> None:
 
 
 def record_worker_heartbeat() -> None:
-    """Record a heartbeat for this Celery worker, and for each component that it has seen active."""
+    """Record a heartbeat for this Celery worker and for each recently active component, such as a queue."""
     active = worker_activity.collect()
     for queue in active - {BEAT}:
         metrics.last_task.labels(queue).set_to_current_time()

@@ -35,9 +35,12 @@ it expires within a minute after that worker has stopped.
 """
 REFUSED_EXTENSION: Final = timedelta(seconds=15)
 IN_FLIGHT_WINDOW: Final = timedelta(seconds=30)
-"""A wake-up this recent may still reach a worker, so its export occupies a slot."""
+"""How long a wake-up is assumed to be on its way to a worker.
+
+During this time, the export counts toward its destination's concurrency limit.
+"""
 MAX_BATCH_SIZE: Final = 500
-"""The number of exports woken per run at a destination where policy will reject or hold all of them."""
+"""The maximum number of exports woken per run at a destination that is disabled or has no valid contract."""
 MAINTENANCE: Final = "the maintenance worker"
 _IS_FULL: Final = """
     SELECT EXISTS (
@@ -83,13 +86,16 @@ def record_connection_error(destination_id: UUID, contract: Contract, error: Exc
 
 
 def hold_full(destination_id: UUID, created_by: str) -> None:
-    """Open a Full hold on a destination, so that each attempt that ends there wakes the next export."""
+    """Open a Full hold on a destination that has reached its concurrency limit.
+
+    While the hold is open, each attempt wakes the next export when it ends.
+    """
     reason = "The limit of concurrent exports is reached."
     hold_destination(destination_id, HoldCause.FULL, reason, created_by)
 
 
 def hold_for_review(job: ExportJob, findings: Sequence[Finding], created_by: str) -> None:
-    """Hold this version of an export until a user releases the findings of its safety checks."""
+    """Hold this version of an export until a user reviews the failed safety checks and releases the export."""
     Hold.objects.get_or_create(
         job_id=job.id,
         version=job.version,
@@ -105,7 +111,7 @@ def hold_for_review(job: ExportJob, findings: Sequence[Finding], created_by: str
 
 
 def hold_uncollected(job: ExportJob, name: str, created_by: str) -> None:
-    """Hold this version of an export until the partner poll finds its reusable name free."""
+    """Hold this version of an export until the partner has collected the previous file of the same name."""
     Hold.objects.get_or_create(
         job_id=job.id,
         version=job.version,
@@ -182,12 +188,18 @@ def wake_all() -> int:
 
 
 def request_wake_ups(destination_id: UUID) -> None:
-    """Have the maintenance worker wake a destination's queued exports. The API's role cannot wake them itself."""
+    """Request that the maintenance worker wake a destination's queued exports.
+
+    The API's database role lacks the privileges to wake them directly.
+    """
     Destination.objects.filter(id=destination_id).update(wake_requested_at=ClockTimestamp())
 
 
 def _wake_requested() -> int:
-    """Serve `request_wake_ups()`. Each request is cleared last, so that a crash repeats it."""
+    """Wake the exports requested through `request_wake_ups()`, and return how many were woken.
+
+    A request is cleared only after its exports are woken, so that a crash cannot lose it.
+    """
     woken = 0
     for destination in Destination.objects.exclude(wake_requested_at=None):
         if requested_at := destination.wake_requested_at:
@@ -197,7 +209,11 @@ def _wake_requested() -> int:
 
 
 def _wake_destination(destination: Destination, before: datetime) -> int:
-    """Fill a destination's free slots with exports last woken before `before`, and open a Full hold for the rest."""
+    """Wake as many exports as a destination has free slots, and return how many were woken.
+
+    Only exports whose last wake-up is older than `before` are considered. If some must keep waiting, a Full hold is
+    opened.
+    """
     woken = _wake(destination.id, _count_free_slots(destination, before), before, None)
     if _find_wakeable(Q(woken_at__lt=before)).filter(id=destination.id).exists():
         hold_full(destination.id, MAINTENANCE)
@@ -205,7 +221,10 @@ def _wake_destination(destination: Destination, before: datetime) -> int:
 
 
 def _extend_refused() -> None:
-    """Keep Refused holds open while a live worker is retrying: one upload can take longer than the hold lasts."""
+    """Extend each Refused hold whose delivery is still being retried by a live worker.
+
+    Otherwise the hold could expire during one long upload.
+    """
     now = ClockTimestamp()
     recently_renewed = now + timedelta(seconds=get_settings().lease_seconds - 1.5 * get_settings().renew_seconds)
     retrying = ExportJob.objects.filter(
@@ -216,7 +235,10 @@ def _extend_refused() -> None:
 
 
 def _find_wakeable(*conditions: Q) -> QuerySet[Destination]:
-    """Return the destinations with a queued export that meets `conditions` and has no hold other than Full."""
+    """Return the destinations that have an export ready to be woken.
+
+    The export must be queued, match `conditions`, and not be held. Full holds are ignored.
+    """
     queued = ExportJob.objects.filter(*conditions, status=Status.QUEUED, destination_id=OuterRef("id"))
     # Excluding held destinations first avoids scanning their backlog.
     destinations = Destination.objects.exclude(is_destination_held([HoldCause.FULL]))
@@ -224,7 +246,10 @@ def _find_wakeable(*conditions: Q) -> QuerySet[Destination]:
 
 
 def _find_waiting(hold: Hold, before: datetime | None) -> QuerySet[Destination]:
-    """Return the destinations with wakeable exports in the hold's scope, last woken before `before` if given."""
+    """Return the destinations at which exports covered by `hold` are ready to be woken.
+
+    If `before` is given, only exports whose last wake-up is older than that time count.
+    """
     export_filter = Q() if before is None else Q(woken_at__lt=before)
     destination_filter = Q() if hold.tenant_id is None else Q(tenant_id=hold.tenant_id)
     if hold.job_id is not None:
@@ -235,9 +260,10 @@ def _find_waiting(hold: Hold, before: datetime | None) -> QuerySet[Destination]:
 
 
 def _count_free_slots(destination: Destination, since: datetime) -> int:
-    """Return a destination's concurrency limit, minus the exports that are running or were woken after `since`.
+    """Return how many more exports may start at a destination.
 
-    A destination that is disabled or has no valid contract has no limit, because no export will start there.
+    Running exports occupy a slot, as do queued exports woken after `since`. A destination that is disabled or has no
+    valid contract has no limit, because no export will start there.
     """
     contract = find_contract(destination.active_contract_id) if destination.is_enabled else None
     if contract is None:
@@ -264,7 +290,10 @@ def _wake(destination_id: UUID, batch: int, woken_before: datetime | str, job_id
 
 
 def _release(hold: Hold) -> int:
-    """Release a hold that no export depends on any more. Return 1 if this call released it, otherwise 0."""
+    """Mark a hold as released if it has ended or has no waiting exports.
+
+    Return the number of updated rows, which is 0 or 1.
+    """
     unreleased = Hold.objects.filter(id=hold.id, released_at=None)
     if hold.ended_at is not None:
         for destination in _find_waiting(hold, hold.ended_at):

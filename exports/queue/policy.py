@@ -120,7 +120,11 @@ def evaluate_contract(contract_id: UUID | None) -> Allow | PolicyHold:
 
 
 def decide(job: ExportJob, selection: Selection | None) -> Decision:
-    """Evaluate the configured policy for a woken export, within the rules that no policy can override."""
+    """Decide whether a queued export may start, using the configured policy.
+
+    Two rules apply under every policy: a delayed export waits for its start time, and an export that conflicts with its
+    contract is rejected.
+    """
     if job.is_delayed:
         return PolicyHold("Waiting for its start time.", job.delayed_until)
     decision = get_policy().evaluate(job)
@@ -130,7 +134,7 @@ def decide(job: ExportJob, selection: Selection | None) -> Decision:
 
 
 def _find_conflict(job: ExportJob, selection: Selection | None, contract: Contract) -> str:
-    """Return why an export would break an invariant under a contract, or an empty string."""
+    """Return the reason why an export cannot be sent safely under a contract, or an empty string if it can."""
     if selection is not None:
         try:
             check_selection(selection, contract)

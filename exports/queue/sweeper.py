@@ -22,9 +22,15 @@ from exports.queue.policy import PolicyHold, get_policy
 logger = logging.getLogger(__name__)
 
 MIN_SWEEPS_TO_WARN = 3
-"""This many sweeps of one export indicate lost messages, unless an outbox backlog or a policy hold explains them."""
+"""The number of sweeps of one export that triggers a warning about lost messages.
+
+There is no warning if an outbox backlog or a policy hold explains the delay.
+"""
 MAX_POLICY_CHECKS = 100
-"""The limit on policy evaluations per batch. Exports with the fewest sweeps come first, to report new losses."""
+"""The maximum number of policy evaluations per batch.
+
+Exports with the fewest sweeps are evaluated first, so that newly lost messages are reported.
+"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -89,7 +95,10 @@ def _report_lost_wake_ups(woken: Sequence[UUID]) -> int:
 
 
 def _find_repeatedly_swept(woken: Sequence[UUID]) -> QuerySet[ExportJob]:
-    """Return the repeatedly swept exports that have an approved contract and no unpublished earlier wake-up."""
+    """Return the exports that were swept so often that their messages may be getting lost.
+
+    An export is excluded if it has no approved contract, or if an earlier wake-up is still in the outbox.
+    """
     earlier = OutboxMessage.objects.filter(
         job_id=OuterRef("id"), created_at__lt=OuterRef("woken_at"), published_at=None
     )
@@ -98,7 +107,10 @@ def _find_repeatedly_swept(woken: Sequence[UUID]) -> QuerySet[ExportJob]:
 
 
 def _is_held(job: ExportJob) -> bool:
-    """Return whether policy holds the export. A failing policy counts as no hold, so that the export is reported."""
+    """Return whether the policy holds the export.
+
+    If the policy raises an exception, return False so that the export is still reported.
+    """
     try:
         woken = ExportJob.objects.find_for_policy(job.id)
         return woken is not None and isinstance(get_policy().evaluate(woken), PolicyHold)

@@ -22,7 +22,7 @@ _KEY_CLASSES: Final = (
     (ed25519.Ed25519PrivateKey, paramiko.Ed25519Key, PrivateFormat.OpenSSH),
     (ec.EllipticCurvePrivateKey, paramiko.ECDSAKey, PrivateFormat.TraditionalOpenSSL),
 )
-"""Each key type with its paramiko class and a format that this class reads reliably."""
+"""The paramiko class for each key type, and the serialization format that the class reads reliably."""
 
 
 class InvalidCredentialError(ExportError):

@@ -42,7 +42,10 @@ OPEN_READ: Final = 0x01
 OPEN_WRITE_NEW: Final = 0x02 | 0x08 | 0x20
 """WRITE, CREAT and EXCL: fail if the name exists."""
 OPEN_WRITE_UNUSED: Final = OPEN_WRITE_NEW | 0x10
-"""OPEN_WRITE_NEW with TRUNC, which node's ssh2 requires. Only for unused names, because some servers ignore EXCL."""
+"""The flags of OPEN_WRITE_NEW plus TRUNC, which servers based on Node.js ssh2 require.
+
+Use these flags only for unused names: a server that ignores EXCL would truncate an existing file.
+"""
 OPEN_WRITE_REPLACE: Final = 0x02 | 0x08 | 0x10
 """WRITE, CREAT and TRUNC: replace the content of an existing file."""
 

@@ -25,7 +25,7 @@ POSIX_RENAME: Final = "posix-rename@openssh.com"
 CHECK_FILE: Final = "check-file-name"
 LIMITS: Final = "limits@openssh.com"
 OPENSSH_ONLY: Final = "lsetstat@openssh.com"
-"""Distinguishes OpenSSH's own SFTP server from other subsystems that run behind sshd."""
+"""An extension that only OpenSSH's own SFTP server announces. Other SFTP servers can also run behind sshd."""
 
 WRITE_OVERHEAD_BYTES: Final = 1_024
 """The space reserved in a write request for its header and handle."""
@@ -35,7 +35,7 @@ _MAX_LISTED_NAMES: Final = 20_000
 
 _READ_BYTES: Final = 32_256
 _MIN_WRITE_LIMIT: Final = 1_024
-"""Lower limits are ignored: zero means unlimited, and other small values are implausible."""
+"""The smallest write limit accepted from a server. Zero means unlimited, and other small values are implausible."""
 _SHA256_BYTES: Final = 32
 
 T = TypeVar("T")
@@ -65,7 +65,10 @@ class Requests:
         return self._begin_ordered(PacketType.CLOSE, string(handle))
 
     def begin_fsync(self, handle: bytes) -> Callable[[], object]:
-        """Flush a file to the server's disk. Some servers announce fsync without supporting it, which is ignored."""
+        """Flush a file to the server's disk.
+
+        An "unsupported" response is ignored, because some servers announce fsync without implementing it.
+        """
         wait = self._begin_ordered(PacketType.EXTENDED, string(FSYNC), string(handle))
 
         def flush() -> None:

@@ -21,13 +21,16 @@ MAX_WRITE_BYTES: Final = 260_000
 """The write size for servers that state a high limit: eight SSH packets, just under OpenSSH's limit."""
 
 MIN_LIMIT_QUERY_BYTES: Final = 1024 * 1024
-"""For smaller files, querying the server's write limit costs more time than larger writes save."""
+"""The minimum file size for querying the server's write limit.
+
+For smaller files, the query costs more time than larger writes save.
+"""
 
 MAX_PENDING_BYTES: Final = 2 * 1024 * 1024
 """The size of OpenSSH's channel window. Sending more would block."""
 
 MAX_PENDING_WRITES: Final = 64
-"""A larger window was no faster at a round-trip time of 20 ms."""
+"""The maximum number of unconfirmed writes. A larger window was no faster at a round-trip time of 20 ms."""
 
 PROGRESS_BYTES: Final = 1024 * 1024
 """The number of bytes between progress reports."""

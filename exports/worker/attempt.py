@@ -56,7 +56,7 @@ class Attempt:
 
     @cached_property
     def file_time(self) -> datetime:
-        """The time that dates the file, in the contract's time zone."""
+        """The timestamp for the file's date placeholders, in the contract's time zone."""
         return self.read(partial(find_file_time, self.job, self.contract))
 
     @cached_property
@@ -115,7 +115,7 @@ class Attempt:
         return self.lease.renew_now()
 
     def hold(self, cause: HoldCause, message: str, *, has_new_host_key: bool = False) -> None:
-        """Hold the partner's exports. The hold's reason is `message`, followed by the contact at the partner."""
+        """Hold the partner's exports, with `message` and the partner's contact details as the reason."""
         reason = self.contract.add_contact(message)
         logger.warning("destination_held", extra={"cause": cause, "detail": message})
         self._write_hold(
@@ -134,11 +134,14 @@ class Attempt:
         self._write_hold(lambda: end_refused_hold(self.job.destination_id, self.worker.worker_id))
 
     def wake_next(self) -> None:
-        """Wake the next export that is waiting for the partner's concurrency limit."""
+        """Wake the next export that is waiting for a free slot at this partner."""
         self._write_hold(lambda: wake_next(self.job.destination_id))
 
     def _write_hold(self, write: Callable[[], object]) -> None:
-        """Write a hold or wake-up. Database errors are only logged, because later attempts and jobs repeat it."""
+        """Write a hold or wake-up, logging database errors instead of raising them.
+
+        A failed write is repeated by a later attempt or a periodic job.
+        """
         try:
             self.write_idempotent(write)
         except (DatabaseError, InterfaceError):

@@ -54,17 +54,18 @@ SELECT EXISTS (
 
 @dataclass(frozen=True, slots=True)
 class _EarlierAttempt:
-    """The contract of an attempt that must be fenced, and the remote files that the attempt can still use."""
+    """An earlier attempt that must be fenced, with its contract and its remaining remote files."""
 
     contract: Contract
     files: list[EarlierFile]
 
 
 def begin_fencing(attempt: Attempt) -> list[EarlierFile]:
-    """Fence earlier attempts that used another account, and return the files left for the delivery to remove or await.
+    """Begin to prevent earlier attempts from publishing, and return their remaining remote files.
 
-    A replacement fences the attempts for its delivery key. A sequential export fences all attempts at its destination.
-    The first export after a switch to a non-sequential contract fences the last sequential attempt.
+    Files under another SFTP account are handled here. The delivery must remove each returned file or wait for its
+    deadline. A replacement fences the attempts for its delivery key. A sequential export fences all attempts at its
+    destination. The first export after a switch to a non-sequential contract fences the last sequential attempt.
     """
     earlier: list[_EarlierAttempt] = []
     if attempt.contract.is_sequential or attempt.read(partial(_was_sequential, attempt.contract_id)):
@@ -86,10 +87,10 @@ def _find_attempts_for_key(attempt: Attempt) -> list[_EarlierAttempt]:
 
 
 def _mark_predecessors(attempt: Attempt) -> list[_EarlierAttempt]:
-    """Record that fencing has begun, and only then read the temporary names.
+    """Mark the destination's earlier attempts as fenced, and return them with their temporary files.
 
-    A late control file is published in the opposite order (record the name, then check for a fence), so at least one
-    side sees the other.
+    The fence is recorded before the temporary names are read. A process that publishes a late control file uses the
+    opposite order: it records the name, then checks for a fence. At least one process therefore sees the other's write.
     """
     predecessors = []
     params = {"destination_id": attempt.job.destination_id, "is_sequential": attempt.contract.is_sequential}
@@ -140,7 +141,10 @@ def _fence(attempt: Attempt, earlier: _EarlierAttempt) -> Iterator[EarlierFile]:
 
 
 def _remove_with_old_account(attempt: Attempt, contract: Contract, file: EarlierFile) -> bool:
-    """Return whether the file was removed. Under another account, the same path can be a different folder."""
+    """Remove an earlier attempt's file using that attempt's SFTP account, and return whether the file is gone.
+
+    The current account cannot be used, because the same path may lead to a different folder.
+    """
     if not contract.may_remove:
         return False
     try:

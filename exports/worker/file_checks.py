@@ -1,4 +1,4 @@
-"""Apply the safety checks to a built file, taking earlier deliveries and releases into account."""
+"""Runs the safety checks on a built file, ignoring findings that a user has already accepted."""
 
 from django.db.models import Exists, OuterRef, QuerySet
 from django.utils import timezone
@@ -22,7 +22,10 @@ WHERE attempt_id = (SELECT attempt_id FROM export_jobs
 
 
 def find_unreleased(job: ExportJob, contract: Contract, file: ExportFile) -> list[Finding]:
-    """Return the findings that no release covers. The export must be held if there are any."""
+    """Run the safety checks, and return the findings that no user has accepted yet.
+
+    The export must be held if there are any findings.
+    """
     last = execute(_LAST_COUNTS, {"destination_id": job.destination_id})
     previous_size = BuildCounts.model_validate_json(last[0][0]).contract_size if last else None
     findings = list(run_checks(contract, file.counts, rows=file.rows, previous_size=previous_size, now=timezone.now()))
@@ -31,7 +34,10 @@ def find_unreleased(job: ExportJob, contract: Contract, file: ExportFile) -> lis
 
 
 def _load_released(job: ExportJob) -> list[Finding]:
-    """Return the findings released for this export version, and INVALID_VALUES findings released for its partner."""
+    """Return the safety findings that users have already accepted for this version of the export.
+
+    INVALID_VALUES findings that were accepted for earlier exports to the same partner are included.
+    """
     holds = Hold.objects.filter(cause=HoldCause.GUARD, job_id__isnull=False, ended_at__isnull=False)
     own = _parse_findings(holds.filter(job_id=job.id, version=job.version))
     # The share of invalid values in a narrowed export is no measure of the whole selection.

@@ -24,11 +24,14 @@ from exports.states import WriteResult
 logger = logging.getLogger(__name__)
 
 LOCK_TIMEOUT_MS = 500
-"""Keeps one locked row from delaying other renewals. Cancellations and takeovers lock a row for milliseconds."""
+"""The lock timeout of a renewal, which keeps one locked row from delaying other renewals.
+
+Cancellations and takeovers lock a row for only milliseconds.
+"""
 RETRIES_PER_INTERVAL = 4
 """How often a failing renewal is retried within one renewal interval."""
 MAX_ON_DEMAND_TRIES = 4
-"""With backoff, these tries delay an authorization by about two seconds."""
+"""The maximum number of tries for an on-demand renewal. With backoff, they take about two seconds."""
 
 
 class RenewalFailure(StrEnum):
@@ -36,7 +39,7 @@ class RenewalFailure(StrEnum):
 
     NO_RESPONSE = "no_response"
     ON_DEMAND = "on_demand"
-    """A renewal that the attempt was waiting for got no response."""
+    """An on-demand renewal got no response from the database."""
     LOST = "lost"
     """Recovery took over an attempt that was still running."""
 
@@ -100,7 +103,7 @@ class HeldLease:
         return False
 
     def expect_end(self) -> None:
-        """Stop reporting refused renewals as a lost lease, because the final write is about to end the attempt."""
+        """Mark the attempt as about to end, so that a refused renewal is no longer reported as a lost lease."""
         self._end_expected = True
 
     def finish(self) -> None:

@@ -45,7 +45,10 @@ class Prepared:
 
 
 def prepare(attempt: Attempt) -> Prepared | None:
-    """Prepare and authorize a delivery. On failure, record the cause if the lease allows it, and return None."""
+    """Prepare and authorize a delivery, or return None on failure.
+
+    The cause of a failure is recorded only if the attempt still holds its lease.
+    """
     file: ExportFile | None = None
     delivery: PartnerDelivery | None = None
     is_authorized = False
@@ -78,7 +81,11 @@ def prepare(attempt: Attempt) -> Prepared | None:
 
 
 def _hold_if_name_taken(attempt: Attempt) -> bool:
-    """Check a reusable name early, so that an export that must wait builds nothing and fences no earlier delivery."""
+    """Hold the export if the partner has not collected the previous file of the same name.
+
+    Return whether the export was held. This check runs early, so that a waiting export neither builds a file nor fences
+    earlier deliveries.
+    """
     if not attempt.contract.waits_for_collection:
         return False
     name = attempt.final_name
@@ -162,7 +169,10 @@ def _run_preflight(attempt: Attempt, delivery: PartnerDelivery) -> bool:
 
 
 def _authorize(attempt: Attempt, file: ExportFile) -> bool:
-    """Authorize the delivery, and return whether that succeeded. A lapsed lease is renewed for one retry."""
+    """Authorize the delivery, and return whether that succeeded.
+
+    If the lease has expired, renew it and try once more.
+    """
     result = _authorize_once(attempt, file)
     if result is Authorization.LEASE_LAPSED and attempt.lease.renew_now():
         result = _authorize_once(attempt, file)
@@ -188,7 +198,10 @@ def _authorize(attempt: Attempt, file: ExportFile) -> bool:
 
 
 def _authorize_once(attempt: Attempt, file: ExportFile) -> Authorization:
-    """Store the file's disclosure record, writing its last piece in the authorization statement."""
+    """Record which contacts the file contains, and try once to authorize the delivery.
+
+    The contact bitmap is stored in pieces. The authorization statement stores the last piece.
+    """
     *earlier, last = split(file.contacts)
     for piece in earlier:
         if attempt.write_idempotent(

@@ -13,10 +13,10 @@ from exports.worker.stop_watcher import StopWatcher
 
 
 class Drain:
-    """The graceful shutdown of a worker after SIGTERM, which uses up no attempts.
+    """The graceful shutdown of a worker after SIGTERM. Released attempts do not count toward the attempt limit.
 
-    Claims stop immediately. Builds and uploads continue for EXPORT_DRAIN_SECONDS. After that, unauthorized attempts
-    are released, and uploads that have not begun publishing end as not delivered.
+    Claims stop immediately. Builds and uploads continue for EXPORT_DRAIN_SECONDS. After that, unauthorized attempts are
+    released, and uploads that have not begun publishing end as not delivered.
     """
 
     def __init__(self) -> None:

@@ -40,6 +40,9 @@ def split(contacts: ContactSet) -> Iterator[Recipients]:
 
 
 def record_recipients(tenant_id: UUID, attempt_id: UUID, revision: int, piece: Recipients) -> bool:
-    """Store a piece of the bitmap idempotently. Return whether one of its contacts was suppressed after `revision`."""
+    """Store a piece of a file's contact bitmap. This is idempotent.
+
+    Return whether any contact in the piece was suppressed after the given revision of the contact store.
+    """
     values = {"tenant_id": tenant_id, "attempt_id": attempt_id, "parts": piece.parts, "members": piece.members}
     return bool(execute(_RECORD, values | {"revision": revision})[0][0])

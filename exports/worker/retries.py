@@ -11,7 +11,7 @@ from django.db import connections
 logger = logging.getLogger(__name__)
 
 MAX_RETRY_THREADS = 64
-"""Per worker process. Each holds one SSH connection and one spool file."""
+"""The maximum number of retry threads per worker process. Each thread holds an SSH connection and a spool file."""
 FINISH_SECONDS = 60.0
 """How long after the drain timeout a delivery may take to record its outcome."""
 
@@ -25,7 +25,10 @@ class RetryThreads:
         self._lock = threading.Lock()
 
     def run(self, retry: Callable[[], None]) -> None:
-        """Call `retry` in a new thread with the caller's log context, or in the calling thread if none is available."""
+        """Call `retry` in a new thread that inherits the caller's log context.
+
+        If no thread is available, `retry` runs in the calling thread.
+        """
         if not self._start(retry):
             retry()
 

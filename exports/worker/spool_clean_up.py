@@ -26,7 +26,10 @@ from exports.worker.progress import delete_stale_progress
 logger = logging.getLogger(__name__)
 
 MIN_AGE_IN_LEASES: Final = 2
-"""An attempt can take a whole lease period to detect a takeover, and may use its file until then."""
+"""The minimum age of a spool file before it is removed, in lease periods.
+
+An attempt can take a whole lease period to detect a takeover, and may use its file until then.
+"""
 MAX_REMOVALS: Final = 1_000
 """The number of files that one run removes."""
 MAX_ENTRIES: Final = 10_000

@@ -28,7 +28,10 @@ CLAIM_RETRY_SECONDS = 10.0
 
 
 class FinalWrite(StrEnum):
-    """The result of an attempt's final write. NOT_YET means not applied, with the attempt still owning the row."""
+    """The result of an attempt's final write.
+
+    NOT_YET means that the write was not applied and the attempt still owns the export.
+    """
 
     APPLIED = "Applied"
     REFUSED = "Refused"
@@ -49,7 +52,7 @@ class AttemptWrites:
         self.worker_id = worker_id
         self._get_deadline = get_deadline
         self.before_last_write: Callable[[], None] = lambda: None
-        """Called before the final write, after which a refused renewal does not mean a lost lease."""
+        """A callback that runs before the final write. From then on, a refused renewal does not mean a lost lease."""
 
     def claim(self, job: ExportJob, contract_id: UUID, max_running: int) -> Claim:
         """Claim the export for this attempt.
@@ -195,9 +198,10 @@ class AttemptWrites:
         )
 
     def append(self, detail: str, *, may_exist: bool = False) -> bool:
-        """Append evidence, even after a takeover, and return whether it is known to be stored.
+        """Append evidence, and return whether the database confirmed the write.
 
-        If `may_exist` is true, an identical record is not stored again.
+        This works even after recovery has taken the attempt over. If `may_exist` is true, an identical record is not
+        stored again.
         """
         return self._append(
             detail,
@@ -211,7 +215,7 @@ class AttemptWrites:
         )
 
     def announce(self, detail: str, deadline_seconds: int) -> bool:
-        """Record "about to publish", and return whether the record is known to be stored."""
+        """Store the `AboutToPublish` record, and return whether the database confirmed the write."""
         return self._append(
             detail,
             lambda: (
@@ -252,7 +256,7 @@ class AttemptWrites:
         statement: Callable[[], WriteResult],
         reason: FailureReason | None = None,
     ) -> FinalWrite:
-        """Run the attempt's final write, retrying while it is not applied and the attempt owns the row."""
+        """Run the attempt's final write. Retry if the write was not applied and the attempt still owns the export."""
 
         def write() -> FinalWrite:
             failpoint(f"{point}.before")

@@ -51,7 +51,10 @@ class NotPublishedReason(StrEnum):
 
 
 class Binding(StrEnum):
-    """The delivery that an acknowledgment identifies. KEY means that it could be any delivery with that file name."""
+    """Which delivery an acknowledgment refers to.
+
+    KEY means that the acknowledgment could refer to any delivery with the same file name.
+    """
 
     ATTEMPT = "attempt"
     ORIGINAL = "original"
@@ -83,7 +86,11 @@ class ServerResponse(EvidenceRecord):
 
 
 class FileToPublish(EvidenceRecord):
-    """A file's names and the prior state of its final name. `temporary` is empty for a direct write."""
+    """A file that is about to be published.
+
+    `before` is the stat result of the final name before publishing. `temporary` is empty if the file is written
+    directly under its final name.
+    """
 
     temporary: Text
     final: Text
@@ -91,7 +98,10 @@ class FileToPublish(EvidenceRecord):
 
 
 class PublishedFile(EvidenceRecord):
-    """The response to one file's publish request, and the state of both its names afterwards."""
+    """The result of publishing one file.
+
+    It contains the server's response, and the stat results of the temporary and final names afterwards.
+    """
 
     final: Text
     response: ServerResponse
@@ -152,7 +162,10 @@ class LaterCheck(EvidenceRecord):
 
 
 class Fenced(EvidenceRecord):
-    """A later export began to fence this attempt, and may be the cause of any subsequent observation."""
+    """A later export began to fence this attempt.
+
+    From then on, changes on the partner's server may have been caused by the later export.
+    """
 
     kind: Literal["fenced"] = "fenced"
     by_job_id: UUID
@@ -178,7 +191,10 @@ class ManualRecord(EvidenceRecord):
 
 
 class PartnerStatement(ManualRecord):
-    """The partner's statement on whether a file arrived. `lacks_control_files` means that only the data file did."""
+    """The partner's statement on whether a file arrived.
+
+    `lacks_control_files` means that the data file arrived without its control files.
+    """
 
     kind: Literal["partner_statement"] = "partner_statement"
     received: bool

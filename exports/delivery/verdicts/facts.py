@@ -23,7 +23,10 @@ from exports.delivery.verdicts.evidence import (
 )
 
 MAX_CHECK_DELAY_SECONDS: Final = 3_600.0
-"""A missing file proves a pickup only within this time of publishing. Later, a clean-up job may have removed it."""
+"""How soon after publishing a file must be found missing to count as collected by the partner.
+
+After this time, a clean-up job may have removed the file instead.
+"""
 
 
 @dataclass(frozen=True)
@@ -108,7 +111,11 @@ class Facts:
 
 
 def identify(observed: StatResult, expected: ExpectedFile, *, size_identifies: bool) -> bool:
-    """Return whether a stat result matches `expected` by hash, or without a hash by size if `size_identifies`."""
+    """Return whether a remote file is the expected file.
+
+    Hashes are compared if the remote hash is known. Otherwise an equal size counts as a match, but only if
+    `size_identifies` is true.
+    """
     if observed.found is not Found.PRESENT or not observed.is_file:
         return False
     if observed.sha256 is not None:
@@ -148,9 +155,10 @@ def read_facts(case: Case, expected: ExpectedFile) -> Facts:
 
 
 def _discount_after_fence(case: Case) -> Iterator[Evidence]:
-    """Yield the evidence without the observations that a later export could have caused.
+    """Yield an attempt's evidence, omitting observations that fencing made unreliable.
 
-    That export removes this attempt's temporary files, and publishes its own file under a reusable name.
+    The later export that fences this attempt removes its temporary files. It may also publish another file under the
+    same name.
     """
     unknown = StatResult(found=Found.NO_RESPONSE)
     is_reusable = case.contract.has_reusable_name
@@ -187,7 +195,10 @@ def _find_later_checks(evidence: Sequence[Evidence], name: str) -> list[StatResu
 def _read_after(
     observed: list[StatResult], planned: list[FileToPublish], expected: ExpectedFile, *, may_be_partial: bool
 ) -> After:
-    """Return the strongest observation. Once our file was observed, its later collection does not undo the proof."""
+    """Return the state of the final name, based on the most conclusive observation.
+
+    Once our file has been observed, it counts as delivered even if the partner later collects it.
+    """
     before = planned[0].before if planned else None
     found = [_compare(each, before, expected, may_be_partial=may_be_partial) for each in observed]
     for proof in (After.OURS_BY_CONTENT, After.OURS_BY_SIZE):
@@ -233,7 +244,10 @@ def _read_temporary(results: list[PublishedFile], *, was_kept: bool) -> Temporar
 
 
 def find_acknowledgments(case: Case, binding: Binding) -> list[Acknowledged]:
-    """Return the acknowledgments and rejections with `binding`, or none if the contract defines neither."""
+    """Return the acknowledgments and rejections that have the given binding.
+
+    The list is empty if the contract defines neither acknowledgment files nor rejection files.
+    """
     if not (case.contract.acknowledgment_name or case.contract.rejection_name):
         return []
     return [each for each in case.evidence if isinstance(each, Acknowledged) and each.binding is binding]

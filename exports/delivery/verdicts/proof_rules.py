@@ -98,7 +98,11 @@ def _not_delivered(name: str, proof: Proof, reason: str, applies: Callable[[Fact
 
 
 def _is_invisible(facts: Facts) -> bool:
-    """Return whether the file is hidden, or was written directly and may have been collected on close."""
+    """Return whether a published file could not be observed on the server.
+
+    There are two cases. Either the server hides the file, or the file was written directly and is gone. In the second
+    case, the partner may have collected it as soon as it was closed.
+    """
     return facts.after is After.HIDDEN or (facts.directly and facts.after is After.GONE)
 
 
@@ -217,7 +221,10 @@ def _explain_not_delivered(case: Case, verdict: Verdict) -> Verdict:
 
 
 def find_obstacle(case: Case, found: Mapping[str, StatResult]) -> NotPublishedReason | None:
-    """Return the reason not to publish, given the stat results of the final names, or None to proceed (I8)."""
+    """Return the reason why the files must not be published, or None if publishing may proceed (I8).
+
+    `found` contains the stat result of each final name.
+    """
     if case.original_acknowledged or any(each.accepted for each in find_acknowledgments(case, Binding.ORIGINAL)):
         return NotPublishedReason.ORIGINAL_DELIVERED
     data = found.get(case.files[0].name)
@@ -255,7 +262,10 @@ def _apply_partner_responses(case: Case, observed: Verdict) -> Verdict:
 
 
 def _evaluate_denial(case: Case, observed: Verdict) -> Verdict:
-    """Accept the partner's denial of receipt if nothing contradicts it and the attempt's access is revoked."""
+    """Return the verdict after the partner has stated that no file arrived.
+
+    The statement is accepted only if no evidence contradicts it and the attempt's credential has been revoked.
+    """
     if observed.conclusion is Conclusion.COMPLETED:
         return replace(UNPROVEN, reason=f"The partner says that it has no file, but: {observed.reason}")
     if any(isinstance(each, AccessRevoked) for each in case.evidence):
@@ -268,7 +278,10 @@ def _evaluate_denial(case: Case, observed: Verdict) -> Verdict:
 
 
 def _identifies(case: Case, statement: PartnerStatement) -> bool:
-    """Return whether a statement matches this attempt's file and no other file sent under the same name."""
+    """Return whether a partner's statement unambiguously describes this attempt's file.
+
+    The statement is ambiguous if it also matches another file sent under the same name.
+    """
     described = StatResult(found=Found.PRESENT, size=statement.size, sha256=statement.sha256)
     agreed = case.contract.size_identifies
     others = filter(None, (case.original, *case.namesakes))
