@@ -91,7 +91,12 @@ def _find_web_problems(*, is_public: bool) -> Iterator[str]:
 
 def _check_connection(process: str, alias: str, role: str) -> list[str]:
     if not settings.ROLE_DATABASE_URLS[role]:
-        return [f"No database is configured. Start `make run`, or set DATABASE_URL or {URL_VARIABLE[role]}."]
+        return [
+            (
+                "No database is configured. Start `make run` (and set RUN_DIR if it uses another directory), "
+                f"or set DATABASE_URL or {URL_VARIABLE[role]}."
+            )
+        ]
     if role == "owner":
         return ["Only migrations may log in as exports_owner."]
     user = settings.DATABASES[alias]["USER"]

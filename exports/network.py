@@ -52,8 +52,17 @@ def _is_public(address: IPv4Address | IPv6Address) -> bool:
     return address.sixtofour is None and address.teredo is None and not address.is_site_local
 
 
-def resolve(host: str, port: int, allowed_networks: Sequence[Network], timeout_seconds: float) -> list[str]:
+def resolve(
+    host: str,
+    port: int,
+    allowed_networks: Sequence[Network],
+    timeout_seconds: float,
+    *,
+    setting_name: str = "EXPORT_ALLOWED_NETWORKS",
+) -> list[str]:
     """Return the host's allowed IP addresses, in the resolver's order.
+
+    `setting_name` is the setting that defines `allowed_networks`. The error message tells the user to change it.
 
     Raises:
         AddressError: The lookup failed, or no address is public or in `allowed_networks`.
@@ -64,7 +73,7 @@ def resolve(host: str, port: int, allowed_networks: Sequence[Network], timeout_s
     if not allowed:
         raise AddressError(
             f"{host} resolves to {', '.join(addresses)}, which is not allowed. "
-            "To reach a private address, add its network to the installation's allowed networks."
+            f"To reach a private address, add its network to the setting {setting_name} and restart the application."
         )
     return allowed
 

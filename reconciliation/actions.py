@@ -98,7 +98,12 @@ def reconcile_outcome(decision: Decision, justification: str = "") -> DecisionRe
         verdict is None or STATUS_BY_CONCLUSION.get(verdict.conclusion) is not decision.status
     ) and not justification.strip():
         return DecisionResult.AGAINST_EVIDENCE
-    proved = f"The evidence proves {verdict.conclusion}." if verdict else "The evidence cannot be evaluated."
+    if verdict is None:
+        proved = "The evidence cannot be evaluated."
+    elif verdict.conclusion is Conclusion.OUTCOME_UNKNOWN:
+        proved = "The evidence proves neither outcome."
+    else:
+        proved = f"The evidence proves {verdict.conclusion}."
     note = f"{proved} {justification}".strip()
     reason = f"{decision.reason} [{note}]"
     return _record(replace(decision, reason=reason), EventKind.RECONCILED)

@@ -7,7 +7,7 @@ from exports.contacts.normalization import fold
 
 _ALIASES: Final[dict[str, str]] = {
     "external_id": "external_id id contact_id customer_id crm_id record_id record_id_contact customer_number euid"
-    " kundennummer",
+    " kundennummer kundennr kdnr",
     "email": "email e_mail mail email_address e_mail_address e_mail_1_value primary_email email_work email_home"
     " email_other e_mail_2_address e_mail_2_value e_mail_adresse",
     "given_name": "given_name first_name forename fname vorname prenom",
@@ -19,7 +19,7 @@ _ALIASES: Final[dict[str, str]] = {
     " associated_company account employer firma",
     "country": "country country_code country_region cc mailing_country business_country_region"
     " work_country address_1_country home_country_region home_country land pays",
-    "notes": "notes note comment comments remark remarks description notizen",
+    "notes": "notes note comment comments remark remarks description notizen notiz",
     "street": "street street_address mailing_street address address_line_1 address_1_street business_street"
     " home_street strasse",
     "postal_code": "postal_code postcode zip zip_code mailing_postal_code mailing_zip mailing_zip_postal_code"

@@ -13,7 +13,7 @@ from django.db.models import QuerySet
 from exports.contacts.aliases import ALIASES, simplify
 from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields
 from exports.contacts.import_settings import AUTOMATIC, PARSE_SETTINGS, ImportSettings, UnknownColumns
-from exports.contacts.normalization import DateOrder, ParseOptions, fold, normalize
+from exports.contacts.normalization import DateOrder, ParseOptions, fold, normalize, normalize_date
 from exports.contacts.tables import Table
 from exports.models import ContactField, ContactImport, ImportMode, ImportSource, ImportStatus
 from exports.states import FieldType
@@ -115,6 +115,18 @@ def suggest_types(header: Sequence[str], sample: Sequence[Sequence[str]]) -> dic
     return {
         name: _suggest_type(name, [row[index] for row in sample if row[index]]) for index, name in enumerate(header)
     }
+
+
+def suggest_date_order(sample: Sequence[Sequence[str]]) -> DateOrder:
+    """Return the only order that parses all dates in the sample, or year first if they are ambiguous or mixed."""
+    values = {value for row in sample for value in row if value}
+    day_first = {value for value in values if normalize_date(value, DateOrder.DMY)}
+    month_first = {value for value in values if normalize_date(value, DateOrder.MDY)}
+    if day_first > month_first:
+        return DateOrder.DMY
+    if month_first > day_first:
+        return DateOrder.MDY
+    return DateOrder.YMD
 
 
 def _suggest_type(name: str, values: Sequence[str]) -> FieldType:

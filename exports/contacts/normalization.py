@@ -21,7 +21,7 @@ import pycountry
 
 from exports.states import FieldType as FieldType  # noqa: PLC0414 - part of this module's interface
 
-PARSER_VERSION: Final = (1, version("phonenumbers"), version("pycountry"))
+PARSER_VERSION: Final = (2, version("phonenumbers"), version("pycountry"))
 """The version of the parsing rules. Increase it when a rule changes, so that the next import parses every row."""
 
 MAX_EMAIL_LENGTH: Final = 254
@@ -41,7 +41,9 @@ _BOOLEANS: Final = dict.fromkeys(_TRUE.split(), "true") | dict.fromkeys(_FALSE.s
 
 _COUNTRY_LANGUAGES: Final = ("cs", "da", "de", "es", "fi", "fr", "it", "ja", "nb", "nl", "pl", "pt", "sv", "zh_CN")
 _COUNTRY_ALIASES: Final = {
+    "AT": ("A",),
     "CI": ("Ivory Coast",),
+    "DE": ("D", "BRD"),
     "GB": ("UK", "Great Britain", "Großbritannien", "England", "Scotland", "Wales", "Northern Ireland"),
     "AE": ("UAE",),
     "NL": ("Holland",),
@@ -49,7 +51,7 @@ _COUNTRY_ALIASES: Final = {
     "TR": ("Turkey",),
     "XK": ("XK", "Kosovo"),
 }
-"""Everyday names that ISO 3166 does not list."""
+"""Everyday names and postal prefixes that ISO 3166 does not list."""
 
 
 class DateOrder(StrEnum):

@@ -56,7 +56,13 @@ def download(sync: DatabaseSync, file: IO[bytes], checkpoint: Progress) -> None:
     query = _query_postgresql if sync.engine == DatabaseEngine.POSTGRESQL else _query_mysql
     rows_read = -1  # the header does not count
     try:
-        addresses = resolve(sync.host, sync.port, get_settings().sync_allowed_networks, CONNECT_TIMEOUT_SECONDS)
+        addresses = resolve(
+            sync.host,
+            sync.port,
+            get_settings().sync_allowed_networks,
+            CONNECT_TIMEOUT_SECONDS,
+            setting_name="EXPORT_SYNC_ALLOWED_NETWORKS",
+        )
         with closing(query(sync, addresses, password)) as batches:
             for batch in batches:
                 text = io.StringIO()
@@ -67,7 +73,7 @@ def download(sync: DatabaseSync, file: IO[bytes], checkpoint: Progress) -> None:
                 rows_read += len(batch)
                 checkpoint(rows_read, 0)
     except AddressError as error:
-        raise ContactDataError(f"{error} Database syncs use the setting EXPORT_SYNC_ALLOWED_NETWORKS.") from None
+        raise ContactDataError(str(error)) from None
     except (psycopg.Error, pymysql.Error, OSError) as error:
         raise ContactDataError(f"Could not read from {sync.host}: {_describe(error)}") from None
 

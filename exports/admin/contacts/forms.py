@@ -8,7 +8,13 @@ from django.utils.translation import gettext_lazy as _
 
 from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields
 from exports.contacts.import_settings import DELIMITERS, ENCODINGS, PARSE_SETTINGS, ImportSettings
-from exports.contacts.mapping import suggest_settings, suggest_types, validate_columns, with_new_fields
+from exports.contacts.mapping import (
+    suggest_date_order,
+    suggest_settings,
+    suggest_types,
+    validate_columns,
+    with_new_fields,
+)
 from exports.contacts.normalization import DateOrder, fold
 from exports.contacts.tables import open_table
 from exports.models import ContactImport, ImportMode
@@ -91,6 +97,7 @@ class MappingForm(ParseForm):
         self._contact_fields = get_fields(record.tenant_id)
         self.settings = suggest_settings(record, self._header)
         self.initial = self.settings.model_dump(include={"id_column", *PARSE_SETTINGS}, exclude_none=True)
+        self.initial.setdefault("date_order", suggest_date_order(self._sample))
         self.fields["id_column"] = forms.ChoiceField(
             label=_("ID column"),
             choices=[("", _("Choose a column")), *((name, name) for name in self._header)],

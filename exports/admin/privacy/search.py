@@ -55,6 +55,13 @@ class ConfirmationForm(forms.Form):
         max_length=200,
         help_text=_("For example, a ticket number. It is kept after an erasure, so do not enter personal data."),
     )
+    confirms_erasure = forms.BooleanField(label=_("I understand that an erasure cannot be undone"), required=False)
+
+    def clean(self) -> None:
+        """Require the checkbox for an erasure, whose button is next to the one for an objection."""
+        is_confirmed = self.cleaned_data.pop("confirms_erasure")
+        if self.cleaned_data.get("kind") == RequestKind.ERASURE and not is_confirmed:
+            self.add_error("confirms_erasure", _("To erase this person, confirm that it cannot be undone."))
 
 
 class SearchView(ConsoleFormView):

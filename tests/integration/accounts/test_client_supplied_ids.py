@@ -70,7 +70,7 @@ def test_privacy_form_rejects_other_tenants_contact_and_request(tenant: Tenant) 
     contact = ContactFactory.create(external_id="C-1")
     objection = suppress(contact.tenant, external_id="C-1")
     browser = sign_in_as("Privacy officers", tenant)
-    form = {"external_id": "C-1", "kind": "Erasure"}
+    form = {"external_id": "C-1", "kind": "Erasure", "confirms_erasure": "on"}
 
     by_contact = browser.post(SEARCH, {**form, "request_id": uuid4(), "contacts": contact.id})
     by_request = browser.post(SEARCH, {**form, "request_id": objection.id})

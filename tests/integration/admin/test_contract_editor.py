@@ -214,6 +214,18 @@ def test_preview_respects_the_filter_and_the_permission_to_view_contacts(destina
     assert not ContractDraft.objects.exists()
 
 
+def test_preview_explains_empty_values_if_nothing_matches(ann: RoleClient, destination: Destination) -> None:
+    ContactFactory.create(tenant=destination.tenant, country="")
+    condition = {"field": "country", "operator": "is_not", "value": "FR"}
+
+    def preview(**changes: str) -> str:
+        filters = rows("filters", condition | changes)
+        return text_of(fill(ann, url(destination, "selection"), preview="yes", **filters))
+
+    assert "0 of 1 match. Empty values match only with “or empty”" in preview()
+    assert "Empty values" not in preview(include_empty="on")
+
+
 def test_draft_is_private_and_can_be_discarded(ann: RoleClient, bob: RoleClient, destination: Destination) -> None:
     contract = activate(destination, filters=GERMAN)
     fill(ann, url(destination, "selection"), **rows("filters"))

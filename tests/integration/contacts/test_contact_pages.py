@@ -31,6 +31,23 @@ def use_in_contract(tenant: Tenant, key: str) -> None:
     ContractFactory.create(destination__tenant=tenant, terms=make_contract(columns=[key]).model_dump(mode="json"))
 
 
+def test_mapping_suggests_date_format_only_if_unambiguous(manager: RoleClient) -> None:
+    def suggest(first: str, second: str) -> str:
+        url = upload(manager, f"id,birthday\n1,{first}\n2,{second}\n")
+        return str(fields_of(manager.get(f"{url}mapping/"))["date_order"])
+
+    assert suggest("17.05.1980", "01.02.1990") == "dmy"
+    assert suggest("05/17/1980", "1990-02-01") == "mdy"
+    assert suggest("05/06/1980", "01/02/1990") == "ymd"
+    assert suggest("17/05/1980", "05/17/1990") == "ymd"
+
+
+def test_mapping_recognizes_abbreviated_german_headers(manager: RoleClient) -> None:
+    url = upload(manager, "Kundennr.;Notiz\nK-1;Stammkunde\n")
+    suggested = fields_of(manager.get(f"{url}mapping/"))
+    assert (suggested["id_column"], suggested["column_1"]) == ("Kundennr.", "notes")
+
+
 def test_upload_is_mapped_previewed_confirmed_and_remembered(manager: RoleClient, tenant: Tenant) -> None:
     url = upload(manager, CRM_FILE)
     suggested = fields_of(manager.get(f"{url}mapping/"))

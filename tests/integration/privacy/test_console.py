@@ -64,6 +64,9 @@ def test_only_confirmed_contacts_are_erased(recipient: Recipient, officer: RoleC
     page = text_of(officer.post(SEARCH, {"external_id": ID}))
     assert all(name in page for name in (ID, "spouse", "duplicate"))
     form = {"external_id": ID, "request_id": uuid.uuid4(), "contacts": duplicate.id, "kind": "Erasure"}
+    assert "confirm that it cannot be undone" in text_of(officer.post(SEARCH, form))
+    assert Contact.objects.filter(external_id=ID).exists()
+    form["confirms_erasure"] = "on"
     unrelated = Contact.objects.get(external_id="000004")
     assert officer.post(SEARCH, form | {"contacts": unrelated.id}).status_code == 400
     for _ in range(2):  # a double click
@@ -114,7 +117,8 @@ def test_pages_check_permission_and_tenant(recipient: Recipient, officer: RoleCl
     user.user_permissions.add(Permission.objects.get(codename="view_privacyrequest"))
     reader = signed_in(user)
     outsider = signed_in(UserFactory.create(tenants=[other], role="Privacy officers"))
-    assert reader.post(SEARCH, {"external_id": ID, "request_id": uuid.uuid4(), "kind": "Erasure"}).status_code == 403
+    erasure = {"external_id": ID, "request_id": uuid.uuid4(), "kind": "Erasure", "confirms_erasure": "on"}
+    assert reader.post(SEARCH, erasure).status_code == 403
     dismiss = f"partners/{recipient.destination.id}/dismiss"
     for action in ("", "lift/", "erase/", f"{dismiss}-notice/", f"{dismiss}-removal/"):
         assert reader.post(page + action, {"reason": "x"}).status_code == 403

@@ -118,6 +118,7 @@ def test_dump_contains_no_value_after_erasure(stack: Stack, partner: PartnerAcco
         "email": FORMER_ADDRESS,
         "external_id": PERSON["external_id"],
         "kind": "Erasure",
+        "confirms_erasure": "on",
         "request_id": uuid.uuid4(),
     }
     page = officer.post("/admin/privacy-requests/search/", form)["Location"]
@@ -161,7 +162,12 @@ def test_erasure_cleans_drafts_and_lists_contracts_with_personal_values(
     ContractFactory.create(destination=recipient.destination, account=partner, active=True, terms={"filters": [phones]})
     ContractDraft.objects.create(destination=recipient.destination, base_version=2, changes={"filters": [phones]})
     officer = signed_in(UserFactory.create(tenants=[recipient.tenant], role="Privacy officers"))
-    form = {"external_id": PERSON["external_id"], "kind": "Erasure", "request_id": uuid.uuid4()}
+    form = {
+        "external_id": PERSON["external_id"],
+        "kind": "Erasure",
+        "confirms_erasure": "on",
+        "request_id": uuid.uuid4(),
+    }
 
     page = text_of(officer.post("/admin/privacy-requests/search/", form, follow=True))
 

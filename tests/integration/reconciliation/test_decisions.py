@@ -88,7 +88,7 @@ def test_unproved_outcome_requires_a_recorded_justification() -> None:
     assert reload(job).status == Status.OUTCOME_UNKNOWN
     assert decisions.reconcile(job, justification="I saw the file myself") is DecisionResult.RECORDED
     detail = str(get_event(job, EventKind.RECONCILED).detail)
-    assert "[The evidence proves OutcomeUnknown. I saw the file myself]" in detail
+    assert "[The evidence proves neither outcome. I saw the file myself]" in detail
 
 
 def test_proved_outcome_needs_no_justification() -> None:

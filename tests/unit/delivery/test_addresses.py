@@ -74,7 +74,7 @@ def test_resolve_returns_only_allowed_addresses(monkeypatch: pytest.MonkeyPatch)
 
 def test_resolve_error_names_the_rejected_address(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(socket, "getaddrinfo", fake_resolver("10.0.0.1"))
-    with pytest.raises(AddressError, match=r"10\.0\.0\.1"):
+    with pytest.raises(AddressError, match=r"10\.0\.0\.1.*EXPORT_ALLOWED_NETWORKS"):
         resolve("partner.example", 22, (), 5)
 
 
