@@ -31,7 +31,7 @@ ROLE_OF_COMMAND = {
     "audit_exports": "auditor",
     "remove_expired": "retention",
 }
-"""All other commands use the role `api`."""
+"""The database role of each command. Commands that are not listed use `api`."""
 
 LAUNCHERS = {"devstack", "demo", "run", "serve"}
 """Commands that only start other processes, and therefore do not load the application."""

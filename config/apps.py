@@ -14,7 +14,10 @@ class ConsoleAdminConfig(SimpleAdminConfig):
     default_site = "exports.admin.site.ConsoleSite"
 
     def ready(self) -> None:
-        """Create the user roles after migrations, and load the pages if needed: they take a third of startup time."""
+        """Load the console's pages if this process serves them, and arrange for migrations to create user roles.
+
+        Other processes skip the pages, because loading them takes a third of the startup time.
+        """
         from exports.access import create_groups  # noqa: PLC0415 - requires loaded apps
 
         super().ready()

@@ -18,7 +18,7 @@ from redis.retry import Retry
 logger = logging.getLogger(__name__)
 
 TIMEOUT_SECONDS = 0.5
-"""Short, because one request uses the cache several times."""
+"""The Redis timeout. It is short because one request uses the cache several times."""
 SENTINEL_PORT = 26379
 
 
@@ -43,11 +43,13 @@ def _get_client(url: str, master_name: str) -> Redis:
 
 
 class SharedCache(BaseCache):
-    """Redis, with a per-process fallback so that requests still succeed while Redis is down, full or read-only.
+    """A Redis cache that falls back to process memory while Redis is down, full or read-only.
 
-    The fallback holds only the writes that Redis rejected, and takes precedence: a full Redis still serves reads, and
-    its stale values would otherwise disable the lock-out. A deletion that Redis rejected hides the key from this
-    process for five minutes, and is retried whenever the key is read.
+    The fallback holds only the writes that Redis rejected. It is read first, because a full Redis still serves stale
+    values, which would disable the lock-out.
+
+    If Redis rejects a deletion, the key is hidden from this process for five minutes. The deletion is retried whenever
+    the key is read.
     """
 
     def __init__(self, url: str, params: dict[str, Any]) -> None:

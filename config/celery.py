@@ -34,7 +34,7 @@ TASK_MODULES = {"worker": "exports.tasks", "acknowledger": "reconciliation.tasks
 """The module with the non-periodic tasks of each role. Autodiscovery would import all of them in every process."""
 
 MAX_CLOCK_SKEW_SECONDS = 900.0
-"""Added to each periodic task's expiry time, which is set by beat's clock but compared with the worker's."""
+"""The allowed difference between the clocks of beat and a worker. It is added to each periodic task's expiry time."""
 
 logger = logging.getLogger(__name__)
 app = Celery("contact-exports")

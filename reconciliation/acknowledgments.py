@@ -1,6 +1,6 @@
 """Collects partners' acknowledgments and rejections as evidence (I6).
 
-A response proves a delivery only if it appeared afterwards, in that delivery's folder, and is unambiguous.
+To prove a delivery, a response must be unambiguous, be in that delivery's folder, and appear after the delivery.
 """
 
 import re
@@ -36,9 +36,9 @@ from exports.states import EventKind, Status
 from reconciliation.managers import outcomes
 
 MAX_EXPORTS_PER_POLL: Final = 500
-"""Above this limit, each poll checks a random sample, so that no export is starved."""
+"""The maximum number of exports that one poll checks. If more are waiting, a random sample prevents starvation."""
 MAX_RESPONSE_BYTES: Final = 16_384
-"""Larger response files are not searched for hashes."""
+"""The size of the largest response file that is searched for hashes."""
 COLLECTOR: Final = "rule:acknowledgment"
 """The actor recorded in the events that this module writes."""
 
@@ -47,7 +47,7 @@ _HASH: Final = re.compile(rb"(?<![0-9A-Za-z])[0-9A-Fa-f]{64}(?![0-9A-Za-z])")
 
 @dataclass(frozen=True, slots=True)
 class AwaitedResponse:
-    """A response file to poll for, and the delivery that it would concern."""
+    """An expected acknowledgment or rejection file, and the delivery that it belongs to."""
 
     job: ExportJob
     case: Case
@@ -55,7 +55,11 @@ class AwaitedResponse:
 
 
 def find_unacknowledged(destination_id: UUID) -> list[ExportJob]:
-    """Return all unknown outcomes, and the completed exports whose own contract version still allows a response."""
+    """Return the exports that the partner may still acknowledge or reject.
+
+    Exports with an unknown outcome are always included. A completed export is included while its contract version still
+    allows a response.
+    """
     version_ids: dict[tuple[int, bool], list[str]] = defaultdict(list)
     for version_id in DestinationContract.objects.filter(destination_id=destination_id).values_list("id", flat=True):
         contract = find_contract(version_id)
@@ -74,7 +78,7 @@ def find_unacknowledged(destination_id: UUID) -> list[ExportJob]:
 
 
 def list_awaited_responses(jobs: list[ExportJob], now: datetime) -> dict[Account, list[AwaitedResponse]]:
-    """Return the unrecorded responses to these exports, by the account that each export was delivered to.
+    """Return the responses that these exports still await, grouped by the SFTP account of the delivery.
 
     Args:
         jobs: The result of `find_unacknowledged`.
@@ -90,7 +94,7 @@ def list_awaited_responses(jobs: list[ExportJob], now: datetime) -> dict[Account
 
 
 def collect_responses(session: SftpSession, responses: list[AwaitedResponse]) -> None:
-    """Stat the response files that are awaited in the session's account, and record those found as evidence."""
+    """Check the server for the awaited responses, and record each response found as evidence."""
     by_folder: dict[str, list[AwaitedResponse]] = defaultdict(list)
     for response in responses:
         by_folder[response.file.folder].append(response)
@@ -110,9 +114,10 @@ def _has_response(**fields: object) -> Exists:
 
 
 def _list_awaited(job: ExportJob, case: Case, now: datetime) -> Iterator[ResponseFile]:
-    """Yield the responses that are not recorded yet.
+    """Yield the responses that an export still awaits.
 
-    A disappearance counts only for a file that was published, and only until the deadline: later it may be a cleanup.
+    Some partners respond by removing a file. A removal counts only if the file was published and the acknowledgment
+    deadline has not passed. A later removal may be a routine cleanup.
     """
     cutoff = now - timedelta(hours=case.contract.acknowledgment_hours)
     is_in_time = job.delivery_authorized_at is not None and job.delivery_authorized_at > cutoff
@@ -162,7 +167,10 @@ def _read_hashes(session: SftpSession, awaited: AwaitedResponse, stat: StatResul
 
 
 def _is_stale(session: SftpSession, awaited: AwaitedResponse, hashes: set[str]) -> bool:
-    """Return whether the response predates the delivery, and has not been rewritten with the delivery's hash since."""
+    """Return whether a response file is left over from before the delivery.
+
+    The file is not stale if the partner has since rewritten it with the hash of the delivered file.
+    """
     case = awaited.case
     file = awaited.file
     announced = next((each for each in case.evidence if isinstance(each, AboutToPublish)), None)
@@ -175,7 +183,10 @@ def _is_stale(session: SftpSession, awaited: AwaitedResponse, hashes: set[str]) 
 
 
 def _is_for_namesake(awaited: AwaitedResponse, hashes: set[str]) -> bool:
-    """Return whether an ambiguous response belongs to another delivery of the same name, by hash or by recency."""
+    """Return whether an ambiguous response belongs to another delivery with the same file name.
+
+    If the response contains hashes, they identify the delivery. Otherwise it belongs to the most recent delivery.
+    """
     if hashes:
         return awaited.case.files[0].sha256 not in hashes
     others = _find_other_candidates(awaited)
@@ -183,7 +194,7 @@ def _is_for_namesake(awaited: AwaitedResponse, hashes: set[str]) -> bool:
 
 
 def _find_binding(awaited: AwaitedResponse, hashes: set[str]) -> Binding:
-    """Return whether a response identifies this attempt, the original export, or only the delivery key (I8)."""
+    """Return what a response identifies: this attempt, the original export, or only the delivery key (I8)."""
     case = awaited.case
     others = {file.sha256 for other in _find_other_candidates(awaited) if (file := read_expected_file(other))}
     own_hash = case.files[0].sha256
@@ -195,9 +206,10 @@ def _find_binding(awaited: AwaitedResponse, hashes: set[str]) -> Binding:
 
 
 def _find_other_candidates(awaited: AwaitedResponse) -> QuerySet[ExportJob]:
-    """Return the other deliveries that the response could concern.
+    """Return the other deliveries that a response could refer to.
 
-    Under a reusable name these are all later deliveries, and earlier ones whose own response may still arrive.
+    If the contract reuses file names, these include all later deliveries of the same name. They also include earlier
+    deliveries that still await a response.
     """
     job = awaited.job
     contract = awaited.case.contract
@@ -210,7 +222,10 @@ def _find_other_candidates(awaited: AwaitedResponse) -> QuerySet[ExportJob]:
 
 
 def complete_if_proved(job: ExportJob) -> None:
-    """Complete an unknown outcome whose evidence proves the delivery, if its contract allows that."""
+    """Change an export from OutcomeUnknown to Completed if the evidence proves delivery.
+
+    The export's contract must allow automatic reconciliation.
+    """
     case = load_case(job)
     if case is None:
         return

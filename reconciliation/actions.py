@@ -133,7 +133,7 @@ def correct_outcome(decision: Decision) -> DecisionResult:
 
 
 def list_failure_reasons(job: ExportJob, status: Status) -> tuple[FailureReason | None, ...]:
-    """Return the failure reasons that a correction to `status` may record. Completed allows only None."""
+    """Return the valid failure reasons for a correction to `status`. For Completed, the only valid value is None."""
     if status is Status.COMPLETED:
         return (None,)
     return (FailureReason.NOT_DELIVERED, *((FailureReason.ORIGINAL_DELIVERED,) if job.replaces_job_id else ()))
@@ -155,7 +155,7 @@ def append_record(job_id: UUID, attempt_id: UUID, record: UserEvidence) -> bool:
 
 
 def find_other_replacement(job: ExportJob) -> ExportJob | None:
-    """Return another replacement of the same original that is in progress or may have been delivered."""
+    """Return another replacement of the same original, if it is in progress or may have been delivered."""
     others = ExportJob.objects.filter(tenant_id=job.tenant_id, replaces_job_id=job.replaces_job_id)
     ended = (Status.CANCELED, Status.REJECTED, Status.STOPPED, Status.FAILED)
     return others.exclude(id=job.id).exclude(status__in=ended).first()
@@ -167,7 +167,10 @@ def find_export(tenant_id: UUID, job_id: UUID) -> ExportJob | None:
 
 
 def evaluate_for_user(job: ExportJob) -> Verdict | None:
-    """Return the verdict under the rules for staff, or None if the attempt's contract or file is not on record."""
+    """Evaluate an export's evidence with the proof rules for manual reconciliation.
+
+    Return the verdict, or None if the attempt's contract or file is not recorded.
+    """
     case = load_case(job)
     return evaluate(case, Evaluator.USER) if case else None
 

@@ -45,7 +45,7 @@ STATUS_BY_GROUP: Final = {
 }
 """The status that is recorded for each group. Unclear exports are skipped."""
 PROVED: Final = frozenset({Group.DELIVERED, Group.NOT_DELIVERED})
-"""The groups whose status the evidence proves. NAMED and MISSING need the user's explicit confirmation."""
+"""The groups whose outcome is proved by evidence. NAMED and MISSING need the user's explicit confirmation."""
 
 # Results of items that were not reconciled. The result of a reconciled item is its new status.
 SKIPPED = "Skipped"
@@ -54,7 +54,10 @@ BUSY = "Busy"
 
 
 class Proposal(TypedDict):
-    """The JSON stored with a bulk item: its classification, the state that was classified, and its list entry."""
+    """The JSON stored with each item of a bulk reconciliation.
+
+    It holds the export's classification, the export's state at that time, and its entry in the partner's list.
+    """
 
     group: str
     reason: str
@@ -158,12 +161,15 @@ def _make_statement(file: ListedFile, action: BulkAction, reference: str, *, rec
 
 
 def choose_groups(action: BulkAction, groups: Sequence[Group]) -> None:
-    """Mark the items that are in none of the chosen groups as skipped."""
+    """Mark each item as skipped unless it is in one of the chosen groups."""
     action.items.exclude(proposal__group__in=groups).update(outcome=SKIPPED)
 
 
 def reconcile_item(item: BulkActionItem) -> str:
-    """Reconcile one export as proposed, and return its new status or why it is unchanged. Idempotent."""
+    """Reconcile one export as proposed. Idempotent.
+
+    Return the export's new status, or the reason why it was not changed.
+    """
     proposal: Proposal = item.proposal
     action = item.action
     job = item.job

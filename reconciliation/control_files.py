@@ -25,7 +25,7 @@ from exports.delivery.verdicts.proof_rules import find_missing_files
 
 
 def are_control_files_missing(case: Case | None) -> bool:
-    """Return whether the partner reported missing control files after the latest check or publication."""
+    """Return whether the partner has reported missing control files since they were last checked or published."""
     records = case.evidence if case and not case.is_fenced else ()
     relevant = [each for each in records if isinstance(each, PartnerStatement | Published | LaterCheck)]
     return bool(relevant) and isinstance(relevant[-1], PartnerStatement) and relevant[-1].lacks_control_files

@@ -19,11 +19,11 @@ from exports.states import EventKind, Status
 logger = logging.getLogger(__name__)
 
 MAX_REMOVALS_PER_POLL: Final = 200
-"""Limits the load on the partner's server."""
+"""The maximum number of files that one poll removes, to limit the load on the partner's server."""
 
 
 def remove_orphaned_files(session: SftpSession, contract: Contract, destination: Destination) -> None:
-    """Remove the temporary files of the tenant's ended attempts from the contract's temporary folder."""
+    """Remove leftover files from the contract's temporary folder. Only this tenant's ended attempts are cleaned up."""
     removed = 0
     for name in session.list_names(contract.temporary_folder) or {}:
         attempt_id = parse_temporary_name(contract, name)

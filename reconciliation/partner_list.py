@@ -98,7 +98,10 @@ def _read_columns(lines: list[str]) -> list[tuple[str, str, str]] | None:
 
 
 def _read_free_text(lines: list[str], wanted: frozenset[str]) -> Iterator[tuple[str, str, str]]:
-    """Yield each wanted name in free text, with its size as `ls -l` prints it or its hash as `sha256sum` does."""
+    """Yield (name, size, hash) for each wanted file name that appears in free text.
+
+    Sizes are recognized in `ls -l` output, and hashes in `sha256sum` output.
+    """
     for line in lines:
         words = [word for word in _SEPARATORS.split(line) if word]
         sha256 = next((word for word in words if _SHA256.fullmatch(word)), "")

@@ -50,11 +50,17 @@ IDLE_POLL_INTERVAL: Final = timedelta(hours=1)
 """The poll interval for all other partners."""
 SESSION_DEADLINE_SECONDS: Final = 120.0
 MIN_RETRY_DELAY: Final = timedelta(seconds=15)
-"""The first delay at an unreachable destination. Later delays are a quarter of the outage's duration."""
+"""The first delay before an unreachable destination is retried. Later delays are a quarter of the outage's length."""
 MAX_RETRY_DELAY: Final = timedelta(seconds=45)
-"""Short enough for waiting exports to be delivered within a minute of the partner's recovery."""
+"""The longest delay before an unreachable destination is retried.
+
+It is short enough for waiting exports to be delivered within a minute of the partner's recovery.
+"""
 MAX_AUTHENTICATION_RETRY_DELAY: Final = timedelta(minutes=15)
-"""Many servers block an IP address after repeated authentication failures."""
+"""The longest retry delay after an authentication failure.
+
+It is long because many servers block an IP address after repeated failures.
+"""
 HOLD_EXTENSION_MARGIN: Final = timedelta(seconds=5)
 """An outage hold is extended this long before it would expire."""
 MAX_DUE_DESTINATIONS: Final = 100
@@ -134,7 +140,10 @@ def _connect(destination: Destination, contract: Contract, outage: Hold | None, 
 
 
 def _poll_former_account(destination: Destination, responses: list[AwaitedResponse]) -> None:
-    """Collect responses from an account that the active contract no longer uses, with its last approved credential."""
+    """Collect responses from an SFTP account that the active contract no longer uses.
+
+    The connection uses the last credential that was approved for that account.
+    """
     original = responses[0].case.contract
     approved = (find_contract(version.id) for version in load_versions(destination).approved)
     contract = next((each for each in approved if each and each.account == original.account), original)
@@ -149,7 +158,7 @@ def _poll_former_account(destination: Destination, responses: list[AwaitedRespon
 
 
 def _follow_up(unknown: list[ExportJob]) -> None:
-    """Complete the unknown outcomes that are now proved, and deliver control files that were reported missing."""
+    """Complete exports whose delivery is now proved, and deliver any control files that were reported missing."""
     for job in unknown:
         complete_if_proved(job)
     cases = load_cases(unknown)

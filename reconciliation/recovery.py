@@ -41,7 +41,10 @@ MAX_ATTEMPTS_PER_RUN = 10_000
 RUN_SECONDS = 60.0
 """The time limit of a run. It equals the default lease, after which the list of expired attempts is outdated."""
 LOCK_TIMEOUT_MS = 100
-"""A cancellation holds a row for milliseconds. A row that is held longer is left to the next run."""
+"""How long recovery waits for a row lock before leaving the export to the next run.
+
+A cancellation locks a row only for milliseconds.
+"""
 RETURNED_LEASE = datetime.fromtimestamp(0, UTC)
 """The expiry time that marks a lease released by its own worker."""
 
@@ -183,7 +186,7 @@ class _Run:
         )
 
     def _resolve(self, job: ExportJob) -> Result:
-        """End a Delivering attempt from its evidence: delivered, never published, or unknown (I6)."""
+        """End a Delivering attempt. The evidence determines the outcome: delivered, not published or unknown (I6)."""
         case = load_case(job)
         if case is None:
             return self._end(job, Result.OUTCOME_UNKNOWN, "The contract of this attempt cannot be read.")

@@ -68,7 +68,7 @@ def check_remote_files(jobs: list[ExportJob], observed_by: str) -> None:
 
 
 def _check_destination(jobs: list[ExportJob], observed_by: str) -> None:
-    """Check the files of one destination. Stop at the first missing response; the next run retries."""
+    """Check the files of one destination. If the server stops responding, leave the remaining files to the next run."""
     session = contract = None
     try:
         for job in jobs:
@@ -105,7 +105,10 @@ def _check_destination(jobs: list[ExportJob], observed_by: str) -> None:
 
 
 def _announce(job: ExportJob, record: AboutToPublish, observed_by: str) -> bool:
-    """Record a temporary file, then check for a fence: an export that begins fencing later will remove the file."""
+    """Record that a temporary file is about to be published. Return False if the attempt has been fenced.
+
+    The record is written before the check, so that an export that starts fencing later finds and removes the file.
+    """
     _append(job, record, observed_by)
     case = load_case(job)
     return case is not None and not case.is_fenced

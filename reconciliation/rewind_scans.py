@@ -31,11 +31,14 @@ from exports.states import Status, derive_delivery_key
 
 SCAN_SECONDS = 60.0
 LEASE = timedelta(minutes=3)
-"""After this time, another worker repeats an unfinished search."""
+"""The duration of a worker's lease on a search. After it expires, another worker repeats the search."""
 
 
 def create_scans() -> None:
-    """Request a search of every server that has not been searched under its active contract since the rewind."""
+    """Request a search of each partner's server.
+
+    A server is skipped if it has already been searched since the rewind, using the active contract.
+    """
     if rewind := find_open_rewind():
         missing = find_scanned_destinations().exclude(id__in=rewind.scans.values("destination_id"))
         scans = [RewindScan(rewind=rewind, destination=destination) for destination in missing]
@@ -102,7 +105,10 @@ def _search_under(contract: Contract | None, scan: RewindScan) -> tuple[set[str]
 
 
 def _list_locations(contract: Contract) -> list[tuple[str, str]]:
-    """Return the folder and name pattern of data files, and of the files that may remain after their collection."""
+    """Return the (folder, name pattern) pairs to search.
+
+    Control files and response files are included, because they may remain after the data file has been collected.
+    """
     pattern = contract.file_name
     return [
         (contract.folder, pattern),
@@ -112,7 +118,10 @@ def _list_locations(contract: Contract) -> list[tuple[str, str]]:
 
 
 def _predict_names(scan: RewindScan, contract: Contract) -> list[str]:
-    """Return the file names of unfinished exports and missed runs, if their delivery keys alone determine them."""
+    """Return the expected file names of unfinished exports and missed runs.
+
+    The list is empty if the contract's name pattern depends on anything other than the delivery key.
+    """
     if not set(list_parts(contract.file_name)) <= {"key"}:
         return []
     jobs = ExportJob.objects.filter(destination_id=scan.destination_id, status__in=UNFINISHED)
@@ -123,7 +132,7 @@ def _predict_names(scan: RewindScan, contract: Contract) -> list[str]:
 
 
 def _filter_unrecorded(names: Iterable[str], scan: RewindScan, contract: Contract) -> set[str]:
-    """Return the names that match the contract's pattern and that no completed export accounts for."""
+    """Return the file names that match the contract's pattern but do not belong to a completed export."""
     days = {name: parsed.day for name in names if (parsed := parse_name(contract.file_name, name))}
     completed = ExportJob.objects.filter(status=Status.COMPLETED, expected_file_name__in=days)
     if "key" not in list_parts(contract.file_name):  # Keys are unique even among destinations that share a folder.

@@ -7,9 +7,9 @@ from celery import shared_task
 from reconciliation import polling
 
 CYCLE_EXPIRY_SECONDS = 2.0
-"""The interval of the periodic job, so that at most one cycle is queued."""
+"""The expiry time of a queued poll cycle. It equals the periodic job's interval, so at most one cycle is queued."""
 POLL_EXPIRY_SECONDS = 10.0
-"""A poll that has not started by then is dropped. Its destination remains due."""
+"""The time after which a queued poll is dropped. Its destination remains due."""
 
 
 @shared_task(name="reconciliation.poll_due_destinations", ignore_result=True)

@@ -25,9 +25,9 @@ def find_waiting_exports(destination_id: UUID | OuterRef) -> QuerySet[ExportJob]
 
 
 def release_waiting_exports(session: SftpSession, destination_id: UUID, contract: Contract) -> None:
-    """End the holds that no longer apply, and the hold of the oldest export whose name is free.
+    """Release the oldest waiting export whose file name is now free, and end any obsolete holds.
 
-    Releasing one export per poll spares the others a claim that would find the name taken again.
+    Only one export is released per poll, because the others would find the name taken again.
     """
     jobs = ExportJob.objects.filter(destination_id=destination_id)
     is_busy = jobs.filter(status__in=(Status.RUNNING, Status.DELIVERING)).exists()

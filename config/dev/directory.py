@@ -21,7 +21,10 @@ STANDARD_PORTS = frozenset({22, 2022, 2222, 5432, 5433, 5671, 5672, 6379, 6380, 
 
 CONSOLE_PORTS = range(8000, 8100)
 SETTINGS_FILE = "settings.env"
-"""Exists only in the directory of `make run`, whose data must never be deleted or mixed with sample data."""
+"""The settings file of `make run`.
+
+Its presence marks a real installation, whose data must never be deleted or mixed with sample data.
+"""
 
 _STATE_FILE = "passwords-and-ports.json"
 _START_SECONDS = 120  # PostgreSQL may have to replay its WAL after a crash.
@@ -38,7 +41,7 @@ def is_listening(port: int) -> bool:
 def is_ready(host: str, port: int) -> bool:
     """Return whether the web process at this address reports that all servers and processes are up.
 
-    A database rewind is ignored, because its review needs the installation to start.
+    A database rewind is ignored, because the installation must be running before the rewind can be reviewed.
     """
     with (
         contextlib.suppress(OSError, ValueError),
@@ -95,7 +98,10 @@ class StackDirectory:
 
     @property
     def env_file(self) -> Path:
-        """The file with the servers' connection settings. Each start deletes it until the servers are ready."""
+        """The file with the servers' connection settings.
+
+        It is deleted at startup and rewritten once they are ready.
+        """
         return self.path / "env"
 
     def get_password(self, name: str, make: Callable[[], str] = secrets.token_hex) -> str:

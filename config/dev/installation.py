@@ -84,7 +84,10 @@ def _load_settings(directory: StackDirectory) -> None:
 
 
 def _choose_address() -> tuple[str, int]:
-    """Return a free address for the console. Any port will do unless a proxy or the user expects a particular one."""
+    """Return the host and port for the console.
+
+    A free port is chosen automatically unless WEB_BIND or PUBLIC_URL is set.
+    """
     host, _, port = Environment().web_bind.rpartition(":")
     is_fixed = read_variable("WEB_BIND") or read_variable("PUBLIC_URL")
     with socket.create_server((host, int(port))) if is_fixed else listen_on_free_port(CONSOLE_PORTS) as listener:

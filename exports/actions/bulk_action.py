@@ -44,7 +44,7 @@ BATCH_SIZE = 200
 MAX_BATCH_SECONDS = 5.0
 """The time after which a batch ends and releases its lease."""
 LEASE = timedelta(seconds=30)
-"""Must exceed MAX_BATCH_SECONDS plus the lock timeout."""
+"""The duration of a worker's lease on a bulk action. It must exceed MAX_BATCH_SECONDS plus the lock timeout."""
 MAX_RUN_SECONDS = 20.0
 """The time limit of one task. The next task starts within a second."""
 
@@ -107,7 +107,7 @@ def _derive_request_id(action: BulkAction, job_id: UUID) -> UUID:
 _INSERT_ITEMS = """
     INSERT INTO bulk_action_items (action_id, job_id, proposal)
     SELECT %(action_id)s::uuid, unnest(%(job_ids)s::uuid[]), '{}'"""
-"""Avoids building thousands of model instances while the user waits."""
+"""Inserts a bulk action's items in raw SQL, to avoid building thousands of model instances while the user waits."""
 
 
 def plan(

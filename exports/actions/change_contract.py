@@ -82,7 +82,7 @@ class ApprovalResult(Enum):
     SUPERSEDED = auto()
     """A later version exists. Only the latest version can be approved or declined."""
     SAME_PERSON = auto()
-    """The approver wrote this version, or an unapproved version that it is based on."""
+    """The approver wrote this version, or wrote an earlier unapproved version on which this version is based."""
     BASELINE_NOT_CHOSEN = auto()
     """The change affects the delta baseline, and the approver confirmed none of the valid choices."""
     NOT_TESTED = auto()

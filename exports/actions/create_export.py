@@ -129,7 +129,10 @@ def create_export(
 
 
 def get_cancellation_window(destination: Destination, *, from_console: bool = False) -> int:
-    """Return how many seconds a new export waits so that it can be canceled. The default applies without a contract."""
+    """Return the number of seconds that a new export waits so that it can be canceled.
+
+    If the destination has no active contract, return the default.
+    """
     name = "console_cancellation_seconds" if from_console else "cancellation_seconds"
     terms = destination.active_contract.terms if destination.active_contract else {}
     return int(terms.get(name, Contract.model_fields[name].default))

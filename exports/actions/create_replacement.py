@@ -66,7 +66,7 @@ class ReplacementRequest:
     decided_by: str
     reason: str
     answers: Answers | None
-    """None is accepted only if the records prove that nothing was sent."""
+    """The approver's answers about the risk of a duplicate. May be None only if the records prove nothing was sent."""
     overwrite_agreement_ref: str | None = None
     job_id: UUID | None = None
     from_console: bool = False
@@ -127,9 +127,10 @@ Replacement = (
 
 
 def create_replacement(request: ReplacementRequest) -> Replacement:
-    """Create a replacement. If the request names an earlier replacement, its original is replaced.
+    """Create a replacement for a failed or unknown export.
 
-    The caller must check that `decided_by` may approve replacements in this tenant.
+    If the requested export is itself a replacement, the original export is replaced instead. The caller must check that
+    `decided_by` may approve replacements in this tenant.
     """
     original = find_original(request.tenant_id, request.replaced_job_id)
     if original is None:
@@ -162,7 +163,10 @@ def find_refusal(job: ExportJob) -> str:
 
 
 def list_objections(original: ExportJob, answers: Answers) -> tuple[str, ...]:
-    """Return a message for each risk of a duplicate delivery that the answers or the original's status show."""
+    """Return a message for each risk of a duplicate delivery.
+
+    The risks are derived from the approver's answers and the original export's status.
+    """
     is_unreconciled = original.status == Status.OUTCOME_UNKNOWN
     statements = {
         "The first attempt may still deliver its file.": answers.original_may_still_upload.yes,

@@ -7,7 +7,10 @@ from exports.models import Dismissal, ExportJob
 from exports.states import Status
 
 DISMISSIBLE_STATUSES: Final = frozenset({Status.FAILED, Status.OUTCOME_UNKNOWN, Status.COMPLETED})
-"""A completed export needs attention if later evidence contradicts its delivery."""
+"""The statuses in which an export can be dismissed.
+
+Completed is included because later evidence may contradict the delivery.
+"""
 
 
 def dismiss_export(job_id: UUID, *, recorded_by: str, reason: str, undo: bool = False) -> bool:

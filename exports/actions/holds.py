@@ -18,12 +18,15 @@ if TYPE_CHECKING:
 
 
 MANUALLY_ENDED_CAUSES = frozenset({HoldCause.PAUSED, HoldCause.FROZEN, HoldCause.GUARD, HoldCause.UNREACHABLE})
-"""Users cannot end a capacity hold, because it would be reopened immediately."""
+"""The causes of holds that users can end. Capacity holds are excluded, because they would reopen immediately."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class PauseRequest:
-    """A request to pause a tenant or destination, or with neither to freeze all exports. `id` becomes the hold's ID."""
+    """A request to pause a tenant or a destination.
+
+    If neither is given, all exports are frozen. `id` becomes the hold's ID.
+    """
 
     id: UUID
     created_by: str
@@ -40,7 +43,7 @@ class PauseRequest:
 
 @dataclass(frozen=True, slots=True)
 class HoldOpened:
-    """The hold was recorded by this request or an earlier submission of it, and may have ended since."""
+    """The hold is recorded. If the request was a replay, the hold may already have ended."""
 
     hold: Hold
 
@@ -104,7 +107,10 @@ def end_hold(request: EndHoldRequest) -> HoldEnded | AlreadyEnded | NotEndable:
 
 
 def send_now(job: ExportJob, requested_by: str) -> bool:
-    """End a queued export's wait for its start time, and return whether it was waiting. Other holds still apply."""
+    """Let a queued export start before its start time. Other holds still apply.
+
+    Return whether the export was waiting for its start time.
+    """
     if job.status != Status.QUEUED:
         return False
     delay = Hold.objects.filter(job_id=job.id, cause=HoldCause.DELAYED, ended_at=None)

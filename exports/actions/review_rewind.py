@@ -30,7 +30,9 @@ def send_item(rewind: DatabaseRewind, item: ReviewItem, actor: str) -> None:
 
 
 def drop_item(rewind: DatabaseRewind, item: ReviewItem, actor: str) -> None:
-    """Cancel an export, or record a missed run without an export. Idempotent.
+    """Record that a reviewed item must not be sent. Idempotent.
+
+    An export is canceled. A scheduled run is recorded as missed.
 
     Raises:
         ReviewError: The cancellation was not recorded.

@@ -33,19 +33,28 @@ class InvalidLinkError(ExportError):
 
 
 class UnconfirmedAccountError(ExportError):
-    """The inviter may control this account. An owner must confirm its email address before it gets more access."""
+    """An owner must confirm the account's email address before the account gets more access.
+
+    Until then, the account may be controlled by the user who sent the invitation.
+    """
 
 
 @dataclass(frozen=True, slots=True)
 class InvitationLink:
-    """A valid invitation link. The inviter sees only the link to copy, never the link that is emailed."""
+    """A valid invitation link.
+
+    An invitation has two links: one is emailed, and one is shown for copying. The inviter never sees the emailed link.
+    """
 
     invitation: Invitation
     is_emailed: bool
 
     @property
     def confirms_address(self) -> bool:
-        """Whether the new account gets the invited address. Owners are trusted, as they can set any address."""
+        """Whether the invited email address is assigned to the new account.
+
+        This is true if the link was emailed or the inviter is an owner. Owners can set any address anyway.
+        """
         return self.is_emailed or self.invitation.invited_by.is_superuser
 
 
@@ -68,7 +77,7 @@ class Access:
         return cls(list(invitation.roles.all()), list(invitation.tenants.all()), invitation.is_owner)
 
     def includes(self, other: Self) -> bool:
-        """Return whether `other` adds no role, tenant or ownership to this access."""
+        """Return whether this access includes all the roles, tenants and ownership of `other`."""
         return (
             set(other.roles) <= set(self.roles)
             and set(other.tenants) <= set(self.tenants)
@@ -77,7 +86,7 @@ class Access:
 
 
 def get_grantable_roles(user: User) -> QuerySet[Group]:
-    """Return the roles that contain no permission that `user` lacks."""
+    """Return the roles that `user` may grant. The user must have every permission in the role."""
     roles = Group.objects.order_by("id")
     if user.is_superuser:
         return roles

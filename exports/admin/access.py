@@ -62,7 +62,9 @@ def available_tenants(request: HttpRequest) -> list[Tenant]:
 
 
 def selected_tenant(request: HttpRequest) -> Tenant | None:
-    """Return the tenant that the posted form or else the session selects, or None for all tenants.
+    """Return the selected tenant, or None if all tenants are selected.
+
+    A tenant in the posted form takes precedence over the tenant in the session.
 
     Raises:
         Http404: The form names a tenant that the user may not access.

@@ -42,7 +42,7 @@ COUNT_CACHE_SECONDS: Final = 30
 MAX_UNDECIDED: Final = 1_000
 MAX_LISTED_EXPORTS: Final = 25
 MAX_NORMAL_WAIT: Final = timedelta(minutes=5)
-"""Without a hold, exports start within seconds. A longer wait means too few workers, or a fault."""
+"""The longest normal wait for an export without a hold. A longer wait indicates too few workers, or a fault."""
 
 
 def _list_blocked_partners(request: HttpRequest, scope: TenantScope) -> Iterator[AttentionItem]:
@@ -145,7 +145,10 @@ PROVIDERS: Final[list[Provider]] = [
     list_failed_notices,
     list_import_problems,
 ]
-"""Providers run at every refresh, so their queries must be bounded and indexed. Each checks the user's permission."""
+"""The functions that supply the items of "Needs attention".
+
+Each function checks the user's permission. They run at every refresh, so their queries must be bounded and indexed.
+"""
 
 
 @per_request
@@ -159,7 +162,10 @@ def count_items(request: HttpRequest) -> int:
 
 
 def refresh_item_count(request: HttpRequest) -> str:
-    """Count the items, and cache and return the text of the sidebar's badge. The text is empty for zero."""
+    """Count the items that need attention, and return the text of the sidebar's badge.
+
+    The text is cached. It is empty if there are no items.
+    """
     count = count_items(request)
     text = format_count(count, MAX_UNDECIDED) if count else ""
     cache.set(_get_cache_key(request), text, COUNT_CACHE_SECONDS)
@@ -193,14 +199,17 @@ def _get_cache_key(request: HttpRequest) -> str:
 
 @per_request
 def find_undecided(request: HttpRequest) -> list[UUID]:
-    """Return the IDs of up to `MAX_UNDECIDED` exports of the selected tenants that need a decision."""
+    """Return the IDs of up to `MAX_UNDECIDED` exports that need a decision, within the selected tenants."""
     if not request.user.has_perm("exports.view_exportjob"):
         return []
     return find_attention(selected_scope(request), MAX_UNDECIDED)
 
 
 def list_items(request: HttpRequest, max_exports: int) -> list[AttentionItem]:
-    """Return the providers' errors, then the oldest exports that need a decision, then the providers' other items."""
+    """Return the items of "Needs attention" in display order.
+
+    Errors from `PROVIDERS` come first, then the oldest exports that need a decision, then all remaining items.
+    """
     jobs = ExportJob.objects.select_related("destination").filter(any_of("id", find_undecided(request)))
     exports = []
     for row in build_rows(request, list(jobs.order_by("created_at", "id")[:max_exports])):
@@ -221,14 +230,14 @@ def list_items(request: HttpRequest, max_exports: int) -> list[AttentionItem]:
 
 
 class AttentionView(ConsoleView):
-    """Lists every item with its action."""
+    """Lists every item that needs attention, each with an action button."""
 
     permission_required = "exports.view_exportjob"
     template_name = "admin/exports/attention.html"
     title = gettext_lazy("Needs attention")
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the items."""
+        """Add the items to the context."""
         return super().get_context_data(
             items=list_items(self.request, MAX_LISTED_EXPORTS),
             attention_count=refresh_item_count(self.request),

@@ -100,7 +100,7 @@ def describe_condition(condition: Condition, fields: Fields) -> str:
 
 
 def describe_format(column: Column) -> str:
-    """Return a column's format, with its text or words if it has any."""
+    """Return the label of a column's format, followed by the column's `value` if it is set."""
     label = FORMAT_LABELS[column.format]
     return f"{label} “{column.value}”" if column.value else label
 
@@ -149,7 +149,10 @@ def _describe_value(value: object, fields: Fields) -> str:
 def list_changes(
     before: Contract | None, after: Mapping[str, Any], fields: Fields
 ) -> list[tuple[str, list[str], list[str]]]:
-    """Return (label, old lines, new lines) for each term in `after` that differs from `before`, or from its default."""
+    """Return (label, old lines, new lines) for each contract term that changed.
+
+    If `before` is None, the terms in `after` are compared with their defaults.
+    """
     changes = []
     for name, new in after.items():
         info = Contract.model_fields[name]
@@ -162,7 +165,7 @@ def list_changes(
 
 
 def describe_counts(counts: BuildCounts, fields: Fields) -> Iterator[str]:
-    """Yield one line for each kind of contact or value that a build left out or found invalid (I13)."""
+    """Yield lines that report the contacts and values that were omitted or invalid when a file was built (I13)."""
     reasons = (
         (counts.suppressed, "suppressed"),
         (counts.unmatched_invalid, "a condition tests an invalid value"),

@@ -22,7 +22,7 @@ def export_list_links(request: HttpRequest, **filters: object) -> list[tuple[str
 
 
 class ChoiceFilter(SimpleListFilter):
-    """A single-choice filter. A value in the URL that is not offered is still applied and shown as selected."""
+    """A single-choice filter. The value in the URL is applied and shown even if it is not among the choices."""
 
     def __init__(self, request: HttpRequest, params: dict[str, list[str]], model: Any, model_admin: Any) -> None:
         super().__init__(request, params, model, model_admin)

@@ -111,7 +111,10 @@ def short_text(
 
 
 def conditional(field: forms.CharField) -> forms.CharField:
-    """Mark a field that the form's `clean()` requires in some cases, so that it is not labelled as optional."""
+    """Mark a field as conditionally required, so that it is not labelled as optional.
+
+    The form's `clean()` enforces the requirement.
+    """
     field.required = False
     field.is_conditional = True  # type: ignore[attr-defined] # read by the field template
     return field

@@ -161,7 +161,10 @@ class ConsoleAdmin(_ModelAdmin):
         return request.user.has_perm(f"{self.opts.app_label}.view_{self.opts.model_name}")
 
     def get_object(self, request: HttpRequest, object_id: str, from_field: str | None = None) -> Any:
-        """Return a record. Raise Http404 if it is missing or another tenant's, where the admin would redirect."""
+        """Return a record, or raise Http404 if it is missing or belongs to another tenant.
+
+        Django's admin would redirect instead.
+        """
         if not self.has_view_permission(request):
             raise PermissionDenied
         if (record := super().get_object(request, object_id, from_field)) is None:

@@ -72,7 +72,10 @@ def _is_identifying(condition: Condition, fields: Fields) -> bool:
 
 
 def _describe(query: ContactQuery, conditions: Sequence[Condition]) -> str:
-    """Return the tested fields and a keyed hash of the selection. The audit log must not contain contact values."""
+    """Describe a selection for the audit log, which must not contain contact values.
+
+    The description consists of the fields in the conditions and a keyed hash of the selection.
+    """
     selection = json.dumps([str(query.tenant_id), [each.model_dump(mode="json") for each in conditions], query.numbers])
     fingerprint = salted_hmac(__name__, selection, algorithm="sha256").hexdigest()[:12]
     criteria = [each.field for each in conditions]

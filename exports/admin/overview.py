@@ -62,7 +62,10 @@ def overview_context(request: HttpRequest) -> dict[str, Any]:
 
 @lru_cache(maxsize=1_024)
 def _count_contacts(tenant_id: UUID, _revision: int) -> int:
-    """Count a tenant's contacts once per revision of its store: the page refreshes every few seconds."""
+    """Return the number of contacts in a tenant.
+
+    The count is cached per revision of the contact store, because the overview refreshes every few seconds.
+    """
     return Contact.objects.filter(tenant_id=tenant_id).count()
 
 

@@ -9,7 +9,7 @@ from django.utils.crypto import salted_hmac
 REQUEST_NUMBER = "request"
 """The query parameter that distinguishes a new request from a replay."""
 MAX_REQUEST_NUMBER = 1_000
-"""The exclusive upper limit of that parameter."""
+"""The exclusive upper limit of the request number in the query string."""
 
 
 def request_id_for(request: HttpRequest, action: str, subject: object) -> UUID:

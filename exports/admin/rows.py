@@ -32,7 +32,7 @@ class TypedSelect(forms.Select):
 
     @classmethod
     def for_options(cls, options_by_type: Mapping[str, Sequence[str]]) -> "TypedSelect":
-        """Return the widget for a table of the options that each field type allows."""
+        """Build the widget from a mapping of field types to their allowed options."""
         types: dict[str, list[str]] = {}
         for field_type, options in options_by_type.items():
             for option in options:

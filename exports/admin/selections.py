@@ -26,7 +26,10 @@ MAX_SHOWN_IDS: Final = 50
 
 
 def describe_selection(selection: Selection) -> list[str]:
-    """Return one line for each condition, and for the ID list and what is missing from it."""
+    """Describe a selection as lines of text.
+
+    Each condition has one line. Further lines give the length of the ID list and count any omitted entries.
+    """
     fields = get_fields(selection.tenant_id)
     try:
         lines = [describe_condition(condition, fields) for condition in get_conditions(selection)]
@@ -116,7 +119,10 @@ class SelectionForm(ActionForm):
             raise ValidationError(str(error)) from error
 
     def _get_external_ids(self, partner: Destination) -> set[str] | None:
-        """Return the listed IDs, or None for no list. A kept list stays a list even if all its contacts are gone."""
+        """Return the contact IDs to export, or None if the export is not restricted by ID.
+
+        If the user keeps the previous list and none of its contacts still exist, return an empty set rather than None.
+        """
         ids = {line.strip() for line in self.cleaned_data["external_ids"].splitlines()} - {""}
         if self.previous is not None and self.cleaned_data.get("keep_list"):
             kept = Contact.objects.filter(tenant_id=partner.tenant_id, id__in=self.previous.numbers or ())
@@ -147,11 +153,11 @@ class SelectionFormView(ConsoleFormView):
         return {"destination": self.request.GET.get("destination", ids[0] if len(ids) == 1 else None)}
 
     def get_form_kwargs(self) -> dict[str, Any]:
-        """Add the partners and the previous selection."""
+        """Pass the partners and the previous selection to the form."""
         return super().get_form_kwargs() | {"partners": self.get_partners(), "previous": self.get_previous_selection()}
 
     def post(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
-        """Show the form again, unvalidated, after a button that edits it. Otherwise submit it."""
+        """Submit the form. If the user clicked an `edit` button, apply the edit and redisplay the form instead."""
         form = self.get_form()
         if "edit" not in request.POST or form.partner is None:
             return super().post(request, *args, **kwargs)

@@ -96,7 +96,7 @@ class ConsoleSite(AdminSite):
         super().register([each for each in models if each._meta.app_label not in HIDDEN_APPS], *args, **kwargs)  # noqa: SLF001 - documented by Django
 
     def each_context(self, request: HttpRequest) -> dict[str, Any]:
-        """Add the sidebar and, while all exports are stopped, the banner."""
+        """Add the sidebar to the context, plus a banner while all exports are stopped."""
         context = {**super().each_context(request), "time_zone": timezone.get_current_timezone_name()}
         if not self.has_permission(request):
             return context

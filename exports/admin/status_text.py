@@ -28,7 +28,7 @@ from exports.queries.holds import ActiveHold, Scope, scope_of
 from exports.states import CancellationOutcome, HoldCause, Status
 
 MAX_COUNTDOWN_SECONDS = 300
-"""A later start is shown as a time."""
+"""The longest wait that is shown as a countdown. For a longer wait, the start time is shown."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -105,7 +105,10 @@ def describe_status(history: History, held: ActiveHold | None = None) -> StatusT
 
 
 def describe_page_status(history: History, held: ActiveHold | None) -> StatusText:
-    """Describe the status on an export's own pages, which also warn of a delivery lost in a database rewind."""
+    """Describe an export's status for its own pages.
+
+    Unlike `describe_status()`, this warns if a database rewind may have erased the record of a delivery.
+    """
     status = describe_status(history, held)
     if warning := _describe_lost_delivery(history):
         return replace(status, detail=f"{held.reason} {warning}" if held else warning)
@@ -180,7 +183,10 @@ def _add_contradiction(text: StatusText, history: History) -> StatusText:
 
 
 def describe_next(job: ExportJob, held: ActiveHold | None, rejections: tuple[str, ...]) -> str:
-    """Describe what happens without user action. `rejections` are the reasons why the policy will reject it."""
+    """Describe what will happen to an export if no user intervenes.
+
+    `rejections` lists any reasons why the policy will reject the export.
+    """
     match Status(job.status):
         case Status.QUEUED if rejections:
             return _("It will not be allowed: {}").format(" ".join(rejections))
@@ -244,7 +250,7 @@ CANCEL_PROMPTS: Mapping[CancellationOutcome, tuple[Promise, Promise]] = {
         gettext_lazy("Record my request"),
     ),
 }
-"""The message and button label of the cancel page, by the outcome that a request would have now."""
+"""The message and button label of the cancel page, keyed by the predicted outcome of the cancellation."""
 
 OUTCOMES: Mapping[str, Promise] = {
     CancellationOutcome.CANCELED_WHILE_QUEUED: gettext_lazy("Cancelled while waiting"),

@@ -87,7 +87,7 @@ class ConsoleMixin(PermissionRequiredMixin, ContextMixin):
 
     @cached_property
     def tenant(self) -> Tenant:
-        """The tenant of a page that works on exactly one; see `current_tenant()`."""
+        """The current tenant, for pages that require a single tenant; see `current_tenant()`."""
         return current_tenant(self.request)
 
     def get_title(self) -> str:
@@ -121,7 +121,7 @@ class ConsoleFormView(ConsoleMixin, FormView):  # type: ignore[type-arg] # gener
         return parents[-1][1] if parents else reverse("admin:index")
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the form's buttons."""
+        """Add the form's buttons to the context."""
         buttons = {"button": self.submit_label, "is_dangerous": self.is_dangerous, "back": self.get_cancel_url()}
         return buttons | super().get_context_data(**kwargs)
 

@@ -27,7 +27,7 @@ from exports.models import Client, ClientScope, ClientToken, Tenant
 LAST_USE_INTERVAL: Final = timedelta(minutes=1)
 """Limits how often a token's last use is written."""
 MAX_BODY_BYTES: Final = 1024 * 1024
-"""Enough for the longest list of contact IDs."""
+"""The maximum size of a JSON request body. It is large enough for the longest list of contact IDs."""
 
 
 class ClientTokenAuthentication(TokenAuthentication):
@@ -133,7 +133,7 @@ class ClientViewSet(GenericViewSet[Any]):
 
     @property
     def throttle_scope(self) -> str:
-        """The rate limit that applies. Cancellations have their own, so other requests cannot exhaust it."""
+        """The rate limit for this request. Cancellations have a separate limit that other requests cannot exhaust."""
         return "read" if self.request.method in SAFE_METHODS else self.throttle_scopes.get(self.action, "write")
 
     @cached_property
@@ -154,7 +154,7 @@ class ClientViewSet(GenericViewSet[Any]):
 
     @cached_property
     def tenant(self) -> Tenant:
-        """The tenant that the `tenant` query parameter names, or the client's only one."""
+        """The tenant named by the `tenant` query parameter. A client with one tenant can omit the parameter."""
         tenants = self.scope.narrow(Tenant.objects.all(), "id")
         if "tenant" in self.query:
             tenants = tenants.filter(slug=self.query["tenant"])

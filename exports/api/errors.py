@@ -14,7 +14,7 @@ from rest_framework.views import exception_handler
 logger = logging.getLogger(__name__)
 
 RETRY_AFTER_SECONDS = 5
-"""A restarting or failing-over database is back within seconds; retrying sooner only adds to its load."""
+"""The suggested retry delay after a database error. A restart or failover normally takes a few seconds."""
 
 NOT_FOUND = "The resource does not exist, or this client cannot access it."
 UNAVAILABLE = "The database is unavailable. Retry the request with the same IDs and version."

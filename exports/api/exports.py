@@ -81,7 +81,7 @@ class ExportViewSet(ClientViewSet):
     pagination_class = Pagination
 
     def find(self, job_id: str) -> ExportJob:
-        """Return an export. Raise NotFound for a malformed, unknown or another tenant's ID."""
+        """Return an export. Raise NotFound if the ID is malformed, is unknown or belongs to another tenant."""
         job = find_export(self.scope, as_uuid(job_id), actor=self.actor)
         if job is None:
             raise exceptions.NotFound
@@ -173,7 +173,7 @@ class ExportViewSet(ClientViewSet):
 
     @schema.SEND_NOW
     def send_now(self, _request: Request, job_id: str) -> Response:
-        """End an export's wait for its start time or cancellation window. Pauses and other holds still apply."""
+        """Skip an export's start time or cancellation window. Pauses and other holds still apply."""
         job = self.find(job_id)
         self.read_body(StrictSerializer)
         if holds.send_now(job, self.actor) or holds.has_skipped_delay(job, self.actor):

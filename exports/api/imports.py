@@ -170,7 +170,10 @@ class ImportViewSet(ClientViewSet):
 
     @schema.operation("confirm_import", DECISION_RESPONSES, IMPORT_ID, request=ImportConfirmation)
     def confirm(self, _request: Request, import_id: str) -> Response:
-        """Confirm a waiting import that was created through the API. It waits again if its effect has changed."""
+        """Confirm a waiting import that was created through the API.
+
+        If the import's effect has changed since the preview, it must be confirmed again.
+        """
         record = self._find(import_id, source=ImportSource.API)
         digest = self.read_body(ImportConfirmation)["preview_digest"]
         confirm_import(record, digest, self.actor)

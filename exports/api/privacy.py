@@ -113,9 +113,9 @@ class PrivacyRequestViewSet(ClientViewSet):
 
 
 def _choose_contacts(kind: str, matches: list[Match]) -> list[int] | None:
-    """Return the contacts that a request without `contacts` applies to, or None if the client must choose.
+    """Choose the contacts for a privacy request that does not list any.
 
-    An erasure cannot be undone, so it needs a single unambiguous contact.
+    Return None if the client must choose. An erasure cannot be undone, so it needs a single unambiguous contact.
     """
     if kind == RequestKind.OBJECTION:
         return [each.contact.id for each in matches]

@@ -31,7 +31,7 @@ class PrivacyRequestBody(SubjectBody):
 
 
 class MatchSerializer(serializers.Serializer[Any]):
-    """A contact that has the ID, or has or had the person's address."""
+    """A contact that matches the person by ID, or by a current or former email address."""
 
     number = serializers.IntegerField(source="contact.id")
     external_id = serializers.CharField(source="contact.external_id", allow_null=True, help_text="Null if deleted.")

@@ -24,7 +24,7 @@ class ConditionSerializer(StrictSerializer):
     include_empty = serializers.BooleanField(required=False, help_text="Also match contacts without a value.")
 
     def validate(self, attrs: dict[str, Any]) -> Condition:
-        """Return the condition, if it has the values that its operator takes."""
+        """Return the condition. Raise ValidationError if its values do not suit its operator."""
         try:
             return Condition.model_validate(attrs)
         except pydantic.ValidationError as error:

@@ -154,7 +154,7 @@ class ListQuery(PageQuery):
 
 
 class HeldSerializer(serializers.Serializer[ActiveHold]):
-    """Why a queued export waits, or the server's error while a delivery is being retried."""
+    """The reason why an export is waiting. While a delivery is being retried, the reason is the server's error."""
 
     scope = serializers.ChoiceField(choices=[scope.value for scope in Scope])
     reason = serializers.CharField(allow_null=True)
@@ -297,7 +297,7 @@ class DigitsField(serializers.IntegerField):
     """An integer written only in digits. The base class also accepts 1.0 and 1_0, which the schema does not allow."""
 
     def to_internal_value(self, data: Any) -> int:
-        """Reject any other notation."""
+        """Reject a value that is not written only in digits."""
         if not re.fullmatch("[0-9]+", str(data)):
             self.fail("invalid")
         return int(super().to_internal_value(data))

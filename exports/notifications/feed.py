@@ -19,7 +19,10 @@ from exports.sql import execute
 from exports.states import FeedKind, Status
 
 LATE_AFTER = timedelta(minutes=10)
-"""An export without a hold normally starts within seconds, or within minutes if its partner is busy."""
+"""The wait after which an export without a hold is reported as late.
+
+Exports normally start within seconds, or within minutes if the partner is busy.
+"""
 MAX_LATE_EXPORTS = 1_000
 """The maximum number of late exports reported per run."""
 

@@ -22,7 +22,10 @@ MAX_RETRY_PERIOD: Final = timedelta(days=2)
 MAX_REFUSED_EVENTS: Final = 100
 """The maximum number of events that are retried separately. Beyond this, a refused event blocks later events."""
 SLOW_RESPONSE: Final = timedelta(seconds=1)
-"""A slower response is followed by an equal delay, so that one receiver uses at most half of a worker's time."""
+"""The response time above which a receiver is throttled.
+
+The next message is delayed for as long as the response took, so one receiver uses at most half of a worker's time.
+"""
 
 
 def find_refused(subscription: Subscription) -> RefusedEvent | None:

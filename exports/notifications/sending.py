@@ -36,9 +36,9 @@ logger = logging.getLogger(__name__)
 MAX_RUN_SECONDS = 20.0
 """The time limit of one run. New events are numbered between runs."""
 LEASE = timedelta(minutes=2)
-"""Several times the timeout of one message."""
+"""The duration of a worker's lease on a subscription. It is several times the timeout of one message."""
 MAX_EVENTS_PER_MESSAGE = 10_000
-"""The limit for email and chat summaries. Further events go into the next message."""
+"""The maximum number of events in one email or chat message. Further events go into the next message."""
 MAX_LOGGED_ATTEMPTS = 20
 AUTH_BACKEND = "django.contrib.auth.backends.ModelBackend"
 _MAY_BE_DUE = """
@@ -46,7 +46,10 @@ _MAY_BE_DUE = """
         SELECT FROM subscriptions s WHERE s.is_active AND s.due_at <= clock_timestamp()
         AND (s.newest > s.cursor OR EXISTS (
             SELECT FROM refused_events r WHERE r.subscription_id = s.id AND r.due_at <= clock_timestamp())))"""
-"""A cheap check that every worker runs each second. It matches a superset of `_lease_subscription()`."""
+"""A cheap query for whether any subscription may be due. Every worker runs it once a second.
+
+It matches a superset of the rows that `_lease_subscription()` matches.
+"""
 
 
 def run() -> None:

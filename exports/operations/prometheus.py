@@ -83,7 +83,10 @@ GAUGES: dict[str, tuple[str, str, str]] = {
         GROUP BY component""",
     ),
 }
-"""For each gauge: its description, its space-separated label names, and a query for label values and the value."""
+"""Maps each gauge to (description, space-separated label names, SQL query).
+
+Each row of the query contains the label values, followed by the gauge's value.
+"""
 
 
 class Gauges(Collector):

@@ -13,7 +13,7 @@ def apply_retention() -> dict[str, int]:
 
 
 def remove_expired() -> dict[str, int]:
-    """Delete the disclosure lists and evidence whose retention period has ended, and return their numbers."""
+    """Delete expired disclosure lists and evidence, and return how many of each were deleted."""
     ((lists, evidence),) = sql.execute("SELECT * FROM exports_remove_expired()")
     removed = {"lists": lists, "evidence": evidence}
     logger.info("expired_records_removed", extra=removed)

@@ -27,14 +27,14 @@ from exports.states import EventKind, HoldCause, Status
 
 MAX_EXPORTS = 5_000
 MAX_RECENT_EVIDENCE = 5_000
-"""The number of non-routine evidence records that are checked for contradictions, newest first."""
+"""The number of recent evidence records that are checked for contradictions. Routine records are not counted."""
 MAX_RECENT_DECISIONS = 1_000
-"""The number of reconciliations, and of corrections, that are checked for later evidence, newest first."""
+"""The number of recent reconciliations that are checked for later evidence. The same limit applies to corrections."""
 MAX_WAITING = 50
-"""Queued exports counted per destination."""
+"""The maximum number of queued exports that are counted for each destination."""
 MAX_STUCK = 50
 MIN_WAIT = timedelta(seconds=30)
-"""Exports normally start within seconds, so a shorter wait is not reported."""
+"""The shortest wait that is reported. Exports normally start within seconds."""
 STUCK_AFTER = timedelta(minutes=2)
 
 
@@ -65,7 +65,7 @@ def find_open_failures(scope: TenantScope) -> QuerySet[ExportJob]:
 
 
 def _is_not_dismissed() -> Coalesce:
-    """Return the condition that the outer query's export is not currently dismissed."""
+    """Return a filter condition that excludes currently dismissed exports."""
     latest = Dismissal.objects.filter(job_id=OuterRef("id")).order_by("-id").values("is_undone")[:1]
     return Coalesce(Subquery(latest), Value(True))  # noqa: FBT003 - an SQL literal
 

@@ -71,7 +71,10 @@ def read_audit_log(scope: TenantScope, condition: Q, *, actor: str, category: st
 
 
 def _select(rows: QuerySet[Any], **columns: Any) -> QuerySet[Any]:
-    """Annotate a table with the fields of `LogLine` and its tenant as `owner`. Strings are lookups."""
+    """Annotate a queryset with the fields of `LogLine`, and with the tenant as `owner`.
+
+    Each value in `columns` is an expression or a field lookup string.
+    """
     defaults = {"at": "recorded_at", "note": "reason", "export_id": Value(None, UUIDField())}
     expressions = {name: F(each) if isinstance(each, str) else each for name, each in (defaults | columns).items()}
     annotated: QuerySet[Any] = rows.annotate(**expressions)

@@ -18,9 +18,10 @@ from exports.states import EventKind
 
 
 def load_case(job: ExportJob) -> Case | None:
-    """Return the case of the job's current attempt, under the contract that it was claimed with.
+    """Return the contract, files and evidence of the job's current attempt.
 
-    Return None if delivery was not authorized or the contract cannot be parsed.
+    The contract is the version under which the attempt was claimed. Return None if delivery was not authorized or the
+    contract cannot be parsed.
     """
     return load_cases([job])[job.id]
 
@@ -50,7 +51,10 @@ def load_cases(jobs: Sequence[ExportJob]) -> dict[UUID, Case | None]:
 
 
 def find_namesakes(job: ExportJob, contract: Contract) -> QuerySet[ExportJob]:
-    """Return the other exports authorized under the job's file name, at any destination that has used its folder."""
+    """Return the other exports that were authorized with the same file name as `job`.
+
+    The search covers every destination that has used the same host, account and folder.
+    """
     sharing = DestinationContract.objects.filter(
         terms__host__iexact=contract.host, terms__user=contract.user, terms__folder=contract.folder
     )
@@ -59,7 +63,10 @@ def find_namesakes(job: ExportJob, contract: Contract) -> QuerySet[ExportJob]:
 
 
 def build_case(job: ExportJob, contract: Contract, file: ExpectedFile, evidence: tuple[Evidence, ...] = ()) -> Case:
-    """Return the case for delivering `file`. For a replacement, include the original's file and acknowledgment."""
+    """Return the `Case` that describes the delivery of `file`.
+
+    For a replacement, it includes the original export's file and acknowledgment.
+    """
     if file.rows is None and any(control.content is ControlContent.ROW_COUNT for control in contract.control_files):
         file = replace(file, rows=AuthorizedFile.objects.get(pk=str(job.attempt_id)).rows)
     original = None

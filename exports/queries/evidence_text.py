@@ -148,7 +148,10 @@ def summarize_failure(history: History) -> str:
 
 
 def describe_contradiction(history: History) -> str:
-    """Describe the first evidence that was recorded after the outcome and contradicts it, or return an empty string."""
+    """Describe the first late evidence that contradicts the recorded outcome.
+
+    Evidence is late if it was recorded after the outcome. Return an empty string if there is no contradiction.
+    """
     transition = history.last_transition
     for event in history.events:
         record = history.evidence.get(event.id)
@@ -244,8 +247,8 @@ def _classify_stat(stat: evidence.StatResult, expected: ExpectedFile | None) -> 
 def contradicts(job: ExportJob, event: ExportAttemptEvent, record: evidence.Evidence) -> bool:
     """Return whether late evidence contradicts an export's recorded outcome.
 
-    Any sign of delivery by a superseded attempt is a contradiction. A file that is missing later is not, because
-    partners remove the files that they collect.
+    Any sign of delivery by a superseded attempt is a contradiction. The later absence of a file is not a contradiction,
+    because partners remove the files that they collect.
     """
     side = classify_evidence(record, read_expected_file(job))
     if event.attempt_id != job.attempt_id:

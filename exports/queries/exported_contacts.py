@@ -9,7 +9,10 @@ from exports.models import ExportedContacts, ExportJob
 
 
 def list_contact_numbers(job: ExportJob, *, start: int, limit: int) -> list[int]:
-    """Return up to `limit` numbers of the contacts in the authorized file, ascending from `start` (inclusive)."""
+    """Return up to `limit` contact numbers from the export's authorized file.
+
+    The numbers are in ascending order and begin at `start` (inclusive).
+    """
     if job.delivery_authorized_at is None or job.attempt_id is None:
         return []
     # The primary key starts with the part, so the index is only usable if the parts are listed.

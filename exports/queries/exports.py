@@ -60,7 +60,11 @@ def find_export(scope: TenantScope, job_id: UUID | None, *, actor: str) -> Expor
 
 
 def search_exports(rows: QuerySet[Any], text: str, scope: TenantScope) -> QuerySet[Any]:
-    """Filter by an ID, delivery key or file name (including replacements), or else by part of a partner's name."""
+    """Filter exports by a search term.
+
+    The term is matched as an ID, a delivery key or a file name, and the results include replacements. Otherwise it is
+    matched as part of a partner's name.
+    """
     ids = _find_originals(_extract_keys(text), scope) | _find_by_file_name(text.strip().rpartition("/")[2], scope)
     found = _UUID.search(text)
     if found:
@@ -95,14 +99,14 @@ def sort_by_urgency(rows: QuerySet[Any], limit: int) -> list[UUID]:
 
 
 def expand_actor_name(name: str) -> list[str]:
-    """Return the stored forms of a name that a user typed, such as `user:ann` and `client:ann` for "ann"."""
+    """Return the actor values that a name may be stored as. For "ann", these include `user:ann` and `client:ann`."""
     return [name, f"user:{name}", f"client:{name}"]
 
 
 def match_creators(name: str) -> list[str]:
-    """Return the stored forms of an actor's name that have created an export.
+    """Return the existing `created_by` values that match a name, such as `user:ann` for "ann".
 
-    There is usually one, which lets PostgreSQL read that creator's exports from an index in order.
+    Usually only one value matches, which lets PostgreSQL read that creator's exports in index order.
     """
     first, *others = (
         ExportJob.objects.filter(created_by=each)
@@ -144,7 +148,10 @@ def _find_replacements(ids: set[UUID]) -> set[UUID]:
 
 
 def _find_by_id(searched_id: UUID, scope: TenantScope) -> set[UUID]:
-    """Return the export IDs that match the ID of an export, cancellation, outbox message or HTTP request."""
+    """Return the IDs of the exports related to a searched ID.
+
+    The searched ID can identify an export, a cancellation request, an outbox message or an HTTP request.
+    """
     rows: tuple[QuerySet[Any], ...] = (
         CreationRequest.objects.filter(web_request_id=str(searched_id)),
         _filter_by_tenant(CancellationRequest.objects.filter(id=searched_id), scope),
@@ -154,7 +161,11 @@ def _find_by_id(searched_id: UUID, scope: TenantScope) -> set[UUID]:
 
 
 def _filter_by_tenant(rows: QuerySet[Any], scope: TenantScope) -> QuerySet[Any]:
-    """Filter by tenant even for an unrestricted scope, because the primary key starts with the tenant ID."""
+    """Filter rows by tenant.
+
+    The filter is added even for an unrestricted scope, so that the query can use the primary key index, which starts
+    with the tenant ID.
+    """
     if scope.tenant_ids is None:
         return rows.filter(tenant_id__in=Tenant.objects.values("id"))
     return scope.narrow(rows)

@@ -110,7 +110,10 @@ class History:
 
     @property
     def name_at_partner(self) -> str | None:
-        """The file name to ask the partner about: the temporary one if the file was collected before its rename."""
+        """The file's name as the partner saw it.
+
+        If the partner collected the file before it was renamed, this is the temporary name.
+        """
         collected = [record.collected_as for record in self.evidence.values() if isinstance(record, Published)]
         return next(filter(None, collected), self.job.expected_file_name)
 
@@ -121,7 +124,7 @@ class History:
 
     @property
     def replacement(self) -> ExportJob | None:
-        """Another replacement under the same delivery key that is in progress or may have been delivered."""
+        """Another replacement with the same delivery key, if it is in progress or may have been delivered."""
         unsent = {Status.CANCELED, Status.STOPPED, Status.REJECTED, Status.FAILED}
         return next((job for job in self.related if job.replaces_job_id and job.status not in unsent), None)
 
@@ -132,7 +135,7 @@ class History:
 
     @cached_property
     def related(self) -> list[ExportJob]:
-        """The original and the replacements under the same delivery key, without this export."""
+        """The other exports with the same delivery key, whether original or replacement."""
         original = self.job.replaces_job_id or self.job.id
         same_key = ExportJob.objects.filter(Q(id=original) | Q(replaces_job_id=original))
         return _newest(same_key.exclude(id=self.job.id), "created_at")

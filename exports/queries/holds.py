@@ -47,7 +47,7 @@ class ActiveHold:
 
 
 _PARTNER_ERRORS: Final = (HoldCause.REFUSED, HoldCause.UNREACHABLE)
-"""The holds that also explain why an authorized delivery is not progressing."""
+"""The hold causes that indicate an error at the partner. They also explain why an authorized delivery is stalled."""
 _HOLDS: Final = """
     SELECT h.*, j.id AS held
     FROM unnest(%(ids)s::uuid[], %(versions)s::int[], %(destinations)s::uuid[], %(tenants)s::uuid[])

@@ -38,10 +38,12 @@ class _Position:
 
 @dataclass(frozen=True, slots=True)
 class Keyset:
-    """An order by one or two columns, all in the same direction, the last of them unique.
+    """An ordering for keyset pagination.
 
-    `partitions` restricts the list to rows that match one of these disjoint conditions. Each is read separately and
-    the results are merged, because an index can return one partition in order, but not several.
+    It has one or two columns, sorted in the same direction. The last column must be unique.
+
+    `partitions` is a set of disjoint conditions, of which each row must match one. The partitions are read separately
+    and then merged, because an index can return only one partition in order.
     """
 
     columns: tuple[str, ...]
@@ -80,7 +82,10 @@ class Keyset:
         )
 
     def _build_condition(self, position: _Position) -> Q:
-        """Match the rows past a position, with a range on the first column for the index scan."""
+        """Return a condition that matches the rows after a position.
+
+        It includes a range on the first column, so that PostgreSQL can use an index scan.
+        """
         comparison = "lt" if self.descending is not position.backwards else "gt"
         is_past = Q()
         for column, value in zip(self.columns, position.values, strict=True):

@@ -1,4 +1,4 @@
-"""Checks whether the recorded evidence rules out a duplicate delivery by a replacement (I8)."""
+"""Checks whether the recorded evidence proves that a replacement cannot cause a duplicate delivery (I8)."""
 
 from collections.abc import Collection
 from typing import Final

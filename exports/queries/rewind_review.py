@@ -28,7 +28,10 @@ from exports.states import EventKind, Status, derive_delivery_key
 
 UNFINISHED = (Status.QUEUED, Status.RUNNING, Status.DELIVERING)
 MAX_LOST_DAYS = 14
-"""The number of lost days for which the review confirms daily sequences. Each adds a form field per partner."""
+"""The maximum number of days before a rewind whose daily sequence numbers are reviewed.
+
+Each day adds one form field per partner.
+"""
 
 
 def find_scanned_destinations() -> QuerySet[Destination]:
@@ -57,7 +60,10 @@ def list_possible_versions(destination: Destination, rewind: DatabaseRewind) -> 
 
 
 def list_missed_runs(schedule: Schedule, rewind: DatabaseRewind) -> list[datetime]:
-    """Return the schedule's due times before the freeze that have no recorded run, oldest first."""
+    """Return the times of the schedule's missed runs, oldest first.
+
+    A run was missed if it was due before the freeze and is not recorded.
+    """
     first = schedule.next_run_at
     if first is None or first > rewind.detected_at:
         return []
@@ -82,7 +88,7 @@ class PartnerState:
 
     @cached_property
     def files(self) -> dict[str, ParsedName]:
-        """The values in the name of each file found, according to the newest name pattern that matches."""
+        """Maps each file name found on the server to its parsed parts. The newest matching name pattern is used."""
         if self.scan is None or not self.scan.files:
             return {}
         files = dict.fromkeys(self.scan.files, ParsedName(key=None, day=None, number=None))
@@ -115,7 +121,7 @@ class ReviewItem:
 
     @property
     def is_absent(self) -> bool:
-        """Whether a complete scan found no file that could be this item's."""
+        """Whether a complete scan shows that this item's file is not on the partner's server."""
         scan = self.partner.scan
         is_complete = scan is not None and scan.finished_at is not None and not scan.error
         return is_complete and not self.file and not self.partner.has_unattributed_files
@@ -123,7 +129,11 @@ class ReviewItem:
 
 @dataclass(frozen=True)
 class NumberSequence:
-    """A partner's sequence numbers; for one `day` if `is_daily`. `highest_found` is 0 if the server shows none."""
+    """The state of a partner's file sequence numbers.
+
+    If `is_daily` is true, the sequence covers only `day`. `highest_found` is 0 if no numbered file was found on the
+    server.
+    """
 
     destination: Destination
     contract: Contract
@@ -212,7 +222,10 @@ class Review:
             yield NumberSequence(partner.destination, contract, day, is_daily, recorded, max(found, default=0))
 
     def _find_past_days(self, partner: PartnerState, contract: Contract) -> set[date]:
-        """Return the dates that a lost file and a future file may share. A late export keeps its original date."""
+        """Return the past dates for which a future file could reuse the sequence number of a lost file.
+
+        This can happen because a delayed export keeps its original date.
+        """
         zone = ZoneInfo(contract.time_zone)
         first = timezone.localdate(self.rewind.lost_from, zone)
         last = timezone.localdate(self.rewind.detected_at, zone)

@@ -14,7 +14,10 @@ def find_open_rewind() -> DatabaseRewind | None:
 
 @dataclass(frozen=True, slots=True)
 class DisclosureGap:
-    """A period whose exports may be unrecorded. `scans` are the tenant's partner scans that found files."""
+    """A period in which exports may have been sent without a surviving record.
+
+    `scans` lists the scans that found files at the tenant's partners.
+    """
 
     start: datetime
     end: datetime

@@ -130,5 +130,5 @@ def pagination(context: template.RequestContext, page: Page) -> dict[str, Any]:
 
 @register.inclusion_tag("components/tenant_input.html", takes_context=True)
 def tenant_input(context: template.RequestContext) -> dict[str, Any]:
-    """Bind a form to the selected tenant, so that switching tenants in another tab cannot redirect its submission."""
+    """Store the selected tenant in a form, so that switching tenants in another tab does not affect the form."""
     return {"name": TENANT_FIELD, "tenant": selected_tenant(context.request)}

@@ -105,7 +105,7 @@ class StatementForm(EvidenceForm):
     field_order = ["attempt_id", "statement", "size", "sha256", "reference", "observed_at", "note"]
 
     def explain(self, case: AttemptCase) -> str:
-        """Return the details that the statement needs in order to prove delivery under the attempt's contract."""
+        """Return help text that explains what the partner must confirm to prove delivery."""
         return str(self.help) if case.proven_status is Status.COMPLETED else case.missing_proof
 
     def make_record(self, observed_by: str) -> UserEvidence:

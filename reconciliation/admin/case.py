@@ -94,7 +94,7 @@ def _would_prove(case: Case, *, size: int | None = None, sha256: str | None = No
 
 
 def load_case(shown: ExportJob) -> AttemptCase:
-    """Load the case of an export that the user may access, without locking it."""
+    """Load an export's current attempt and evidence without locking. The caller must have checked access."""
     job = find_export(shown.tenant_id, shown.id)
     assert job is not None, "no export is ever deleted"  # noqa: S101 - it was read a moment ago
     count = count_evidence(job.id, job.attempt_id)  # counted first, so that later evidence is detected

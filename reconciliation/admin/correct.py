@@ -44,7 +44,7 @@ TITLE = gettext_lazy("Correct the record")
 
 
 class CorrectForm(CaseForm):
-    """A correction from the status that the page showed to its opposite."""
+    """The form that corrects an outcome from Completed to Failed, or from Failed to Completed."""
 
     recorded_status = forms.ChoiceField(
         widget=forms.HiddenInput(),

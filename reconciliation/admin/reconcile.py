@@ -32,7 +32,7 @@ TITLE = gettext_lazy("Reconcile")
 
 
 class ReconcileForm(CaseForm):
-    """The outcome. A reference and a reason are required unless the records prove that outcome."""
+    """The form for choosing an outcome. It requires a reference and a reason unless the evidence proves the outcome."""
 
     resolution = radio_choice(gettext_lazy("Did the file arrive?"), CHOICES)
     evidence_ref = conditional(short_text(gettext_lazy("Reference")))

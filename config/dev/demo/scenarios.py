@@ -26,7 +26,10 @@ POLL_SECONDS: Final = 0.1
 
 @dataclass(frozen=True)
 class Scenario:
-    """An export to `partner` whose `page` opens, with `hint`, once it has reached `status`."""
+    """A guided demo scenario that starts an export to `partner`.
+
+    Once the export has reached `status`, the console opens `page` and displays `hint`.
+    """
 
     label: str
     permission: str
@@ -85,7 +88,10 @@ SCENARIOS: Final = {
 
 
 def list_scenarios(request: HttpRequest) -> dict[str, Any]:
-    """Context processor. The list is lazy, because error pages must not query the database."""
+    """Add the demo scenarios to the template context.
+
+    The list is lazy, because error pages must not query the database.
+    """
     return {
         "scenarios": lambda: [(name, each, request.user.has_perm(each.permission)) for name, each in SCENARIOS.items()]
     }

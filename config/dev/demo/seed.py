@@ -47,7 +47,7 @@ _REASON = "Set up for the demo."
 _TOKEN_LIFETIME = timedelta(days=1)  # Each start of the demo issues new tokens.
 
 SAMPLE_COLUMNS = ("external_id", "email", "given_name", "family_name", "phone", "company", "country", "notes")
-"""The columns of a seeded contract whose plan lists none."""
+"""The default columns, used when the plan lists no columns for a destination."""
 
 
 def seed(plan: Mapping[str, Any]) -> dict[str, Any]:
@@ -192,7 +192,10 @@ def _propose(destination: Destination, contract: Contract, latest_number: int, *
 
 
 def _choose_secret(spec: Mapping[str, Any]) -> Secret:
-    """Return the credential for the authentication method: "password", "key", or any other value for both."""
+    """Return the credential for a destination's authentication method.
+
+    The methods "password" and "key" use only that credential. Any other method uses both.
+    """
     return Secret(
         password="" if spec["method"] == "key" else spec["password"],
         private_key="" if spec["method"] == "password" else spec["private_key"],

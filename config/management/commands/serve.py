@@ -24,7 +24,10 @@ class Command(BaseCommand):
         parser.add_argument("names", nargs="*", metavar="PROCESS", help=f"any of: {', '.join(PROCESSES)}")
 
     def handle(self, *_: Any, names: list[str], **__: Any) -> None:
-        """Serve until SIGINT or SIGTERM. A single process replaces this one, so no parent keeps the master secret."""
+        """Serve until SIGINT or SIGTERM.
+
+        If only one process is named, it replaces the current process, so that no parent keeps the master secret.
+        """
         if not set(names) <= PROCESSES.keys() or len(set(names)) < len(names):
             raise CommandError(f"Choose from these processes, each at most once: {', '.join(PROCESSES)}.")
         environment, export_settings = read_environment()

@@ -87,7 +87,7 @@ class FieldFormView(ConsoleFormView):
         return form
 
     def form_valid(self, form: FieldForm) -> HttpResponse:
-        """Save the field. A type change continues on the page of its preview."""
+        """Save the field. If its type changes, redirect to a preview of the conversion."""
         try:
             with transaction.atomic():
                 return self._change(self.field, form) if self.field else self._add(form)
@@ -126,7 +126,7 @@ class FieldFormView(ConsoleFormView):
 
 
 class DeleteFieldView(ConsoleFormView):
-    """Starts the deletion of an unused field. The user confirms it on the page of its preview."""
+    """Starts the deletion of an unused field. The user confirms the deletion on a preview page."""
 
     permission_required = "exports.change_contactfield"
     form_class = forms.Form

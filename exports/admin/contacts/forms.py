@@ -33,7 +33,7 @@ def _list_countries() -> list[tuple[str, Any]]:
 
 
 class UploadForm(forms.Form):
-    """A file and its format. A valid form has the file's `settings` and `table`."""
+    """The form for an uploaded file and its format. Validation sets the `settings` and `table` attributes."""
 
     file = forms.FileField(label=_("File"), help_text=_("CSV, or the first sheet of an Excel workbook (XLSX)."))
     mode = forms.ChoiceField(
@@ -89,7 +89,7 @@ class ParseForm(forms.Form):
 
 
 class MappingForm(ParseForm):
-    """Maps each column of a paused import to a field. A valid form has the resulting `settings`."""
+    """Maps each column of a paused import to a field. Validation sets the `settings` attribute."""
 
     def __init__(self, record: ContactImport, **kwargs: Any) -> None:
         super().__init__(**kwargs)

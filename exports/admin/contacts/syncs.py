@@ -27,7 +27,10 @@ from exports.models import DatabaseEngine, DatabaseSync, ImportMode, ImportStatu
 
 DEFAULT_PORTS: Final = {DatabaseEngine.POSTGRESQL: 5432, DatabaseEngine.MYSQL: 3306}
 SERVER_FIELDS: Final = ("engine", "host", "port", "database", "username", "tls_mode", "ca_certificate")
-"""Changing any of these could send the stored password to a different server, so it must be entered again."""
+"""The fields that identify a sync's server.
+
+Changing any of them requires the password again, so that the stored password is never sent to a different server.
+"""
 
 
 class SyncForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the type checker only
@@ -136,7 +139,10 @@ class SyncFormView(SyncMixin, ConsoleFormView):
         return {**super().get_form_kwargs(), "instance": self.sync if self.kwargs else None}
 
     def form_valid(self, form: SyncForm) -> HttpResponse:
-        """Save the sync. If it may now return different data, start a run that the user maps and previews."""
+        """Save the sync.
+
+        If the change may affect the imported data, start a run so that the user can review its mapping and preview.
+        """
         if not self.kwargs:
             form.instance.tenant = self.tenant
         with transaction.atomic():
@@ -151,7 +157,7 @@ class RunSyncView(SyncMixin, View):
     """Runs a sync on demand."""
 
     def post(self, request: HttpRequest, **_kwargs: Any) -> HttpResponse:
-        """Queue a run, which first asks for the mapping if `review` is posted."""
+        """Queue a run of the sync. If `review` is posted, the run pauses for the user to review the mapping."""
         record = start_sync(self.sync, actor_name(request.user), needs_review="review" in request.POST)
         return redirect("admin:import", record.id)
 

@@ -79,7 +79,7 @@ def _list_allowed_actions(request: HttpRequest) -> list[ExportAction]:
 
 
 def find_actions(request: HttpRequest, job: ExportJob) -> dict[str, ExportAction]:
-    """Return the actions that the user can take on an export now, by name and in `ORDER`."""
+    """Return the actions that the user can currently take on an export, keyed by name and sorted by `ORDER`."""
     offered = {action.name: action for action in _list_allowed_actions(request) if action.is_offered(job)}
     if "replace" in offered:
         offered.pop("again", None)  # that page would only lead to the replacement
@@ -100,7 +100,10 @@ def export_urls(admin_view: Callable[[View], View]) -> list[URLPattern]:
 
 
 def get_export_or_404(request: HttpRequest, job_id: str) -> ExportJob:
-    """Return an export that the user may view. A malformed, unknown or another tenant's ID raises Http404."""
+    """Return an export that the user may view.
+
+    Raise Http404 if the ID is malformed or unknown, or if the export belongs to another tenant.
+    """
     require_permission(request, "exports.view_exportjob")
     job = find_export(tenant_scope(request), as_uuid(job_id), actor=actor_name(request.user))
     if job is None:
@@ -169,7 +172,10 @@ def render_confirmation(
 
 
 def render_busy(request: HttpRequest, message: str | Promise, back: str, seconds: int) -> HttpResponse:
-    """Offer to resubmit the same request (status 503), without querying a database that may be unavailable."""
+    """Render a 503 page that offers to resubmit the request.
+
+    The page does not query the database, which may be unavailable.
+    """
     context = {
         "notice": Notice("amber", str(message)),
         "back": back,

@@ -95,7 +95,7 @@ BULK_ACTION_TYPES = {
         make_form=build_bulk_form,
     ),
 }
-"""Keyed by the name that a BulkAction stores. The reconciliation app registers its own type."""
+"""The types of bulk action, keyed by the name stored in a BulkAction. The reconciliation app adds its own type."""
 RESULTS: dict[str, Promise] = {
     **OUTCOMES,
     BUSY: gettext_lazy("Busy; nothing was changed. It can be tried again"),
@@ -174,7 +174,7 @@ def _require_all_tenants(request: HttpRequest, action: BulkAction) -> None:
 
 
 def _get_action_or_404(request: HttpRequest, action_id: UUID) -> BulkAction:
-    """Return the user's own bulk action. Another user's is treated as missing."""
+    """Return a bulk action that the user created. Other users' actions are treated as missing."""
     user = current_user(request)
     action = BulkAction.objects.filter(id=action_id, user=user).first()
     if action is None:

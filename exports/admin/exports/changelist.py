@@ -38,7 +38,10 @@ from exports.states import Status
 
 COUNTED_TABS: Final = ("in_progress", Status.OUTCOME_UNKNOWN, "failed")
 UNCOUNTED_FILTERS: Final = frozenset({"q", "destination", "created_by", "attention"})
-"""Filters that hide the tab counts: no index combines them with the status, so counting would grow with the table."""
+"""The filters for which the status tabs show no counts.
+
+No index combines these filters with the status, so counting would get slower as the table grows.
+"""
 MAX_TAB_COUNT: Final = 100
 MAX_DOWNLOAD_ROWS: Final = 50_000
 CSV_COLUMNS: Final = {
@@ -67,7 +70,7 @@ class ExportListView(ConsoleView):
     title = gettext_lazy("Exports")
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the filter, tabs, rows and bulk actions."""
+        """Add the filter, tabs, rows and bulk actions to the context."""
         request = self.request
         form = ExportFilterForm(request, request.GET)
         exports = form.get_exports_in_any_status()
@@ -114,7 +117,10 @@ def _build_tabs(counts: Counter[str]) -> Iterator[tuple[str, str, str]]:
 
 @require_safe
 def download_view(request: HttpRequest) -> HttpResponseBase:
-    """Stream all exports that match the filter as CSV, with times in UTC. Too many are refused, never truncated."""
+    """Stream all exports that match the filter as CSV, with times in UTC.
+
+    If too many exports match, the download is refused rather than truncated.
+    """
     require_permission(request, "exports.view_exportjob")
     form = ExportFilterForm(request, request.GET)
     back = HttpResponseRedirect(f"{reverse('admin:exports_exportjob_changelist')}?{request.GET.urlencode()}")

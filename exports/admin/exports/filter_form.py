@@ -31,7 +31,10 @@ TABS: Final[Mapping[str, tuple[Promise, tuple[Status, ...]]]] = {
     Status.COMPLETED: (_("Delivered"), (Status.COMPLETED,)),
     "cancelled": (_("Cancelled"), (Status.CANCELED, Status.STOPPED)),
 }
-"""The label and statuses of each tab, by the value of the `status` parameter. Any single status is valid too."""
+"""Maps each value of the `status` parameter to a tab's label and statuses.
+
+The parameter also accepts the name of any single status.
+"""
 STATUS_LABELS: Final = {key: badge.label for key, badge in BADGES.items()} | {key: tab[0] for key, tab in TABS.items()}
 
 

@@ -40,7 +40,7 @@ TITLE = gettext_lazy("Replace this export")
 
 @require_http_methods(["GET", "HEAD", "POST"])
 def replace_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
-    """Show the form, or create the replacement. A replacement is resolved to its original."""
+    """Show the form, or create the replacement. If the export is itself a replacement, replace its original."""
     original = action.find_original(job.tenant_id, job.id)
     assert original is not None, "an export that was found has an original"  # noqa: S101 - guaranteed by a foreign key
     history = load_history(original)

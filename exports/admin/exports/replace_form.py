@@ -31,10 +31,10 @@ def _question(label: "StrOrPromise", help_text: "StrOrPromise") -> forms.ChoiceF
 
 
 class ReplaceForm(ActionForm):
-    """The reason and, unless nothing was sent, the questions about the risk of a duplicate.
+    """Asks for the reason for a replacement, and about the risk of a duplicate delivery.
 
-    `is_unsent` states that the records prove that nothing was sent. `known` holds the answers that the records give,
-    by question.
+    If `is_unsent` is true, the records prove that nothing was sent, and the risk questions are omitted. `known` maps
+    questions to the answers that the records already provide.
     """
 
     request_id = hidden_uuid()
@@ -149,7 +149,10 @@ def _find_known_answers(original: History) -> dict[str, Answer]:
 
 
 def build_bulk_form(data: QueryDict | None, action: BulkAction) -> ReplaceForm:
-    """Return one form for all exports of a bulk action. Agreements are offered only if they share one partner."""
+    """Return one replacement form for all exports of a bulk action.
+
+    Overwrite agreements are offered only if all the exports have the same partner.
+    """
     jobs = ExportJob.objects.filter(id__in=action.items.values("job_id")).order_by()
     partners = list(jobs.values("tenant_id", "destination_id").distinct()[:2])
     has_unknown = jobs.filter(status=Status.OUTCOME_UNKNOWN).exists()

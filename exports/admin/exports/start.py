@@ -1,4 +1,4 @@
-"""Start an export, send a waiting one now, or run a finished one again."""
+"""The pages that start an export, send a waiting export now, or repeat a finished export."""
 
 import uuid
 from datetime import datetime
@@ -57,7 +57,10 @@ class StartForm(SelectionForm):
         self.fields["not_before"].help_text = help_text.format(timezone.get_current_timezone_name())
 
     def clean_not_before(self) -> datetime | None:
-        """Reject a past time, which is probably a typo. The time may pass while the user reviews the export."""
+        """Reject a start time in the past, which is probably a typo.
+
+        The confirmation step skips this check, because the time may have passed while the user reviewed the export.
+        """
         not_before: datetime | None = self.cleaned_data["not_before"]
         if not_before and not_before < timezone.now() and CONFIRMED not in self.data:
             raise forms.ValidationError(_("This time is in the past."))
@@ -73,11 +76,11 @@ class StartExportView(SelectionFormView):
     title = gettext_lazy("New export")
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Link to the export list."""
+        """Return breadcrumbs that link to the export list."""
         return [(_("Exports"), reverse("admin:exports_exportjob_changelist"))]
 
     def get_initial(self) -> dict[str, Any]:
-        """Add a new request ID."""
+        """Add a new request ID to the form's initial values."""
         return super().get_initial() | {"request_id": uuid.uuid4()}
 
     def get_previous_selection(self) -> Selection | None:
@@ -151,7 +154,10 @@ class StartExportView(SelectionFormView):
 
 @require_safe
 def run_again_view(request: HttpRequest, job: ExportJob) -> HttpResponse:
-    """Continue to a new export, after offering a replacement if the partner may lack this export's file."""
+    """Redirect to the New export page to repeat an export.
+
+    If the export can be replaced, first let the user choose between a replacement and a new export.
+    """
     original = find_original(job.tenant_id, job.id)
     if original is None or not REPLACE.is_offered(original):
         return redirect(repeat_url(job))

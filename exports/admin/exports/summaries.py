@@ -19,7 +19,7 @@ from exports.states import HoldCause
 
 @dataclass(frozen=True, slots=True)
 class ExportRow:
-    """An export with its status, and the label and URL of the user's most likely next action, if any."""
+    """An export with its status. It may also have the label and URL of a suggested next action."""
 
     job: ExportJob
     history: History
@@ -28,7 +28,7 @@ class ExportRow:
 
 
 def build_rows(request: HttpRequest, jobs: Sequence[ExportJob]) -> list[ExportRow]:
-    """Summarize exports, which must be loaded with their destinations, in a constant number of queries."""
+    """Summarize exports in a constant number of queries. Their destinations must already be loaded."""
     histories = load_histories(jobs)
     holds = find_holds(jobs)
     prefetch_attempts(histories.values())

@@ -109,7 +109,7 @@ class Stage:
 
 
 def build_stages(history: History, state: StatusText) -> list[Stage]:
-    """Return the four stages: those passed, the one that the export is in or ended in, and those not reached."""
+    """Return the four stages of an export's progress bar, including any that the export has not reached."""
     job = history.job
     times = {event.kind: event.recorded_at for event in history.attempt_events}
     passed = []

@@ -18,7 +18,7 @@ from exports.states import FeedKind
 MANAGE_WEBHOOKS: Final = "exports.change_client"
 """The permission needed for every channel other than the user's own email."""
 ROUTINE_KINDS: Final = (FeedKind.COMPLETED, FeedKind.CANCELED, FeedKind.STOPPED, FeedKind.PROPOSED)
-"""Events that report no problem. All others are selected by default."""
+"""The events that do not indicate a problem. The form preselects all other events."""
 
 
 class SubscriptionForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the type checker only

@@ -52,7 +52,7 @@ class AddSubscriptionView(ConsoleFormView):
     title = gettext_lazy("Add a notification")
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Link to the list."""
+        """Return breadcrumbs that link to the list page."""
         return [(_("Notifications"), reverse("admin:exports_subscription_changelist"))]
 
     def get_form_kwargs(self) -> dict[str, Any]:
@@ -60,7 +60,7 @@ class AddSubscriptionView(ConsoleFormView):
         return super().get_form_kwargs() | {"request": self.request}
 
     def form_valid(self, form: SubscriptionForm) -> HttpResponse:
-        """Save the notification. A webhook continues to its signing secret."""
+        """Save the notification. For a webhook, redirect to the page that issues its signing secret."""
         subscribe(form.instance)
         audit(self.request, "Created notification", form.instance)
         if form.instance.channel == Channel.WEBHOOK:
@@ -87,7 +87,7 @@ class SubscriptionView(AddSubscriptionView):
         return super().get_form_kwargs() | {"instance": self.subscription}
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add recent messages, undelivered events and recent changes."""
+        """Add recent messages, undelivered events and recent changes to the context."""
         subscription = self.subscription
         refused = subscription.refused.select_related("event").order_by("-since")[:MAX_REFUSED_EVENTS]
         return super().get_context_data(
@@ -123,7 +123,7 @@ class BaseWebhookView(ConsoleFormView):
         return get_object_or_404(find_subscriptions(self.request), pk=self.kwargs["pk"], channel=Channel.WEBHOOK)
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Link to the list and the webhook."""
+        """Return breadcrumbs that link to the list page and the webhook."""
         return [
             (_("Notifications"), reverse("admin:exports_subscription_changelist")),
             (str(self.webhook), reverse("admin:exports_subscription_change", args=[self.webhook.pk])),
@@ -138,7 +138,7 @@ class IssueSecretView(BaseWebhookView):
     submit_label = gettext_lazy("Issue secret")
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Explain the rotation."""
+        """Explain how the signing secret is rotated."""
         effects = (
             _("The secret is shown once. The receiver uses it to verify the signature of each request."),
             _("For {} hours, requests are also signed with earlier secrets.").format(
@@ -170,7 +170,7 @@ class RedeliverView(BaseWebhookView):
 
     @cached_property
     def event(self) -> FeedEvent:
-        """The event in the URL, which must be of the webhook's tenant."""
+        """The event identified by the URL. It must belong to the webhook's tenant."""
         return get_object_or_404(FeedEvent, tenant=self.webhook.tenant_id, number=self.kwargs["number"])
 
     def get_title(self) -> str:
@@ -240,7 +240,7 @@ class SubscriptionAdmin(ConsoleAdmin):
 @csrf_exempt  # mail clients post this without a session; the key in the URL authorizes it
 @require_http_methods(["GET", "HEAD", "POST"])
 def unsubscribe_view(request: HttpRequest, key: UUID) -> HttpResponse:
-    """Unsubscribe with one click (RFC 8058). A GET changes nothing, because link scanners send one."""
+    """Unsubscribe with one click (RFC 8058). GET requests change nothing, because link scanners send them too."""
     subscription = Subscription.objects.filter(unsubscribe_key=key)
     if not subscription.exists():
         raise Http404

@@ -117,7 +117,10 @@ class VersionView(PartnerMixin, ConsoleFormView):
 
     @cached_property
     def is_ready(self) -> bool:
-        """Whether the version has passed its connection test, or can be tested only after approval."""
+        """Whether the version is ready for approval.
+
+        It must have passed its connection test, unless that test can run only after approval.
+        """
         return self.versions.redirects_credential(self.version.terms) or is_tested(self.version)
 
     @cached_property
@@ -126,7 +129,7 @@ class VersionView(PartnerMixin, ConsoleFormView):
         return list_baseline_choices(self.versions) if self.is_proposed and not self.needs_other_approver else ()
 
     def get_form_kwargs(self) -> dict[str, Any]:
-        """Add the baseline choices."""
+        """Pass the delta baseline choices to the form."""
         return super().get_form_kwargs() | {"choices": self.baseline_choices}
 
     def get_title(self) -> str:
@@ -134,7 +137,7 @@ class VersionView(PartnerMixin, ConsoleFormView):
         return f"Contract with {self.destination.name}, version {self.version.version}"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the version's state, and its differences from the version approved before it."""
+        """Add the version's state and its changes since the previous approved version to the context."""
         version = self.version
         earlier = next((each for each in self.versions.approved if each.version < version.version), None)
         context = super().get_context_data(

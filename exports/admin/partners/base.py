@@ -66,9 +66,9 @@ class PartnerMixin(ConsoleMixin):
         return get_fields(self.destination.tenant_id)
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Link to the partner."""
+        """Return breadcrumbs that link to the partner."""
         return get_breadcrumbs(self.destination)
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the partner."""
+        """Add the partner to the context."""
         return super().get_context_data(destination=self.destination, **kwargs)

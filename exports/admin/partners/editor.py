@@ -81,7 +81,7 @@ class EditorMixin(PartnerMixin):
 
     @cached_property
     def problems(self) -> list[tuple[str, str]]:
-        """The step and message of each problem that prevents proposing the draft."""
+        """The problems that prevent proposing the draft, each as an editor step and a message."""
         steps = {name: step for step, form in _FORMS.items() for name in form.list_terms()}
         terms = self.draft.terms
         problems = [(steps[name], f"{get_label(name)}: {message}") for name, message in find_problems(terms)]
@@ -99,7 +99,7 @@ class EditorMixin(PartnerMixin):
         return ContactQuery(self.destination.tenant_id, contract, self.contact_fields)
 
     def authorize_count(self, query: ContactQuery) -> str:
-        """Return why the user may not see the query's match count, or an empty string."""
+        """Return the reason why the match count is hidden from the user, or an empty string if it may be shown."""
         return authorize_count(current_user(self.request), query, find_contract(self.destination.active_contract_id))
 
     def get_title(self) -> str:
@@ -107,7 +107,7 @@ class EditorMixin(PartnerMixin):
         return f"Contract with {self.destination.name}"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the draft and the steps."""
+        """Add the draft and the steps to the context."""
         names = list(STEPS)
         earlier = names[: names.index(self.step)]
         return super().get_context_data(
@@ -199,7 +199,10 @@ class ConnectionStep(StepView):
     template_name = "admin/exports/partner/step_connection.html"
 
     def get_form(self, terms: dict[str, Any], data: QueryDict | None = None, **kwargs: Any) -> StepForm:
-        """Offer the host keys that the server presented to the editor or to the last connection test."""
+        """Return the form, with the fetched host keys as choices.
+
+        The keys were fetched by the editor or by the latest connection test.
+        """
         tests = ConnectionTest.objects.filter(contract=self.versions.latest).order_by("-requested_at")
         offered = (self.draft.record.offered_host_key, tests.values_list("report__offered_host_key", flat=True).first())
         return super().get_form(terms, data, offered_keys=[key for key in offered if key], **kwargs)
@@ -268,11 +271,11 @@ class ReviewStep(EditorMixin, ConsoleFormView):
     form_class = ProposalForm
 
     def get_initial(self) -> dict[str, Any]:
-        """Bind the form to the draft as it is shown."""
+        """Return the initial values, including a fingerprint that identifies the displayed draft."""
         return {"fingerprint": self.draft.fingerprint, "reason": "" if self.versions.latest else "New partner."}
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the draft's problems, or else its differences from the contract in force."""
+        """Add the draft's problems to the context. If it has none, add its differences from the active contract."""
         context = super().get_context_data(**kwargs)
         if self.problems:
             return context | {
@@ -323,7 +326,7 @@ class DiscardDraftView(EditorMixin, View):
     """Deletes the user's draft."""
 
     def get(self, *_: Any, **__: Any) -> HttpResponse:
-        """Return to the partner. A user arrives here after signing in again."""
+        """Redirect to the partner's page. A GET request occurs when the user had to sign in again."""
         return redirect(destination_url(self.destination))
 
     def post(self, request: HttpRequest, **_: Any) -> HttpResponse:

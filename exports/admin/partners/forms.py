@@ -34,7 +34,7 @@ class SecretTextarea(forms.Textarea):
     """A text area that never renders its value."""
 
     def format_value(self, value: Any) -> None:
-        """Drop the value."""
+        """Omit the value, so that it is never rendered."""
 
 
 def make_input(name: str) -> forms.Field:
@@ -61,7 +61,7 @@ class StepForm(forms.Form):
     """
 
     groups: ClassVar[dict[type[Terms], str]]
-    """Each group, with the title of the collapsed section for its less common terms."""
+    """Maps each group of terms to the title of a collapsed section, which holds the group's less common terms."""
     main_terms: ClassVar[tuple[str, ...]] = ()
     """The terms that are always visible."""
     custom_terms: ClassVar[tuple[str, ...]] = ()
@@ -156,7 +156,7 @@ class ConnectionForm(StepForm):
     def __init__(self, data: QueryDict | None, *, offered_keys: list[str], **kwargs: Any) -> None:
         super().__init__(data, **kwargs)
         self.secret: Secret | None = None
-        """A valid credential that was entered or generated, and that the view must store."""
+        """The valid credential that the user entered or generated. The view must store it."""
         trusted = data.getlist("host_keys") if data else self.terms.get("host_keys", ())
         self.fields["host_keys"] = forms.MultipleChoiceField(
             label="Trusted keys",
@@ -194,7 +194,7 @@ class ConnectionForm(StepForm):
 
 
 class SelectionForm(StepForm):
-    """The conditions and columns, with two ways to fill in the columns at once."""
+    """The form for conditions and columns. The columns can be filled in from a preset or a pasted header row."""
 
     groups = {SelectionTerms: "Deltas and safety checks"}
 

@@ -39,12 +39,18 @@ class ColumnForm(RowForm):
         self.add_field_picker(extra)
 
     def from_row(self, row: Row) -> dict[str, Any]:
-        """Show a constant or change marker in the field picker."""
+        """Convert a column to input values.
+
+        Constants and change markers have no contact field, so the field picker shows their format instead.
+        """
         key = f":{row.get('format')}"
         return row | {"field": key} if key in _WITHOUT_FIELD else row
 
     def to_row(self) -> Row:
-        """Convert a constant or change marker back to a format."""
+        """Convert the inputs to a column.
+
+        If a constant or change marker is selected in the field picker, it becomes the column's format.
+        """
         row = super().to_row()
         if row["field"] in _WITHOUT_FIELD:
             return row | {"field": "", "format": _WITHOUT_FIELD[row["field"]]}

@@ -29,7 +29,11 @@ class HostKeyForm(forms.Form):
 
 
 class HostKeyView(PartnerMixin, ConsoleFormView):
-    """Proposes the contract in force with the server's current host key. No credential is sent before approval."""
+    """Proposes a new contract version after the partner's host key has changed.
+
+    The version is a copy of the active contract with the new key. No credential is sent to the server until the version
+    is approved.
+    """
 
     permission_required = "exports.add_destinationcontract"
     template_name = "admin/exports/partner/host_key.html"
@@ -45,7 +49,10 @@ class HostKeyView(PartnerMixin, ConsoleFormView):
 
     @cached_property
     def server_key(self) -> str:
-        """The key that the server presents now. Empty if it is unreachable, with the cause in `connection_error`."""
+        """The server's current host key.
+
+        If the key cannot be fetched, the value is empty and `connection_error` holds the reason.
+        """
         if self.contract is None:
             self.connection_error = "The partner has no approved contract."
             return ""
@@ -56,11 +63,11 @@ class HostKeyView(PartnerMixin, ConsoleFormView):
             return ""
 
     def get_initial(self) -> dict[str, Any]:
-        """Bind the form to the key that the page shows."""
+        """Put the displayed host key into the form's initial values."""
         return {"host_key": self.server_key}
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add both fingerprints and any reason why no key can be proposed."""
+        """Add the old and new fingerprints to the context. If the key cannot be proposed, add the reason."""
         host_keys = self.contract.host_keys if self.contract else ()
         return super().get_context_data(
             contract=self.contract,

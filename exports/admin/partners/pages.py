@@ -60,11 +60,11 @@ class PartnerView(PartnerMixin, ConsoleView):
         return self.destination.name
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Link to the list."""
+        """Return breadcrumbs that link to the list page."""
         return get_breadcrumbs()
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the partner's terms, holds, schedules and history."""
+        """Add the partner's terms, holds, schedules and history to the context."""
         destination = self.destination
         holds = list(_find_holds(destination).order_by("created_at"))
         tests = ConnectionTest.objects.filter(contract=self.versions.active or self.versions.latest)
@@ -92,7 +92,11 @@ class PartnerView(PartnerMixin, ConsoleView):
         return context
 
     def _describe_terms(self, contract: Contract) -> list[dict[str, Any]]:
-        """Return each group's title, with (label, lines) for its notable terms and for its remaining defaults."""
+        """Describe the contract's terms, group by group.
+
+        Each group has a `title` and two lists of (label, lines). `notable` has the terms that are customized or always
+        shown, and `defaults` has the rest.
+        """
         groups = []
         for title, group in zip(_GROUP_TITLES, GROUPS, strict=True):
             described: dict[str, Any] = {"title": title, "notable": [], "defaults": []}
@@ -136,7 +140,7 @@ class DestinationAdmin(ConsoleAdmin):
         return partners
 
     def list_links(self, request: HttpRequest) -> list[tuple[str, str]]:
-        """Offer to add a partner."""
+        """Return the link to the page that adds a partner."""
         may_add = request.user.has_perm("exports.add_destination")
         return [("Add a partner", reverse("admin:exports_destination_new"))] if may_add else []
 

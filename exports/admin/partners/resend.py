@@ -33,7 +33,7 @@ class ResendView(PartnerMixin, ConsoleFormView):
         return f"Resend all contacts to {self.destination.name}"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Explain the effect."""
+        """Explain the effect of resending all contacts."""
         effects = (
             "The next delta contains every selected contact and repeats earlier removals.",
             "Nothing is sent until you or a schedule start an export.",
@@ -41,7 +41,7 @@ class ResendView(PartnerMixin, ConsoleFormView):
         return super().get_context_data(effects=effects, **kwargs)
 
     def form_valid(self, form: ResendForm) -> HttpResponse:
-        """Flag the baseline and record who did so."""
+        """Mark the delta baseline for resending, and record the action in the audit log."""
         contract = find_contract(self.destination.active_contract_id)
         if contract is None or not contract.only_changes:
             form.add_error(None, "This partner does not receive deltas, so every export contains all contacts.")

@@ -36,7 +36,7 @@ class AddPartnerForm(ActionForm):
     port = forms.IntegerField(label="Port", min_value=1, max_value=65_535, initial=22)
 
     def clean_host(self) -> str:
-        """Apply the contract's rule for hosts."""
+        """Validate the host name with the same rule as the contract."""
         try:
             return check_host(self.cleaned_data["host"])
         except ValueError as error:
@@ -55,7 +55,7 @@ class AddPartnerView(ConsoleFormView):
         return f"Add a partner of {self.tenant.name}"
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Link to the list."""
+        """Return breadcrumbs that link to the list page."""
         return get_breadcrumbs()
 
     def get_initial(self) -> dict[str, Any]:

@@ -1,4 +1,4 @@
-"""Presents disclosure records, as a card and as a file to give to the person."""
+"""Renders a person's disclosure records as a console card, or as a file that the person can be given."""
 
 import csv
 from collections import Counter
@@ -17,7 +17,7 @@ from exports.queries.rewinds import find_disclosure_gaps
 from exports.states import Status
 
 MAX_SHOWN: Final = 10
-"""Exports shown for each partner. The file lists all of them."""
+"""The number of exports shown for each partner. The downloaded file lists all exports."""
 BADGES: Final[dict[str, tuple[Promise, str]]] = {
     Status.COMPLETED: (gettext_lazy("Delivered"), "green"),
     Status.DELIVERING: (gettext_lazy("Sending"), "blue"),

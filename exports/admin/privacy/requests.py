@@ -55,7 +55,7 @@ class RequestListView(ConsoleView):
     title = gettext_lazy("Privacy requests")
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add a page of requests."""
+        """Add a page of requests to the context."""
         rows = selected_scope(self.request).narrow(PrivacyRequest.objects.select_related("tenant"))
         page = paginate(self.request, rows.prefetch_related("notices"), Keyset(("created_at", "id")))
         return super().get_context_data(page=page, **kwargs)
@@ -73,7 +73,7 @@ class RequestMixin(ConsoleMixin):
         return get_object_or_404(visible, id=self.kwargs["request_id"])
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Link to the list."""
+        """Return breadcrumbs that link to the list page."""
         return [(_("Privacy requests"), reverse("admin:privacy_requests"))]
 
     def get_success_url(self) -> str:
@@ -92,7 +92,7 @@ class RequestView(RequestMixin, ConsoleView):
         return str(self.privacy_request)
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the contacts, notices, pending removal rows and disclosure records."""
+        """Add the contacts, notices, pending removal rows and disclosure records to the context."""
         shown = self.privacy_request
         mentions = DestinationContract.objects.filter(id__in=shown.mentioned_in)
         notices = shown.notices.select_related("destination").order_by("destination__name", "created_at")
@@ -138,7 +138,7 @@ class ActionView(RequestMixin, ConsoleFormView):
     effect: Promise
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Link to the list and the request."""
+        """Return breadcrumbs that link to the list page and the request."""
         return [*super().get_breadcrumbs(), (str(self.privacy_request), self.get_success_url())]
 
 
@@ -152,7 +152,7 @@ class LiftView(ActionView):
     )
 
     def form_valid(self, form: ReasonForm) -> HttpResponse:
-        """Lift the request."""
+        """End the suppression that the privacy request created."""
         requests.lift_request(self.privacy_request, actor_name(self.request.user), form.cleaned_data["reason"])
         return super().form_valid(form)
 
@@ -169,7 +169,7 @@ class EraseView(ActionView):
     )
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the contacts that would be erased."""
+        """Extend the context with the contacts that would be erased."""
         return super().get_context_data(contacts=find_named_contacts(self.privacy_request), **kwargs)
 
     def form_valid(self, form: forms.Form) -> HttpResponse:
@@ -220,7 +220,7 @@ class DismissRemovalView(DismissView):
     effect = gettext_lazy("The person's key is deleted, so no delta will remove the person from this partner's list.")
 
     def form_valid(self, form: ReasonForm) -> HttpResponse:
-        """Dismiss the removal row."""
+        """Stop waiting for the delta that removes the contact at this partner."""
         actor = actor_name(self.request.user)
         requests.dismiss_removal(self.privacy_request, self.destination, actor, form.cleaned_data["reason"])
         return super().form_valid(form)

@@ -39,12 +39,15 @@ class ContactNumbersField(forms.TypedMultipleChoiceField):
     """
 
     def valid_value(self, value: str) -> bool:
-        """Require a number."""
+        """Return whether the value consists only of digits."""
         return value.isdecimal()
 
 
 class ConfirmationForm(forms.Form):
-    """Confirms which matches are the person. Without a kind, it requests their disclosure records."""
+    """Confirms which of the matching contacts belong to the person.
+
+    If `kind` is empty, the submission only requests their disclosure records.
+    """
 
     request_id = forms.UUIDField(widget=forms.HiddenInput, initial=uuid.uuid4, validators=[validate_request_id])
     contacts = ContactNumbersField(coerce=int, required=False)
@@ -73,11 +76,11 @@ class SearchView(ConsoleFormView):
     title = _("Find a person")
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Link to the list."""
+        """Return breadcrumbs that link to the list page."""
         return [(str(_("Privacy requests")), reverse("admin:privacy_requests"))]
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the selected tenant, or raise TenantRequiredError if there is none."""
+        """Add the selected tenant to the context. Raise TenantRequiredError if no tenant is selected."""
         return super().get_context_data(tenant=self.tenant, **kwargs)
 
     def form_valid(self, form: SearchForm) -> HttpResponse:

@@ -62,7 +62,10 @@ class ScheduleForm(SelectionForm):
     is_on = forms.BooleanField(label=gettext_lazy("Enabled"), required=False, initial=True)
 
     def clean(self) -> None:
-        """Build the cron expression, and reject unknown contact IDs: no user reviews a scheduled export."""
+        """Build the cron expression and validate the contact IDs.
+
+        Unknown IDs are rejected, because no user reviews a scheduled export before it is sent.
+        """
         super().clean()
         if self.unknown_ids:
             self.add_error("external_ids", self.unknown_ids_message)
@@ -88,7 +91,7 @@ class ScheduleForm(SelectionForm):
 
 
 def get_initial_values(schedule: Schedule) -> dict[str, Any]:
-    """Return a schedule as form values, with days and a time if they can express its cron expression."""
+    """Return a schedule's initial form values. The cron expression is converted to days and a time if possible."""
     values = {
         "destination": schedule.destination_id,
         "time_zone": schedule.time_zone,

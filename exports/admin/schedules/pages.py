@@ -38,7 +38,7 @@ class AddScheduleView(SelectionFormView):
     audit_action = "Created schedule"
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Link to the list."""
+        """Return breadcrumbs that link to the list page."""
         return [(_("Schedules"), reverse("admin:exports_schedule_changelist"))]
 
     def form_valid(self, form: ScheduleForm) -> HttpResponse:
@@ -55,7 +55,7 @@ class AddScheduleView(SelectionFormView):
         return redirect("admin:exports_schedule_change", schedule.id)
 
     def save(self, form: ScheduleForm) -> Schedule:
-        """Insert the row."""
+        """Insert the new schedule."""
         return Schedule.objects.create(destination=form.cleaned_data["destination"], **form.get_values(None))
 
 
@@ -80,7 +80,7 @@ class ScheduleView(AddScheduleView):
         return _("Schedule for {}").format(self.schedule.destination)
 
     def get_partners(self) -> QuerySet[Destination]:
-        """Return only the schedule's partner, to which its past runs belong."""
+        """Return only the schedule's current partner. The partner cannot change, because past runs belong to it."""
         return Destination.objects.filter(id=self.schedule.destination_id)
 
     def get_previous_selection(self) -> Selection | None:
@@ -93,7 +93,7 @@ class ScheduleView(AddScheduleView):
         return get_initial_values(self.schedule)
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the runs and recent changes."""
+        """Add the runs and recent changes to the context."""
         schedule = self.schedule
         first = self.schedule.next_run_at
         runs = schedule.runs.order_by("-due_at")[:MAX_RECENT_RUNS]
@@ -107,7 +107,7 @@ class ScheduleView(AddScheduleView):
         )
 
     def save(self, form: ScheduleForm) -> Schedule:
-        """Update the row. Exports that it has already started keep their selection."""
+        """Update the schedule. Exports that were already started keep their selection."""
         rows = Schedule.objects.filter(id=self.schedule.id)
         rows.update(**form.get_values(self.schedule))
         return rows.get()

@@ -36,7 +36,10 @@ RAW_RECORDS: Final = (
 
 
 def find_outages(request: HttpRequest, _scope: TenantScope) -> Iterator[AttentionItem]:
-    """Yield the components that are down. A missing process explains its idle queues, so those are then omitted."""
+    """Yield an attention item for each component that is down.
+
+    If a process is down, idle queues are not reported, because they are only a symptom.
+    """
     if not request.user.has_perm("exports.view_exportjob"):
         return
     components, _processes = read_heartbeats()
@@ -61,7 +64,7 @@ class HealthView(ConsoleView):
     title = _("Health")
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add components, processes and links to the raw records."""
+        """Extend the context with the components, the processes and links to the raw records."""
         components, processes = read_heartbeats()
         return super().get_context_data(
             components=[

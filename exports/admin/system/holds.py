@@ -82,7 +82,7 @@ class HoldAdmin(ConsoleAdmin):
         return filter_holds(rows, scope)
 
     def list_links(self, request: HttpRequest) -> Links:
-        """Offer to stop all exports, if the user administers every tenant."""
+        """Return the link that stops all exports, if the user administers every tenant."""
         frozen = Hold.objects.filter(cause=HoldCause.FROZEN, ended_at=None)
         is_allowed = request.user.has_perm("exports.add_hold") and covers_all_tenants(request) and not frozen.exists()
         return [(_("Stop all exports"), reverse("admin:exports_hold_freeze"))] if is_allowed else []
@@ -115,7 +115,10 @@ class HoldAdmin(ConsoleAdmin):
 
 
 def may_end(request: HttpRequest, hold: Hold) -> bool:
-    """Return whether the user may end a hold. Operators release safety checks; administrators end the others."""
+    """Return whether the user may end a hold.
+
+    Operators can end holds caused by safety checks. Other holds require an administrator.
+    """
     cause = HoldCause(hold.cause)
     if hold.ended_at is not None or cause not in MANUALLY_ENDED_CAUSES:
         return False
@@ -142,7 +145,7 @@ def end_links(request: HttpRequest, holds: Iterable[Hold]) -> Links:
 
 
 def hold_links(request: HttpRequest, *, tenant_id: UUID, destination_id: UUID | None) -> Links:
-    """Return the pause and resume links of a destination or tenant that the user may follow."""
+    """Return the pause and resume links for a destination or tenant, according to the user's permissions."""
     scope = {"destination_id": destination_id} if destination_id else {"destination_id": None, "tenant_id": tenant_id}
     holds = list(Hold.objects.filter(**scope, job_id=None, ended_at=None).select_related("tenant", "destination"))
     links = end_links(request, holds)

@@ -19,7 +19,10 @@ from exports.queries.exports import as_uuid
 from exports.queries.keyset import Keyset
 
 MAX_SCANNED_EVENTS = 20_000
-"""Events have no tenant column, so a list for some tenants covers only this many of the newest events."""
+"""The number of recent events that are scanned when the list is restricted to some tenants.
+
+The limit is needed because events have no tenant column to index.
+"""
 MAX_SUMMARY_LENGTH = 120
 MAX_DETAIL_LENGTH = 65_536
 
@@ -120,7 +123,7 @@ class CancellationRequestListView(ConsoleView):
     title = gettext_lazy("Cancellation requests")
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add one page of requests, newest first."""
+        """Add one page of cancellation requests to the context, newest first."""
         rows = selected_scope(self.request).narrow(CancellationRequest.objects.all())
         return super().get_context_data(page=paginate(self.request, rows, Keyset(("recorded_at", "id"))), **kwargs)
 
@@ -133,7 +136,7 @@ class DeliveryKeyListView(ConsoleView):
     title = gettext_lazy("Delivery keys")
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add one page of keys, ordered by tenant."""
+        """Add one page of delivery keys to the context, ordered by tenant."""
         rows = selected_scope(self.request).narrow(Delivery.objects.select_related("tenant"))
         keyset = Keyset(("tenant_id", "delivery_key"), descending=False)
         return super().get_context_data(page=paginate(self.request, rows, keyset), **kwargs)

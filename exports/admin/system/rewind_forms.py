@@ -50,7 +50,10 @@ class DecisionsForm(forms.Form):
         return [(item, self[str(item.export_id)]) for item in self.items]
 
     def get_decisions(self) -> Iterator[tuple[ReviewItem, Decision]]:
-        """Yield the decisions of a valid form. `others` applies only to the rows that the user was shown."""
+        """Yield each decided item with its decision.
+
+        The default decision in the field `others` applies only to rows that were displayed.
+        """
         others = self.cleaned_data["others"]
         for item, field in self.rows():
             if choice := self.cleaned_data[field.name]:
@@ -60,7 +63,10 @@ class DecisionsForm(forms.Form):
 
 
 class FinishForm(forms.Form):
-    """The next sequence numbers, and a confirmation for each kind of change that must be entered again."""
+    """The form that finishes a rewind review.
+
+    The reviewer enters the next sequence numbers, and confirms that the lost changes have been made again.
+    """
 
     cancellations = forms.BooleanField(label=gettext_lazy("Cancellations and pauses are entered again"))
     privacy_requests = forms.BooleanField(label=gettext_lazy("Privacy requests are entered again"))

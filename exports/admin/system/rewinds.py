@@ -59,7 +59,7 @@ class RewindReviewView(ConsoleView):
         return Review(rewind) if rewind else None
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the review. A bound form in `kwargs` replaces the empty one."""
+        """Add the review to the context. A bound form in `kwargs` replaces the unbound form."""
         review = self.review
         if review is None:
             return super().get_context_data(**kwargs)

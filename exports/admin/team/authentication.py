@@ -29,9 +29,10 @@ ACTIVITY_INTERVAL_SECONDS: Final = 60
 
 
 def has_second_factor(user: AbstractBaseUser | AnonymousUser) -> bool:
-    """Return whether the user has an authenticator app or a passkey, or the installation requires neither.
+    """Return whether the user meets the second factor requirement.
 
-    Sign-in always requires a configured second factor, so the session needs no further check.
+    The user needs an authenticator app or a passkey, unless the requirement is turned off. The session needs no further
+    check, because sign-in always asks for a configured second factor.
     """
     if not get_settings().second_factor:
         return True
@@ -40,7 +41,10 @@ def has_second_factor(user: AbstractBaseUser | AnonymousUser) -> bool:
 
 
 def _get_network(client_ip: str) -> str:
-    """Return an IPv4 address unchanged, or the /64 network of an IPv6 address, which one client usually controls."""
+    """Return an IPv4 address unchanged, or the /64 network of an IPv6 address.
+
+    A single IPv6 client usually controls a whole /64 network.
+    """
     address = ip_address(client_ip)
     if isinstance(address, IPv6Address):
         return str(address.ipv4_mapped or ip_network((address, 64), strict=False))
@@ -64,7 +68,10 @@ class AccountAdapter(DefaultAccountAdapter):
         logger.warning("sign_in_failed", extra={"address": self.get_client_ip(request)})
 
     def get_reauthentication_methods(self, user: AbstractBaseUser | AnonymousUser) -> list[dict[str, Any]]:
-        """Require the second factor if the user has one, because a browser may autofill the password."""
+        """Return the methods with which a user can reauthenticate.
+
+        Users with a second factor cannot use their password, because a browser may autofill it.
+        """
         methods = super().get_reauthentication_methods(user)
         return [method for method in methods if method["id"] != "reauthenticate"] or methods
 

@@ -30,7 +30,10 @@ from exports.queries.keyset import Keyset
 
 
 def may_change(request: HttpRequest, client: Client) -> bool:
-    """Return whether the user may edit a client and issue its tokens, which requires all of its tenants and scopes."""
+    """Return whether the user may edit an API client and issue its tokens.
+
+    The user must have access to all of the client's tenants, and be allowed to grant all of its scopes.
+    """
     return (
         request.user.has_perm("exports.change_client")
         and all(tenant_scope(request).covers(tenant.id) for tenant in client.tenants.all())
@@ -69,7 +72,7 @@ class ClientForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the ty
 
 
 class BaseClientView(ConsoleFormView):
-    """A form about one client. Clients that serve none of the user's tenants are not found."""
+    """A form page about one API client. It returns 404 if the client serves none of the user's tenants."""
 
     permission_required = "exports.change_client"
 
@@ -80,7 +83,7 @@ class BaseClientView(ConsoleFormView):
         return get_object_or_404(clients, id=self.kwargs["client_id"])
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Link to the list and the client."""
+        """Return breadcrumbs that link to the list page and the client."""
         return [
             (_("API clients"), reverse("admin:exports_client_changelist")),
             (self.client.name, reverse("admin:exports_client_change", args=[self.client.id])),
@@ -89,14 +92,14 @@ class BaseClientView(ConsoleFormView):
 
 @method_decorator(reauthentication_required, name="post")
 class AddClientView(ConsoleFormView):
-    """Creates a client, and continues to its first token."""
+    """Creates an API client, then redirects to the page that issues its first token."""
 
     permission_required = "exports.add_client"
     form_class = ClientForm
     title = gettext_lazy("Add an API client")
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Link to the list."""
+        """Return breadcrumbs that link to the list page."""
         return [(_("API clients"), reverse("admin:exports_client_changelist"))]
 
     def get_form_kwargs(self) -> dict[str, Any]:
@@ -124,7 +127,7 @@ class ClientView(BaseClientView):
         return self.client.name
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Link to the list."""
+        """Return breadcrumbs that link to the list page."""
         return super().get_breadcrumbs()[:1]
 
     def get_form_kwargs(self) -> dict[str, Any]:
@@ -134,13 +137,13 @@ class ClientView(BaseClientView):
         return super().get_form_kwargs() | {"request": self.request, "instance": self.client}
 
     def get_form(self, form_class: Any = None) -> Any:
-        """Warn that additional access revokes the tokens."""
+        """Warn that giving the client more access revokes its existing tokens."""
         form = super().get_form(form_class)
         form.fields["scopes"].help_text = _("Adding a scope or a tenant revokes the client's existing tokens.")
         return form
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the tokens and recent changes."""
+        """Add the tokens and recent changes to the context."""
         return super().get_context_data(
             client=self.client,
             may_change=may_change(self.request, self.client),
@@ -204,11 +207,11 @@ class IssueTokenView(BaseClientView):
     submit_label = gettext_lazy("Issue token")
 
     def has_permission(self) -> bool:
-        """Allow only users with at least the client's access, because the page reveals the token."""
+        """Require the user to have all the access that the client has, because the page reveals the token."""
         return super().has_permission() and may_change(self.request, self.client)
 
     def get_form(self, form_class: Any = None) -> Any:
-        """Offer replacements only for a client with that scope."""
+        """Return the token form. It has the `may_replace` field only if the client's scopes allow replacements."""
         form = super().get_form(form_class)
         form.initial["request_id"] = uuid.uuid4()
         if ClientScope.REPLACE not in self.client.scopes:

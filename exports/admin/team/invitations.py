@@ -29,7 +29,10 @@ logger = logging.getLogger(__name__)
 
 
 def find_invitations(scope: TenantScope) -> QuerySet[Invitation]:
-    """Return the pending invitations to any tenant in `scope`, with those tenants as `visible_tenants`."""
+    """Return the pending invitations to any tenant in `scope`.
+
+    Each invitation's `visible_tenants` attribute lists its tenants that are in scope.
+    """
     pending = scope.narrow(Invitation.objects.filter(expires_at__gt=timezone.now()), "tenants").distinct()
     tenants = Prefetch("tenants", scope.narrow(Tenant.objects.all(), "id"), to_attr="visible_tenants")
     return pending.select_related("invited_by").prefetch_related("roles", tenants).order_by("email")
@@ -50,7 +53,7 @@ class InviteView(ConsoleFormView):
     submit_label = gettext_lazy("Create invitation")
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Link to the team."""
+        """Return breadcrumbs that link to the Team page."""
         return [(_("Team"), reverse("admin:team"))]
 
     def get_form_kwargs(self) -> dict[str, Any]:
@@ -93,11 +96,11 @@ class InvitationView(ConsoleView):
         return _("Invitation for {}").format(self.invitation.email)
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Link to the team."""
+        """Return breadcrumbs that link to the Team page."""
         return [(_("Team"), reverse("admin:team"))]
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the invitation and its link."""
+        """Add the invitation and its link to the context."""
         link = _make_link(self.request, self.invitation) if self.invitation.invited_by == self.request.user else ""
         has_account = User.objects.filter(email__iexact=self.invitation.email).exists()
         return super().get_context_data(invitation=self.invitation, link=link, has_account=has_account, **kwargs)

@@ -30,7 +30,7 @@ from exports.models import Membership, UnconfirmedAccount
 from exports.queries.keyset import Keyset
 
 RECOVER_ACCOUNTS = "auth.change_user"
-"""Only owners have this permission, because recovering an account allows taking it over."""
+"""The permission to recover accounts. Only owners have it, because it also allows taking an account over."""
 
 
 def find_members(scope: TenantScope) -> QuerySet[User]:
@@ -51,7 +51,7 @@ class TeamView(ConsoleView):
     title = gettext_lazy("Team")
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add one page of users, and the invitations."""
+        """Add one page of users and the invitations to the context."""
         scope = selected_scope(self.request)
         page = paginate(self.request, find_members(scope), Keyset(("username",), descending=False))
         return super().get_context_data(page=page, invitations=find_invitations(scope), **kwargs)
@@ -69,7 +69,7 @@ class BaseMemberView(ConsoleFormView):
         return get_object_or_404(find_members(tenant_scope(self.request)), id=self.kwargs["user_id"])
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Link to the team and the user."""
+        """Return breadcrumbs that link to the Team page and the user."""
         return [(_("Team"), reverse("admin:team")), (self.member.username, self.get_cancel_url())]
 
     def get_cancel_url(self) -> str:
@@ -89,7 +89,7 @@ class MemberView(BaseMemberView):
         return self.member.username
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Link to the team."""
+        """Return breadcrumbs that link to the Team page."""
         return super().get_breadcrumbs()[:1]
 
     def get_form_kwargs(self) -> dict[str, Any]:
@@ -97,7 +97,7 @@ class MemberView(BaseMemberView):
         return super().get_form_kwargs() | {"user": current_user(self.request), "member": self.member}
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the user and whether they can be edited."""
+        """Add the member to the context, with a flag for whether the member can be edited."""
         may_manage = team.may_manage(current_user(self.request), self.member)
         return super().get_context_data(member=self.member, may_manage=may_manage, **kwargs)
 
@@ -114,7 +114,10 @@ class MemberView(BaseMemberView):
 
 
 class RemoveMemberView(BaseMemberView):
-    """Removes a user from the current user's tenants, whatever their roles. Only an owner can remove an owner."""
+    """Removes a member from the current user's tenants.
+
+    The member's roles do not matter, except that only an owner can remove an owner.
+    """
 
     permission_required = "exports.delete_membership"
     title = gettext_lazy("Remove from your tenants")
@@ -122,7 +125,7 @@ class RemoveMemberView(BaseMemberView):
     is_dangerous = True
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add a description of the removal."""
+        """Add a description of the removal to the context."""
         names = ", ".join(membership.tenant.name for membership in self.member.memberships.all())
         effect = _("{} is removed from {}. An owner can undo this.").format(self.member, names)
         return super().get_context_data(effects=[effect], **kwargs)
@@ -144,7 +147,7 @@ class ChangeEmailView(BaseMemberView):
     extra_context = {"effects": [gettext_lazy("First verify that the owner of the address controls this account.")]}
 
     def get_initial(self) -> dict[str, Any]:
-        """Suggest the invited address of an unconfirmed account."""
+        """For an unconfirmed account, prefill the email address from its invitation."""
         unconfirmed = UnconfirmedAccount.objects.filter(user=self.member).first()
         return {"email": unconfirmed.invited_email} if unconfirmed else {}
 

@@ -19,14 +19,16 @@ logger = logging.getLogger(__name__)
 
 
 class SingleSignOnAdapter(DefaultSocialAccountAdapter):
-    """Links each user to at most one subject, matched by verified email address at the first sign-in.
+    """Links each user to at most one OpenID Connect identity (subject).
 
-    This replaces SOCIALACCOUNT_EMAIL_AUTHENTICATION, which gives the account to every later subject with the same
-    address, and removes the password that the user needs while the provider is down.
+    The identity is matched by verified email address at the first sign-in.
+
+    SOCIALACCOUNT_EMAIL_AUTHENTICATION is not used, because it would give the account to every later identity with the
+    same address. It would also remove the password, which the user needs while the provider is down.
     """
 
     def pre_social_login(self, request: HttpRequest, sociallogin: SocialLogin) -> None:
-        """Link a new subject to its user, or reject the sign-in."""
+        """Link a new OpenID Connect identity to its user, or reject the sign-in."""
         if sociallogin.is_existing:
             return
         email = next((address.email for address in sociallogin.email_addresses if address.verified), None)

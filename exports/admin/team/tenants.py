@@ -23,7 +23,7 @@ from exports.queries.keyset import Keyset
 
 
 def make_self_approval_field() -> forms.BooleanField:
-    """Return the checkbox that waives the second approver."""
+    """Return the checkbox that lets administrators approve their own contract changes."""
     return forms.BooleanField(
         label=gettext_lazy("Allow self-approval"),
         required=False,
@@ -70,7 +70,7 @@ class TenantFormView(ConsoleFormView):
         return _("Edit tenant") if self.instance else _("Add a tenant")
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Link to the list."""
+        """Return breadcrumbs that link to the list page."""
         return [(_("Tenants"), reverse("admin:exports_tenant_changelist"))]
 
     def get_form_kwargs(self) -> dict[str, Any]:
