@@ -33,10 +33,7 @@ class InvalidLinkError(ExportError):
 
 
 class UnconfirmedAccountError(ExportError):
-    """An owner must confirm the account's email address before the account gets more access.
-
-    Until then, the account may be controlled by the user who sent the invitation.
-    """
+    """The inviter may control this account. An owner must confirm its email address before it gets more access."""
 
 
 @dataclass(frozen=True, slots=True)
