@@ -108,7 +108,10 @@ class Bench:
 
 
 def set_up_django(values: Mapping[str, str]) -> None:
-    """Set up Django with the test settings, which have an alias for each role, and the benchmark's servers."""
+    """Set up Django to use the benchmark's servers.
+
+    The test settings are used because they define a database alias for each role.
+    """
     os.environ.update(values)
     os.environ.update({"DJANGO_SETTINGS_MODULE": "config.settings.test", "EXPORT_ROLE": "worker"})
     import django  # noqa: PLC0415 - it reads the environment that was just set

@@ -1,4 +1,7 @@
-"""A CRM's daily export with 20 fields, and the script that a company would otherwise write to deliver it."""
+"""Generate a sample CRM file, and deliver it with a plain script for comparison.
+
+The file has 20 fields. The script is what a company might write if it did not use this application.
+"""
 
 import csv
 import io
@@ -89,7 +92,10 @@ def _make_rows(count: int, day: int) -> Iterator[tuple[object, ...]]:
 
 
 def deliver_with_script(source: Path, target: Path, partner: TestPartner) -> None:
-    """Format a CRM export in one pass into `target`, and upload that with pipelined writes and a rename."""
+    """Format a CRM file and upload the result.
+
+    The formatted file is written to `target` in one pass. The upload uses pipelined writes and ends with a rename.
+    """
     with source.open(newline="", encoding="utf-8") as raw, target.open("w", newline="", encoding="utf-8") as formatted:
         reader = csv.reader(raw)
         writer = csv.writer(formatted, lineterminator="\n")

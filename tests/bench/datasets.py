@@ -15,7 +15,10 @@ FillFunction = Callable[[Bench, psycopg.Connection], None]
 
 
 def get_or_create(bench: Bench, name: str, fill: FillFunction) -> str:
-    """Create a database and populate it with `fill`, unless an earlier run completed it. Return its name."""
+    """Return the name of a cached database, creating it if necessary.
+
+    A new database is populated by calling `fill`.
+    """
     with bench.session(database="postgres") as superuser_connection:
         if superuser_connection.execute("SELECT 1 FROM pg_database WHERE datname = %s", [name]).fetchone():
             return name

@@ -44,7 +44,10 @@ class Figure:
 
 @dataclass
 class PartResult:
-    """One part's figures, its duration and the machine's load, or the reason why it was skipped or failed."""
+    """The result of one benchmark part.
+
+    Contains the figures, duration and machine load. If the part was skipped or failed, contains the reason.
+    """
 
     part: str
     load_before: float = field(default_factory=lambda: os.getloadavg()[0])
@@ -100,7 +103,7 @@ def describe_machine() -> dict[str, object]:
 
 
 def percentile(values: Sequence[float], percent: float) -> float:
-    """Return the value that `percent` of the values do not exceed (nearest rank)."""
+    """Return a percentile of the values, using the nearest-rank method."""
     rank = max(1, -(-len(values) * percent // 100))
     return sorted(values)[int(rank) - 1]
 

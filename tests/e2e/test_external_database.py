@@ -1,4 +1,7 @@
-"""`setup` and `serve` with the four required settings, on a PostgreSQL server that behaves like a managed service."""
+"""Run the `setup` and `serve` commands against an external PostgreSQL server.
+
+The server behaves like a managed service. Only the four required settings are provided.
+"""
 
 import json
 import os
@@ -53,7 +56,10 @@ class Installation:
 
 
 def find_in_memory(process: psutil.Process, values: dict[str, str]) -> set[str]:
-    """Return the keys of the values that occur in a process's writable memory, which includes its environment."""
+    """Search a process's memory for the given values, and return the keys of those found.
+
+    All writable memory is searched, including the environment variables.
+    """
     found: set[str] = set()
     with Path(f"/proc/{process.pid}/mem").open("rb") as memory:
         for region in process.memory_maps(grouped=False):

@@ -66,7 +66,10 @@ def collect_notices(recipient: Recipient) -> list[dict[str, Any]]:
 
 
 def deliver_unknown(recipient: Recipient, local_worker: LocalWorker) -> ExportJob:
-    """Run an export whose connection is lost right after its file arrived, and return it with its unknown outcome."""
+    """Run an export that ends with an unknown outcome, and return it.
+
+    The connection is lost just after the file reaches the partner.
+    """
 
     def interrupt() -> None:
         failpoints.disarm()

@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from tests.support.faults.relay import Relay
 
 START_SECONDS = 60.0
-"""Generous, because a start that normally takes two seconds is much slower on a busy machine."""
+"""The startup timeout. A process normally starts in two seconds, but takes much longer on a busy machine."""
 END_SECONDS = 30.0
 
 TIMINGS = {

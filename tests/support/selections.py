@@ -19,7 +19,10 @@ CONTACTS = {
 
 
 class GermanList(Series):
-    """A contract that allows the German contacts: ann, bob and cy, but not dee."""
+    """A test partner whose contract selects only contacts in Germany.
+
+    The contacts `ann`, `bob` and `cy` are selected, and `dee` is excluded.
+    """
 
     def __init__(self, account: PartnerAccount, local_worker: LocalWorker) -> None:
         super().__init__(

@@ -55,7 +55,10 @@ class Series:
 
     @contextmanager
     def freeze(self, point: str = "delivery.before_publish", job: ExportJob | None = None) -> Iterator[ExportJob]:
-        """Freeze a worker at a failpoint, and yield its export with an unknown outcome. Resume the worker on exit."""
+        """Freeze a worker at a failpoint during the block.
+
+        Yield the worker's export, whose outcome is then unknown.
+        """
         job = job or ExportFactory.create(destination=self.recipient.destination)
         with paused_at(point) as pause:
             worker = self.local_worker.start(job)

@@ -124,7 +124,7 @@ def unknown_by_recovery(destination: Destination) -> ExportJob:
 
 
 def failed_by_recovery(destination: Destination) -> ExportJob:
-    """Create an authorized export that recovery failed because it never started publishing."""
+    """Create an export that was authorized but never published, and let recovery mark it as Failed."""
     job = ExportFactory.create(destination=destination, delivering=True)
     expire_lease(job)
     recover()

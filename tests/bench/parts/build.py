@@ -22,7 +22,10 @@ MAX_MEMORY_GROWTH = 1.05
 
 
 def run(bench: Bench) -> Iterator[Figure]:
-    """Yield the speed of a build of all 20 fields, the cost of formatted columns, and the growth of peak memory."""
+    """Measure a build of all 20 fields.
+
+    Yield figures for its speed, the cost of column formatting, and the growth in peak memory.
+    """
     small = load_contacts(bench, bench.sizes.small_contacts)
     large = load_contacts(bench, bench.sizes.contacts)
     with bench.start_child() as worker:

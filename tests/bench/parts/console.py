@@ -44,7 +44,7 @@ SECONDARY_INDEXES = """
       AND indexrelid NOT IN (SELECT conindid FROM pg_constraint)"""
 HISTORY = Path(__file__).with_name("history.sql")
 USERS = {"a superuser": None, "medium tenant": "tenant-7", "dormant tenant": "tenant-20"}
-"""The tenant of each user. Query plans differ most between these three."""
+"""The tenant slug of each benchmark user. These users were chosen because their query plans differ the most."""
 
 
 @dataclass(slots=True)
@@ -113,7 +113,10 @@ def _measure_as_user(alias: str, slug: str | None) -> list[PageTiming]:
 
 
 def _measure_pages(browser: RoleClient, pages: list[Page], times: int) -> Iterator[PageTiming]:
-    """Capture each page's queries, then time it. For a form and its redirect, the slower request counts."""
+    """Measure the queries and response times of each page.
+
+    If a page is reached by submitting a form, the slower of the two requests is recorded.
+    """
     for page in pages:
         path = resolve_url(browser, page)
         with capture_queries(browser.alias) as queries:

@@ -47,7 +47,10 @@ def _create_delta_destination(bench: Bench, partner: TestPartner, count: int) ->
 
 
 def _time_delta(bench: Bench, destination: Destination, step: int) -> float:
-    """Change 1% of the contacts, different ones in each step, and return the build time of the resulting delta."""
+    """Change 1% of the contacts, and return the time needed to build the delta.
+
+    Each step changes different contacts.
+    """
     with bench.session() as admin:
         changed = admin.execute(CHANGE_ONE_PERCENT, [uuid.uuid4().hex[:8], destination.tenant_id, step]).rowcount
     if step % DELTAS_PER_VACUUM == 0:

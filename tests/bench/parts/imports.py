@@ -59,7 +59,10 @@ def _measure_first_import(bench: Bench, tenant: Tenant, worker: Executor) -> Fig
 
 
 def _measure_daily_job(bench: Bench, tenant: Tenant, worker: Executor) -> Iterator[Figure]:
-    """Import the files of two days alternately and export each. The script is slow, so it runs only once."""
+    """Compare the daily import and export with a plain script.
+
+    The rounds alternate between two CRM files. The plain script runs only once because it is slow.
+    """
     imports = []
     jobs = []
     script_output = bench.directory / "script.csv"

@@ -210,7 +210,7 @@ def submit_cancellation(visitor: Visitor, job: ExportJob) -> str:
         ("authorize.after", "Too late to stop: it was released for sending at", "Delivered.", Status.COMPLETED),
     ],
 )
-def test_cancel_outcome_page_updates_until_export_ends(  # noqa: PLR0917 - fixtures and parameters
+def test_cancellation_result_page_refreshes_until_the_export_ends(  # noqa: PLR0917 - fixtures and parameters
     visit: Callable[..., Visitor],
     recipient: Recipient,
     local_worker: LocalWorker,

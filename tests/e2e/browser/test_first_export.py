@@ -1,4 +1,7 @@
-"""From `make run` on an empty directory to files on OpenSSH, using only the browser."""
+"""Set up a new installation in the browser, and deliver its first exports.
+
+The test starts with `make run` in an empty directory, and checks the files on an OpenSSH server.
+"""
 
 import re
 from collections.abc import Iterator
@@ -131,7 +134,7 @@ def export(page: Page, partner: TestPartner) -> bytes:
     return file.read_bytes()
 
 
-def test_new_installation_exports_consenting_contacts_across_restart(
+def test_new_installation_exports_consenting_contacts_before_and_after_a_restart(
     chromium: Browser, directory: Path, tmp_path: Path
 ) -> None:
     port = find_free_port()

@@ -47,7 +47,7 @@ def run_in_thread(task: Callable[[], object]) -> None:
         process.submit(run).result(timeout=60)
 
 
-def test_new_partner_is_set_up_approved_and_receives_an_export(
+def test_new_partner_receives_an_export_after_setup_and_approval(
     visit: Callable[..., Visitor], tenant: Tenant, partner: PartnerAccount
 ) -> None:
     ContactFieldFactory.create(tenant=tenant, key="consent", label="Postal consent", type="boolean")

@@ -118,7 +118,7 @@ def provider(settings: Any) -> Iterator[None]:
 
 
 @pytest.mark.usefixtures("provider")
-def test_single_sign_on_matches_users_by_email(anonymous: Visitor, rita: User) -> None:
+def test_sso_matches_users_by_email(anonymous: Visitor, rita: User) -> None:
     key = enable_totp(rita)
     page = anonymous.open("/admin/account/login/")
     anonymous.check_accessibility("sign-in-with-provider")

@@ -31,7 +31,10 @@ SKIP_AS_ROOT = pytest.mark.skipif(
 )
 TWO_LEASES_SECONDS = 2 * float(DEFAULT_VARIABLES["EXPORT_LEASE_SECONDS"])
 SLOTS = 4
-"""The concurrency of one worker, and so the most deliveries that a partition can interrupt."""
+"""The maximum number of deliveries that a network partition can interrupt.
+
+This equals the concurrency of one worker.
+"""
 
 
 def create_recipient(partner: PartnerAccount, network: Network) -> Recipient:
@@ -92,6 +95,10 @@ def test_network_partition_with_clock_skew_loses_and_duplicates_nothing(
 
 
 def has_resumed(another: set[UUID], requested: set[UUID], pid: int, before: set[UUID]) -> bool:
-    """Add `another` to the requested IDs, and return whether the worker has claimed an export not in `before`."""
+    """Return whether the worker has claimed a new export.
+
+    `before` contains the IDs of its earlier claims. As a side effect, the IDs in `another` are added to
+    `requested`.
+    """
     requested |= another
     return bool(claimed_by(pid) - before)

@@ -61,7 +61,7 @@ def test_reset_requests_are_throttled(browser: RoleClient) -> None:
     assert [browser.post(RESET, {"email": "ada@example.com"}).status_code for _ in range(6)] == [302] * 5 + [429]
 
 
-def test_owner_recovers_an_account_without_mail(administrator: User, owner: User) -> None:
+def test_owner_can_reset_a_users_credentials_without_sending_email(administrator: User, owner: User) -> None:
     lost_device = sign_in(PASSWORD).client
     enable_totp(administrator)
     credentials = {"credentials": ["password", "two-factor"]}

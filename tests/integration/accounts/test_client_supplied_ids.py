@@ -1,6 +1,7 @@
-"""An ID in a form or request body cannot reach another tenant's data, or take an ID that the application derives.
+"""Clients cannot misuse the IDs that they submit in forms and request bodies.
 
-IDs in URLs are covered by the tests of each console section.
+A submitted ID cannot give access to another tenant's data, or collide with an ID that the application derives. IDs
+in URLs are covered by the tests of each console section.
 """
 
 from uuid import uuid4
@@ -66,7 +67,7 @@ def test_other_tenant_cannot_block_an_erasure_by_taking_its_id(tenant: Tenant) -
     assert not Contact.objects.exists()
 
 
-def test_privacy_form_rejects_other_tenants_contact_and_request(tenant: Tenant) -> None:
+def test_privacy_form_rejects_ids_from_another_tenant(tenant: Tenant) -> None:
     contact = ContactFactory.create(external_id="C-1")
     objection = suppress(contact.tenant, external_id="C-1")
     browser = sign_in_as("Privacy officers", tenant)

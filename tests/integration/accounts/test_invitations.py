@@ -1,4 +1,7 @@
-"""Invitations grant exactly the chosen access, once, and never more than the inviter has."""
+"""An invitation works once and grants exactly the chosen access.
+
+It never grants more access than the inviter has.
+"""
 
 import re
 from typing import Any
@@ -106,7 +109,7 @@ def test_only_the_inviter_sees_the_invitation_link(owner: User, administrator: U
     assert "vera@" not in text_of(outsider.get("/admin/team/"))
 
 
-def test_account_from_copied_invitation_link_has_no_email_address(
+def test_account_has_no_email_address_if_invitation_link_was_shared_manually(
     administrator: User, tenant: Tenant, mail_server: MailServer
 ) -> None:
     other = TenantFactory.create()
@@ -122,7 +125,7 @@ def test_account_from_copied_invitation_link_has_no_email_address(
     assert User.objects.get(email="vera@example.com").memberships.get().tenant == other
 
 
-def test_accepting_invitation_keeps_invitation_from_another_tenant(
+def test_accepting_an_invitation_does_not_delete_invitations_from_other_tenants(
     owner: User, administrator: User, tenant: Tenant
 ) -> None:
     page = invite(administrator, tenant)
@@ -132,7 +135,9 @@ def test_accepting_invitation_keeps_invitation_from_another_tenant(
     assert "This address now has an account" in text_of(page.client.get(page.wsgi_request.path))
 
 
-def test_unconfirmed_account_cannot_exceed_inviters_access(owner: User, administrator: User, tenant: Tenant) -> None:
+def test_unconfirmed_account_cannot_get_more_access_than_its_inviter(
+    owner: User, administrator: User, tenant: Tenant
+) -> None:
     accept(invite(administrator, tenant).context["link"])
     browser = signed_in(owner)
     path = f"/admin/team/{User.objects.get(username='vera').id}/"

@@ -42,7 +42,7 @@ def condition(field: str, value: str) -> dict[str, str]:
     return {"filters-TOTAL_FORMS": "1", "filters-0-field": field, "filters-0-operator": "is", "filters-0-value": value}
 
 
-def test_editor_withholds_count_for_identifying_condition(browser: RoleClient, editor_url: str) -> None:
+def test_editor_hides_match_count_if_a_condition_identifies_a_person(browser: RoleClient, editor_url: str) -> None:
     for field, value in ANNA.items():
         for columns in ({}, {"columns-TOTAL_FORMS": "0"}):
             page = fill(browser, f"{editor_url}selection/", preview="yes", **condition(field, value), **columns)
@@ -51,7 +51,9 @@ def test_editor_withholds_count_for_identifying_condition(browser: RoleClient, e
             assert page.context["live"]["count"] is None
 
 
-def test_identifying_condition_is_counted_only_after_submission(browser: RoleClient, editor_url: str) -> None:
+def test_match_count_for_an_identifying_condition_is_shown_only_after_submission(
+    browser: RoleClient, editor_url: str
+) -> None:
     fill(browser, f"{editor_url}selection/", **condition("email", ANNA["email"]))
     assert browser.get(f"{editor_url}review/").context["effect"] == "Counted once submitted"
 
@@ -62,7 +64,9 @@ def test_identifying_condition_is_counted_only_after_submission(browser: RoleCli
 
 
 @pytest.mark.usefixtures("editor_url")
-def test_export_review_counts_individuals_only_with_permission(browser: RoleClient, administrator: User) -> None:
+def test_match_count_for_specific_people_requires_permission_to_view_contacts(
+    browser: RoleClient, administrator: User
+) -> None:
     probes = [condition("email", ANNA["email"]), condition("city", "Berlin") | {"external_ids": "C-1\nC-2"}]
     for probe in probes:
         page = fill(browser, START, **probe)

@@ -46,7 +46,7 @@ def sign_in(subject: str) -> Any:
     return browser.get(callback)
 
 
-def test_single_sign_on_keeps_the_emergency_password(administrator: User) -> None:
+def test_sso_login_keeps_the_existing_password_valid(administrator: User) -> None:
     assert sign_in("first").client.get("/admin/team/").status_code == 200
 
     administrator.refresh_from_db()
@@ -73,7 +73,7 @@ def test_unverified_or_unknown_address_is_rejected(subject: str) -> None:
     assert (User.objects.count(), SocialAccount.objects.count()) == (1, 0)
 
 
-def test_account_from_copied_invitation_is_not_linked(administrator: User) -> None:
+def test_sso_is_refused_if_invitation_link_was_shared_manually(administrator: User) -> None:
     browser = signed_in(administrator)
     role = Group.objects.get(name="Export viewers")
     invited = fill(browser, "/admin/team/invite/", email="eve@example.com", roles=role.id, send_email="")

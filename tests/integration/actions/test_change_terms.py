@@ -246,7 +246,7 @@ def test_edit_returns_busy_if_connection_is_lost_before_write(
 
 
 @pytest.mark.parametrize("differs", [{"changed_by": "user:bob"}, {"reason": "another reason"}], ids=["who", "why"])
-def test_lost_edit_is_not_confused_with_concurrent_edit(
+def test_edit_that_loses_its_connection_does_not_report_another_edit_as_its_own(
     destination: Destination, other_destination: Destination, admin_url: str, differs: dict[str, str]
 ) -> None:
     job = ExportFactory.create(destination=destination)

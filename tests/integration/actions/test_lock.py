@@ -174,7 +174,7 @@ def try_claim(job: ExportJob, destination: Destination) -> Claim:
     return ExportJob.objects.db_manager("worker").claim(**claim_arguments(job, destination))
 
 
-def test_claim_overtakes_cancellation_without_row_lock(
+def test_claim_can_overtake_cancellation_if_the_row_lock_is_removed(
     destination: Destination, holder: psycopg.Connection[Any]
 ) -> None:
     """Negative control: without the locking clause, the status that was read becomes stale."""
@@ -199,7 +199,9 @@ def test_cancellation_lock_does_not_block_evidence(destination: Destination, hol
     assert len(appended) == 1
 
 
-def test_for_update_lock_would_block_evidence(destination: Destination, holder: psycopg.Connection[Any]) -> None:
+def test_stronger_row_lock_would_block_evidence_inserts(
+    destination: Destination, holder: psycopg.Connection[Any]
+) -> None:
     """Negative control: FOR UPDATE conflicts with the foreign key check of an evidence insert."""
     job = ExportFactory.create(destination=destination, running=True)
     read = STATEMENTS[LOCK].text.replace("FOR NO KEY UPDATE", "FOR UPDATE")

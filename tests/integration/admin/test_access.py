@@ -64,7 +64,7 @@ BULK_ACTION_TYPES = {"cancel": OPERATORS, "dismiss": OPERATORS, "replace": APPRO
 LIST_PAGES = {"start", "many", "bulk", "bulk_table", "download"}
 HOLD_PAGES = {"pause", "freeze", "end"}
 ADMINISTRATOR_LISTS = {"client"}
-"""Lists that only administrators have. Every role has the others."""
+"""The list pages that are restricted to administrators."""
 PER_USER_MODELS = {"subscription"}
 """Models whose access is tested in tests/integration/notifications."""
 INVALID_DATA = {"reason": "x", "confirmed": "yes"}

@@ -61,7 +61,7 @@ def test_attention_list_is_ordered_oldest_first_and_counted(
     assert "Needs attention 2 Schedules" in text_of(operator.get("/admin/"))
 
 
-def test_replacement_or_dismissal_hides_export_until_undone(
+def test_export_needs_no_attention_while_it_is_replaced_or_dismissed(
     operator: RoleClient, approved_destination: Destination
 ) -> None:
     replaced = failed(approved_destination)
@@ -129,7 +129,7 @@ def test_consistent_late_evidence_needs_no_attention(staff: RoleClient, approved
     assert list_export_ids(staff, ATTENTION) == []
 
 
-def test_safety_hold_on_earlier_version_needs_no_attention(
+def test_safety_hold_needs_no_attention_after_the_terms_change(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = create_held_export(approved_destination)
@@ -151,7 +151,7 @@ def is_routine(detail: str) -> bool:
         return bool(cursor.fetchone()[0])
 
 
-def test_late_evidence_index_omits_only_routine_records() -> None:
+def test_index_of_late_evidence_omits_only_routine_records() -> None:
     kinds = {each.model_fields["kind"].default for each in get_args(seen.Evidence)}
     routine = {kind for kind in kinds if is_routine(json.dumps({"text": "", "kind": kind}))}
 

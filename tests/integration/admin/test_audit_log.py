@@ -95,7 +95,7 @@ def test_audit_log_includes_exports_of_schedules_and_api_clients(destination: De
     assert list_actions(admin, category="exports") == []
 
 
-def test_audit_log_lists_send_now_by_api_client(approved_destination: Destination) -> None:
+def test_audit_log_records_when_an_api_client_uses_send_now(approved_destination: Destination) -> None:
     caller = CallerFactory.create(tenants=[approved_destination.tenant])
     body = {"destination_id": approved_destination.id, "not_before": timezone.now() + timedelta(days=1)}
     job_id = caller.post(body).json()["id"]

@@ -219,7 +219,7 @@ def test_results_csv_escapes_formulas(operator: RoleClient, destination: Destina
     assert download_results(operator, path)[0]["reason"] == "'=1+1"
 
 
-def test_exception_fails_only_its_bulk_item_which_can_be_retried(
+def test_exception_fails_only_one_bulk_item_and_allows_a_retry(
     operator: RoleClient, destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     jobs = [ExportFactory.create(destination=destination) for _ in range(3)]

@@ -94,7 +94,7 @@ def test_one_list_cannot_reconcile_two_partners(staff: RoleClient, approved_dest
     assert not BulkActionItem.objects.exclude(proposal={}).exists()
 
 
-def test_list_with_reused_name_proves_only_identified_delivery(
+def test_partner_list_proves_delivery_of_a_reused_file_name_only_if_the_hash_is_unique(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     approved_destination = DestinationFactory.create(

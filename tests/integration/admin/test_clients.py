@@ -148,7 +148,9 @@ def test_api_replacement_requires_token_bound_to_an_approver(ada: RoleClient, de
     assert f"API client {caller.name}" in text_of(ada.get(f"/admin/exports/exportjob/{replacement['id']}/change/"))
 
 
-def test_administrator_with_less_access_than_client_can_revoke_but_not_grant(ada: RoleClient, tenant: Tenant) -> None:
+def test_administrator_lacking_one_of_the_clients_tenants_can_only_revoke_tokens(
+    ada: RoleClient, tenant: Tenant
+) -> None:
     caller = CallerFactory.create(tenants=[tenant, TenantFactory.create()])
 
     assert ada.get(get_url(caller)).status_code == 200
@@ -192,7 +194,7 @@ def test_user_without_contact_access_cannot_grant_contact_scopes(ada: RoleClient
 
 
 @pytest.mark.parametrize(("tenant_count", "scopes"), [(2, ["view"]), (1, ["view", "create"])])
-def test_granting_client_more_access_revokes_its_tokens(tenant: Tenant, tenant_count: int, scopes: list[str]) -> None:
+def test_widening_a_clients_access_revokes_its_tokens(tenant: Tenant, tenant_count: int, scopes: list[str]) -> None:
     tenants = [tenant, TenantFactory.create()][:tenant_count]
     administrator = sign_in_as("Export administrators", *tenants)
     caller = CallerFactory.create(tenants=[tenant], scopes=["view"])

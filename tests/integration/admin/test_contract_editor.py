@@ -197,7 +197,7 @@ def test_header_row_and_preset_fill_the_columns(ann: RoleClient, destination: De
     assert (contract.columns[0].format, contract.delimiter, len(contract.filters)) == ("sha256", ",", 1)
 
 
-def test_preview_respects_the_filter_and_the_permission_to_view_contacts(destination: Destination) -> None:
+def test_preview_applies_the_filter_and_requires_permission_to_show_contacts(destination: Destination) -> None:
     user = UserFactory.create(tenants=[destination.tenant], role="Export viewers")
     user.user_permissions.add(Permission.objects.get(codename="add_destinationcontract"))
     for name, country in (("anna", "Germany"), ("marie", "FR")):
@@ -239,7 +239,9 @@ def test_draft_is_private_and_can_be_discarded(ann: RoleClient, bob: RoleClient,
     assert "filters-0-field" in fields_of(ann.get(url(destination, "selection")))
 
 
-def test_concurrent_proposal_needs_a_new_review(ann: RoleClient, bob: RoleClient, destination: Destination) -> None:
+def test_draft_must_be_reviewed_again_after_a_concurrent_proposal(
+    ann: RoleClient, bob: RoleClient, destination: Destination
+) -> None:
     activate(destination)
     fill(ann, url(destination, "file"), delimiter=";")
     reviewed = fields_of(ann.get(url(destination, "review"))) | {"reason": "Mine."}

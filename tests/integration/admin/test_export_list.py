@@ -131,7 +131,7 @@ def test_date_range_is_inclusive_in_the_users_time_zone(viewer: RoleClient, dest
     assert "before the start date" in text_of(viewer.get(EXPORTS, {"start": "2020-02-02", "end": "2020-02-01"}))
 
 
-def test_download_has_all_matching_exports_or_is_refused(
+def test_csv_download_is_refused_rather_than_truncated(
     viewer: RoleClient, tenant: Tenant, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("exports.admin.exports.changelist.MAX_DOWNLOAD_ROWS", 1)
@@ -147,7 +147,7 @@ def test_download_has_all_matching_exports_or_is_refused(
 
 
 @pytest.mark.parametrize("model_name", ["destination", "tenant"])
-def test_filter_links_work_beyond_the_choice_limit(
+def test_filter_link_works_for_a_value_omitted_from_the_dropdown(
     viewer: RoleClient, destination: Destination, monkeypatch: pytest.MonkeyPatch, model_name: str
 ) -> None:
     job = ExportFactory.create(destination=destination)

@@ -20,9 +20,10 @@ EXPORT = "/admin/exports/exportjob/*/change/"
 
 
 def classify_url(url: str) -> set[tuple[str, str]]:
-    """Return a URL's pattern paired with each of its parameters, to avoid opening equivalent pages.
+    """Return keys that let the crawler skip equivalent URLs.
 
-    Export pages are never equivalent, because their links depend on the status.
+    Each key is a (URL pattern, query parameter name) pair. Export pages use their full path instead of a pattern,
+    because their links depend on the export's status.
     """
     parts = urlsplit(url)
     page = IDS.sub("*", parts.path)

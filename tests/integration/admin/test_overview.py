@@ -100,7 +100,7 @@ def test_component_outage_is_shown_with_its_impact(missing: list[str], message: 
     assert message in text_of(viewer.get("/admin/health/"))
 
 
-def test_key_numbers_match_their_linked_lists(viewer: RoleClient, approved_destination: Destination) -> None:
+def test_overview_counts_match_the_lists_they_link_to(viewer: RoleClient, approved_destination: Destination) -> None:
     for destination in (approved_destination, DestinationFactory.create()):
         ExportFactory.create(destination=destination)
         ExportFactory.create(destination=destination)

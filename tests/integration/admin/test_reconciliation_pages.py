@@ -147,7 +147,7 @@ def test_help_text_describes_evidence_required_for_correction(
     assert fill(staff, get_url(job, "correct"), **CORRECTION).status_code == (302 if size_identifies else 409)
 
 
-def test_correction_is_allowed_once_and_not_by_the_reconciling_user(
+def test_outcome_can_be_corrected_only_once_and_only_by_a_different_user(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, completed_without_proof=True)
@@ -184,7 +184,7 @@ def test_correction_to_delivered_requires_proof(staff: RoleClient, approved_dest
     assert status_of(job) == Status.COMPLETED
 
 
-def test_replacement_can_be_corrected_to_original_delivered(
+def test_correcting_a_replacement_accepts_original_delivered_as_the_failure_reason(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     replacement = replacement_of(failed(approved_destination))

@@ -99,7 +99,10 @@ def test_replacement_form_omits_questions_answered_by_recorded_evidence(
 
 @pytest.fixture
 def doubtful(failed: ExportJob) -> ExportJob:
-    """Return an unsent original whose first replacement was published, and recorded as failed without proof."""
+    """Return a failed export whose replacement may have reached the partner.
+
+    The replacement started publishing, and was then reconciled as Failed without proof.
+    """
     attempt = ExportFactory.create(original=failed, delivering=True)
     transitions.append_evidence(attempt, transitions.about_to_publish(attempt))
     decisions.reconcile(transitions.finish(attempt, Status.OUTCOME_UNKNOWN, evidence=[]), Status.FAILED)

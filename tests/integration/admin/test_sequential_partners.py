@@ -51,7 +51,7 @@ def test_approver_chooses_baseline_for_new_folder(series: Series, choice: Baseli
     assert [file.read_text().count(marker) for file in live.iterdir()] == [2]
 
 
-def test_key_column_change_requires_new_baseline_to_approve_but_not_to_decline(series: Series) -> None:
+def test_approving_a_key_column_change_requires_a_new_baseline(series: Series) -> None:
     approver = sign_in_as("Export administrators", series.recipient.tenant)
     url = propose_change(series, key_column="email")
 
@@ -97,7 +97,7 @@ def test_export_page_offers_new_export_instead_of_replacement(series: Series) ->
     assert "cannot be replaced" in text_of(user.get(f"{EXPORTS}{job.id}/replace/"))
 
 
-def test_export_page_shows_wait_for_collection(series: Series) -> None:
+def test_export_page_shows_that_it_is_waiting_for_the_partner_to_collect_a_file(series: Series) -> None:
     series.change_contract(file_name="people.csv")
     series.deliver()
     job = series.run()

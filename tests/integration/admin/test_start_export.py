@@ -126,7 +126,7 @@ def test_starting_an_export_requires_operator_role(approved_destination: Destina
         assert START not in browser.get("/admin/exports/exportjob/").content.decode()
 
 
-def test_run_again_suggests_replacement_for_failed_export(
+def test_rerunning_a_failed_export_suggests_a_replacement(
     operator: RoleClient, approved_destination: Destination
 ) -> None:
     def again(job: ExportJob, browser: RoleClient = operator) -> str:

@@ -141,7 +141,9 @@ def test_other_tenants_export_is_treated_as_missing(caller: Caller, approver: Us
     assert responses[0].content == responses[1].content
 
 
-def test_not_replaceable_response_includes_status(caller: Caller, destination: Destination) -> None:
+def test_error_for_an_export_that_cannot_be_replaced_includes_its_status(
+    caller: Caller, destination: Destination
+) -> None:
     body = assert_error(
         post_replacement(caller, ExportFactory.create(destination=destination, completed=True)), 409, "NotReplaceable"
     )

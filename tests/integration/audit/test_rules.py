@@ -47,13 +47,16 @@ def update_request(outcome: str, changes: str) -> str:
 
 
 def keep_only_request(outcome: str, changes: str) -> str:
-    """Return SQL that updates the job and deletes its cancellation requests with any other outcome."""
+    """Return SQL that applies `changes` to the job and keeps only the cancellation requests with `outcome`."""
     others = f"DELETE FROM cancellation_requests WHERE job_id = %(job)s AND outcome <> '{outcome}'"
     return f"WITH others AS ({others}) {row(changes)}"
 
 
 def claimed_under(terms: str) -> str:
-    """Return SQL that links the attempt to a copy of its contract with the given JSON terms changed."""
+    """Return SQL that changes the terms of an attempt's contract.
+
+    The SQL inserts a modified copy of the contract and links the attempt to that copy.
+    """
     return f"""WITH changed AS (
         INSERT INTO destination_contracts (id, destination_id, version, terms, reason, created_by)
         SELECT gen_random_uuid(), destination_id, 99, terms || '{terms}', reason, created_by
@@ -470,7 +473,7 @@ def test_rule_detects_schema_change(rule: str, admin_url: str) -> None:
 
 
 @pytest.mark.usefixtures("exports")
-def test_trigger_disabled_rule_covers_every_trigger() -> None:
+def test_audit_detects_disabling_of_any_trigger() -> None:
     rules = [rule for rule in RULES if rule.name == "trigger_disabled"]
     with transaction.atomic(), connections["default"].cursor() as cursor:
         cursor.execute("SELECT tgrelid::regclass::text, tgname FROM pg_trigger WHERE NOT tgisinternal")

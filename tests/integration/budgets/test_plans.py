@@ -55,7 +55,10 @@ def test_single_export_statements_use_id_index_despite_stale_statistics(
 
 
 def _find_indexes(superuser: psycopg.Connection, statement: Statement) -> set[str]:
-    """Return the export_jobs indexes, or the table itself, that a statement's generic plan scans."""
+    """Return the names of the export_jobs indexes used by a statement's generic plan.
+
+    If the plan scans the table itself, the table's name is included.
+    """
     names = sorted(statement.parameters)
     text = re.sub(r"%\((\w+)\)s", lambda match: f"${names.index(match[1]) + 1}", statement.text)
     superuser.execute(f"PREPARE {statement.name} AS {text}".encode())

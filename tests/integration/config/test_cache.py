@@ -1,4 +1,7 @@
-"""Lock-outs, rate limits and cancellation on a real Redis that is hostile, full, down or behind Sentinel."""
+"""Login lockouts, rate limits and cancellations with a real Redis cache.
+
+The tests cover malicious cache entries, a full server, an outage and Redis Sentinel.
+"""
 
 import pickle
 import uuid
@@ -78,7 +81,7 @@ def test_cancellation_and_limits_survive_redis_fault(
     assert any(is_locked_out() for _ in range(ALLOWED_FAILURES + 1))
 
 
-def test_lock_out_is_shared_through_sentinel(servers: Stack, settings: Any, tmp_path: Path) -> None:
+def test_login_lockout_is_shared_through_redis_sentinel(servers: Stack, settings: Any, tmp_path: Path) -> None:
     assert not any(is_locked_out() for _ in range(ALLOWED_FAILURES))
 
     with run_sentinel(servers, tmp_path) as url:
@@ -86,7 +89,9 @@ def test_lock_out_is_shared_through_sentinel(servers: Stack, settings: Any, tmp_
         assert is_locked_out()
 
 
-def test_failed_cache_delete_hides_the_key_and_is_retried(servers: Stack, caplog: pytest.LogCaptureFixture) -> None:
+def test_cache_key_reads_as_missing_until_its_failed_deletion_is_retried(
+    servers: Stack, caplog: pytest.LogCaptureFixture
+) -> None:
     cache.set("failures", 4)
     with Redis.from_url(servers.broker.url()) as redis:
         redis.replicaof("127.0.0.1", 1)  # A replica serves reads and rejects writes.

@@ -47,7 +47,7 @@ def get_role_urls() -> list[str]:
 
 
 ROLE_BY_PREFIX = {"migration": "owner"}
-"""The EXPORT_ROLE for URL variables whose prefix differs from it."""
+"""Maps the prefix of a database URL variable to its EXPORT_ROLE, where the two names differ."""
 COMMANDS = {
     "worker": ("-m", "celery", "-A", "config", "worker"),
     "dispatcher": ("manage.py", "dispatch_outbox"),

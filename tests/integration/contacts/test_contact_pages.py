@@ -48,7 +48,9 @@ def test_mapping_recognizes_abbreviated_german_headers(manager: RoleClient) -> N
     assert (suggested["id_column"], suggested["column_1"]) == ("Kundennr.", "notes")
 
 
-def test_upload_is_mapped_previewed_confirmed_and_remembered(manager: RoleClient, tenant: Tenant) -> None:
+def test_upload_is_imported_after_confirmation_and_its_mapping_is_remembered(
+    manager: RoleClient, tenant: Tenant
+) -> None:
     url = upload(manager, CRM_FILE)
     suggested = fields_of(manager.get(f"{url}mapping/"))
     assert [suggested[f"column_{n}"] for n in range(1, 6)] == [
@@ -80,7 +82,7 @@ def test_upload_is_mapped_previewed_confirmed_and_remembered(manager: RoleClient
     assert "crm.csv Completed Upload 0 1 1 0 0" in text_of(manager.get("/admin/imports/"))
 
 
-def test_confirmation_of_an_earlier_mapping_does_nothing(manager: RoleClient) -> None:
+def test_confirming_an_outdated_mapping_does_nothing(manager: RoleClient) -> None:
     url = upload(manager, "id,x\n1,a\n")
     fill(manager, f"{url}mapping/", column_1="notes")
     run_imports()

@@ -107,7 +107,7 @@ def test_malformed_request_creates_no_import(caller: Caller) -> None:
     assert not ContactImport.objects.exists()
 
 
-def test_contact_is_put_read_replaced_and_deleted(caller: Caller) -> None:
+def test_single_contact_supports_put_get_and_delete(caller: Caller) -> None:
     values = {"phone": "(202) 555-0102", "birthday": "05.06.07", "postal_code": 20500, "city": None}
 
     assert call(caller, "PUT contacts/a/1/?default_country=US", {"values": values}).status_code == 201

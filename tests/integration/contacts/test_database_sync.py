@@ -80,9 +80,12 @@ def test_sync_is_mapped_once_and_then_runs_on_schedule(manager: RoleClient, tena
     assert "are missing: consent" in run_now(manager).detail
 
 
-def test_connection_cut_mid_sync_deletes_no_contacts(manager: RoleClient, crm: CrmDatabase) -> None:
+def test_connection_loss_during_sync_deletes_no_contacts(manager: RoleClient, crm: CrmDatabase) -> None:
     class CutNearTheEnd(Wire):
-        """Drops the connection so late that too few contacts are missing to trigger the deletion check."""
+        """Drops the connection near the end of the query result.
+
+        Only a few contacts are lost, so the safety check for mass deletions is not triggered.
+        """
 
         def from_server(self, data: bytes) -> None:
             before, marker, _ = data.partition(b"CUT")
@@ -189,7 +192,9 @@ def test_changing_the_server_needs_the_password_again(manager: RoleClient, tenan
     assert (DatabaseSync.objects.count(), ContactImport.objects.get().status) == (0, "Canceled")
 
 
-def test_unconfirmed_change_is_not_applied_on_schedule(manager: RoleClient, tenant: Tenant, crm: CrmDatabase) -> None:
+def test_scheduled_sync_does_not_apply_unconfirmed_changes(
+    manager: RoleClient, tenant: Tenant, crm: CrmDatabase
+) -> None:
     preview_and_confirm(manager, set_up(manager, crm, cron_line="0 5 1 1 *"))
     before = read_values(tenant, "notes")
     crm.execute("UPDATE people SET notes = 'unreviewed'")

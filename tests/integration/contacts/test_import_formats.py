@@ -99,7 +99,10 @@ EXPORTS = {
     ",Mobile Phone=,Account=x,E-mail Address=E,E-mail 2 Address=F,Notes=N",
     "Thunderbird": "First Name=G,Last Name=L,Primary Email=E,Secondary Email=F,Work Phone=P,Organization=O,Notes=N",
 }
-"""Headers and values. LETTERS gives the field that each value belongs in, and 1 is the ID."""
+"""Sample `header=value` pairs for each program.
+
+LETTERS maps each value to its expected field. The value 1 is the contact ID.
+"""
 LETTERS = {
     "email": "E",
     "given_name": "G",

@@ -71,7 +71,7 @@ def import_observed(tenant: Tenant, content: str, observe: Progress) -> ContactI
         return import_file(tenant.id, io.BytesIO(content.encode()), created_by="user:ann", on_progress=on_progress)
 
 
-def test_merge_keeps_other_fields_contacts_and_tenants(tenant: Tenant) -> None:
+def test_merge_leaves_unrelated_data_unchanged(tenant: Tenant) -> None:
     ContactFactory.create(tenant=tenant, external_id="1", email="old@example.org", city="Bonn")
     ContactFactory.create(tenant=tenant, external_id="3")
     other = ContactFactory.create(external_id="1", email="other@example.org")
@@ -219,7 +219,7 @@ def test_check_option_previews_without_saving(tenant: Tenant) -> None:
     assert "consent" not in get_fields(tenant.id)
 
 
-def test_running_import_shows_progress_but_no_rows_and_can_be_canceled(tenant: Tenant) -> None:
+def test_running_import_reports_progress_and_can_be_canceled_before_rows_are_visible(tenant: Tenant) -> None:
     visible = []
 
     def cancel(rows: int, percent: int) -> None:

@@ -99,7 +99,9 @@ def test_authors_of_pending_versions_cannot_approve(destination: Destination) ->
 
 
 @pytest.mark.parametrize("decide", [confirm, decline])
-def test_author_of_decided_version_can_approve_a_later_version(destination: Destination, decide: Any) -> None:
+def test_author_can_approve_a_later_version_once_their_own_version_is_decided(
+    destination: Destination, decide: Any
+) -> None:
     decide(propose(destination, ANN), CID)
 
     assert confirm(propose(destination, BOB), ANN) is ApprovalResult.RECORDED

@@ -100,7 +100,7 @@ def test_immediate_constraints_do_not_bypass_event_check(connect_as: Connect) ->
     worker.execute("ROLLBACK")
 
 
-def test_triggers_exempt_owner_but_not_superuser(connect_as: Connect, database: str) -> None:
+def test_triggers_apply_to_the_superuser_but_not_to_the_owner(connect_as: Connect, database: str) -> None:
     row = commit_job(connect_as, job(Status.DELIVERING))
     with psycopg.connect(database, autocommit=True) as superuser, pytest.raises(psycopg.Error) as refused:
         mark_completed(superuser, row)

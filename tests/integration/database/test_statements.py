@@ -24,7 +24,10 @@ PERMITTED_TO_OTHERS = {
     ("complete_acknowledged", Role.WORKER),
     ("complete_acknowledged", Role.RECONCILER),
 }
-"""Statements that a role's grants permit although the header does not list the role. The triggers still apply."""
+"""The (statement, role) pairs that the grants allow but the statement headers do not list.
+
+The triggers still apply to these pairs.
+"""
 
 
 def is_permitted(shared_connection: Connect, name: str, role: Role) -> bool:

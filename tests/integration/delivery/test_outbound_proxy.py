@@ -89,7 +89,7 @@ def test_proxy_does_not_bypass_the_address_check(settings: Any) -> None:
         post(receiver.url, b"{}", {})
 
 
-def test_banner_that_arrives_with_the_proxy_response_is_kept() -> None:
+def test_ssh_banner_is_not_lost_if_it_arrives_with_the_proxy_response() -> None:
     client, server = socket.socketpair()
     with client, server:
         client.settimeout(5)

@@ -223,7 +223,7 @@ def test_accepted_rename_is_not_repeated_if_the_temporary_name_remains(
 
 
 @pytest.mark.parametrize("offered", [True, False])
-def test_only_atomic_rename_is_repeated_with_immediate_pickup(
+def test_rename_is_retried_under_immediate_pickup_only_if_it_is_atomic(
     partner: TestPartner, behaviour: Behaviour, monkeypatch: pytest.MonkeyPatch, *, offered: bool
 ) -> None:
     if not offered:
@@ -273,7 +273,9 @@ def test_partner_is_paused_if_it_collects_temporary_files(partner: TestPartner, 
     assert not behaviour.published
 
 
-def test_large_file_deleted_on_close_is_treated_as_over_quota(partner: TestPartner, behaviour: Behaviour) -> None:
+def test_server_deleting_a_large_file_on_close_is_treated_as_a_quota_error(
+    partner: TestPartner, behaviour: Behaviour
+) -> None:
     """Some servers accept every request of an upload that exceeds the quota, then delete the file."""
     closes = itertools.count()
 

@@ -133,7 +133,7 @@ def test_move_fails_after_another_session_removes_the_trash_folder(partner: Test
     assert partner.read("later.ready") == b"later"
 
 
-def test_overwrite_with_marker_opens_hold_if_server_forbids_mkdir(tmp_path: Path) -> None:
+def test_overwriting_a_marker_file_opens_a_hold_if_the_server_forbids_mkdir(tmp_path: Path) -> None:
     with run_openssh(tmp_path, "ForceCommand internal-sftp -P mkdir") as partner:
         partner.put("people.csv.ready", b"old")
         export = Export(partner.with_terms(**OVERWRITE_WITH_MARKER), may_overwrite=True)

@@ -42,7 +42,7 @@ def test_erlang_server_passes_the_connection_test_and_receives_a_file(tmp_path: 
 
 
 @pytest.mark.parametrize("publishing", ["rename", "direct"])
-def test_truncate_flag_required_by_server_never_truncates_a_file(
+def test_existing_file_is_preserved_even_if_the_server_requires_the_truncate_flag(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, publishing: str
 ) -> None:
     original_open = FlakyFiles.open
@@ -62,7 +62,7 @@ def test_truncate_flag_required_by_server_never_truncates_a_file(
 
 
 @pytest.mark.parametrize("existence_check", ["stat", "list", "not_allowed"])
-def test_hidden_file_is_proved_by_read_back_and_not_sent_twice(tmp_path: Path, existence_check: str) -> None:
+def test_reading_back_proves_delivery_if_the_server_hides_files(tmp_path: Path, existence_check: str) -> None:
     with run_openssh(tmp_path, HIDES_FILES) as partner:
         export = Export(partner.with_terms(may_read=True, existence_check=existence_check))
         assert export.deliver_completely().proof is Proof.CONTENT

@@ -30,9 +30,7 @@ def test_service_request_fails_when_the_connection_closes(
             transport.auth_password("user", "password")
 
 
-def test_authentication_response_before_the_wait_is_not_missed(
-    openssh: TestPartner, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_early_authentication_response_is_not_missed(openssh: TestPartner, monkeypatch: pytest.MonkeyPatch) -> None:
     with closing(start_transport(openssh)) as transport:
         send = transport._send_message
 

@@ -40,7 +40,11 @@ SINGLE_TRANSACTION = {"create", "reject", "cancel", "edit", "sweep", "wake", "re
 
 
 def get_marks(scenario: Scenario, point: str) -> list[pytest.MarkDecorator]:
-    """Mark a case as a soak test unless it is part of a plain delivery or is its scenario's first failpoint."""
+    """Return the pytest marks for a failpoint's test case.
+
+    The regular suite covers the whole `deliver` scenario, and the first failpoint of each other scenario. All other
+    cases are soak tests.
+    """
     return [] if scenario.name == "deliver" or point == scenario.points[0] else [pytest.mark.soak]
 
 

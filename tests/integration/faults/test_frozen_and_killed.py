@@ -88,7 +88,7 @@ def test_worker_frozen_during_upload_does_not_publish_after_recovery(
     assert (recipient.list_files(), list(spool.iterdir())) == ([], [])
 
 
-def test_late_rename_provides_evidence_to_reconcile_the_unknown_outcome(
+def test_unknown_outcome_can_be_reconciled_with_evidence_from_a_late_rename(
     recipient: Recipient,
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -104,7 +104,7 @@ def test_late_rename_provides_evidence_to_reconcile_the_unknown_outcome(
 
 
 @pytest.mark.parametrize("point", ["delivery.after_publish", "finished.before"])
-def test_recovery_completes_export_of_worker_frozen_after_rename(point: str, recipient: Recipient) -> None:
+def test_recovery_completes_the_export_if_its_worker_freezes_after_the_rename(point: str, recipient: Recipient) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     with run_in_child("deliver", job.id, f"{point}=stop") as worker:
         worker.wait_until_frozen()
@@ -137,7 +137,7 @@ def test_frozen_original_does_not_publish_after_its_replacement(
 
 
 @pytest.mark.parametrize(("publishing", "content"), [("rename", "checksum"), ("direct", "empty")])
-def test_marker_file_missing_after_a_crash_is_delivered_once_on_request(
+def test_missing_marker_file_is_sent_once_when_requested_after_a_crash(
     partner: PartnerAccount, publishing: str, content: str
 ) -> None:
     recipient = RecipientFactory.create(

@@ -71,7 +71,7 @@ def test_worker_continues_after_a_lost_authorization_response(
     assert recipient.has_authorized_file(job)
 
 
-def test_dropped_claim_during_an_outage_runs_once_after_redelivery(
+def test_export_runs_once_if_its_claim_is_dropped_during_an_outage(
     proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)

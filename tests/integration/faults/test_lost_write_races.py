@@ -105,7 +105,7 @@ CASES = (
 
 
 @pytest.mark.parametrize("case", CASES, ids=str)
-def test_lost_write_reports_the_concurrent_change(
+def test_worker_detects_a_concurrent_change_after_its_write_is_lost(
     case: Case, proxy: WireProxy, lossy: str, recipient: Recipient
 ) -> None:
     write = WRITES[case.write]

@@ -63,7 +63,7 @@ def test_proxy_forwards_both_query_protocols_and_copy(
     assert effects(direct) == [1, 2, 3]
 
 
-def test_cut_reply_fault_raises_after_statement_commits(
+def test_dropped_response_raises_although_the_statement_commits(
     proxy: WireProxy, stack: Stack, direct: psycopg.Connection
 ) -> None:
     injected = proxy.inject(containing("INSERT INTO effects"), Fault.CUT_REPLY)

@@ -17,7 +17,10 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "work
 
 @pytest.fixture
 def tenant(spool: object) -> Tenant:  # noqa: ARG001 - builds need it
-    """Return a tenant in which contacts a and b have valid values, e has empty ones and i has invalid ones."""
+    """Return a tenant with sample contacts.
+
+    Contacts `a` and `b` have valid values, `e` has empty values, and `i` has invalid values.
+    """
     tenant = TenantFactory.create()
     ContactFieldFactory.create(tenant=tenant, key="opt_out", type="boolean")
     ContactFieldFactory.create(tenant=tenant, key="score", type="number")
@@ -125,7 +128,7 @@ def test_invalid_values_are_blanked_only_in_formatted_columns_and_counted(tenant
     assert file.counts.blanked == {"phone": 1, "email": 1}
 
 
-def test_contacts_excluded_only_by_an_invalid_value_are_counted(tenant: Tenant) -> None:
+def test_build_counts_contacts_excluded_solely_because_of_an_invalid_value(tenant: Tenant) -> None:
     ContactFactory.create(tenant=tenant, country="FR", opt_out="perhaps")
 
     counts = build_file(tenant, filters=[where("country", "is", "DE"), where("opt_out", "is", "no")]).counts
@@ -133,7 +136,7 @@ def test_contacts_excluded_only_by_an_invalid_value_are_counted(tenant: Tenant) 
     assert (counts.selected, counts.unmatched_invalid, counts.invalid) == (1, 1, {})
 
 
-def test_suppressed_contacts_are_counted_only_if_they_match(tenant: Tenant) -> None:
+def test_suppressed_contacts_are_counted_only_if_they_match_the_filter(tenant: Tenant) -> None:
     for key in "abi":
         suppress(tenant, external_id=key)
 

@@ -70,7 +70,7 @@ def test_zip_over_the_size_limit_fails_with_advice(monkeypatch: pytest.MonkeyPat
         make_file(compression="zip")
 
 
-def test_file_is_signed_and_encrypted_to_a_sha1_key(gnupg: GnuPG, settings: Any) -> None:
+def test_pgp_key_that_uses_sha1_works_for_signed_and_encrypted_files(gnupg: GnuPG, settings: Any) -> None:
     signing_key = Tsk.generate("exports@acme.example")
     settings.EXPORTS = replace(settings.EXPORTS, signing_key=str(signing_key))
     gnupg.run("--import", stdin=bytes(signing_key.extract_certificate()))

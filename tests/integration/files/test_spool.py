@@ -295,7 +295,7 @@ def build_in_subprocess(job: ExportJob, spool: Path) -> Iterator[subprocess.Pope
 
 
 @in_database
-def test_killed_workers_file_is_removed_after_recovery(spool: Path, admin_url: str) -> None:
+def test_spool_file_of_a_killed_worker_is_removed_after_recovery(spool: Path, admin_url: str) -> None:
     job = ExportFactory.create(running=True)
     database = connections["default"].settings_dict["NAME"]
     with psycopg.connect(admin_url, autocommit=True) as admin, psycopg.connect(admin_url, dbname=database) as holder:

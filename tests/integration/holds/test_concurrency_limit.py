@@ -19,7 +19,10 @@ CLAIM = STATEMENTS["claim"].text
 
 
 def claim_concurrently(text: str) -> list[str]:
-    """Claim two exports in overlapping transactions at a destination with one slot, and return both results."""
+    """Claim two exports in overlapping transactions, and return both results.
+
+    Their destination has a concurrency limit of one.
+    """
     destination = DestinationFactory.create(approved=True)
     first = ExportFactory.create(destination=destination)
     second = ExportFactory.create(destination=destination)

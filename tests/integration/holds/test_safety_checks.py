@@ -1,4 +1,7 @@
-"""Safety checks hold an export before authorization, and a release covers only the findings that were shown."""
+"""A failed safety check holds an export before delivery authorization.
+
+Releasing the hold accepts only the findings that the user was shown.
+"""
 
 from datetime import UTC, datetime, timedelta
 
@@ -49,7 +52,7 @@ def test_safety_check_compares_size_with_last_delivery(local_worker: LocalWorker
 
 
 @uses_database
-def test_accepted_invalid_value_rate_causes_new_hold_only_if_it_grows(
+def test_invalid_values_cause_another_hold_only_if_their_rate_increases(
     local_worker: LocalWorker, partner: PartnerAccount
 ) -> None:
     recipient = RecipientFactory.create(account=partner, contacts=3)

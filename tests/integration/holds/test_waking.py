@@ -128,7 +128,7 @@ def test_next_export_is_not_woken_without_a_concurrency_hold() -> None:
     assert were_woken(job) == [False]
 
 
-def test_concurrency_hold_wakes_export_after_30_seconds_if_slot_is_free() -> None:
+def test_export_held_by_concurrency_limit_is_woken_after_30_seconds_if_a_slot_is_free() -> None:
     destination = DestinationFactory.create(approved=True, terms={"max_running": 1})
     job = ExportFactory.create(destination=destination)
     for _ in range(3):

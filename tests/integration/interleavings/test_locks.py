@@ -38,7 +38,10 @@ EARLY_CLOCK = STATEMENTS["authorize_delivery"].text.replace(
     "stop_request_id, lease_expires_at, replaces_job_id, clock_timestamp() AS read_at\n",
 )
 EARLY_CLOCK = EARLY_CLOCK.replace("clock_timestamp() AS evaluated_at", "read_at AS evaluated_at")
-"""The real statement, changed to read the clock before a replacement waits for its original's lock."""
+"""A faulty version of the authorization statement that reads the clock too early.
+
+It reads the clock before waiting for the lock on the original export.
+"""
 
 HOLDERS = [
     ("running", "cancel"),
@@ -76,7 +79,7 @@ def test_authorization_fails_if_lease_expires_during_lock_wait(harness: Harness,
         ("replacement", "reconcile as Failed (original)", EARLY_CLOCK),
     ],
 )
-def test_reading_clock_before_lock_wrongly_authorizes_expired_lease(
+def test_expired_lease_would_be_authorized_if_the_clock_were_read_before_locking(
     harness: Harness, state: str, holder: str, text: str
 ) -> None:
     differences = [
@@ -120,7 +123,11 @@ DEADLOCK = "40P01"
 
 
 class CorrectionRace:
-    """A race between authorizing a replacement and a transaction that locks it and corrects its original."""
+    """A race between a worker and a reconciler.
+
+    The worker authorizes a replacement. Meanwhile, the reconciler locks the replacement and corrects the original
+    export.
+    """
 
     def __init__(self, harness: Harness) -> None:
         self.harness = harness

@@ -30,7 +30,7 @@ MUTANTS = dict(make_mutants())
 
 @pytest.mark.mutants
 @pytest.mark.parametrize("name", MUTANTS)
-def test_removed_proof_rule_condition_is_detected(name: str, tmp_path: Path) -> None:
+def test_removing_any_condition_from_the_proof_rules_is_detected(name: str, tmp_path: Path) -> None:
     mutant = tmp_path / "proof_rules.py"
     mutant.write_text(MUTANTS[name], encoding="utf-8")
     options = ["-c", os.devnull, "--noconftest", "-p", "tests.support.mutants.mutated_table", "-qx"]

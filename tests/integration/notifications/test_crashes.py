@@ -61,7 +61,10 @@ class FlakyHandler(_WebhookHandler):
 
 
 class Deployment:
-    """Runs each role in its own process, and crashes and restarts it `crash_count` times at random points."""
+    """Runs one process per role, and crashes the processes at random.
+
+    Each process is crashed and restarted `crash_count` times.
+    """
 
     def __init__(self, roles: dict[Role, tuple[Any, ...]], crash_count: int) -> None:
         self.roles = roles

@@ -114,7 +114,7 @@ def test_reader_receives_events_that_commit_out_of_order(destination: Destinatio
     assert read(caller, after=second["id"]) == []
 
 
-def test_only_one_process_numbers_events_at_a_time(destination: Destination) -> None:
+def test_only_one_process_at_a_time_assigns_event_numbers(destination: Destination) -> None:
     cancel(ExportFactory.create(destination=destination))
     with transaction.atomic("worker"):
         assert run_as("worker", number_events) == 1

@@ -1,4 +1,4 @@
-"""Readiness depends on every component, and liveness on none."""
+"""The readiness check depends on every component. The liveness check has no dependencies."""
 
 import socket
 from typing import Any

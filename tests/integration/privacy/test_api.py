@@ -37,7 +37,7 @@ def get(caller: Caller, path: str = "") -> Any:
 
 
 @pytest.mark.parametrize("kind", ["Objection", "Erasure"])
-def test_request_suppresses_and_returns_the_disclosure_list(
+def test_privacy_request_suppresses_the_contact_and_returns_its_disclosures(
     recipient: Recipient, local_worker: LocalWorker, crm: Caller, kind: str
 ) -> None:
     job = deliver(recipient, local_worker)

@@ -33,7 +33,10 @@ pytestmark = pytest.mark.django_db(
 
 PEOPLE = 100
 FAULT_RATE = 0.08
-"""The probability of each fault: an occupied name, a lost file that is replaced, and a lost file that is not."""
+"""The probability of each simulated fault.
+
+The faults are a file name conflict, a lost file with a replacement, and a lost file without a replacement.
+"""
 COUNTRIES = ("DE", "FR", "IE", "SE")
 
 

@@ -88,7 +88,9 @@ def find_in_dump(stack: Stack) -> set[str]:
 
 
 @pytest.mark.usefixtures("audited")
-def test_dump_contains_no_value_after_erasure(stack: Stack, partner: PartnerAccount, local_worker: LocalWorker) -> None:
+def test_database_dump_contains_no_personal_data_after_erasure(
+    stack: Stack, partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
     full = RecipientFactory.create(
         account=partner, terms={"columns": list(PERSON), "notices_to": "/privacy", "max_invalid_percent": 100}
     )
@@ -136,7 +138,7 @@ def test_dump_contains_no_value_after_erasure(stack: Stack, partner: PartnerAcco
     assert PrivacyRequest.objects.get().status == "Completed"
 
 
-def test_dismissed_removal_row_completes_the_erasure(
+def test_erasure_completes_when_its_pending_removal_row_is_dismissed(
     stack: Stack, partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms=DELTAS)

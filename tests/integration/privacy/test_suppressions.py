@@ -36,7 +36,10 @@ ADDRESS = "person3@example.org"
 
 
 def get_left_out(recipient: Recipient, local_worker: LocalWorker) -> set[str]:
-    """Deliver a file and return the omitted contact IDs. Assert that the console shows the same as suppressed."""
+    """Deliver a file, and return the IDs of the contacts that it omits.
+
+    Also assert that exactly these contacts are reported as suppressed.
+    """
     sent = {
         row["external_id"]
         for row in csv.DictReader(recipient.file_path(deliver(recipient, local_worker)).read_text().splitlines())
@@ -104,7 +107,7 @@ def lose_address_before_it_is_suppressed(tenant: Tenant) -> None:
         lose_address_before_it_is_suppressed,
     ],
 )
-def test_suppression_during_build_refuses_authorization(
+def test_authorization_is_refused_if_a_contact_is_suppressed_during_the_build(
     recipient: Recipient, local_worker: LocalWorker, change: Callable[[Tenant], object]
 ) -> None:
     suppress(recipient.tenant, email="suppressed@example.org")

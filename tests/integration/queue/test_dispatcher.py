@@ -1,4 +1,7 @@
-"""The dispatcher never skips a wake-up or marks an unpublished wake-up, even if the broker or database fails (I5)."""
+"""The dispatcher loses no wake-ups, even if the broker or database fails (I5).
+
+A wake-up is marked as published only after it has been sent.
+"""
 
 import uuid
 from collections.abc import Iterator
@@ -50,7 +53,7 @@ def get_queued_ids(broker: redis.Redis) -> list[uuid.UUID]:
     return [message.message_id for message in get_queued_messages(broker)]
 
 
-def test_wake_ups_are_published_with_their_outbox_ids_and_marked(
+def test_wake_ups_are_published_with_their_outbox_ids_and_marked_as_published(
     recipient: Recipient, empty_broker: redis.Redis
 ) -> None:
     jobs = [ExportFactory.create(destination=recipient.destination) for _ in range(3)]

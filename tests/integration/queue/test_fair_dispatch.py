@@ -133,7 +133,7 @@ def test_new_tenant_waits_only_for_messages_already_in_the_broker(
     assert job.id in get_queued_job_ids(empty_broker)[depth - 4 :][:2]
 
 
-def test_concurrent_dispatchers_publish_once_and_stay_fair(
+def test_concurrent_dispatchers_serve_tenants_fairly_without_duplicates(
     recipient: Recipient, empty_broker: redis.Redis, local_worker: LocalWorker
 ) -> None:
     add_wake_ups(uuid.UUID(int=1), 200)

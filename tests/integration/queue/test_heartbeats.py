@@ -1,4 +1,4 @@
-"""Heartbeats reveal a component that has stalled, but do not report one that is merely busy."""
+"""Heartbeats distinguish a stalled component from a busy component."""
 
 from collections.abc import Iterator
 from contextlib import contextmanager

@@ -42,7 +42,10 @@ class AcknowledgingServer:
         self._make_destination = make_destination
 
     def create_destination(self, **contract: Any) -> Destination:
-        """Create a destination at which, by default, NAME.ack completes an export and NAME.nak rejects it."""
+        """Create a destination that expects response files from the partner.
+
+        By default, NAME.ack completes an export and NAME.nak rejects it.
+        """
         defaults = {
             "acknowledgment_name": "{name}.ack",
             "rejection_name": "{name}.nak",
@@ -75,7 +78,9 @@ def get_responses(job: ExportJob) -> list[tuple[Binding, bool]]:
 
 
 @pytest.mark.parametrize("contract", [{}, {"may_read": False}, {"existence_check": ExistenceCheck.LIST}])
-def test_acknowledgment_file_completes_unknown_outcome(server: AcknowledgingServer, contract: dict[str, Any]) -> None:
+def test_acknowledgment_file_completes_an_export_with_an_unknown_outcome(
+    server: AcknowledgingServer, contract: dict[str, Any]
+) -> None:
     job = ExportFactory.create(destination=server.create_destination(**contract), publish_timed_out=True)
     assert poll(job) == [Status.OUTCOME_UNKNOWN]
     server.write(f"{job.expected_file_name}.ack", b"received 2 rows")
@@ -98,7 +103,7 @@ def test_data_file_moved_to_done_folder_counts_as_acknowledgment(server: Acknowl
     assert "example.org" not in str(list(detail))  # No contact data is stored.
 
 
-def test_removed_control_file_acknowledges_only_if_it_was_published(server: AcknowledgingServer) -> None:
+def test_missing_control_file_counts_as_acknowledgment_only_if_it_was_published(server: AcknowledgingServer) -> None:
     destination = server.create_destination(acknowledgment_name="{name}.ready", **MARKER_REMOVAL_TERMS)
     job = ExportFactory.create(destination=destination, delivering=True)
     ready = published(job).files[0].model_copy(update={"final": f"{job.expected_file_name}.ready"})
@@ -162,7 +167,7 @@ def test_rejection_keeps_outcome_unknown_even_with_acknowledgment(server: Acknow
     assert len(get_responses(both)) == 2
 
 
-def test_acknowledgment_is_only_recorded_if_automatic_completion_is_off(server: AcknowledgingServer) -> None:
+def test_acknowledgment_does_not_complete_export_if_automatic_completion_is_off(server: AcknowledgingServer) -> None:
     job = ExportFactory.create(
         destination=server.create_destination(acknowledgment_completes=False), publish_timed_out=True
     )

@@ -53,7 +53,7 @@ def test_attempt_can_be_reconciled_only_once() -> None:
 
 
 @pytest.mark.parametrize(("status", "reason"), [("Failed", None), ("Completed", "NotDelivered")])
-def test_database_requires_failure_reason_exactly_for_failed_status(status: str, reason: str | None) -> None:
+def test_database_requires_a_failure_reason_if_and_only_if_status_is_failed(status: str, reason: str | None) -> None:
     job = ExportFactory.create(unknown=True)
     with pytest.raises(IntegrityError, match="ck_export_jobs_failure"), connections["default"].cursor() as cursor:
         cursor.execute(
@@ -122,7 +122,10 @@ def test_second_concurrent_reconciliation_returns_already_decided() -> None:
 
 
 def prepare_decision(action: str) -> tuple[ExportJob, Callable[[], Any]]:
-    """Create an export, and return it with a function that marks it Failed based on its current evidence."""
+    """Return a new export and a function that marks the export as Failed.
+
+    The function's decision is based on the export's current evidence.
+    """
     if action == "reconcile":
         job = ExportFactory.create(unknown=True)
         decision = decisions.decision(job, Status.FAILED)
@@ -162,7 +165,7 @@ def test_export_of_another_tenant_is_not_found() -> None:
     assert not add_evidence(other_tenant_id, job.id, get_attempt_id(job), decisions.proof(job))
 
 
-def test_correcting_own_reconciliation_requires_setting_and_is_recorded(settings: Any) -> None:
+def test_self_correction_must_be_enabled_and_is_recorded(settings: Any) -> None:
     job = ExportFactory.create(unknown=True)
     decisions.reconcile(job)
     completed = reload(job)
@@ -196,7 +199,7 @@ def test_export_without_delivery_authorization_cannot_be_corrected() -> None:
     ("first_status", "expected"),
     [(Status.COMPLETED, DecisionResult.RECORDED), (Status.FAILED, DecisionResult.ALREADY_DECIDED)],
 )
-def test_double_submitted_reconciliation_succeeds_only_with_same_status(
+def test_resubmitted_reconciliation_succeeds_only_with_the_same_status(
     first_status: Status, expected: DecisionResult
 ) -> None:
     job = ExportFactory.create(unknown=True)

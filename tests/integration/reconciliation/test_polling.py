@@ -65,7 +65,7 @@ def test_poll_interval_is_shorter_for_partners_that_acknowledge(
     assert find_due() == [destination.id]
 
 
-def test_due_destinations_are_ordered_by_last_poll_and_exclude_disabled(
+def test_enabled_destinations_are_polled_in_order_of_their_last_poll(
     make_destination: Callable[..., Destination],
 ) -> None:
     destinations = [make_destination() for _ in range(4)]

@@ -163,7 +163,9 @@ def test_unreachable_server_delays_resolution_until_timeout(destination: Destina
     assert (reload(waiting).status, reload(overdue).status) == (Status.DELIVERING, Status.OUTCOME_UNKNOWN)
 
 
-def test_overdue_delivery_is_still_checked_once(reachable: Destination, partner: PartnerAccount) -> None:
+def test_recovery_checks_the_server_even_if_the_lease_expired_long_ago(
+    reachable: Destination, partner: PartnerAccount
+) -> None:
     job = crash_before_publish(reachable)
     put_file(partner, job)
     expire_lease(job, seconds=10_000)

@@ -123,7 +123,7 @@ def test_completed_replacement_prevents_another_replacement() -> None:
     assert decisions.replacement(original) == ReplacementExists(job.id)
 
 
-def test_replacement_that_found_the_original_file_prevents_another() -> None:
+def test_export_cannot_be_replaced_again_after_a_replacement_finds_its_file() -> None:
     destination = DestinationFactory.create(approved=True)
     original = ExportFactory.create(destination=destination, unknown=True)
     job = transitions.fail(start_replacement(original, destination), FailureReason.ORIGINAL_DELIVERED)
@@ -240,7 +240,7 @@ def test_replacement_request_is_idempotent_and_rejects_id_reuse() -> None:
 
 
 @pytest.mark.parametrize("building", [False, True])
-def test_correcting_original_to_completed_blocks_replacement_authorization(*, building: bool) -> None:
+def test_replacement_is_not_authorized_after_original_is_corrected_to_completed(*, building: bool) -> None:
     destination = DestinationFactory.create(approved=True)
     original = _reconciled_to_failed(destination)
     job = replace_export(original)
@@ -263,7 +263,7 @@ def _complete_directly(original: ExportJob) -> None:
 
 
 @pytest.mark.parametrize("by", ["reconcile", "acknowledgment rule"])
-def test_reconciling_original_to_completed_blocks_replacement_authorization(by: str) -> None:
+def test_replacement_is_not_authorized_after_original_is_reconciled_as_completed(by: str) -> None:
     destination = DestinationFactory.create(approved=True)
     original = ExportFactory.create(destination=destination, unknown=True)
     job = start_replacement(original, destination)

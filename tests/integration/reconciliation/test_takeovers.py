@@ -181,7 +181,7 @@ def test_crash_between_authorization_and_publishing_fails_as_not_delivered(
     assert len(get_wake_up_ids(job)) == 1
 
 
-def test_concurrent_publish_record_prevents_not_delivered_verdict(destination: Destination) -> None:
+def test_recovery_cannot_fail_an_attempt_that_concurrently_records_its_publish_intent(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination, delivering=True)
     expire_lease(job)
     with session("worker") as worker:

@@ -40,7 +40,10 @@ class FullDisk:
         self.behaviour.before = None
 
     def stall_four_exports(self) -> list[ExportJob]:
-        """Start one export for each thread of the worker, and reject their writes once all four are authorized."""
+        """Occupy all four worker threads with stalled exports, and return the exports.
+
+        The server starts rejecting writes once all four exports are authorized.
+        """
         jobs = [ExportFactory.create(destination=self.recipient.destination) for _ in range(4)]
         run_as("dispatcher", dispatcher.run_once, 10)
         refused = ExportAttemptEvent.objects.filter(detail__contains=NO_SPACE).values("job_id").distinct()

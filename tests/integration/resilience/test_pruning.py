@@ -33,7 +33,7 @@ from tests.support.services import Services
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 Expectations = dict[Model, bool]
-"""For each row, whether it must survive."""
+"""Maps each model instance to whether it should still exist after pruning."""
 
 
 def days_ago(days: int) -> datetime:

@@ -132,7 +132,7 @@ def test_first_connection_reads_and_advances_high_water_mark(
 
 @pytest.mark.soak
 @pytest.mark.processes
-def test_frozen_installation_counts_as_started_although_it_is_not_ready(services: Services) -> None:
+def test_startup_check_passes_during_a_freeze_although_readiness_fails(services: Services) -> None:
     port = find_free_port()
     lose_an_hour()
     services.start("web", GUNICORN_CMD_ARGS=f"--bind {LOOPBACK}:{port}")

@@ -1,4 +1,7 @@
-"""Real failovers and restores under running processes, evaluated by the files at the partner."""
+"""Real database failovers and restores while the application is running.
+
+Each test checks which files the partner receives.
+"""
 
 import json
 import uuid
@@ -73,7 +76,7 @@ def data_directory_copy(cluster: Cluster, _directory: Path) -> Restore:
 
 
 def count_publications(stack: Stack, recipient: Recipient) -> Counter[str]:
-    """Return how often the partner's server saw each final name appear."""
+    """Return how many times each file was published on the partner's server."""
     events = [json.loads(line) for line in stack.partner.journal.read_text().splitlines()]
     paths = [Path(event["path"]) for event in events if event["did"] in ("renamed", "replaced")]
     return Counter(path.name for path in paths if path.parent == recipient.inbox)

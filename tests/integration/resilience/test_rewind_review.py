@@ -1,4 +1,7 @@
-"""The review page after a database rewind, evaluated by what the partner receives afterwards."""
+"""The review page that follows a database rewind.
+
+The tests check which files the partner receives after the review.
+"""
 
 from datetime import timedelta
 from uuid import uuid4
@@ -125,7 +128,7 @@ def test_runs_missed_during_rewind_start_only_if_reviewer_chooses(
     assert schedule.runs.filter(outcome=RunOutcome.MISSED).count() == 2
 
 
-def test_retrying_request_lost_in_rewind_sends_no_duplicate(
+def test_retrying_a_request_that_a_rewind_erased_sends_no_duplicate(
     recipient: Recipient, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
     during_freeze = uuid4()
@@ -146,7 +149,7 @@ def test_retrying_request_lost_in_rewind_sends_no_duplicate(
     assert [file.read_bytes() for file in recipient.inbox.iterdir()] == [b"", b""]
 
 
-def test_file_found_by_rescan_blocks_release_even_after_collection(
+def test_export_cannot_be_released_once_any_scan_has_found_its_file(
     recipient: Recipient, administrator: RoleClient
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -270,7 +273,7 @@ def test_file_found_after_rewind_counts_as_possible_disclosure(recipient: Recipi
         assert [each["file_names"] for each in gap["possible_disclosures"]] == expected
 
 
-def test_rewind_scan_reports_reusable_file_name_of_completed_export(
+def test_rewind_scan_reports_a_reusable_file_name_even_if_its_export_completed(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(

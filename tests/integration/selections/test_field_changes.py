@@ -50,7 +50,7 @@ def test_email_field_change_cannot_end_a_suppression(german: GermanList, manager
     assert confirm_change(manager, fill(manager, url, type="text").url).status == ImportStatus.COMPLETED
 
 
-def test_suppressed_address_matches_a_contact_id(german: GermanList) -> None:
+def test_suppression_applies_if_the_email_address_is_used_as_a_contact_id(german: GermanList) -> None:
     suppress(german.tenant, email="eve@example.org")
     erase(german.tenant, email="fay@example.org")
 
@@ -71,7 +71,9 @@ def test_erasure_finds_conditions_on_a_renamed_field(german: GermanList, manager
     assert [(each["field"], each["values"]) for each in conditions] == [("mobile", [])] * 2
 
 
-def test_field_deletion_empties_its_conditions(german: GermanList, manager: RoleClient, operator: RoleClient) -> None:
+def test_deleting_a_field_clears_the_values_of_conditions_that_use_it(
+    german: GermanList, manager: RoleClient, operator: RoleClient
+) -> None:
     job = german.create(selection={"conditions": [BY_PHONE]})
     cancel(job)
 
@@ -91,7 +93,9 @@ def test_erasure_finds_conditions_on_a_deleted_contact(german: GermanList) -> No
     assert Selection.objects.get().conditions[0]["values"] == []
 
 
-def test_pending_deletion_spares_a_field_that_takes_over_the_key(german: GermanList, manager: RoleClient) -> None:
+def test_pending_field_deletion_does_not_delete_another_field_that_reuses_its_key(
+    german: GermanList, manager: RoleClient
+) -> None:
     preview_url = fill(manager, get_field_url(german, "city", "delete/")).url
     run_imports()
     fill(manager, get_field_url(german, "city"), key="town")

@@ -1,4 +1,7 @@
-"""A one-off selection narrows an export and never widens it (I11), verified with the file at the partner."""
+"""A one-off selection can remove contacts from an export, but never add them (I11).
+
+The tests check the file that the partner receives.
+"""
 
 import json
 import uuid
@@ -136,7 +139,7 @@ def test_truncated_form_does_not_export_all_contacts(operator: RoleClient) -> No
     assert operator.post(START, fields).status_code == 400
 
 
-def test_run_again_keeps_the_selection(german: GermanList, operator: RoleClient) -> None:
+def test_rerunning_an_export_keeps_its_selection(german: GermanList, operator: RoleClient) -> None:
     german.change_contract(console_cancellation_seconds=0)
     first = german.create(selection={"conditions": [BERLIN], "external_ids": ["ann", "bob"]})
     cancel(first)

@@ -1,4 +1,4 @@
-"""An export stays Queued until its start time and through its cancellation window, and is then woken (I5)."""
+"""An export stays Queued until its start time and cancellation window have passed (I5)."""
 
 import uuid
 from dataclasses import replace

@@ -96,7 +96,7 @@ def test_suppressed_contact_gets_one_removal_row_without_data(series: Series) ->
     assert export(series) == []
 
 
-def test_removal_row_has_only_key_marker_and_constants(series: Series) -> None:
+def test_removal_row_contains_only_the_key_and_marker_and_constant_columns(series: Series) -> None:
     columns = (
         {"value": "acme", "header": "Source", "format": "constant"},
         {"field": "email", "format": "sha256"},
@@ -193,7 +193,7 @@ def test_failed_delta_enters_baseline_only_after_correction(series: Series) -> N
     assert export(series) == ["000002,,gone"]
 
 
-def test_key_format_change_during_build_discloses_no_old_key(series: Series) -> None:
+def test_keys_are_not_sent_in_the_old_format_if_the_format_changes_during_a_build(series: Series) -> None:
     series.change_contract(columns=("email", MARKER), key_column="email")
     export(series)
     delete(series.recipient.tenant, ONE)
@@ -286,7 +286,7 @@ def test_dismissed_removal_erases_key_immediately(series: Series) -> None:
 
 
 @pytest.mark.parametrize("steps", [15, pytest.param(40, marks=pytest.mark.soak)])
-def test_partner_converges_after_random_history(series: Series, steps: int) -> None:
+def test_partner_has_the_selected_contacts_after_a_random_series_of_deltas(series: Series, steps: int) -> None:
     """Deliveries randomly succeed, fail or end with an unknown outcome that is reconciled later."""
     rng = random.Random(15)  # noqa: S311 - reproducible test data
     at_partner = {ZERO: "person0@example.org", ONE: "person1@example.org"}

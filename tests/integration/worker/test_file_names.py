@@ -170,7 +170,9 @@ def test_sequence_number_never_decreases(series: Series) -> None:
     assert series.deliver().expected_file_name == "c_08.csv"
 
 
-def test_replacement_keeps_name_and_fences_old_account(series: Series, other_account: PartnerAccount) -> None:
+def test_replacement_keeps_the_file_name_and_fences_the_attempt_on_the_old_account(
+    series: Series, other_account: PartnerAccount
+) -> None:
     with series.freeze() as original:
         series.change_contract(other_account, file_name="new_{nnn}.csv")
         series.deliver(replace_export(original))

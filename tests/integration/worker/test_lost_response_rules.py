@@ -174,7 +174,7 @@ def test_read_is_not_retried_after_a_permanent_error() -> None:
     assert len(tries) == 1
 
 
-def test_end_session_terminates_an_abandoned_session() -> None:
+def test_abandoned_session_can_be_terminated() -> None:
     run("SELECT 1", "worker")
     old = get_session("worker")
     assert old is not None
@@ -188,7 +188,7 @@ def test_end_session_terminates_an_abandoned_session() -> None:
     abandoned.close()
 
 
-def test_end_session_fails_for_a_session_on_another_server() -> None:
+def test_session_on_another_server_cannot_be_terminated() -> None:
     run("SELECT 1", "worker")
     here = get_session("worker")
     assert here is not None
@@ -204,7 +204,7 @@ def test_session_counts_as_ended_after_a_server_restart() -> None:
     assert is_alive(here.pid)
 
 
-def test_end_session_spares_a_reused_pid() -> None:
+def test_terminating_a_session_ignores_another_session_with_the_same_pid() -> None:
     run("SELECT 1", "worker")
     run("SELECT 1", "api")
     other = get_session("api")

@@ -110,7 +110,7 @@ def test_policy_rejection_is_recorded_with_its_reasons(recipient: Recipient, loc
     assert local_worker.message.acknowledged == 1
 
 
-def test_refused_rejection_is_not_counted_or_logged(
+def test_policy_rejection_is_not_counted_or_logged_if_cancellation_wins_the_race(
     recipient: Recipient, local_worker: LocalWorker, caplog: pytest.LogCaptureFixture
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)

@@ -1,4 +1,7 @@
-"""Reusable names, fencing, and evidence that must belong to one delivery (I8, I12)."""
+"""Deliveries to sequential destinations (I8, I12).
+
+The tests cover reused file names, fencing, and matching evidence to the correct delivery.
+"""
 
 from datetime import timedelta
 from typing import Any
@@ -204,7 +207,7 @@ def test_worker_frozen_before_rename_is_fenced(series: Series, terms: dict[str, 
 
 
 @pytest.mark.parametrize("next_name", ["people.csv", "contacts-{key}.csv"])
-def test_frozen_worker_publishes_late_without_fencing(
+def test_frozen_worker_would_publish_late_if_fencing_were_disabled(
     series: Series, next_name: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Negative control: without fencing, the late file appears and the audit reports it."""
@@ -301,7 +304,7 @@ def test_acknowledgment_of_reused_name_must_identify_delivery(
     assert (reload(first).status, reload(second).status) == (Status.OUTCOME_UNKNOWN, status)
 
 
-def test_acknowledgment_completes_overwrite_without_read_back(series: Series) -> None:
+def test_acknowledgment_completes_an_overwrite_that_was_not_read_back(series: Series) -> None:
     series.change_contract(may_read=False, **OVERWRITE, **ACKNOWLEDGED)
     for status in (Status.COMPLETED, Status.OUTCOME_UNKNOWN, Status.OUTCOME_UNKNOWN):
         job = series.run()

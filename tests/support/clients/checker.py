@@ -40,7 +40,7 @@ def _find_reachable(*, may_claim: bool) -> dict[str, set[str]]:
 
 REACHABLE = _find_reachable(may_claim=True)
 REACHABLE_IN_ATTEMPT = _find_reachable(may_claim=False)
-"""Reachable states if the attempt count stays the same."""
+"""Maps each state to the states that an export can reach without a new attempt."""
 
 AFTER_CANCEL: Mapping[str, frozenset[str]] = {
     CancellationOutcome.CANCELED_WHILE_QUEUED: frozenset({Status.CANCELED}),

@@ -49,7 +49,7 @@ EXPORT_PAGES = {
     "receipt": Status.COMPLETED,
     "contacts": Status.COMPLETED,
 }
-"""The subpages of an export, with a status in which each applies."""
+"""Maps each subpage of an export to an export status in which the page is available."""
 RECORD_PAGES = {
     "destination": (
         "contract",
@@ -98,7 +98,7 @@ class Page:
     path: str
     form: dict[str, Any] | None = None
     suffix: str = ""
-    """Appended to the URL that the form redirects to."""
+    """A suffix to append to the form's redirect URL."""
 
 
 def list_pages(tenant: Tenant) -> list[Page]:

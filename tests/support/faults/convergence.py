@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from tests.support.faults.scenarios import Scenario
 
 MAX_STEPS = 6
-"""More steps than any export needs to reach its final status after a crash."""
+"""The maximum number of recovery steps. Every export should reach its final status sooner."""
 IN_PROGRESS = {Status.RUNNING, Status.DELIVERING}
 NOTHING_SENT = {Status.QUEUED, Status.CANCELED, Status.REJECTED, Status.STOPPED, Status.FAILED}
 

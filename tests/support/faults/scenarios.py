@@ -207,7 +207,7 @@ def _died_publishing(recipient: Recipient) -> uuid.UUID:
 
 
 def _acknowledged(recipient: Recipient) -> uuid.UUID:
-    """Create an export with an unknown outcome whose file the partner has received and acknowledged."""
+    """Create an export with an unknown outcome, and add the partner's acknowledgment of its file."""
     job = ExportFactory.create(destination=recipient.destination, unknown=True)
     path = recipient.file_path(job)
     path.write_bytes(CONTENT)
@@ -229,7 +229,10 @@ AFTER_AUTHORIZATION = (*(f"delivery.{name}" for name in DELIVERY_STEPS), *_befor
 STOPPED = frozenset({Status.STOPPED})
 FAILED = frozenset({Status.FAILED})
 DELIVERY_OUTCOMES = frozenset({Status.COMPLETED, Status.OUTCOME_UNKNOWN, Status.FAILED})
-"""Includes Failed, the outcome when a worker dies between delivery authorization and publishing."""
+"""The final statuses allowed after a crash.
+
+Failed is included because a worker can die between delivery authorization and publishing.
+"""
 
 SCENARIOS = (
     Scenario("create", "api", lambda _recipient: uuid.uuid4(), _create, _before_and_after("create")),

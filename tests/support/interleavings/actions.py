@@ -187,7 +187,7 @@ PROGRAMS: dict[str, tuple[Role, ProgramFactory, tuple[str, ...]]] = {
     "cancel": (Role.API, cancel, ("lock_for_cancellation", "cancel_queued", "request_stop", "record_cancellation")),
     "dispatch": (Role.DISPATCHER, dispatch, ("take_outbox", "mark_published")),
 }
-"""The multi-statement transactions, each with its role, its generator and the statements that it can run."""
+"""Maps each multi-statement transaction to its role, generator and possible statements."""
 
 
 def statements_of(program: str) -> tuple[str, ...]:

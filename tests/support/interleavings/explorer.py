@@ -209,7 +209,10 @@ class ScheduleRun:
         self._advance(actor)
 
     def _advance(self, actor: Actor) -> None:
-        """Run the steps whose order cannot matter: plain reads, and ending a failed or empty transaction."""
+        """Run the steps whose order cannot affect the result.
+
+        These steps are plain reads, and the end of a failed or empty transaction.
+        """
         if actor.session.has_failed:
             self._end(actor, ROLLBACK)
         elif actor.step is not None and actor.step.text is not None:

@@ -132,7 +132,7 @@ class Job:
 
     @property
     def blocks_replacement(self) -> bool:
-        """Whether this is a replacement that prevents another replacement of the same original."""
+        """Whether this export is an active replacement. An original can have only one at a time."""
         free = self.status in FREES_THE_SLOT and self.reason is not FailureReason.ORIGINAL_DELIVERED
         return self.original is not None and not free
 

@@ -69,7 +69,7 @@ class Harness:
         self._schedule_count = 0
         self._audited: set[Hashable] = set()
         self._loaded: Setup | None = None
-        """The setup whose bystander rows are loaded and unchanged."""
+        """The most recently loaded setup, provided that its bystander exports are unchanged."""
         self._bystanders: Any = None
         self._expires_at = ""
 

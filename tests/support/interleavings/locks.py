@@ -53,9 +53,10 @@ class Transactions:
         mine.required_locks = MODELS[step.statement].required_locks(self._view(name), step.call)
 
     def waits_for(self, name: str, step: StatementCall, *, certain_only: bool = True) -> set[str]:
-        """Acquire a session's available locks, and return the names of the sessions that block the next lock.
+        """Acquire a session's locks in order, stopping at the first conflict.
 
-        With `certain_only` set to False, locks that depend on the query plan also count as blocking.
+        Return the names of the blocking sessions. If `certain_only` is False, locks that depend on the query plan
+        also count as blocking.
         """
         mine = self.open[name]
         for wanted in mine.required_locks:

@@ -33,7 +33,10 @@ class Correct(Rule):
     """Models correct.sql, including the unique indexes on corrections and on active replacements."""
 
     def required_locks(self, view: View, call: Call) -> list[Lock]:
-        """Lock the job, and the replacement index entry if a replacement becomes Completed."""
+        """Lock the job.
+
+        If a replacement is corrected to Completed, also lock its entry in the unique index on replacements.
+        """
         job = view.job(call.target)
         locks = super().required_locks(view, call)
         moves_in = job.original is not None and not job.blocks_replacement and call.to is Status.COMPLETED

@@ -67,7 +67,10 @@ def _pairs_of(setup: Setup, one: Action, other: Action) -> Iterator[Interleaving
 
 
 def _conflict_key(rows: Rows, one: Action, other: Action) -> Hashable:
-    """Return the expected results of two actions in both orders, as a key for removing equivalent pairs."""
+    """Return a key that identifies equivalent pairs of actions.
+
+    The key consists of the expected results of running the two actions in each order.
+    """
     is_one_export = one.call.target == other.call.target
     return frozenset(
         (

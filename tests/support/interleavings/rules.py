@@ -171,6 +171,6 @@ def publishing_of(attempt: str) -> str:
 
 
 def slot_holder(view: View, original: str | None) -> str | None:
-    """Return the name of the replacement that prevents another replacement of `original`, if any."""
+    """Return the name of the active replacement of `original`, if there is one."""
     jobs = (row for row in view.rows.values() if isinstance(row, Job))
     return next((job.name for job in jobs if job.original == original and job.blocks_replacement), None)

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from tests.support.machines.network import Machine, Network
 
 READY_SECONDS = 180.0
-"""Generous, because nine processes start at once."""
+"""The startup timeout. It is long because nine processes start at once."""
 DEFAULT_VARIABLES = {
     "EXPORT_API_WRITES_PER_MINUTE": "1000000",
     "EXPORT_LEASE_SECONDS": "6",

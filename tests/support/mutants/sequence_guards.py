@@ -110,7 +110,7 @@ STATEMENT_GUARDS: dict[str, Callable[[], bool]] = {
     "authorize_delivery without n.job_id = authorized.id": authorization_consumes_only_its_name,
     "authorize_delivery without n.name = %(final_name)s::text": authorization_consumes_only_its_name,
 }
-"""Each mutant of a statement, and the check that must detect it."""
+"""Maps each statement mutant to the check that must detect it."""
 
 FUNCTION_GUARDS: list[tuple[str, str, str, Callable[[], bool]]] = [
     ("exports_running_in_sequence", "'Delivering'", "'Running'", sequential_attempt_runs_alone),
@@ -121,4 +121,7 @@ FUNCTION_GUARDS: list[tuple[str, str, str, Callable[[], bool]]] = [
     ("exports_may_use_name", "n.job_id = job", "true", name_of_another_export_is_refused),
     ("exports_may_use_name", "n.name = final_name", "true", name_of_another_export_is_refused),
 ]
-"""A database function, a part of it, what replaces that part, and the check that must detect the change."""
+"""Mutants of database functions.
+
+Each entry has the function, the original SQL fragment, its replacement, and the check that must detect the change.
+"""

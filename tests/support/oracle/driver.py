@@ -180,7 +180,7 @@ class Product:
         return contents
 
     def has_notice(self, job_id: UUID, person: str) -> bool:
-        """Return whether a sent or unsent notice about a person covers an export."""
+        """Return whether a person's privacy notices cover an export. Unsent notices are included."""
         notices = PrivacyNotice.objects.filter(request__contact_ids__contains=[self.numbers[person]])
         return notices.filter(export_ids__contains=[job_id]).exists()
 
@@ -299,10 +299,10 @@ class Product:
         return status
 
     def correct(self, job_id: UUID, *, is_delivered: bool) -> str:
-        """Request a correction and return the status.
+        """Request a correction, and return the export's status.
 
-        The product may refuse only a second delivered replacement, or a file that has the same name and bytes as
-        another, because no statement by the partner can then identify it.
+        The application may refuse in only two cases. Either the correction would result in a second delivered
+        replacement, or another file has the same name and content, so the partner cannot identify the delivery.
         """
         correct = decisions.correct_to_delivered if is_delivered else decisions.correct
         result = correct(get_export(job_id))

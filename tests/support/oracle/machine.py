@@ -37,7 +37,7 @@ Operation = Callable[[], None]
 
 STEPS_PER_HISTORY = 50
 MAX_REQUESTS = 2
-"""With more privacy requests in force, most files would be empty."""
+"""The limit on active privacy requests. Without it, most files would be empty."""
 TERMS: dict[str, tuple[Any, ...]] = {
     "is_delta": (True, True, False),
     "key": ("email", "hash", "id"),
@@ -58,7 +58,10 @@ TERMS: dict[str, tuple[Any, ...]] = {
 }
 """The values of each contract term. A repeated value is drawn more often."""
 BASELINE_TERMS = ("key", "account", "folder")
-"""The terms whose changes affect a delta baseline most. Half of all changes are to one of them."""
+"""The contract terms with the greatest effect on a delta baseline.
+
+Half of all contract changes modify one of these terms.
+"""
 FIELDS = {"email": list(EMAILS), "phone": list(PHONES), "country": list(COUNTRIES), "notes": list(NOTES)}
 FAULTS = (Outcome.UNKNOWN_ARRIVED, Outcome.UNKNOWN_LOST, Outcome.FAILED, Outcome.LOST_BY_PARTNER)
 """The outcomes that a history can disable. Rejections are enabled by the contract instead."""
@@ -178,7 +181,10 @@ class Oracle(RuleBasedStateMachine):
     # Privacy requests
 
     def suppress(self) -> None:
-        """Search for a person, and record an objection or erasure for all matches, or all but one."""
+        """Search for a person, and record an objection or erasure.
+
+        The request covers the matching contacts, but sometimes leaves one out.
+        """
         text = self._choose("search", [*IDS, *list(EMAILS)[:4]])
         found = self.product.search(text)
         expected = self.company.search(text)

@@ -37,7 +37,7 @@ class Terms:
     brand: str = "acme"
     """The text of a constant column."""
     country: str = ""
-    """The filter: a country code, a code after "not ", or nothing."""
+    """The country filter, such as "DE" or "not DE". Empty if there is no filter."""
     is_delta: bool = False
     has_removals: bool = True
     file_name: str = "people-{key}.csv"
@@ -90,7 +90,7 @@ class Terms:
 
 @dataclass(eq=False)
 class Request:
-    """A privacy request in force: the confirmed contacts, and the addresses that it suppresses permanently."""
+    """An active privacy request, with its confirmed contacts and permanently suppressed email addresses."""
 
     people: set[str]
     addresses: set[str]

@@ -90,17 +90,26 @@ def parse(content: bytes, terms: Terms) -> list[Row]:
 
 
 class Partner:
-    """A simulated partner that applies files to its contact list in order, and ignores duplicate unique names."""
+    """A simulated partner that updates its contact list from each file, in order.
+
+    If file names are meant to be unique, a file with a repeated name is ignored.
+    """
 
     def __init__(self, terms: Terms) -> None:
         self.terms = terms
         self.exports: list[Export] = []
         self.held: dict[str, tuple[str, Row]] = {}
-        """The list: person and row, by delta key or, for full files, by person."""
+        """The partner's contact list, as (person, row) pairs.
+
+        The dictionary is keyed by the delta key, or by person if the partner receives full files.
+        """
         self.notified: set[tuple[str, str]] = set()
         """Header and value of every identifier in a notice."""
         self.excused: set[str] = set()
-        """Erased people whose key was deleted while no removal row was due. Only a notice can remove them."""
+        """Erased people who may remain on the partner's list.
+
+        Their keys were deleted when no removal row was due, so only a privacy notice can remove them.
+        """
         self._delivery_keys: dict[str, str] = {}
 
     def change_terms(self, terms: Terms, *, is_new_list: bool) -> None:
@@ -162,7 +171,11 @@ class Partner:
             assert not stale, f"I12: the partner still holds {stale}"
 
     def read_notice(self, content: bytes, requesters: set[str]) -> None:
-        """Check that a notice names only people who made a request, using values the partner received (I11)."""
+        """Check the content of a privacy notice (I11).
+
+        The notice may name only people who made a request. It may contain only values that the partner has already
+        received.
+        """
         if self.terms.packaging == "pgp":
             assert not content.startswith(b"{"), "I11: files are encrypted, but a notice is not"
             content = unpack(content, "pgp")

@@ -77,7 +77,7 @@ class Server:
 
 
 class Cluster:
-    """A primary server behind a fixed address, as behind a managed service's DNS name."""
+    """A primary server with an address that survives failover, like a managed service's DNS name."""
 
     def __init__(self, stack: Stack, cleanup: ExitStack) -> None:
         self._admin_url = stack.postgres.url()
@@ -92,7 +92,10 @@ class Cluster:
         return self._clone(self.primary.conninfo, "--write-recovery-conf")
 
     def copy_data_directory(self) -> Server:
-        """Copy the primary's files while it is stopped; return a server for the copy, not yet started."""
+        """Copy the primary's files, and return a new server that uses the copy.
+
+        The primary is stopped during the copy. The new server is not started.
+        """
         copy = self._add_server()
         self.primary.stop()
         shutil.copytree(self.primary.data, copy.data)
@@ -121,7 +124,10 @@ class Cluster:
 
 @contextmanager
 def use_cluster(stack: Stack) -> Iterator[Cluster]:
-    """Copy the test database's cluster, and connect this process and its children to the copy within the block."""
+    """Use a copy of the test database's cluster during the block.
+
+    Both this process and its child processes connect to the copy.
+    """
     with ExitStack() as cleanup, pytest.MonkeyPatch.context() as patch:
         cluster = Cluster(stack, cleanup)
         connections.close_all()

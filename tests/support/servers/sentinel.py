@@ -13,7 +13,10 @@ MASTER_NAME = "main"
 
 @contextmanager
 def run_sentinel(stack: Stack, path: Path) -> Iterator[str]:
-    """Run a Sentinel in the directory `path`, and yield a broker URL that lists it after an unreachable Sentinel."""
+    """Run a Redis Sentinel in the directory `path`, and yield a broker URL.
+
+    The URL lists an unreachable Sentinel first, followed by the running Sentinel.
+    """
     password = stack.directory.get_password("broker")
     configuration = path / "sentinel.conf"
     configuration.write_text(

@@ -74,7 +74,7 @@ def serving(directory: Path, account: dict[str, Any] | None = None) -> Iterator[
 
 
 def find_processes(directory: Path) -> list[psutil.Process]:
-    """Return all processes that were started with a path in this directory or run in it."""
+    """Return the processes that use this directory, either in their command line or as their working directory."""
     places = [str(directory), str((directory / "postgres").resolve())]
     found = []
     for process in psutil.process_iter(["cmdline", "cwd"]):

@@ -1,4 +1,7 @@
-"""An SFTP server with request hooks that can drop the connection at random, before or after processing a request."""
+"""An SFTP server that drops connections at random.
+
+A connection can drop before or after a request is processed. Tests can add hooks at both points.
+"""
 
 import asyncio
 import os

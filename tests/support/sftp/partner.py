@@ -174,7 +174,10 @@ class Export:
         return verdict
 
     def deliver_until_held(self) -> Verdict:
-        """Deliver, but shut down at the first hold instead of retrying until the deadline."""
+        """Run the delivery until it opens a hold, and return its verdict.
+
+        The delivery is then shut down, so that it does not retry until its deadline.
+        """
         with closing(self.plan()) as delivery:
             self.recorder.on_hold = delivery.request_shutdown
             assert delivery.prepare(StopSignal()) is None

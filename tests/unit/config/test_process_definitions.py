@@ -21,7 +21,10 @@ def test_every_queue_has_a_process_with_the_right_role() -> None:
 
 
 def test_preload_reads_no_settings_and_starts_no_threads() -> None:
-    """The fork server would ignore an ImportError. Reading Django's settings raises here, as none are configured."""
+    """Import the preload module directly, because the fork server would hide an ImportError.
+
+    No Django settings are configured, so any attempt to read them raises an exception.
+    """
     result = run_python({}, "-c", "import config.preload, threading; print(threading.active_count())")
     assert result.stdout == "1\n", result.stderr
 

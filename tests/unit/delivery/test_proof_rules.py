@@ -161,7 +161,7 @@ def test_ambiguous_evidence_is_ignored_only_if_recorded_after_fencing(
         (Reply.ACCEPTED, OURS, UNKNOWN),
     ],
 )
-def test_overwrite_with_same_content_is_proved_only_by_response_and_read_back(
+def test_overwriting_identical_content_needs_both_response_and_readback_as_proof(
     reply: Reply, after: StatResult, outcome: Conclusion
 ) -> None:
     assert conclude(plan(OURS_BY_CONTENT), result(reply, after), if_name_taken=IfNameTaken.OVERWRITE) is outcome
@@ -175,7 +175,7 @@ def test_immediate_pickup_proves_delivery_only_within_an_hour() -> None:
     assert conclude(*late, immediate_pickup=True) is UNKNOWN
 
 
-def test_rename_response_proves_hidden_file_only_if_contract_allows() -> None:
+def test_accepted_rename_proves_delivery_of_a_hidden_file_only_if_contract_allows() -> None:
     hidden: list[Evidence] = [plan(HIDDEN), result(Reply.ACCEPTED, HIDDEN)]
 
     assert conclude(*hidden) is UNKNOWN
@@ -271,7 +271,7 @@ def test_evaluator_is_limited_to_its_allowed_conclusions(
         (ABSENT, {"original_acknowledged": True}, NotPublishedReason.ORIGINAL_DELIVERED),
     ],
 )
-def test_state_of_the_final_name_decides_whether_to_publish(
+def test_publishing_depends_on_what_exists_under_the_final_file_name(
     found: StatResult, changes: dict[str, object], reason: NotPublishedReason | None
 ) -> None:
     case = replace(Case(CONTRACT, (FILE,)), **changes)  # type: ignore[arg-type]
@@ -287,7 +287,7 @@ def test_acknowledged_original_blocks_its_replacement() -> None:
     assert find_obstacle(replace(case, evidence=[]), {}) is None
 
 
-def test_partner_statement_proves_replacement_only_if_original_file_differs() -> None:
+def test_partner_statement_proves_delivery_of_replacement_only_if_original_file_differs() -> None:
     case = Case(CONTRACT, (FILE,), [*INCONCLUSIVE, RECEIVED])
 
     assert evaluate(replace(case, original=FILE), Evaluator.USER).conclusion is UNKNOWN
