@@ -82,8 +82,6 @@ class ExportSettings:
     # Console and API
     public_url: Annotated[str, Field(alias="PUBLIC_URL")] = ""
     """The console's address, such as `https://exports.example.org`. Plain HTTP is accepted only on loopback."""
-    allow_same_person_correction: bool = False
-    """Allow users to correct outcomes that they reconciled themselves. Each use is recorded."""
     second_factor: bool = True
     """Require an authenticator app or a passkey. Can be turned off only on loopback."""
     idle_seconds: PositiveFloat = 1800.0

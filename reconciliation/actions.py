@@ -14,12 +14,11 @@ from django.db import IntegrityError
 from django.db.models import Q
 from psycopg.errors import UniqueViolation
 
-from exports.conf import get_settings
 from exports.database.lost_response import write_or_reread
 from exports.delivery.verdicts.evidence import AccessRevoked, Document, PartnerStatement, encode
 from exports.delivery.verdicts.proof_rules import Conclusion, Evaluator, Verdict, evaluate
 from exports.failpoints import failpoint
-from exports.models import ExportAttemptEvent, ExportJob
+from exports.models import ExportAttemptEvent, ExportJob, Tenant
 from exports.outcome_detail import OutcomeDetail
 from exports.queries.delivery_case import load_case
 from exports.states import EventKind, FailureReason, Status, WriteResult
@@ -126,9 +125,9 @@ def correct_outcome(decision: Decision) -> DecisionResult:
     assert decision.failure_reason in list_failure_reasons(job, decision.status)  # noqa: S101 - validated by the form
     reconciled = find_event(job, EventKind.RECONCILED)
     if reconciled is not None and reconciled.observed_by == decision.decided_by:
-        if not get_settings().allow_same_person_correction:
+        if not job.tenant.allows_self_approval:
             return DecisionResult.SAME_USER
-        decision = replace(decision, reason=f"{decision.reason} [by the person who reconciled it, as a setting allows]")
+        decision = replace(decision, reason=f"{decision.reason} [self-approved by the person who reconciled it]")
     return _record(decision, EventKind.CORRECTED)
 
 
@@ -239,7 +238,7 @@ def _correct(decision: Decision) -> WriteResult:
         corrected_by=decision.decided_by,
         evidence_ref=decision.evidence_ref,
         reason=decision.reason,
-        allow_same_person=get_settings().allow_same_person_correction,
+        allow_same_person=Tenant.objects.get(id=decision.tenant_id).allows_self_approval,
     )
 
 

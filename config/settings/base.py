@@ -174,6 +174,7 @@ SPECTACULAR_SETTINGS = {
 globals().update(mail_options(ENVIRONMENT.mail_url))
 EMAIL_BACKEND = "exports.compat.smtp_timeout.TimeoutEmailBackend"
 EMAIL_TIMEOUT = 10
+HAS_MAIL_SERVER = "mail_url" in ENVIRONMENT.model_fields_set
 DEFAULT_FROM_EMAIL = ENVIRONMENT.mail_from
 
 CELERY_BROKER_URL = ENVIRONMENT.broker_url

@@ -144,7 +144,7 @@ def complete_setup(token: str, user: User, tenant: Tenant) -> None:
 def audit_tenant(user: User, action: str, tenant: Tenant) -> None:
     """Record a tenant's current settings, including whether it allows self-approval."""
     state = "Active" if tenant.is_active else "Inactive"
-    detail = f"{state}. Self-approval of contracts is {'on' if tenant.allows_self_approval else 'off'}."
+    detail = f"{state}. Self-approval is {'on' if tenant.allows_self_approval else 'off'}."
     AuditEntry.objects.record(actor_name(user), action, tenant, detail=detail, tenant_id=tenant.id)
 
 

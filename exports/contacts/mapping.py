@@ -49,7 +49,7 @@ def suggest_settings(record: ContactImport, header: Sequence[str]) -> ImportSett
     columns |= match_headers(header, fields, columns)
 
     id_column = _find_column(given.id_column, header, columns) if given.id_column else remembered.id_column
-    id_column = id_column or next(iter(_find_aliases(EXTERNAL_ID, header)), None)
+    id_column = id_column or find_id_column(header)
     inherited = {name: getattr(remembered, name) for name in PARSE_SETTINGS if getattr(given, name) is None}
     if given.is_json_lines:
         inherited["decimal_separator"] = "."
@@ -225,6 +225,11 @@ def match_headers(
         elif names and key not in columns.values():
             columns[names[0]] = key
     return columns
+
+
+def find_id_column(header: Sequence[str]) -> str | None:
+    """Return the column that most likely holds the external ID, if there is one."""
+    return next(iter(_find_aliases(EXTERNAL_ID, header)), None)
 
 
 def _find_aliases(key: str, header: Sequence[str]) -> list[str]:

@@ -40,6 +40,8 @@ class Preview:
     count: int | None
     is_sample: bool
     """The text shows a fictitious contact instead of real ones."""
+    unmatched_invalid: int | None
+    """Contacts that are left out only because a condition tests one of their invalid values."""
 
 
 def preview_file(query: ContactQuery, *, show_contacts: bool, show_count: bool = True) -> Preview:
@@ -66,7 +68,8 @@ def preview_file(query: ContactQuery, *, show_contacts: bool, show_count: bool =
     now = datetime.now(ZoneInfo(contract.time_zone))
     name = contract.final_name(EXAMPLE_KEY, now)
     content = begin_file(contract, name, now.date(), count) + rows + end_file(contract, name, now.date(), count)
-    return Preview(name, content.decode(), count if show_count else None, is_sample)
+    unmatched_invalid = query.count_unmatched_invalid() if show_count else None
+    return Preview(name, content.decode(), count if show_count else None, is_sample, unmatched_invalid)
 
 
 def _compose_sample(fields: Fields) -> sql.Composed:

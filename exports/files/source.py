@@ -91,6 +91,13 @@ class ContactQuery:
         ((count,),) = execute(self.select(sql.SQL("count(*)")).as_string(), prepare=False)
         return int(count)
 
+    def count_unmatched_invalid(self) -> int:
+        """Count the contacts that are left out only because a condition tests one of their invalid values."""
+        # PostgreSQL does not compute the subquery's unused columns.
+        query = sql.SQL("SELECT unmatched_invalid FROM ({}) counts").format(self.statistics(count_selected=False))
+        ((count,),) = execute(query.as_string(), prepare=False)
+        return int(count)
+
     def statistics(self, *, count_selected: bool) -> sql.Composed:
         """Return a SELECT statement that computes the build's statistics as one row.
 

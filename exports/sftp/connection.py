@@ -115,7 +115,8 @@ class SftpConnection:
 
     def _disconnect(self) -> None:
         self._tcp.abort()  # Wakes any thread that is blocked on the socket.
-        self._transport.close()
+        if hasattr(self, "_transport"):
+            self._transport.close()  # Its thread would log an error if the socket were closed first.
         self._tcp.close()
 
     @contextmanager
@@ -126,8 +127,7 @@ class SftpConnection:
                 yield
         except Exception as error:
             explained = self._explain(error)
-            self._tcp.abort()
-            self._tcp.close()
+            self._disconnect()
             raise explained from error
 
     def _open_socket(self) -> socket.socket:

@@ -103,9 +103,12 @@ def fields(form: forms.BaseForm) -> dict[str, Any]:
 
 
 @register.inclusion_tag("components/error_summary.html")
-def error_summary(*sources: object) -> dict[str, Any]:
+def error_summary(*sources: object, is_draft_saved: bool = False) -> dict[str, Any]:
     """List the errors of forms and formsets, each linked to its field."""
-    return {"errors": [error for source in sources for error in _collect_errors(source)]}
+    return {
+        "errors": [error for source in sources for error in _collect_errors(source)],
+        "is_draft_saved": is_draft_saved,
+    }
 
 
 def _collect_errors(source: object) -> Iterator[tuple[str, object]]:

@@ -15,7 +15,6 @@ from exports.admin.exports.action_page import ExportAction, export_url, render_b
 from exports.admin.forms import INCOMPLETE_FORM, long_text, posted_data, radio_choice, short_text
 from exports.admin.status_text import BADGES, BUSY_UNKNOWN, NOT_FOUND
 from exports.admin.views import Notice
-from exports.conf import get_settings
 from exports.models import ExportJob
 from exports.states import FailureReason, Status
 from reconciliation.actions import (
@@ -133,8 +132,9 @@ def _find_obstacle(request: HttpRequest, case: AttemptCase) -> Notice | None:
     if job.delivery_authorized_at is None:
         return Notice("grey", _("It was never sent, so there is nothing to correct."))
     is_own = case.reconciled is not None and case.reconciled.observed_by == actor_name(request.user)
-    if is_own and not get_settings().allow_same_person_correction:
-        return Notice("amber", _("You reconciled this export, so another user has to correct it."))
+    if is_own and not job.tenant.allows_self_approval:
+        advice = _("For a one-person team, an owner can allow self-approval under Tenants.")
+        return Notice("amber", _("You reconciled this export, so another user has to correct it."), (advice,))
     if job.status == Status.COMPLETED:
         return None
     if case.proven_status is not Status.COMPLETED:

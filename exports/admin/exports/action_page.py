@@ -1,6 +1,6 @@
 """The registry of actions on one export, and the rendering helpers that their pages share."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Container
 from dataclasses import dataclass
 from functools import partial
 from typing import Any
@@ -78,9 +78,13 @@ def _list_allowed_actions(request: HttpRequest) -> list[ExportAction]:
     return [action for action in registered if action.is_allowed(request)]
 
 
-def find_actions(request: HttpRequest, job: ExportJob) -> dict[str, ExportAction]:
-    """Return the actions that the user can currently take on an export, keyed by name and sorted by `ORDER`."""
-    offered = {action.name: action for action in _list_allowed_actions(request) if action.is_offered(job)}
+def find_actions(request: HttpRequest, job: ExportJob, names: Container[str] | None = None) -> dict[str, ExportAction]:
+    """Return the actions that the user can currently take on an export, keyed by name and sorted by `ORDER`.
+
+    Lists pass the `names` that they need, because checking another action may cost a query for each row.
+    """
+    actions = [action for action in _list_allowed_actions(request) if names is None or action.name in names]
+    offered = {action.name: action for action in actions if action.is_offered(job)}
     if "replace" in offered:
         offered.pop("again", None)  # that page would only lead to the replacement
     return offered

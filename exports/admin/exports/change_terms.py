@@ -91,6 +91,11 @@ def terms_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
             assert_never(step)
 
 
+def _is_offered(job: ExportJob) -> bool:
+    others = Destination.objects.filter(tenant_id=job.tenant_id, is_enabled=True).exclude(id=job.destination_id)
+    return job.status == Status.QUEUED and job.replaces_job_id is None and others.exists()
+
+
 def _find_obstacle(job: ExportJob, *, has_choice: bool) -> str:
     """Return the reason why the export's partner cannot be changed, or an empty string."""
     if job.replaces_job_id is not None:
@@ -152,5 +157,5 @@ TERMS = ExportAction(
     label=gettext_lazy("Change partner"),
     permission="change_terms_exportjob",
     view=terms_view,
-    is_offered=lambda job: job.status == Status.QUEUED and job.replaces_job_id is None,
+    is_offered=_is_offered,
 )

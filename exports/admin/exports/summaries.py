@@ -52,5 +52,5 @@ def _choose_action(
 ) -> tuple[str, str] | None:
     if held is not None and held.cause == HoldCause.GUARD and request.user.has_perm("exports.release_guard"):
         return _("Review"), reverse("admin:exports_hold_end", args=[held.id])
-    actions = find_actions(request, job)
+    actions = find_actions(request, job, candidates)
     return next(((str(actions[name].label), export_url(job.id, name)) for name in candidates if name in actions), None)

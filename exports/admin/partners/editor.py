@@ -152,6 +152,7 @@ class StepView(EditorMixin, ConsoleView):
         if (target := request.POST.get("goto", "")) in (*STEPS, "change"):
             return redirect(destination_url(self.destination, target))
         if not is_valid:
+            self.extra_context = {"is_draft_saved": True}
             return self.render_form(self.get_form(self.draft.terms, request.POST), form.terms, status=400)
         names = list(STEPS)
         return redirect(destination_url(self.destination, names[names.index(self.step) + 1]))

@@ -7,7 +7,8 @@ from django import forms
 
 from exports.admin.contract_text import FORMAT_LABELS, describe_choice
 from exports.admin.rows import Row, RowForm, TypedSelect, make_formset
-from exports.contacts.mapping import match_headers
+from exports.contacts.fields import EXTERNAL_ID
+from exports.contacts.mapping import find_id_column, match_headers
 from exports.contracts.delivery import MAX_CONTROL_FILES, ControlContent, ControlFile
 from exports.contracts.file_format import Delimiter
 from exports.contracts.selection import MAX_COLUMNS, Column, ColumnFormat
@@ -83,5 +84,7 @@ def parse_header_row(line: str, fields: Fields) -> dict[str, Any]:
     delimiter = max(Delimiter, key=line.count)
     headers = [header.strip() for header in next(csv.reader(line.splitlines(), delimiter=delimiter))]
     keys = match_headers(headers, fields, {})
+    if id_column := find_id_column(headers):
+        keys.setdefault(id_column, EXTERNAL_ID)
     columns = [{"field": keys.get(header, ""), "header": header} for header in headers]
     return {"columns": columns, "delimiter": delimiter}

@@ -21,11 +21,14 @@ from exports.conf import get_settings
 
 logger = logging.getLogger(__name__)
 
+SIGNED_UP_AT: Final = "signed_up_at"
 SIGNED_IN_AT: Final = "signed_in_at"
 USED_AT: Final = "used_at"
 """Session keys whose values are Unix timestamps."""
 ACTIVITY_INTERVAL_SECONDS: Final = 60
 """Limits how often activity is recorded, because each update writes the session."""
+SIGNUP_GRACE_SECONDS: Final = 300
+"""How long a new user can set up a second factor without repeating the password."""
 
 
 def has_second_factor(user: AbstractBaseUser | AnonymousUser) -> bool:
@@ -66,6 +69,12 @@ class AccountAdapter(DefaultAccountAdapter):
     def authentication_failed(self, request: HttpRequest, **credentials: Any) -> None:  # noqa: ARG002 - the library's signature
         """Log a failed sign-in. The username is omitted, because it may be a mistyped password."""
         logger.warning("sign_in_failed", extra={"address": self.get_client_ip(request)})
+
+    def is_reauthentication_required(self, *, app: str, **kwargs: Any) -> bool:
+        """Let the session that has just chosen the password set up a second factor without repeating it."""
+        if app == "allauth.mfa" and time.time() - self.request.session.get(SIGNED_UP_AT, 0) < SIGNUP_GRACE_SECONDS:
+            return False
+        return bool(super().is_reauthentication_required(app=app, **kwargs))
 
     def get_reauthentication_methods(self, user: AbstractBaseUser | AnonymousUser) -> list[dict[str, Any]]:
         """Return the methods with which a user can reauthenticate.

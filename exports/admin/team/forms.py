@@ -3,6 +3,7 @@
 from typing import Any
 
 from django import forms
+from django.conf import settings
 from django.contrib.auth.models import User
 from django.core.exceptions import ValidationError
 from django.utils.translation import gettext as _
@@ -91,9 +92,10 @@ class InvitationForm(AccessForm, EmailForm):
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.fields["send_email"] = forms.BooleanField(
-            label=_("Send the invitation by email"),
-            required=False,
-            initial=True,
-            help_text=_("The next page also shows a link that you can copy."),
-        )
+        if settings.HAS_MAIL_SERVER:
+            self.fields["send_email"] = forms.BooleanField(
+                label=_("Send the invitation by email"),
+                required=False,
+                initial=True,
+                help_text=_("The next page also shows a link that you can copy."),
+            )

@@ -63,7 +63,7 @@ class InviteView(ConsoleFormView):
     def form_valid(self, form: InvitationForm) -> HttpResponse:
         """Create the invitation and show its link."""
         invitation = team.invite(current_user(self.request), form.cleaned_data["email"], form.access)
-        if form.cleaned_data["send_email"]:
+        if form.cleaned_data.get("send_email"):
             self._send(invitation)
         return redirect("admin:team_invitation", invitation.id)
 

@@ -1,5 +1,6 @@
 """The two pages that create a user: first-run setup and accepting an invitation. Both require a signed link."""
 
+import time
 from typing import Any
 
 from allauth.account.utils import perform_login
@@ -17,6 +18,7 @@ from django.views.decorators.debug import sensitive_post_parameters
 from django.views.generic import FormView
 
 from exports.actions import team
+from exports.admin.team.authentication import SIGNED_UP_AT
 from exports.admin.team.tenants import make_self_approval_field
 from exports.models import Tenant
 
@@ -74,6 +76,7 @@ class SignupView(FormView):  # type: ignore[type-arg] # generic to the type chec
     def form_valid(self, form: Any) -> HttpResponse:
         """Sign the new user in."""
         response: HttpResponse = perform_login(self.request, form.instance)
+        self.request.session[SIGNED_UP_AT] = int(time.time())
         return response
 
 

@@ -23,12 +23,13 @@ from exports.queries.keyset import Keyset
 
 
 def make_self_approval_field() -> forms.BooleanField:
-    """Return the checkbox that lets administrators approve their own contract changes."""
+    """Return the checkbox that lets users approve their own contracts and correct their own reconciliations."""
     return forms.BooleanField(
         label=gettext_lazy("Allow self-approval"),
         required=False,
         help_text=gettext_lazy(
-            "For one-person teams. Otherwise a second administrator approves each partner contract."
+            "For one-person teams. Otherwise a second administrator approves each partner contract,"
+            " and nobody can correct an outcome that they reconciled."
             " This choice and every self-approval are saved in the audit log."
         ),
     )

@@ -77,8 +77,6 @@ def create_first_user(page: Page) -> None:
     press(page, "Create account")
 
     page.get_by_role("link", name="Activate").click()
-    page.get_by_label("Password").fill(PASSWORD)
-    press(page, "Confirm")
     page.get_by_role("textbox", name="Code").fill(generate_totp_code(page.locator("code.id").inner_text()))
     press(page, "Add authenticator")
     page.get_by_role("heading", name="Recovery Codes").wait_for()

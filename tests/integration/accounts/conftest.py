@@ -25,6 +25,7 @@ def administrator(tenant: Tenant) -> User:
 @pytest.fixture
 def mail_server(settings: Any) -> Iterator[MailServer]:
     settings.EMAIL_BACKEND = "exports.compat.smtp_timeout.TimeoutEmailBackend"
+    settings.HAS_MAIL_SERVER = True
     with MailServer() as server:
         for name, value in mail_options(server.url).items():
             setattr(settings, name, value)

@@ -12,10 +12,12 @@ import pytest
 from django.contrib.auth.models import User
 from django.core.management import call_command
 from django.db import connections
+from django.urls import reverse
 
 from config.logs import logging_config
 from exports.access import GROUPS
 from exports.actions import team
+from exports.admin.team.authentication import SIGNED_UP_AT, SIGNUP_GRACE_SECONDS
 from exports.models import AuditEntry, Tenant
 from tests.support.constants import PASSWORD
 from tests.support.routing import RoleClient
@@ -59,11 +61,23 @@ def test_setup_continues_to_the_second_factor(browser: RoleClient, settings: Any
     assert response.redirect_chain[-1][0] == "/admin/account/second-factor/"
 
 
+def test_only_second_factor_setup_skips_the_password_and_only_briefly(browser: RoleClient) -> None:
+    browser.post(setup_link(), FORM)
+
+    assert browser.get(reverse("mfa_activate_totp")).status_code == 200
+    assert "reauthenticate" in browser.post("/admin/team/invite/")["Location"]
+
+    session = browser.session
+    session[SIGNED_UP_AT] -= SIGNUP_GRACE_SECONDS
+    session.save()
+    assert "reauthenticate" in browser.get(reverse("mfa_activate_totp"))["Location"]
+
+
 def test_self_approval_is_recorded(browser: RoleClient) -> None:
     browser.post(setup_link(), FORM | {"allows_self_approval": "on", "organization": "株式会社"})
 
     entry = AuditEntry.objects.about(Tenant.objects.get(allows_self_approval=True, slug="main")).get()
-    assert (entry.actor, entry.detail) == ("user:owen", "Active. Self-approval of contracts is on.")
+    assert (entry.actor, entry.detail) == ("user:owen", "Active. Self-approval is on.")
 
 
 def test_setup_link_works_only_once(browser: RoleClient) -> None:

@@ -168,3 +168,7 @@ def test_unconfirmed_account_can_be_deactivated_after_inviter_leaves(
     fill(signed_in(owner), f"/admin/team/{User.objects.get(username='vera').id}/", is_active="")
 
     assert not User.objects.get(username="vera").is_active
+
+
+def test_email_is_not_offered_without_a_mail_server(administrator: User) -> None:
+    assert "send_email" not in signed_in(administrator).get("/admin/team/invite/").context["form"].fields

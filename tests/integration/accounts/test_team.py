@@ -123,8 +123,8 @@ def test_owner_adds_and_edits_a_tenant(owner: User) -> None:
 
     tenant = Tenant.objects.get(slug="acme", name="Acme Ltd", is_active=True, allows_self_approval=True)
     assert [entry.detail for entry in AuditEntry.objects.about(tenant)] == [
-        "Active. Self-approval of contracts is on.",
-        "Active. Self-approval of contracts is off.",
+        "Active. Self-approval is on.",
+        "Active. Self-approval is off.",
     ]
 
 

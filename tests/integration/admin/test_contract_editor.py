@@ -114,6 +114,7 @@ def test_invalid_input_is_kept_but_cannot_be_submitted(ann: RoleClient, destinat
     assert response.status_code == 400
     for message in ("Folder: Enter a path without", "Port: Enter a whole number.", "Select the server's host key"):
         assert message in text_of(response)
+    assert "Your draft is saved." in text_of(response)
     assert b"hunter2" not in response.content
     assert (
         decrypt(bytes(DestinationSecret.objects.get().ciphertext), get_settings().credential_keys).password == "hunter2"
@@ -184,12 +185,20 @@ def test_columns_are_moved_added_and_removed(ann: RoleClient, destination: Desti
     assert [column["field"] for column in submit(ann, destination).terms["columns"]] == ["phone", "email"]
 
 
+def test_preview_counts_contacts_left_out_for_invalid_values(ann: RoleClient, destination: Destination) -> None:
+    activate(destination, filters=GERMAN)
+    for country in ("DE", "FR", "Atlantis"):
+        ContactFactory.create(tenant=destination.tenant, country=country)
+
+    assert "1 contact is left out because" in text_of(ann.get(url(destination, "selection")))
+
+
 def test_header_row_and_preset_fill_the_columns(ann: RoleClient, destination: Destination) -> None:
     activate(destination, filters=GERMAN)
 
-    fill(ann, url(destination, "selection"), header_row='"EMAIL";PLZ;Shoe')
+    fill(ann, url(destination, "selection"), header_row='"EMAIL";PLZ;Shoe;Customer ID')
     shown = fields_of(ann.get(url(destination, "selection")))
-    assert [shown[f"columns-{index}-field"] for index in range(3)] == ["email", "postal_code", ""]
+    assert [shown[f"columns-{index}-field"] for index in range(4)] == ["email", "postal_code", "", "external_id"]
     assert fields_of(ann.get(url(destination, "file")))["delimiter"] == ";"
 
     fill(ann, url(destination, "selection"), preset="google-customer-match")

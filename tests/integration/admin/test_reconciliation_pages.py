@@ -164,6 +164,10 @@ def test_outcome_can_be_corrected_only_once_and_only_by_a_different_user(
     refused = fill(staff, get_url(mine, "correct"), **NOT_ARRIVED["correct"])
     assert (refused.status_code, status_of(mine)) == (409, Status.COMPLETED)
     assert "another user has to correct it." in text_of(staff.get(get_url(mine, "correct")))
+    mine.tenant.allows_self_approval = True
+    mine.tenant.save()
+    fill(staff, get_url(mine, "correct"), **NOT_ARRIVED["correct"])
+    assert status_of(mine) == Status.FAILED
 
 
 def test_correction_to_delivered_requires_proof(staff: RoleClient, approved_destination: Destination) -> None:

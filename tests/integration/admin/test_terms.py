@@ -144,3 +144,11 @@ def test_page_explains_why_partner_cannot_be_changed(
     DestinationFactory.create(tenant=tenant)
     started = operator.get(get_url(ExportFactory.create(destination=destination, running=True)))
     assert "The partner can be changed only while the export is waiting." in text_of(started)
+
+
+def test_button_is_offered_only_if_there_is_another_partner(operator: RoleClient, destination: Destination) -> None:
+    page = f"/admin/exports/exportjob/{ExportFactory.create(destination=destination).id}/change/"
+    assert "Change partner" not in text_of(operator.get(page))
+
+    DestinationFactory.create(tenant=destination.tenant)
+    assert "Change partner" in text_of(operator.get(page))

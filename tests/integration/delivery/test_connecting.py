@@ -10,11 +10,13 @@ from contextlib import contextmanager
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
+from unittest.mock import create_autospec
 
 import paramiko
 import pytest
 from paramiko.common import AUTH_SUCCESSFUL, OPEN_SUCCEEDED
 
+from exports.compat.ssh_transport import Transport
 from exports.conf import get_settings
 from exports.credentials import Secret
 from exports.delivery import connections
@@ -69,6 +71,15 @@ def test_unapproved_host_key_is_refused(partner: TestPartner, algorithm: str) ->
     error = get_connect_error(partner, host_keys=[public_line(make_key(algorithm))])
     assert error.kind is ConnectFailure.HOST_KEY
     assert "Ask the partner" in str(error)
+
+
+def test_failed_connection_closes_its_transport(partner: TestPartner, monkeypatch: pytest.MonkeyPatch) -> None:
+    close = create_autospec(Transport.close, side_effect=Transport.close)
+    monkeypatch.setattr(Transport, "close", close)
+
+    get_connect_error(partner, Secret(password="wrong"))
+
+    close.assert_called_once()
 
 
 def test_any_approved_host_key_is_accepted(partner: TestPartner) -> None:

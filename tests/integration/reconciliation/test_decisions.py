@@ -1,7 +1,6 @@
 """Reconciling and correcting outcomes: permissions, required evidence and concurrency."""
 
 from collections.abc import Callable
-from dataclasses import replace
 from typing import Any
 
 import psycopg
@@ -165,15 +164,16 @@ def test_export_of_another_tenant_is_not_found() -> None:
     assert not add_evidence(other_tenant_id, job.id, get_attempt_id(job), decisions.proof(job))
 
 
-def test_self_correction_must_be_enabled_and_is_recorded(settings: Any) -> None:
+def test_self_correction_must_be_enabled_and_is_recorded() -> None:
     job = ExportFactory.create(unknown=True)
     decisions.reconcile(job)
     completed = reload(job)
     assert decisions.correct(completed, decided_by=decisions.RECONCILER) is DecisionResult.SAME_USER
-    settings.EXPORTS = replace(settings.EXPORTS, allow_same_person_correction=True)
+    job.tenant.allows_self_approval = True
+    job.tenant.save()
     assert decisions.correct(completed, decided_by=decisions.RECONCILER) is DecisionResult.RECORDED
     detail = str(get_event(job, EventKind.CORRECTED).detail)
-    assert detail.endswith("[by the person who reconciled it, as a setting allows]")
+    assert detail.endswith("[self-approved by the person who reconciled it]")
 
 
 def test_correction_to_completed_requires_proof() -> None:
