@@ -4,6 +4,7 @@ import csv
 import re
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass
+from functools import partial
 from typing import Final
 
 from exports.errors import ExportError
@@ -78,8 +79,8 @@ def _read_columns(lines: list[str]) -> list[tuple[str, str, str]] | None:
     """Return the name, size and hash in each row of a CSV, or None if it has no header row."""
     lines = [line for line in lines if line.strip()]
     first = lines[0] if lines else ""
-    rows = csv.reader(lines, delimiter=max(",;\t|", key=first.count), skipinitialspace=True)
-    headers = [re.sub(r"[\W_]", "", header.casefold()) for header in next(rows, [])]
+    reader = partial(csv.reader, delimiter=max(",;\t|", key=first.count), skipinitialspace=True)
+    headers = [re.sub(r"[\W_]", "", header.casefold()) for header in next(reader([first]))]
     positions: dict[str, int] = {}
     for column, pattern in HEADERS.items():
         if matching := [header for header in headers if pattern.fullmatch(header)]:
@@ -94,6 +95,8 @@ def _read_columns(lines: list[str]) -> list[tuple[str, str, str]] | None:
         index = positions.get(column, len(row))
         return row[index].strip() if index < len(row) else ""
 
+    # Without `strict`, an unclosed quotation mark would hide all later rows, whose files would count as not received.
+    _header, *rows = reader(lines, strict=True)
     return [(_base_name(read(row, "name")), read(row, "size"), read(row, "sha256")) for row in rows]
 
 

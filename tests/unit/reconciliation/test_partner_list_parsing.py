@@ -28,7 +28,11 @@ def test_partner_list_is_parsed_in_common_formats(content: bytes, expected: List
 
 @pytest.mark.parametrize(
     ("start", "lines", "words"),
-    [(b"", 100_001, "Split it into several"), (b'name,"', 99_999, "a quotation mark left open")],
+    [
+        (b"", 100_001, "Split it into several"),
+        (b'name,"', 3, "a quotation mark left open"),
+        (b'name\na.csv\n"b.csv\n', 3, "a quotation mark left open"),
+    ],
 )
 def test_oversized_or_malformed_list_is_rejected(start: bytes, lines: int, words: str) -> None:
     with pytest.raises(PartnerListError, match=words):
