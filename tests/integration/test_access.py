@@ -1,4 +1,4 @@
-"""Tenant scopes and the permissions of the built-in roles."""
+"""Tests for tenant scopes and the permissions of the built-in roles."""
 
 import pytest
 from django.apps import apps
@@ -11,7 +11,7 @@ from tests.support.factories import DestinationFactory, TenantFactory, UserFacto
 pytestmark = pytest.mark.django_db
 
 
-def test_member_scope_covers_only_their_tenants() -> None:
+def test_member_can_access_only_their_own_tenants() -> None:
     tenant = TenantFactory.create()
     other_tenant = TenantFactory.create()
     destination = DestinationFactory.create(tenant=tenant)
@@ -23,7 +23,7 @@ def test_member_scope_covers_only_their_tenants() -> None:
     assert list(scope.narrow(Destination.objects.all())) == [destination]
 
 
-def test_owner_scope_covers_all_tenants() -> None:
+def test_owner_can_access_all_tenants() -> None:
     destination = DestinationFactory.create()
     scope = find_tenant_scope(UserFactory.create(is_superuser=True))
 
@@ -32,7 +32,7 @@ def test_owner_scope_covers_all_tenants() -> None:
 
 
 @pytest.mark.parametrize("is_superuser", [False, True])
-def test_inactive_user_has_empty_scope(*, is_superuser: bool) -> None:
+def test_inactive_user_can_access_no_tenant(*, is_superuser: bool) -> None:
     tenant = TenantFactory.create()
     DestinationFactory.create(tenant=tenant)
     scope = find_tenant_scope(UserFactory.create(tenants=[tenant], is_active=False, is_superuser=is_superuser))
@@ -41,7 +41,7 @@ def test_inactive_user_has_empty_scope(*, is_superuser: bool) -> None:
     assert not scope.narrow(Destination.objects.all()).exists()
 
 
-def test_anonymous_user_has_empty_scope() -> None:
+def test_anonymous_user_can_access_no_tenant() -> None:
     DestinationFactory.create()
 
     assert not find_tenant_scope(AnonymousUser()).narrow(Destination.objects.all()).exists()

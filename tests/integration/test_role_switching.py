@@ -20,19 +20,19 @@ def get_current_user() -> str:
     return str(name)
 
 
-def test_nested_role_restores_previous_role() -> None:
+def test_leaving_a_nested_database_role_restores_the_previous_role() -> None:
     with role("worker"):
         assert run_as("api", get_current_user) == "exports_api"
         assert get_current_user() == "exports_worker"
     assert get_current_user() == "exports_owner"
 
 
-def test_thread_inherits_role() -> None:
+def test_new_thread_inherits_the_database_role() -> None:
     with role("worker"), ThreadPoolExecutor(1) as pool:
         assert pool.submit(get_current_user).result() == "exports_worker"
 
 
-def test_failpoint_action_runs_as_owner() -> None:
+def test_failpoint_callback_runs_as_the_schema_owner() -> None:
     users = []
     failpoints.arm("example", lambda: users.append(get_current_user()))
     run_as("worker", failpoints.failpoint, "example")
@@ -40,6 +40,6 @@ def test_failpoint_action_runs_as_owner() -> None:
     assert users == ["exports_owner"]
 
 
-def test_run_as_rejects_lazy_queryset() -> None:
+def test_run_as_helper_rejects_a_lazy_queryset() -> None:
     with pytest.raises(TypeError, match="lazy result"):
         run_as("worker", Tenant.objects.all)

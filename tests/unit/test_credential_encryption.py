@@ -1,4 +1,4 @@
-"""Encryption and key rotation of stored credentials."""
+"""Tests for encryption and key rotation of stored credentials."""
 
 import logging
 import traceback
@@ -37,7 +37,7 @@ def test_repr_hides_the_secret() -> None:
 
 
 @pytest.mark.parametrize("keys", [[], ["no key"], [new_key()]])
-def test_wrong_keys_raise_without_revealing_the_secret(keys: list[str]) -> None:
+def test_decrypting_with_wrong_keys_fails_without_revealing_the_secret(keys: list[str]) -> None:
     token = encrypt(SECRET, [NEW])
     with pytest.raises(SecretError) as caught:
         decrypt(token, keys)

@@ -1,4 +1,4 @@
-"""Error handling and shutdown of PeriodicThread."""
+"""Tests for error handling and shutdown of PeriodicThread."""
 
 import logging
 import threading
@@ -9,7 +9,7 @@ import pytest
 from exports.periodic import PeriodicThread
 
 
-def test_failed_run_is_logged_and_repeated(caplog: pytest.LogCaptureFixture) -> None:
+def test_failed_run_of_a_periodic_thread_is_logged_and_repeated(caplog: pytest.LogCaptureFixture) -> None:
     runs = threading.Semaphore(0)
 
     def work() -> None:
@@ -29,7 +29,7 @@ def test_failed_run_is_logged_and_repeated(caplog: pytest.LogCaptureFixture) -> 
     )
 
 
-def test_stop_waits_for_the_current_run() -> None:
+def test_stopping_a_periodic_thread_waits_for_the_current_run() -> None:
     started = threading.Event()
     ended = threading.Event()
 

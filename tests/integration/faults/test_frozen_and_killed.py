@@ -1,4 +1,4 @@
-"""Recovery of exports whose worker process is frozen or killed during an attempt."""
+"""Tests for recovery of exports whose worker process is frozen or killed during an attempt."""
 
 from __future__ import annotations
 
@@ -117,10 +117,13 @@ def test_recovery_completes_the_export_if_its_worker_freezes_after_the_rename(po
     assert recipient.list_files() == [recipient.file_path(job).name]
 
 
-def test_frozen_original_does_not_publish_after_its_replacement(
+def test_suspended_worker_does_not_publish_after_a_replacement_export_is_delivered(
     recipient: Recipient, local_worker: LocalWorker
 ) -> None:
-    """The partner has already collected the replacement's file, so no name conflict protects against a duplicate."""
+    """The partner has already collected the replacement's file, so the file name is free again.
+
+    A name conflict therefore cannot stop the original export's worker from publishing a duplicate.
+    """
     original = ExportFactory.create(destination=recipient.destination)
     with run_in_child("deliver", original.id, "delivery.before_publish=stop") as worker:
         worker.wait_until_frozen()

@@ -1,4 +1,4 @@
-"""Lease renewal during long attempts, worker pauses and connection failures.
+"""Tests for lease renewal during long attempts, worker pauses and connection failures.
 
 A long attempt is simulated by pausing at a failpoint. A paused worker is simulated by delaying renewals.
 """

@@ -1,4 +1,4 @@
-"""Complete attempts against a real SFTP server, with lost database requests and responses."""
+"""Tests that run whole export attempts against a real SFTP server while database requests or responses are lost."""
 
 from __future__ import annotations
 
@@ -91,7 +91,7 @@ def test_export_runs_once_if_its_claim_is_dropped_during_an_outage(
     assert recipient.list_files() == [recipient.file_path(job).name]
 
 
-def test_committed_claim_during_an_outage_is_left_to_recovery(
+def test_recovery_requeues_an_export_whose_claim_response_was_lost_in_a_database_outage(
     proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -115,7 +115,7 @@ def test_committed_claim_during_an_outage_is_left_to_recovery(
     assert recipient.list_files() == [recipient.file_path(job).name]
 
 
-def test_worker_stops_if_recovery_resolves_the_attempt_before_the_reread(
+def test_worker_uploads_nothing_if_recovery_resolves_its_attempt_after_a_lost_response(
     proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)

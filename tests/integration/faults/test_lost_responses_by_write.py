@@ -1,4 +1,4 @@
-"""Each worker write reports a result that matches the database, for each kind of connection failure."""
+"""After any kind of connection failure, the worker's result for a database write matches what was committed."""
 
 from __future__ import annotations
 
@@ -61,7 +61,7 @@ def test_dropped_write_is_retried_or_reported_as_not_applied(
 
 
 @each_write
-def test_write_is_reported_as_unknown_if_the_reread_fails(
+def test_result_of_a_write_is_reported_as_unknown_if_the_row_cannot_be_reread(
     write: AttemptWrite, proxy: WireProxy, lossy: str, recipient: Recipient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(lost_response, "REREAD_SECONDS", 0.3)

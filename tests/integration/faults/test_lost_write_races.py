@@ -1,7 +1,7 @@
 """A worker's write is lost while another process changes the same export.
 
 The worker must reread both the status and the owner, so that it never mistakes another attempt's progress for
-its own (I3, I6).
+its own (invariants I3, I6).
 """
 
 from __future__ import annotations
@@ -70,7 +70,10 @@ def running_replacement(recipient: Recipient) -> ExportJob:
 
 @dataclass(frozen=True)
 class Case:
-    """A lost write, a concurrent change to the export, and the result that the worker must report."""
+    """A test scenario in which a worker's database write is lost while another process changes the export.
+
+    The scenario includes the result that the worker must report.
+    """
 
     write: str
     change: Callable[[WriteContext], None]

@@ -1,6 +1,6 @@
 """Problems on the partner's server: name conflicts, failed authentication and missing folders.
 
-An existing file is never modified (I8).
+An existing file is never modified (invariant I8).
 """
 
 from __future__ import annotations
@@ -140,7 +140,9 @@ def test_exports_wait_for_a_missing_folder_and_resume_when_it_returns(
         assert {path.name for path in server.root.iterdir()} == {recipient.file_path(job).name for job in jobs}
 
 
-def test_hold_ends_even_if_the_server_forbids_deleting_files(tmp_path: Path, partner: PartnerAccount) -> None:
+def test_hold_on_an_unreachable_partner_ends_even_if_the_probe_file_cannot_be_deleted(
+    tmp_path: Path, partner: PartnerAccount
+) -> None:
     with run_openssh(tmp_path, "ForceCommand internal-sftp -P remove") as server:
         job = ExportFactory.create(destination=create_recipient(server, partner).destination)
         run_as("worker", holds.hold_destination, job.destination_id, HoldCause.UNREACHABLE, "No such file", "worker")
@@ -157,7 +159,7 @@ def create_recipient(server: TestPartner, account: PartnerAccount) -> Recipient:
 
 
 def poll(job: ExportJob, after_seconds: int = 60) -> bool:
-    """Poll the partner as if `after_seconds` had passed, and return whether the hold has ended."""
+    """Poll the partner as if `after_seconds` had passed, and return whether the hold on the partner has ended."""
     passed = timedelta(seconds=after_seconds)
     Hold.objects.update(created_at=F("created_at") - passed, until=F("until") - passed)
     BY_NAME["acknowledge"].act(job.id, "acknowledger")

@@ -1,4 +1,4 @@
-"""PostgreSQL restarts during and between a worker's writes."""
+"""Tests that restart PostgreSQL during and between a worker's database writes."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ def restart(stack: Stack) -> Iterator[Callable[[], None]]:
 
 
 @each_write
-def test_write_blocked_during_a_restart_is_retried_or_reported_as_not_applied(
+def test_write_blocked_during_a_database_restart_is_retried_or_reported_as_not_applied(
     write: AttemptWrite, restart: Callable[[], None], recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     context = write.prepare(recipient, "worker")
@@ -88,7 +88,7 @@ def test_export_is_delivered_once_after_a_restart_between_writes(
     assert recipient.list_files() == [recipient.file_path(job).name]
 
 
-def test_restart_during_the_build_releases_the_lease(
+def test_database_restart_during_the_build_releases_the_lease(
     restart: Callable[[], None], recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)

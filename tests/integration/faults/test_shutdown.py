@@ -1,4 +1,4 @@
-"""Graceful shutdown of real worker processes on SIGTERM."""
+"""Tests for graceful shutdown of real worker processes on SIGTERM."""
 
 from __future__ import annotations
 

@@ -63,7 +63,7 @@ def test_proxy_forwards_both_query_protocols_and_copy(
     assert effects(direct) == [1, 2, 3]
 
 
-def test_dropped_response_raises_although_the_statement_commits(
+def test_response_dropped_by_the_proxy_raises_an_error_although_the_statement_commits(
     proxy: WireProxy, stack: Stack, direct: psycopg.Connection
 ) -> None:
     injected = proxy.inject(containing("INSERT INTO effects"), Fault.CUT_REPLY)
@@ -73,7 +73,9 @@ def test_dropped_response_raises_although_the_statement_commits(
     assert effects(direct) == [1]
 
 
-def test_dropped_request_raises_without_committing(proxy: WireProxy, stack: Stack, direct: psycopg.Connection) -> None:
+def test_request_dropped_by_the_proxy_raises_an_error_and_commits_nothing(
+    proxy: WireProxy, stack: Stack, direct: psycopg.Connection
+) -> None:
     injected = proxy.inject(containing("INSERT INTO effects"), Fault.DROP_REQUEST)
     with connect_through(proxy, stack) as connection, pytest.raises(psycopg.OperationalError):
         connection.execute(INSERT, [1])
@@ -81,7 +83,7 @@ def test_dropped_request_raises_without_committing(proxy: WireProxy, stack: Stac
     assert effects(direct) == []
 
 
-def test_fault_triggers_on_the_nth_matching_statement(
+def test_proxy_injects_the_fault_at_the_nth_matching_statement(
     proxy: WireProxy, stack: Stack, direct: psycopg.Connection
 ) -> None:
     proxy.inject(containing("INSERT INTO effects"), Fault.DROP_REQUEST, nth=2)
@@ -110,7 +112,7 @@ def test_session_commits_after_its_client_is_disconnected(
     assert effects(direct) == [1]
 
 
-def test_black_hole_discards_the_response_and_keeps_the_connection_open(
+def test_proxy_in_black_hole_mode_discards_the_response_and_keeps_the_connection_open(
     proxy: WireProxy, stack: Stack, direct: psycopg.Connection
 ) -> None:
     injected = proxy.inject(containing("INSERT INTO effects"), Fault.BLACK_HOLE)

@@ -55,7 +55,7 @@ def make_zombie(
 
 
 @pytest.mark.parametrize("write", BLOCKING_WRITES, ids=[write.name for write in BLOCKING_WRITES])
-def test_blocked_session_is_terminated_before_the_reread(
+def test_worker_terminates_its_blocked_database_session_before_rereading_the_export(
     write: AttemptWrite, proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     context = write.prepare(recipient, lossy)
@@ -75,7 +75,7 @@ def _without_termination(monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.mark.usefixtures("_without_termination")
 @pytest.mark.parametrize("write", NON_RETRYING_WRITES, ids=[write.name for write in NON_RETRYING_WRITES])
-def test_blocked_write_commits_late_if_termination_is_disabled(
+def test_blocked_write_commits_late_if_its_orphaned_session_is_not_terminated(
     write: AttemptWrite, proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     context = write.prepare(recipient, lossy)

@@ -32,7 +32,7 @@ def tenant(spool: Path) -> Tenant:  # noqa: ARG001 - every build needs a spool
 
 @pytest.fixture
 def holder(tenant: Tenant, admin_url: str) -> Iterator[psycopg.Connection[Any]]:  # noqa: ARG001 - needs the database
-    """Yield a connection that locks the contacts table, as a migration does, until it commits."""
+    """Yield a connection whose open transaction locks the contacts table, as a migration would."""
     database = connections["default"].settings_dict["NAME"]
     with psycopg.connect(admin_url, dbname=database) as connection:
         connection.execute("LOCK TABLE contacts IN ACCESS EXCLUSIVE MODE")

@@ -97,7 +97,7 @@ def test_terminated_session_interrupts_the_build(tenant: Tenant, spool: Path, ad
     assert list(spool.iterdir()) == []
 
 
-def test_unexpected_exception_fails_the_build_without_its_message(tenant: Tenant, spool: Path) -> None:
+def test_build_error_omits_the_message_of_an_unexpected_exception(tenant: Tenant, spool: Path) -> None:
     def fail(_rows: int, _size: int) -> None:
         raise RuntimeError("private")
 
@@ -133,7 +133,7 @@ def has_ended(superuser_connection: psycopg.Connection[Any], pid: int) -> bool:
     return not superuser_connection.execute("SELECT 1 FROM pg_stat_activity WHERE pid = %s", [pid]).fetchall()
 
 
-def test_stop_ends_a_streaming_build_and_its_database_session(tenant: Tenant, spool: Path, admin_url: str) -> None:
+def test_stopping_a_streaming_build_also_ends_its_database_session(tenant: Tenant, spool: Path, admin_url: str) -> None:
     load_large_contacts(tenant)
     running = RunningBuild(tenant)
     running.wait_until_streaming()
@@ -147,7 +147,7 @@ def test_stop_ends_a_streaming_build_and_its_database_session(tenant: Tenant, sp
     assert list(spool.iterdir()) == []
 
 
-def test_stop_ends_a_build_that_waits_for_a_lock(
+def test_build_can_be_stopped_while_it_waits_for_a_lock(
     tenant: Tenant, spool: Path, holder: psycopg.Connection[Any], admin_url: str
 ) -> None:
     running = RunningBuild(tenant)
@@ -159,7 +159,7 @@ def test_stop_ends_a_build_that_waits_for_a_lock(
     assert list(spool.iterdir()) == []
 
 
-def test_stop_before_the_build_creates_no_file(tenant: Tenant, spool: Path) -> None:
+def test_no_file_is_created_if_a_stop_is_requested_before_the_build(tenant: Tenant, spool: Path) -> None:
     stop = StopSignal()
     stop.set(StopReason.DRAINING)
 
@@ -169,7 +169,7 @@ def test_stop_before_the_build_creates_no_file(tenant: Tenant, spool: Path) -> N
     assert not spool.exists()
 
 
-def test_stop_after_the_last_row_discards_the_file(tenant: Tenant, spool: Path) -> None:
+def test_stopping_a_build_after_the_last_row_discards_the_file(tenant: Tenant, spool: Path) -> None:
     stop = StopSignal()
 
     with pytest.raises(BuildStoppedError):
@@ -193,7 +193,7 @@ def test_progress_increases_to_the_final_row_count_and_size(tenant: Tenant) -> N
 
 
 def refill(holder: psycopg.Connection[Any], tenant: Tenant) -> None:
-    """Truncate the contacts table and insert two rows, in the holder's open transaction."""
+    """Truncate the contacts table and insert two rows, in the open transaction of the `holder` connection."""
     holder.execute("TRUNCATE contacts CASCADE")
     for key in ("new-1", "new-2"):
         values = [tenant.id, key, key.encode()]
@@ -214,7 +214,7 @@ def test_build_sees_rows_reloaded_while_it_waited_for_the_lock(
     assert file.rows == 2
 
 
-def test_copy_without_a_prior_lock_misses_reloaded_rows(
+def test_sql_copy_misses_rows_of_a_concurrent_reload_unless_the_table_is_locked_first(
     tenant: Tenant, holder: psycopg.Connection[Any], admin_url: str
 ) -> None:
     refill(holder, tenant)

@@ -1,4 +1,4 @@
-"""Column headers, constants and formats, and the round trip of arbitrary text through a CSV reader."""
+"""Tests for column headers, constants and formats, and the round trip of arbitrary text through a CSV reader."""
 
 import csv
 import hashlib
@@ -110,7 +110,7 @@ def test_e164_numbers_are_escaped_in_spreadsheet_safe_files(tenant: Tenant) -> N
     assert text == '"phone"\n"\'+49301234567"\n'
 
 
-def test_format_of_another_field_type_fails_the_build(tenant: Tenant) -> None:
+def test_build_fails_if_a_column_format_does_not_fit_the_field_type(tenant: Tenant) -> None:
     with pytest.raises(ExportBuildError, match="Notes has the type text and cannot be written as yyyy-mm-dd"):
         build_file(tenant, columns=({"field": "notes", "format": "yyyy-mm-dd"},))
 

@@ -1,4 +1,4 @@
-"""Filters exclude contacts with invalid values (I11), and builds count the excluded contacts (I13)."""
+"""Filters exclude contacts with invalid values, and builds count those contacts (invariants I11 and I13)."""
 
 from datetime import UTC, datetime, timedelta
 from typing import Any
@@ -45,7 +45,7 @@ def select(tenant: Tenant, *filters: Condition, **narrowing: Any) -> str:
     return "".join(build_text(tenant, columns=["external_id"], header=False, filters=filters, **narrowing).split())
 
 
-def test_operators_match_only_valid_values(tenant: Tenant) -> None:
+def test_filter_operators_match_only_valid_values(tenant: Tenant) -> None:
     expected = {
         where("country", "is", "DE"): "a",
         where("country", "is", "austria"): "b",
@@ -76,11 +76,11 @@ def test_operators_match_only_valid_values(tenant: Tenant) -> None:
     assert {condition: select(tenant, condition) for condition in expected} == expected
 
 
-def test_conditions_must_all_match(tenant: Tenant) -> None:
+def test_contact_must_match_all_filter_conditions(tenant: Tenant) -> None:
     assert select(tenant, where("country", "is", "DE", include_empty=True), where("score", "empty")) == "e"
 
 
-def test_opt_out_is_honoured_in_every_usual_spelling(tenant: Tenant) -> None:
+def test_opt_out_filter_recognizes_common_spellings_of_true(tenant: Tenant) -> None:
     for spelling in ("true", "True", "1", "yes", "Y", "t", "ja", "x", "on"):
         ContactFactory.create(tenant=tenant, opt_out=spelling)
 

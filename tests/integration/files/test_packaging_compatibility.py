@@ -1,4 +1,4 @@
-"""Zip archives and PGP keys, checked against the programs that partners use."""
+"""Tests for zip archives and PGP keys, checked against the programs that partners use."""
 
 import hashlib
 import io
@@ -27,7 +27,7 @@ BOUNCY_CASTLE = [Path("/usr/share/java", name) for name in ("bcpg.jar", "bcprov.
 
 
 class Unseekable(io.BytesIO):
-    """A write-only stream, like the builder's."""
+    """A write-only stream, like the stream to which export files are written."""
 
     def seek(self, *_: int) -> int:
         raise OSError
@@ -95,7 +95,9 @@ def test_expired_legacy_key_is_not_used(gnupg: GnuPG) -> None:
     assert find_usable_keys(make_sha1_key(gnupg, "--faked-system-time", "20200101T000000")) == []
 
 
-def test_legacy_key_without_gnupg_fails_with_advice(gnupg: GnuPG, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_legacy_pgp_key_fails_with_installation_advice_if_gnupg_is_missing(
+    gnupg: GnuPG, monkeypatch: pytest.MonkeyPatch
+) -> None:
     key = make_sha1_key(gnupg)
     with monkeypatch.context() as patch:
         patch.setenv("PATH", "")

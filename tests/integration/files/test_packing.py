@@ -131,7 +131,7 @@ def test_full_disk_ends_the_build_and_the_encryption_process(tenant: Tenant, sma
     assert find_encryption_pids() == []
 
 
-def test_stop_ends_the_encryption_process(tenant: Tenant, spool: Path, key: str) -> None:
+def test_stopping_a_build_ends_the_encryption_process(tenant: Tenant, spool: Path, key: str) -> None:
     load_large_contacts(tenant)
     running = RunningBuild(tenant, pgp_keys=key, compression="gzip")
     running.wait_until_streaming()

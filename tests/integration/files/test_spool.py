@@ -75,14 +75,14 @@ def test_directory_without_mode_0700_is_rejected(spool: Path, shared: int) -> No
     assert list(spool.iterdir()) == []
 
 
-def test_inherited_setgid_bit_is_accepted(spool: Path) -> None:
+def test_spool_directory_may_have_an_inherited_setgid_bit(spool: Path) -> None:
     spool.parent.chmod(0o2700)
 
     assert mode(write(spool).path) == 0o600
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root can change a directory's owner")
-def test_directory_of_another_user_is_rejected(spool: Path) -> None:
+def test_spool_directory_owned_by_another_user_is_rejected(spool: Path) -> None:
     spool.mkdir(mode=0o700)
     os.chown(spool, 65534, 65534)
 
@@ -90,7 +90,7 @@ def test_directory_of_another_user_is_rejected(spool: Path) -> None:
         write(spool)
 
 
-def test_unusable_directory_is_rejected_with_the_reason(spool: Path, settings: Any) -> None:
+def test_unusable_spool_directory_is_rejected_with_the_reason(spool: Path, settings: Any) -> None:
     for directory, message in ((Path("spool"), "absolute path"), (spool / "missing" / "spool", "No such file")):
         settings.EXPORTS = replace(get_settings(), spool_dir=directory)
         with pytest.raises(SpoolError, match=message), open_spool():
@@ -138,7 +138,9 @@ def test_unfinished_file_is_removed_on_any_exception(spool: Path, error_type: ty
     assert list(spool.iterdir()) == []
 
 
-def test_failed_removal_is_logged_with_the_attempt_id(spool: Path, caplog: pytest.LogCaptureFixture) -> None:
+def test_failure_to_remove_a_spool_file_is_logged_with_the_attempt_id(
+    spool: Path, caplog: pytest.LogCaptureFixture
+) -> None:
     file = write(spool)
     file.delete()
     file.delete()
@@ -208,7 +210,9 @@ def test_cleanup_removes_only_files_of_finished_attempts(spool: Path, caplog: py
 
 @in_database
 @pytest.mark.parametrize(("leases", "removed"), [(1.9, 0), (2.1, 1)])
-def test_cleanup_keeps_files_younger_than_two_leases(spool: Path, leases: float, removed: int) -> None:
+def test_spool_cleanup_keeps_files_younger_than_twice_the_lease_duration(
+    spool: Path, leases: float, removed: int
+) -> None:
     create_leftover(spool, age_seconds=leases * get_settings().lease_seconds)
 
     assert clean_up() == CleanUpResult(removed=removed)

@@ -1,4 +1,4 @@
-"""Claims are serialized per destination, so that the contract's concurrency limit holds (I5)."""
+"""Claims are serialized per destination, so that the contract's concurrency limit holds (invariant I5)."""
 
 import psycopg
 import pytest
@@ -57,7 +57,9 @@ def test_second_concurrent_claim_waits_and_finds_destination_full() -> None:
     ],
     ids=["advisory lock", "count with a fresh snapshot"],
 )
-def test_limit_is_exceeded_if_a_guard_is_removed(guard: str, replacement: str) -> None:
+def test_concurrency_limit_is_exceeded_if_a_guard_is_removed_from_the_claim_statement(
+    guard: str, replacement: str
+) -> None:
     """Negative control: shows that each guard in the claim statement is necessary."""
     assert guard in CLAIM
     assert claim_concurrently(CLAIM.replace(guard, replacement)) == [Claim.CLAIMED, Claim.CLAIMED]
@@ -77,7 +79,7 @@ def test_claim_respects_lock_timeout() -> None:
             )
 
 
-def test_other_destinations_do_not_count_or_block() -> None:
+def test_exports_to_other_destinations_neither_use_concurrency_slots_nor_block_a_claim() -> None:
     destination = DestinationFactory.create(approved=True)
     elsewhere = DestinationFactory.create(approved=True)
     ExportFactory.create(destination=elsewhere, delivering=True)
@@ -91,7 +93,7 @@ def test_other_destinations_do_not_count_or_block() -> None:
     assert (claim, reload(job).status) == (Claim.CLAIMED, Status.RUNNING)
 
 
-def test_claim_at_full_destination_changes_nothing_and_succeeds_later() -> None:
+def test_export_cannot_be_claimed_until_its_destination_is_below_the_concurrency_limit() -> None:
     destination = DestinationFactory.create(approved=True)
     busy = ExportFactory.create(destination=destination, delivering=True)
     job = ExportFactory.create(destination=destination)

@@ -1,4 +1,4 @@
-"""A freeze blocks delivery authorization from the moment it commits (I4, I5)."""
+"""Once a freeze of all exports is committed, no delivery can be authorized (invariants I4 and I5)."""
 
 from datetime import UTC, datetime
 

@@ -1,4 +1,7 @@
-"""A freeze, a failed safety check or an unreachable partner releases the attempt without counting it."""
+"""Tests for attempts that are released without counting toward the attempt limit.
+
+An attempt is released if exports are frozen, a safety check fails or the partner is unreachable.
+"""
 
 from pathlib import Path
 
@@ -38,7 +41,7 @@ def release(hold: Hold) -> None:
     )
 
 
-def test_freeze_during_build_releases_attempt_and_sends_nothing(
+def test_freezing_exports_during_a_build_releases_the_attempt_and_sends_no_file(
     local_worker: LocalWorker, recipient: Recipient
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)

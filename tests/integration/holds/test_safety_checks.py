@@ -21,7 +21,7 @@ uses_database = pytest.mark.django_db(transaction=True, databases=["default", "a
 
 
 def run(local_worker: LocalWorker, job: ExportJob) -> list[tuple[str, int, int]]:
-    """Run an export and return the findings that hold it."""
+    """Run an export, and return the safety check findings that put it on hold, if any."""
     local_worker.run(job)
     recover()
     hold = Hold.objects.filter(job_id=job.id, ended_at=None).first()
@@ -52,7 +52,7 @@ def test_safety_check_compares_size_with_last_delivery(local_worker: LocalWorker
 
 
 @uses_database
-def test_invalid_values_cause_another_hold_only_if_their_rate_increases(
+def test_export_is_held_again_for_invalid_values_only_if_their_rate_increases(
     local_worker: LocalWorker, partner: PartnerAccount
 ) -> None:
     recipient = RecipientFactory.create(account=partner, contacts=3)
@@ -72,7 +72,9 @@ def test_invalid_values_cause_another_hold_only_if_their_rate_increases(
 
 
 @uses_database
-def test_stale_import_holds_the_export(local_worker: LocalWorker, partner: PartnerAccount) -> None:
+def test_export_is_held_if_the_last_contact_import_is_too_old(
+    local_worker: LocalWorker, partner: PartnerAccount
+) -> None:
     recipient = RecipientFactory.create(account=partner, contacts=1, terms={"max_import_age_hours": 24})
     ContactStore.objects.update(imported_at=datetime.now(UTC) - timedelta(hours=30))
 

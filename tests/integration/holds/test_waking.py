@@ -1,4 +1,4 @@
-"""When a hold ends, its exports are woken up to the destination's concurrency limit (I5)."""
+"""When a hold ends, its exports are woken up to the destination's concurrency limit (invariant I5)."""
 
 from datetime import timedelta
 from typing import Any
@@ -53,7 +53,7 @@ def wake() -> WakeResult:
 
 
 def were_woken(*jobs: ExportJob) -> list[bool]:
-    """Return, for each export, whether it has more than its initial wake-up."""
+    """Return, for each export, whether it has received another wake-up message since it was created."""
     return [len(get_wake_up_ids(job)) > 1 for job in jobs]
 
 
@@ -89,7 +89,7 @@ def test_held_exports_are_neither_woken_nor_swept() -> None:
     assert [reload(job).sweep_count for job in (waiting, due)] == [0, 1]
 
 
-def test_ended_hold_wakes_each_export_once_without_counting_a_sweep() -> None:
+def test_ending_a_hold_wakes_each_export_once_without_raising_its_sweep_count() -> None:
     destination = DestinationFactory.create(approved=True)
     jobs = [create_overdue_export(destination) for _ in range(3)]
     end(pause(destination))
@@ -121,7 +121,7 @@ def test_wake_ups_are_limited_to_free_concurrency_slots() -> None:
         assert sum(were_woken(*jobs)) == number
 
 
-def test_next_export_is_not_woken_without_a_concurrency_hold() -> None:
+def test_next_export_is_woken_only_if_the_concurrency_limit_made_it_wait() -> None:
     destination = DestinationFactory.create(approved=True)
     job = create_overdue_export(destination)
     run_as("worker", wake_next, destination.id)
@@ -184,7 +184,7 @@ def test_releasing_safety_hold_wakes_only_its_export() -> None:
     assert were_woken(guarded, other) == [True, False]
 
 
-def test_locked_export_is_woken_by_the_next_run() -> None:
+def test_locked_export_is_woken_only_after_the_row_lock_is_released() -> None:
     destination = DestinationFactory.create(approved=True)
     job = create_overdue_export(destination)
     end(pause(destination))
@@ -195,7 +195,7 @@ def test_locked_export_is_woken_by_the_next_run() -> None:
     assert wake().woken == 1
 
 
-def test_expired_outage_hold_wakes_its_exports() -> None:
+def test_exports_are_woken_when_the_hold_for_a_partner_outage_expires() -> None:
     destination = DestinationFactory.create(approved=True)
     job = create_overdue_export(destination)
     run_as("worker", hold_destination, destination.id, HoldCause.UNREACHABLE, "Timed out", "worker:test")

@@ -1,6 +1,6 @@
-"""The lock order of delivery authorization, and the time at which it checks the lease.
+"""Tests for the SQL statement that authorizes delivery: its lock order, and when it checks the lease.
 
-The negative controls show that simpler versions of the statement fail the same schedules.
+Negative controls show that simpler versions of the statement fail under the same interleavings.
 """
 
 from dataclasses import replace
@@ -94,7 +94,7 @@ def test_expired_lease_would_be_authorized_if_the_clock_were_read_before_locking
 FROZEN_LATER = "INSERT INTO holds (id, cause, reason, created_by) VALUES (gen_random_uuid(), 'Frozen', 'stop', 'anna')"
 
 
-def test_authorization_sees_freeze_committed_during_lock_wait(harness: Harness) -> None:
+def test_authorization_detects_a_freeze_that_commits_while_it_waits_for_a_lock(harness: Harness) -> None:
     holder = harness.session(0, Role.API)
     worker = harness.session(1, Role.WORKER)
     setup = SETUPS["running"]
@@ -140,7 +140,11 @@ class CorrectionRace:
         self.authorize = _composed(self.worker, self.setup, "authorize_delivery (replacement)")
 
     def run(self, first: str, authorization: str, second: str) -> list[str | None]:
-        """Run `first`, `authorization` and `second`. Return the results of `second` and `authorization`."""
+        """Run three SQL statements in order, and return the results of `second` and `authorization`.
+
+        The reconciler runs `first` and `second` in one transaction. Between them, the worker sends `authorization`,
+        which blocks on the reconciler's lock.
+        """
         self.reconciler.execute(f"BEGIN; {first}")
         self.worker.send(authorization)
         assert self.harness.blockers_of(self.worker) == {self.reconciler.pid}
@@ -158,17 +162,17 @@ def test_locking_replacement_before_original_does_not_deadlock(harness: Harness)
     assert result == "OriginalCompleted"
 
 
-def test_correction_deadlocks_if_it_locks_original_first(harness: Harness) -> None:
+def test_correction_deadlocks_if_it_locks_the_original_export_before_the_replacement(harness: Harness) -> None:
     race = CorrectionRace(harness)
     assert DEADLOCK in race.run(race.correct, race.authorize, race.lock)
 
 
-def test_authorization_deadlocks_if_it_locks_original_first(harness: Harness) -> None:
+def test_authorization_deadlocks_if_it_locks_the_original_export_before_the_replacement(harness: Harness) -> None:
     race = CorrectionRace(harness)
     assert DEADLOCK in race.run(race.lock, REVERSED, race.correct)
 
 
-def test_early_clock_variant_differs_from_real_statement() -> None:
+def test_sql_variant_that_reads_the_clock_early_differs_from_the_real_statement() -> None:
     assert "read_at AS evaluated_at" in EARLY_CLOCK
     assert EARLY_CLOCK.count("clock_timestamp()") == 1
     assert replace(STATEMENTS["authorize_delivery"], text=EARLY_CLOCK) != STATEMENTS["authorize_delivery"]

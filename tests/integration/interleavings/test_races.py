@@ -1,4 +1,7 @@
-"""The protocol's main races between three and four transactions, in every possible order."""
+"""Tests that run the export protocol's main races in every possible order.
+
+Each race involves three or four transactions.
+"""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""Every action matches the model when it runs alone, from every initial state."""
+"""Without concurrency, every database action behaves as the interleaving model predicts, from every initial state."""
 
 import pytest
 
@@ -11,7 +11,7 @@ pytestmark = pytest.mark.django_db
 
 
 @pytest.mark.parametrize("name", SETUPS)
-def test_single_action_matches_model(harness: Harness, name: str) -> None:
+def test_each_action_run_alone_behaves_as_the_model_predicts(harness: Harness, name: str) -> None:
     setup = SETUPS[name]
     for action in actions_on(setup):
         expect_all(harness, Interleaving(setup, (action,)), "alone")

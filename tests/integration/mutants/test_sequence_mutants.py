@@ -1,4 +1,4 @@
-"""Mutation tests for the guards on file names and sequential delivery."""
+"""Mutation tests for the SQL conditions that protect file names and the order of sequential deliveries."""
 
 from collections.abc import Callable
 from dataclasses import replace
@@ -14,7 +14,7 @@ from tests.support.mutants.sql_mutants import make_mutants
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
-def test_unmutated_guards_pass_their_checks() -> None:
+def test_mutation_checks_pass_on_the_unmodified_sql() -> None:
     checks = {*STATEMENT_GUARDS.values(), *(check for *_, check in FUNCTION_GUARDS)}
     assert [check.__name__ for check in checks if not check()] == []
 

@@ -27,7 +27,7 @@ SAMPLE = {mutant.statement: mutant for mutant in GUARDS if "%(job_id)s" not in m
 
 
 def is_detected(harness: Harness, mutant: Mutant) -> bool:
-    """Return whether the mutant makes any schedule deviate from the model or violate an audit rule."""
+    """Return whether the mutated SQL makes any interleaving deviate from the model or violate an audit rule."""
     texts = {mutant.statement: mutant.text}
     for scenario in find_scenarios(mutant.statement):
         changed = Interleaving(scenario.setup, scenario.actions, texts, Role.OWNER, with_rollbacks=False)
@@ -39,7 +39,7 @@ def is_detected(harness: Harness, mutant: Mutant) -> bool:
 
 
 def find_scenarios(statement: str) -> Iterator[Interleaving]:
-    """Yield the scenarios that run a statement: first single actions, then pairs."""
+    """Yield the test scenarios that run a given SQL statement: first single actions, then pairs of actions."""
     for setup in SETUPS.values():
         for action in actions_on(setup):
             if statement in action.statements:
@@ -58,5 +58,5 @@ def test_every_mutant_is_detected(harness: Harness, mutant: Mutant) -> None:
     assert is_detected(harness, mutant), f"no schedule detects {mutant}"
 
 
-def test_every_equivalent_mutant_exists() -> None:
+def test_every_mutant_listed_as_equivalent_is_still_generated() -> None:
     assert {*EQUIVALENT, *STATEMENT_GUARDS} <= {str(mutant) for mutant in MUTANTS}

@@ -87,7 +87,7 @@ class Deployment:
                 self.running[role] = start(point, role, *arguments), dies_at
 
     def stop(self) -> None:
-        """Kill all processes."""
+        """Kill all supervised processes."""
         for process, _ in self.running.values():
             process.kill()
             process.join(timeout=30)
@@ -105,7 +105,7 @@ def list_outcomes(events: list[dict[str, Any]]) -> list[tuple[str, str]]:
 
 
 def is_finished(count: int) -> bool:
-    """Whether every export has ended and nothing is left to be sent."""
+    """Return whether all `count` exports have ended and all their notifications have been sent."""
     waiting = Subscription.objects.filter(Q(newest__gt=F("cursor")) | Q(refused__isnull=False))
     RefusedEvent.objects.update(due_at=F("since"))  # skip the backoff, which is tested separately
     Subscription.objects.exclude(failing_since=None).update(due_at=F("failing_since"))

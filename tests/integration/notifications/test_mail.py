@@ -95,7 +95,7 @@ def test_events_within_interval_are_grouped_into_one_email(
 
 
 class EndlessGreetingHandler(socketserver.StreamRequestHandler):
-    """Sends an endless SMTP greeting, fast enough to avoid the socket's read timeout."""
+    """A fake SMTP server that sends an endless greeting, fast enough to avoid the client's read timeout."""
 
     def handle(self) -> None:
         with suppress(OSError):

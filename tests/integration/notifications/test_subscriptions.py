@@ -1,4 +1,4 @@
-"""The console pages for email and webhook subscriptions."""
+"""Tests for the console pages for email and webhook subscriptions."""
 
 from __future__ import annotations
 

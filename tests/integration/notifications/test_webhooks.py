@@ -90,7 +90,7 @@ def test_subscription_filters_by_kind_and_destination(
     assert get_export_ids(receiver) == [str(wanted.id)]
 
 
-def test_previous_secret_is_valid_until_overlap_ends(
+def test_previous_webhook_secret_is_valid_until_the_rotation_period_ends(
     webhook: Subscription, receiver: WebhookReceiver, destination: Destination
 ) -> None:
     old = receiver.secret
@@ -110,7 +110,7 @@ def test_previous_secret_is_valid_until_overlap_ends(
 
 
 class RedirectHandler(BaseHTTPRequestHandler):
-    """Responds with a redirect, which must not be followed."""
+    """A webhook request handler that responds with a redirect, which the sender must not follow."""
 
     def do_POST(self) -> None:
         self.server.events.append(self.path)  # type: ignore[attr-defined]
@@ -131,7 +131,7 @@ class SilentHandler(RedirectHandler):
 
 
 class EndlessHeaderHandler(RedirectHandler):
-    """Sends an endless header byte by byte, fast enough to avoid the socket's read timeout."""
+    """A webhook request handler that sends an endless header, fast enough to avoid the client's read timeout."""
 
     def do_POST(self) -> None:
         with_status = b"HTTP/1.1 200 OK\r\nX-Endless: "
@@ -209,7 +209,7 @@ def test_stalled_tls_handshake_times_out(
 
 
 class SelectiveHandler(BaseHTTPRequestHandler):
-    """Returns 500 for the events of the exports in `refused`, and accepts all others."""
+    """A webhook request handler that returns 500 for events of the exports in `refused`, and accepts other events."""
 
     refused: ClassVar[set[str]] = set()
 
@@ -221,7 +221,9 @@ class SelectiveHandler(BaseHTTPRequestHandler):
         self.end_headers()
 
 
-def test_refused_event_is_retried_separately_until_it_expires(tenant: Tenant, destination: Destination) -> None:
+def test_event_refused_by_a_webhook_is_retried_separately_until_the_event_expires(
+    tenant: Tenant, destination: Destination
+) -> None:
     first, poison, last = (ExportFactory.create(destination=destination) for _ in range(3))
     SelectiveHandler.refused = {str(poison.id)}
     with WebhookReceiver(SelectiveHandler) as receiver:
@@ -346,7 +348,7 @@ def test_failing_webhook_backs_off_and_is_disabled_after_two_days(tenant: Tenant
     assert send_all() == 0
 
 
-def test_private_address_is_blocked(
+def test_webhook_to_a_private_address_is_blocked(
     webhook: Subscription, receiver: WebhookReceiver, destination: Destination, settings: Any
 ) -> None:
     settings.EXPORTS = type(settings.EXPORTS)(credential_keys=settings.EXPORTS.credential_keys)
@@ -401,7 +403,7 @@ def test_event_is_resent_if_sender_dies_before_recording(
     assert [event["id"] for event in receiver.events] == [receiver.events[0]["id"]] * 2
 
 
-def test_lease_excludes_concurrent_sender_and_fences_stale_sender(
+def test_webhook_lease_blocks_a_second_sender_and_an_expired_sender_records_nothing(
     webhook: Subscription, destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     cancel(ExportFactory.create(destination=destination))

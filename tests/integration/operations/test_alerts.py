@@ -128,7 +128,7 @@ def test_idle_worker_fires_an_alert_unless_beat_is_down(scrape: Scrape, tmp_path
     check_firing(tmp_path, [(idle + scrape(), 70)], {"ExportsComponentDown"})
 
 
-def test_stopped_partner_poll_fires_an_alert(scrape: Scrape, tmp_path: Path) -> None:
+def test_alert_fires_when_partner_polling_stops(scrape: Scrape, tmp_path: Path) -> None:
     set_heartbeats("partner_poll", seconds_ago=100)
     check_firing(tmp_path, [(scrape(), 10)], {"ExportsPartnerPollStopped"})
     poll_due_destinations()
@@ -198,7 +198,7 @@ def create_refused_hold() -> None:
     )
 
 
-def test_partner_error_gauge_has_the_servers_message(scrape: Scrape) -> None:
+def test_gauge_for_partner_errors_includes_the_message_from_the_server(scrape: Scrape) -> None:
     create_refused_hold()
     assert 'error="No space left on device"} 1' in scrape()
 

@@ -1,4 +1,4 @@
-"""The gauges at `/metrics`, and the counters on each background process's port."""
+"""Tests for the gauges at `/metrics`, and the counters on each background process's port."""
 
 import json
 import socket

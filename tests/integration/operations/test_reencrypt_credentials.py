@@ -41,7 +41,9 @@ def test_all_credentials_are_reencrypted_with_the_newest_key(settings: Any) -> N
 
 
 @pytest.mark.django_db
-def test_sync_password_changed_during_reencryption_is_kept(settings: Any, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_reencryption_keeps_a_sync_password_that_is_changed_concurrently(
+    settings: Any, monkeypatch: pytest.MonkeyPatch
+) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, credential_keys=(NEW, OLD))
     sync = DatabaseSync.objects.create(tenant=TenantFactory.create(), port=5432, ciphertext=encrypt(SECRET, [OLD]))
     changed = Secret(password="battery staple")

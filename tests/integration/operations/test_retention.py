@@ -68,7 +68,7 @@ def test_audit_passes_after_evidence_is_deleted() -> None:
 
 
 @pytest.mark.parametrize("alias", ["default", "worker", "api", "auditor"])
-def test_other_roles_cannot_delete_expired_records(alias: str) -> None:
+def test_only_the_retention_role_can_delete_expired_records(alias: str) -> None:
     with pytest.raises(DatabaseError, match="may not remove expired records"):
         run_as(alias, remove_expired)
 

@@ -1,6 +1,7 @@
-"""Random histories never violate I8 or I11-I14.
+"""Random sequences of operations never violate invariants I8 and I11-I14.
 
-EXPORT_TEST_ORACLE_STEPS sets the length of the long run. EXPORT_TEST_SEED sets its first seed and enables shrinking.
+EXPORT_TEST_ORACLE_STEPS sets the length of the long run. EXPORT_TEST_SEED sets the first seed of that run and
+enables shrinking.
 """
 
 import os
@@ -14,13 +15,13 @@ from tests.support.oracle.machine import run_oracle
 pytestmark = pytest.mark.django_db(transaction=True, databases="__all__")
 
 
-def test_short_run_finds_no_violation(servers: Servers) -> None:
+def test_short_random_history_violates_no_invariant(servers: Servers) -> None:
     counts = run_oracle(servers, steps=200, first_seed=1)
     assert counts["rows"]
 
 
 @pytest.mark.soak
-def test_long_run_finds_no_violation(servers: Servers) -> None:
+def test_long_random_history_violates_no_invariant(servers: Servers) -> None:
     given_seed = os.environ.get("EXPORT_TEST_SEED")
     seed = int(given_seed or secrets.randbits(32))
     steps = int(os.environ.get("EXPORT_TEST_ORACLE_STEPS", "20000"))

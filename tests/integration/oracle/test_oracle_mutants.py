@@ -1,4 +1,7 @@
-"""Negative controls: the oracle must find each of these past faults when the fault is reintroduced."""
+"""Negative controls for the randomized model-based test.
+
+Each test reintroduces a past bug, which the model-based test must then detect.
+"""
 
 import os
 from collections.abc import Iterator

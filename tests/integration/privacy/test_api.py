@@ -1,4 +1,4 @@
-"""A CRM reports objections and erasures, and fetches disclosure lists."""
+"""Tests for the privacy API, through which a CRM submits objections and erasures and fetches disclosure lists."""
 
 import uuid
 from typing import Any
@@ -57,7 +57,9 @@ def test_privacy_request_suppresses_the_contact_and_returns_its_disclosures(
     assert [each["id"] for each in get(crm).json()["results"]] == [body["id"]]
 
 
-def test_erasure_by_shared_address_needs_confirmation(recipient: Recipient, crm: Caller) -> None:
+def test_erasure_needs_confirmation_if_several_contacts_share_the_email_address(
+    recipient: Recipient, crm: Caller
+) -> None:
     spouse = ContactFactory.create(tenant=recipient.tenant, email=ADDRESS)
     refused = post(crm, kind="Erasure", email=ADDRESS).json()
     assert refused["code"] == "ConfirmationRequired"
@@ -67,7 +69,7 @@ def test_erasure_by_shared_address_needs_confirmation(recipient: Recipient, crm:
     assert list(Contact.all_objects.filter(external_id=None)) == [spouse]
 
 
-def test_invalid_requests_record_nothing(crm: Caller) -> None:
+def test_invalid_privacy_requests_are_not_recorded(crm: Caller) -> None:
     other = ContactFactory.create(email=ADDRESS)
     bodies: list[dict[str, Any]] = [
         {},
@@ -79,7 +81,7 @@ def test_invalid_requests_record_nothing(crm: Caller) -> None:
     assert not PrivacyRequest.objects.exists()
 
 
-def test_endpoints_check_scope_and_tenant(recipient: Recipient) -> None:
+def test_privacy_endpoints_enforce_token_scope_and_tenant_isolation(recipient: Recipient) -> None:
     request = suppress(recipient.tenant, external_id=ID)
     unscoped = CallerFactory.create(tenants=[recipient.tenant])
     outsider = CallerFactory.create(tenants=[TenantFactory.create()], scopes=["privacy"])

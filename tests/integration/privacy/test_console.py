@@ -1,4 +1,4 @@
-"""The Privacy requests pages."""
+"""Tests for the console pages that manage privacy requests."""
 
 import csv
 import uuid
@@ -40,7 +40,7 @@ def officer(recipient: Recipient) -> RoleClient:
     return signed_in(UserFactory.create(tenants=[recipient.tenant], role="Privacy officers"))
 
 
-def test_search_shows_and_downloads_disclosures(
+def test_privacy_search_page_shows_disclosures_and_offers_a_download(
     recipient: Recipient, local_worker: LocalWorker, officer: RoleClient
 ) -> None:
     deliver(recipient, local_worker)
@@ -109,7 +109,7 @@ def test_lifting_suppression_requires_a_reason(
     assert ADDRESS in recipient.file_path(deliver(recipient, local_worker)).read_text()
 
 
-def test_pages_check_permission_and_tenant(recipient: Recipient, officer: RoleClient) -> None:
+def test_privacy_pages_enforce_permissions_and_tenant_isolation(recipient: Recipient, officer: RoleClient) -> None:
     page = f"{LIST}{suppress(recipient.tenant, external_id=ID).id}/"
     other = TenantFactory.create()
     user = UserFactory.create(tenants=[recipient.tenant], role="Export operators")

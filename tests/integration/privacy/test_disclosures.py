@@ -1,4 +1,4 @@
-"""Disclosure records match the files that the partner received (I14)."""
+"""Disclosure records match the files that the partner received (invariant I14)."""
 
 from __future__ import annotations
 
@@ -51,7 +51,7 @@ def load_people(recipient: Recipient, rng: random.Random) -> None:
 def run_exports(
     recipient: Recipient, local_worker: LocalWorker, account: PartnerAccount, rng: random.Random, count: int
 ) -> list[ExportJob]:
-    """Run `count` exports with changing selections and random faults. Return them with their replacements."""
+    """Run `count` exports with changing filters and random faults. Return the exports and their replacements."""
     jobs = []
     for number in range(count):
         moved = [f"P-{rng.randrange(PEOPLE)}" for _ in range(10)]

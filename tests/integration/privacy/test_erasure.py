@@ -79,7 +79,10 @@ def import_person(recipient: Recipient, **changes: str) -> ContactImport:
 
 
 def find_in_dump(stack: Stack) -> set[str]:
-    """Return the person's values that pg_dump writes, as text in any case or inside a bytea."""
+    """Return the test person's values that appear in a pg_dump of the database.
+
+    The search ignores case and also finds values that are hex-encoded in bytea columns.
+    """
     url = make_conninfo(stack.postgres.url(), dbname=connection.settings_dict["NAME"])
     dump = (
         subprocess.check_output([find_postgres_programs() / "pg_dump", "--data-only", url], timeout=60).decode().lower()
@@ -138,7 +141,7 @@ def test_database_dump_contains_no_personal_data_after_erasure(
     assert PrivacyRequest.objects.get().status == "Completed"
 
 
-def test_erasure_completes_when_its_pending_removal_row_is_dismissed(
+def test_erasure_completes_when_a_user_dismisses_the_pending_removal_at_a_partner(
     stack: Stack, partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms=DELTAS)
@@ -156,7 +159,7 @@ def test_erasure_completes_when_its_pending_removal_row_is_dismissed(
     assert find_in_dump(stack) == set()
 
 
-def test_erasure_cleans_drafts_and_lists_contracts_with_personal_values(
+def test_erasure_removes_personal_values_from_drafts_and_lists_the_affected_contracts(
     recipient: Recipient, partner: PartnerAccount
 ) -> None:
     import_person(recipient)

@@ -1,4 +1,7 @@
-"""Privacy notices contain only identifiers that the partner received (I11). Unsendable notices become tasks."""
+"""Privacy notices contain only identifiers that the partner received (invariant I11).
+
+A notice that cannot be sent becomes a task for an operator.
+"""
 
 import base64
 import json
@@ -45,7 +48,9 @@ def read_encrypted(message: bytes) -> Any:
     return json.loads(decrypt(message, decryptor=KEY.decryptor()).bytes or b"")["data"]
 
 
-def test_notice_uses_the_values_and_formats_that_were_sent(partner: PartnerAccount, local_worker: LocalWorker) -> None:
+def test_privacy_notice_uses_the_values_and_formats_that_the_partner_received(
+    partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"columns": [HASHED, "notes"]})
     for address in ("never@example.org", ADDRESS):
         save_contacts(recipient.tenant.id, {ID: {"email": address, "notes": "private"}})
@@ -63,7 +68,9 @@ def test_notice_uses_the_values_and_formats_that_were_sent(partner: PartnerAccou
     assert collect_notices(recipient) == []
 
 
-def test_notice_to_a_mailing_house_needs_name_and_street(partner: PartnerAccount, local_worker: LocalWorker) -> None:
+def test_privacy_notice_to_a_postal_partner_requires_the_name_and_street_of_the_contact(
+    partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
     postal = {"family_name": "Weiß", "street": "Hof 1", "city": "Ulm"}
     recipient = RecipientFactory.create(
         account=partner, terms={"columns": [*postal, "notes"], "notices_to": "/privacy"}
@@ -76,7 +83,9 @@ def test_notice_to_a_mailing_house_needs_name_and_street(partner: PartnerAccount
     assert "Contact the partner" in vague.notices.get().problem
 
 
-def test_export_that_is_being_sent_counts_as_received(partner: PartnerAccount, local_worker: LocalWorker) -> None:
+def test_partner_gets_a_privacy_notice_for_an_export_that_is_still_being_delivered(
+    partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"notices_to": "/privacy"})
     with paused_at("delivery.before_write") as stand:
         local_worker.start(ExportFactory.create(destination=recipient.destination))
@@ -85,7 +94,7 @@ def test_export_that_is_being_sent_counts_as_received(partner: PartnerAccount, l
         assert len(collect_notices(recipient)) == 1
 
 
-def test_late_correction_creates_privacy_notice_or_operator_task(
+def test_correcting_an_export_to_completed_creates_a_privacy_notice_or_an_operator_task(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"columns": ["email"], "notices_to": "/privacy"})
@@ -138,7 +147,7 @@ def test_webhook_notice_is_signed_and_encrypted(partner: PartnerAccount, local_w
     assert read_encrypted(base64.b64decode(event["data"]["pgp_message"]))["identifiers"] == [{"email": ADDRESS}]
 
 
-def test_expired_pgp_key_turns_notice_into_operator_task(
+def test_privacy_notice_becomes_an_operator_task_if_the_pgp_key_has_expired(
     partner: PartnerAccount, local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"notices_to": "/privacy", "pgp_keys": PUBLIC_KEY})
@@ -150,14 +159,16 @@ def test_expired_pgp_key_turns_notice_into_operator_task(
 
 
 class Unavailable(BaseHTTPRequestHandler):
-    """Counts requests and refuses them."""
+    """A webhook request handler that counts requests and refuses them all."""
 
     def do_POST(self) -> None:
         self.server.events.append(self.rfile.read(int(self.headers["Content-Length"])))  # type: ignore[attr-defined]
         self.send_error(503)
 
 
-def test_failing_partner_is_tried_once_per_round(partner: PartnerAccount, local_worker: LocalWorker) -> None:
+def test_privacy_notices_to_a_failing_partner_cause_only_one_request_per_run(
+    partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
     with WebhookReceiver(Unavailable) as receiver:
         recipient = RecipientFactory.create(account=partner, terms={"notices_to": receiver.url})
         deliver(recipient, local_worker)

@@ -1,4 +1,4 @@
-"""No file contains a suppressed person (I11)."""
+"""No export file contains a person who was suppressed by a privacy request (invariant I11)."""
 
 import csv
 from collections.abc import Callable

@@ -1,4 +1,4 @@
-"""The lease helper for background work, exercised on notification subscriptions."""
+"""Tests for the helper that leases rows to background jobs, using notification subscriptions as the rows."""
 
 from datetime import timedelta
 

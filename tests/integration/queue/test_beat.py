@@ -1,4 +1,4 @@
-"""Celery beat during a broker outage, with a second instance, and without consumers."""
+"""Tests for Celery beat during a broker outage, with a second instance, and without consumers."""
 
 from datetime import timedelta
 from functools import partial

@@ -1,4 +1,4 @@
-"""The dispatcher loses no wake-ups, even if the broker or database fails (I5).
+"""The dispatcher loses no wake-ups, even if the broker or database fails (invariant I5).
 
 A wake-up is marked as published only after it has been sent.
 """
@@ -67,7 +67,7 @@ def test_wake_ups_are_published_with_their_outbox_ids_and_marked_as_published(
     assert dispatch() == 0
 
 
-def test_batch_size_is_limited(recipient: Recipient, empty_broker: redis.Redis) -> None:
+def test_dispatcher_limits_the_batch_size(recipient: Recipient, empty_broker: redis.Redis) -> None:
     for _ in range(5):
         ExportFactory.create(destination=recipient.destination)
 
@@ -110,7 +110,7 @@ def test_wake_up_is_published_again_after_broker_timeout(
     assert [message.job_id for message in get_queued_messages(empty_broker)].count(job.id) == 1
 
 
-def test_duplicate_publish_reuses_the_id_and_export_runs_once(
+def test_wake_up_published_twice_keeps_its_id_and_the_export_runs_once(
     recipient: Recipient, empty_broker: redis.Redis, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)

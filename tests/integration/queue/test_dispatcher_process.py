@@ -1,4 +1,4 @@
-"""`manage.py dispatch_outbox` during outages, shutdown and crashes."""
+"""Tests for `manage.py dispatch_outbox` during outages, shutdown and crashes."""
 
 import signal
 from collections.abc import Iterator
@@ -87,7 +87,7 @@ def test_dispatcher_exits_cleanly_after_repeated_sigterm(dispatcher: Process, re
     assert dispatcher.wait() == 0
 
 
-def test_crash_right_after_publishing_only_duplicates_the_message(
+def test_dispatcher_crash_after_publishing_causes_only_a_duplicate_message(
     stack: Stack, spool: Path, recipient: Recipient, empty_broker: redis.Redis
 ) -> None:
     ExportFactory.create(destination=recipient.destination)

@@ -31,7 +31,7 @@ FROM generate_series(1, %(count)s) n
 
 
 def add_wake_ups(tenant: uuid.UUID, count: int = BACKLOG_SIZE, published: str | None = None) -> None:
-    """Insert `count` hour-old wake-ups for a tenant."""
+    """Insert `count` wake-up messages for a tenant, each one hour old."""
     with connection.cursor() as cursor:
         cursor.execute(_WAKE_UPS, {"tenant": tenant, "count": count, "published": published})
 
@@ -71,7 +71,9 @@ def test_export_does_not_wait_for_another_tenants_backlog(recipient: Recipient, 
     assert job.id in get_queued_job_ids(empty_broker)[:2]
 
 
-def test_batch_interleaves_tenants(recipient: Recipient, partner: PartnerAccount, empty_broker: redis.Redis) -> None:
+def test_dispatcher_alternates_between_tenants_within_a_batch(
+    recipient: Recipient, partner: PartnerAccount, empty_broker: redis.Redis
+) -> None:
     recipients = [recipient, RecipientFactory.create(account=partner), RecipientFactory.create(account=partner)]
     jobs = [
         [ExportFactory.create(destination=each.destination) for _ in range(count)]
@@ -87,7 +89,7 @@ def test_batch_interleaves_tenants(recipient: Recipient, partner: PartnerAccount
     assert order[5:] == [jobs[0][2].id, jobs[0][3].id]
 
 
-def test_round_robin_continues_across_batches(
+def test_dispatcher_continues_its_round_robin_of_tenants_across_batches(
     empty_broker: redis.Redis,
 ) -> None:
     for number in range(1, 8):

@@ -107,6 +107,6 @@ def test_heartbeats_are_deleted_after_an_hour() -> None:
     assert [process.host for process in read_heartbeats()[1]] == ["silent"]
 
 
-def test_age_limits_tolerate_delays_but_detect_outages_within_a_minute() -> None:
+def test_heartbeat_age_limits_tolerate_delays_but_detect_outages_within_a_minute() -> None:
     assert 5 * get_settings().heartbeat_seconds < heartbeats.MAX_QUEUE_AGE_SECONDS < 50
     assert dispatcher.BACKOFF_SECONDS[1] + get_settings().heartbeat_seconds < heartbeats.MAX_PROCESS_AGE_SECONDS

@@ -1,4 +1,4 @@
-"""Publishing through a real Redis Sentinel."""
+"""Tests for publishing through a real Redis Sentinel."""
 
 from pathlib import Path
 from typing import Any

@@ -1,4 +1,4 @@
-"""The sweeper wakes overdue exports, and warns about repeatedly lost wake-ups (I5)."""
+"""The sweeper wakes overdue exports, and warns about repeatedly lost wake-ups (invariant I5)."""
 
 import json
 import logging
@@ -37,7 +37,7 @@ def sweep(batch: int = 500, *, seconds: float = 30.0) -> sweeper.SweepResult:
 
 
 def publish(job: ExportJob) -> None:
-    """Mark the export's wake-ups as published, without sending them."""
+    """Mark the export's wake-up messages as published, without sending them to the broker."""
     OutboxMessage.objects.db_manager("dispatcher").mark_published(message_ids=get_wake_up_ids(job))
 
 
@@ -126,7 +126,9 @@ def test_repeated_sweeps_log_a_warning_with_the_job_id(
     assert [record.__dict__["job_id"] for record in caplog.records] == [str(job.id)]
 
 
-def test_outbox_backlog_is_not_reported_as_loss(destination: Destination, caplog: pytest.LogCaptureFixture) -> None:
+def test_sweeper_does_not_report_unpublished_wake_ups_as_lost(
+    destination: Destination, caplog: pytest.LogCaptureFixture
+) -> None:
     job = ExportFactory.create(destination=destination)
     with caplog.at_level(logging.WARNING, "exports.queue.sweeper"):
         for _ in range(sweeper.MIN_SWEEPS_TO_WARN + 1):
@@ -153,7 +155,7 @@ class FailingPolicy(policy.BuiltInPolicy):
 
 
 def count_loss_reports(job: ExportJob) -> int:
-    """Lose enough wake-ups to exceed the warning threshold, and return the number of warnings."""
+    """Simulate enough lost wake-up messages to make the sweeper warn, and return the number of warnings."""
     reports = 0
     for _ in range(sweeper.MIN_SWEEPS_TO_WARN + 1):
         publish(job)
@@ -162,7 +164,7 @@ def count_loss_reports(job: ExportJob) -> int:
     return reports
 
 
-def test_export_held_by_custom_policy_is_not_reported_as_lost(
+def test_sweeper_reports_no_lost_wake_up_for_an_export_held_by_a_custom_policy(
     destination: Destination, settings: Any, caplog: pytest.LogCaptureFixture
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -176,13 +178,15 @@ def test_export_held_by_custom_policy_is_not_reported_as_lost(
     assert count_loss_reports(job) == sweeper.MIN_SWEEPS_TO_WARN + 1
 
 
-def test_export_without_contract_is_not_reported_as_lost(destination: Destination) -> None:
+def test_sweeper_reports_no_lost_wake_up_for_an_export_without_a_contract(destination: Destination) -> None:
     Destination.objects.filter(id=destination.id).update(active_contract=None)
 
     assert count_loss_reports(ExportFactory.create(destination=destination)) == 0
 
 
-def test_failing_policy_does_not_abort_sweep_or_hide_losses(destination: Destination, settings: Any) -> None:
+def test_sweeper_still_reports_lost_wake_ups_if_the_policy_raises_an_error(
+    destination: Destination, settings: Any
+) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, policy=f"{__name__}.{FailingPolicy.__name__}")
 
     assert count_loss_reports(ExportFactory.create(destination=destination)) == 2

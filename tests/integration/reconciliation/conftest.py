@@ -1,4 +1,4 @@
-"""Destinations with reachable and unreachable SFTP servers."""
+"""Fixtures that create destinations with reachable and unreachable SFTP servers."""
 
 from collections.abc import Callable
 

@@ -1,4 +1,7 @@
-"""Collecting acknowledgments and rejections, and attributing them to the right delivery (I6, I8)."""
+"""Tests for collecting partners' acknowledgment and rejection files.
+
+Each file must be attributed to the right delivery (invariants I6 and I8).
+"""
 
 import hashlib
 from collections.abc import Callable
@@ -119,7 +122,7 @@ def test_missing_control_file_counts_as_acknowledgment_only_if_it_was_published(
     assert poll(with_marker, without_marker) == [Status.COMPLETED, Status.OUTCOME_UNKNOWN]
 
 
-def test_removal_after_deadline_is_not_an_acknowledgment(server: AcknowledgingServer) -> None:
+def test_file_that_disappears_after_the_deadline_does_not_count_as_acknowledged(server: AcknowledgingServer) -> None:
     job = ExportFactory.create(
         destination=server.create_destination(acknowledgment_name="{name}", acknowledged_by=AcknowledgedBy.DISAPPEARS),
         delivering=True,
@@ -141,7 +144,7 @@ def backdate_authorization(job: ExportJob, hours: int) -> None:
         )
 
 
-def test_missing_folder_is_not_an_acknowledgment(server: AcknowledgingServer) -> None:
+def test_missing_remote_folder_does_not_count_as_an_acknowledgment_of_the_file(server: AcknowledgingServer) -> None:
     job = ExportFactory.create(
         destination=server.create_destination(acknowledgment_name="{name}", acknowledged_by=AcknowledgedBy.DISAPPEARS),
         delivering=True,
@@ -154,7 +157,9 @@ def test_missing_folder_is_not_an_acknowledgment(server: AcknowledgingServer) ->
     assert get_responses(job) == []
 
 
-def test_rejection_keeps_outcome_unknown_even_with_acknowledgment(server: AcknowledgingServer) -> None:
+def test_outcome_stays_unknown_if_the_partner_both_rejects_and_acknowledges_the_file(
+    server: AcknowledgingServer,
+) -> None:
     destination = server.create_destination()
     rejected = ExportFactory.create(destination=destination, publish_timed_out=True)
     both = ExportFactory.create(destination=destination, publish_timed_out=True)
@@ -177,7 +182,7 @@ def test_acknowledgment_does_not_complete_export_if_automatic_completion_is_off(
     assert get_responses(job) == [(Binding.ATTEMPT, True)]
 
 
-def test_completed_export_is_polled_until_response_or_deadline(server: AcknowledgingServer) -> None:
+def test_partner_is_polled_for_a_response_to_a_completed_export_until_the_deadline(server: AcknowledgingServer) -> None:
     destination = server.create_destination()
     fresh = ExportFactory.create(destination=destination, completed=True)
     late = ExportFactory.create(destination=destination, completed=True)
@@ -241,7 +246,9 @@ def test_acknowledgment_with_wrong_hash_does_not_complete_export(server: Acknowl
     assert get_responses(job) == [(Binding.KEY, True)]
 
 
-def test_concurrent_evidence_defers_completion_to_next_poll(server: AcknowledgingServer) -> None:
+def test_export_is_completed_by_the_next_poll_if_new_evidence_arrives_during_a_poll(
+    server: AcknowledgingServer,
+) -> None:
     job = ExportFactory.create(destination=server.create_destination(), publish_timed_out=True)
     server.write(f"{job.expected_file_name}.ack")
     failpoints.arm("acknowledgment.complete.before", lambda: append_evidence(job, INCONCLUSIVE_EVIDENCE))
@@ -255,7 +262,7 @@ def test_concurrent_evidence_defers_completion_to_next_poll(server: Acknowledgin
 # Contract changes
 
 
-def test_responses_are_collected_from_the_former_account(
+def test_partner_responses_are_still_collected_from_the_previous_sftp_account(
     server: AcknowledgingServer, stack: Stack, partner: PartnerAccount
 ) -> None:
     destination = server.create_destination(acknowledgment_hours=48)
@@ -273,7 +280,7 @@ def test_responses_are_collected_from_the_former_account(
     assert get_responses(rejected) == [(Binding.ATTEMPT, False)]
 
 
-def test_closed_former_account_does_not_affect_the_active_account(
+def test_closing_the_previous_sftp_account_does_not_affect_the_current_account(
     server: AcknowledgingServer, partner: PartnerAccount
 ) -> None:
     destination = server.create_destination(user="closed")

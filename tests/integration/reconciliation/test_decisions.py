@@ -1,4 +1,4 @@
-"""Reconciling and correcting outcomes: permissions, required evidence and concurrency."""
+"""Tests for reconciling and correcting outcomes: permissions, required evidence and concurrency."""
 
 from collections.abc import Callable
 from typing import Any
@@ -81,7 +81,7 @@ def test_worker_and_api_roles_cannot_reconcile_or_correct(alias: str, monkeypatc
             direct.execute("UPDATE export_jobs SET status = 'Completed' WHERE id = %s", [unknown.id])
 
 
-def test_unproved_outcome_requires_a_recorded_justification() -> None:
+def test_reconciling_without_proof_requires_a_justification_and_records_it() -> None:
     job = ExportFactory.create(unknown=True)
     assert decisions.reconcile(job, justification=" ") is DecisionResult.AGAINST_EVIDENCE
     assert reload(job).status == Status.OUTCOME_UNKNOWN
@@ -90,7 +90,7 @@ def test_unproved_outcome_requires_a_recorded_justification() -> None:
     assert "[The evidence proves neither outcome. I saw the file myself]" in detail
 
 
-def test_proved_outcome_needs_no_justification() -> None:
+def test_reconciling_with_proof_needs_no_justification() -> None:
     job = ExportFactory.create(unknown=True)
     transitions.append_evidence(job, decisions.proof(job))
     assert decisions.reconcile(job, justification="") is DecisionResult.RECORDED
@@ -121,9 +121,9 @@ def test_second_concurrent_reconciliation_returns_already_decided() -> None:
 
 
 def prepare_decision(action: str) -> tuple[ExportJob, Callable[[], Any]]:
-    """Return a new export and a function that marks the export as Failed.
+    """Create an export, and return it with a function that reconciles or corrects it to `Failed`.
 
-    The function's decision is based on the export's current evidence.
+    The function submits a decision based on the evidence that existed when the export was created.
     """
     if action == "reconcile":
         job = ExportFactory.create(unknown=True)
@@ -135,7 +135,7 @@ def prepare_decision(action: str) -> tuple[ExportJob, Callable[[], Any]]:
 
 
 @pytest.mark.parametrize("action", ["reconcile", "correct"])
-def test_decision_is_refused_after_new_evidence(action: str) -> None:
+def test_manual_outcome_decision_is_refused_if_new_evidence_has_arrived(action: str) -> None:
     job, decide = prepare_decision(action)
     transitions.append_evidence(job, decisions.proof(job))
     assert decide() is DecisionResult.NEW_EVIDENCE
@@ -143,7 +143,7 @@ def test_decision_is_refused_after_new_evidence(action: str) -> None:
 
 
 @pytest.mark.parametrize("action", ["reconcile", "correct"])
-def test_decision_is_refused_if_evidence_commits_during_lock_wait(action: str) -> None:
+def test_outcome_decision_is_refused_if_evidence_arrives_while_waiting_for_the_lock(action: str) -> None:
     job, decide = prepare_decision(action)
     with session("api") as cancellation:
         cancellation.execute("BEGIN")
@@ -164,7 +164,7 @@ def test_export_of_another_tenant_is_not_found() -> None:
     assert not add_evidence(other_tenant_id, job.id, get_attempt_id(job), decisions.proof(job))
 
 
-def test_self_correction_must_be_enabled_and_is_recorded() -> None:
+def test_correcting_your_own_reconciliation_requires_self_approval_and_is_recorded() -> None:
     job = ExportFactory.create(unknown=True)
     decisions.reconcile(job)
     completed = reload(job)
@@ -176,7 +176,7 @@ def test_self_correction_must_be_enabled_and_is_recorded() -> None:
     assert detail.endswith("[self-approved by the person who reconciled it]")
 
 
-def test_correction_to_completed_requires_proof() -> None:
+def test_correcting_an_export_to_completed_requires_proof_of_delivery() -> None:
     job = ExportFactory.create(unknown=True)
     decisions.reconcile(job, Status.FAILED)
     failed = reload(job)

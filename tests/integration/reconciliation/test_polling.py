@@ -1,4 +1,7 @@
-"""Partner polls: scheduling, outage holds, orphaned files and connection tests."""
+"""Tests for the periodic polling of partners' servers.
+
+They cover the polling schedule, holds during outages, orphaned files and connection tests.
+"""
 
 import uuid
 from collections.abc import Callable
@@ -41,7 +44,10 @@ def poll(destination: Destination) -> None:
 
 
 def pass_time(*destinations: Destination, **passed: float) -> None:
-    """Backdate these destinations' last polls, and all holds, by `timedelta(**passed)`."""
+    """Simulate elapsed time by backdating all holds and the last poll of each given destination.
+
+    The keyword arguments are passed to `timedelta`.
+    """
     time = timedelta(**passed)
     polled = Destination.objects.filter(id__in=[destination.id for destination in destinations])
     polled.update(polled_at=F("polled_at") - time)
@@ -143,7 +149,7 @@ def test_retry_delay_stays_under_a_minute_unless_authentication_fails(
     assert delays == expected
 
 
-def test_direct_publishing_ends_outage_without_a_probe_file(
+def test_outage_hold_ends_without_a_probe_file_if_the_contract_uses_direct_publishing(
     make_destination: Callable[..., Destination], partner: PartnerAccount
 ) -> None:
     destination = make_destination(publishing=Publishing.DIRECT)
@@ -246,7 +252,7 @@ def test_connection_test_runs_without_an_active_contract(make_destination: Calla
 def test_connection_test_does_not_send_credential_to_unapproved_server(
     make_destination: Callable[..., Destination],
 ) -> None:
-    """Otherwise a single user could steal a stored password by proposing their own server."""
+    """If the credential were sent, one user could steal a stored password by proposing their own server."""
     destination = make_destination()
     ContractDecision.objects.create(
         contract_id=get_contract_version(destination).id,

@@ -1,4 +1,4 @@
-"""Partner polls in a real process, with the acknowledger role and its own queue."""
+"""Tests that poll partners from a real worker process, with the `acknowledger` role and a dedicated queue."""
 
 import subprocess
 import sys

@@ -1,4 +1,8 @@
-"""Recovery runs: verdicts from evidence and server checks (I6), and handling of server and database errors."""
+"""Tests for the recovery of attempts whose lease has expired.
+
+Recovery decides each outcome from the recorded evidence and from checks of the partner's server (invariant
+I6). The tests also cover server and database errors.
+"""
 
 import json
 from collections.abc import Callable, Iterator
@@ -84,7 +88,7 @@ def test_sufficient_evidence_completes_export_without_server_check(destination: 
 
 
 @pytest.mark.parametrize("content", [None, CONTENT + b"more"])
-def test_missing_or_different_file_leaves_outcome_unknown(
+def test_outcome_stays_unknown_if_the_remote_file_is_missing_or_different(
     reachable: Destination, partner: PartnerAccount, content: bytes | None
 ) -> None:
     job = crash_before_publish(reachable)
@@ -105,7 +109,9 @@ def test_refused_rename_leaves_outcome_unknown(destination: Destination) -> None
     assert recover().outcome_unknown == 1
 
 
-def test_replacement_is_not_completed_by_the_original_file(reachable: Destination, partner: PartnerAccount) -> None:
+def test_file_of_the_original_export_does_not_prove_delivery_of_the_replacement(
+    reachable: Destination, partner: PartnerAccount
+) -> None:
     original = finish(crash_before_publish(reachable), Status.OUTCOME_UNKNOWN)
     job = ExportFactory.create(original=original)
     claim(job, reachable)
@@ -151,7 +157,7 @@ def test_invalid_contract_makes_outcome_unknown_immediately(destination: Destina
 # Unresponsive servers
 
 
-def test_unreachable_server_delays_resolution_until_timeout(destination: Destination, settings: Any) -> None:
+def test_recovery_waits_for_an_unreachable_server_until_a_timeout(destination: Destination, settings: Any) -> None:
     waiting = crash_before_publish(destination)
     overdue = crash_before_publish(destination)
     expire_lease(waiting, seconds=settings.EXPORTS.resolve_after_seconds - 30)
@@ -173,7 +179,7 @@ def test_recovery_checks_the_server_even_if_the_lease_expired_long_ago(
     assert recover().completed == 1
 
 
-def test_evidence_appended_during_server_check_is_used(reachable: Destination) -> None:
+def test_recovery_uses_evidence_that_arrives_while_it_checks_the_partner_server(reachable: Destination) -> None:
     job = crash_before_publish(reachable)
     expire_lease(job)
     failpoints.arm("recover.stat.after", lambda: append_evidence(job, published(job)))
@@ -216,7 +222,9 @@ def test_hanging_server_gets_one_connection_and_blocks_no_other_export(
     assert len(silent.connections) == 1
 
 
-def test_no_transaction_is_open_during_server_check(hanging: Destination, silent: SilentPartner) -> None:
+def test_no_transaction_is_open_while_recovery_checks_the_partner_server(
+    hanging: Destination, silent: SilentPartner
+) -> None:
     expire_lease(crash_before_publish(hanging))
     recovering = Background(recover)
     assert silent.called.wait(10)
@@ -246,7 +254,7 @@ def test_files_of_one_destination_are_checked_over_one_connection(
 # Concurrency and database errors
 
 
-def test_concurrent_runs_take_over_each_attempt_once(destination: Destination) -> None:
+def test_concurrent_recovery_runs_take_over_each_attempt_once(destination: Destination) -> None:
     jobs = ExportFactory.create_batch(20, destination=destination, running=True)
     expire_lease(*jobs)
 
@@ -257,7 +265,7 @@ def test_concurrent_runs_take_over_each_attempt_once(destination: Destination) -
     assert {len(get_wake_up_ids(job)) for job in jobs} == {2}
 
 
-def test_locked_rows_are_skipped_until_next_run(destination: Destination) -> None:
+def test_recovery_skips_locked_rows_until_its_next_run(destination: Destination) -> None:
     held = ExportFactory.create_batch(3, destination=destination, running=True)
     free = ExportFactory.create(destination=destination, running=True)
     expire_lease(*held, seconds=60)
@@ -272,7 +280,7 @@ def test_locked_rows_are_skipped_until_next_run(destination: Destination) -> Non
 
 
 @pytest.mark.parametrize("error", ["statement cancelled", "serialization failure"])
-def test_transient_error_skips_only_that_attempt(
+def test_recovery_skips_only_the_attempt_that_causes_a_transient_error(
     destination: Destination, error: str, admin_url: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     stuck = ExportFactory.create(destination=destination, running=True)
@@ -303,7 +311,9 @@ def _use_repeatable_read() -> None:
         cursor.execute("SET default_transaction_isolation = 'repeatable read'")
 
 
-def test_permanent_error_fails_only_that_takeover(destination: Destination, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_permanent_error_in_one_takeover_does_not_affect_other_takeovers(
+    destination: Destination, monkeypatch: pytest.MonkeyPatch
+) -> None:
     broken = ExportFactory.create(destination=destination, running=True)
     free = ExportFactory.create(destination=destination, running=True)
     expire_lease(broken, seconds=60)
@@ -321,7 +331,9 @@ def test_permanent_error_fails_only_that_takeover(destination: Destination, monk
 
 
 @pytest.mark.parametrize("point", ["recover.requeued.before", "recover.requeued.after"])
-def test_next_run_finishes_the_work_after_connection_loss(destination: Destination, admin_url: str, point: str) -> None:
+def test_next_recovery_run_finishes_the_work_after_a_lost_database_connection(
+    destination: Destination, admin_url: str, point: str
+) -> None:
     jobs = ExportFactory.create_batch(3, destination=destination, running=True)
     expire_lease(*jobs)
     failpoints.arm(point, end_own_session(admin_url))
@@ -341,7 +353,9 @@ def end_own_session(admin_url: str) -> Callable[[], None]:
     return end
 
 
-def test_run_that_times_out_reports_unfinished(destination: Destination, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_recovery_run_that_times_out_is_reported_as_unfinished(
+    destination: Destination, monkeypatch: pytest.MonkeyPatch
+) -> None:
     expire_lease(ExportFactory.create(destination=destination, running=True))
     monkeypatch.setattr(recovery, "RUN_SECONDS", 0.0)
 

@@ -1,4 +1,4 @@
-"""Creating replacements, and races between a replacement and a correction of its original."""
+"""Tests for replacement exports, including races with a correction of the original export's outcome."""
 
 import uuid
 from dataclasses import replace
@@ -123,7 +123,7 @@ def test_completed_replacement_prevents_another_replacement() -> None:
     assert decisions.replacement(original) == ReplacementExists(job.id)
 
 
-def test_export_cannot_be_replaced_again_after_a_replacement_finds_its_file() -> None:
+def test_second_replacement_is_refused_if_the_first_found_that_the_original_was_delivered() -> None:
     destination = DestinationFactory.create(approved=True)
     original = ExportFactory.create(destination=destination, unknown=True)
     job = transitions.fail(start_replacement(original, destination), FailureReason.ORIGINAL_DELIVERED)
@@ -180,7 +180,7 @@ def test_replacing_a_replacement_targets_the_original() -> None:
     assert replace_export(first).replaces_job_id == original.id
 
 
-def test_replacement_inherits_key_and_destination_and_records_answers() -> None:
+def test_replacement_inherits_delivery_key_and_destination_and_records_its_justification() -> None:
     original = ExportFactory.create(unknown=True)
     job = replace_export(original)
     assert (job.delivery_key, job.destination_id) == (original.delivery_key, original.destination_id)
@@ -195,7 +195,7 @@ def test_replacement_inherits_key_and_destination_and_records_answers() -> None:
     ]
 
 
-def test_risky_replacement_requires_justification() -> None:
+def test_risky_replacement_export_requires_a_justification() -> None:
     original = _reconciled_to_failed(DestinationFactory.create(approved=True))
     assert isinstance(decisions.replacement(original, answers=decisions.SAFE_ANSWERS), Created)
     unknown = ExportFactory.create(unknown=True)
@@ -322,7 +322,7 @@ def test_correction_waits_for_concurrent_authorization_and_succeeds() -> None:
     assert reload(job).status == Status.DELIVERING
 
 
-def test_replacement_cannot_be_corrected_to_completed_while_another_is_active() -> None:
+def test_replacement_cannot_be_corrected_to_completed_while_another_replacement_is_active() -> None:
     destination = DestinationFactory.create(approved=True, terms={"acknowledgment_name": "{name}.ack"})
     original = _reconciled_to_failed(destination)
     job = start_replacement(original, destination)

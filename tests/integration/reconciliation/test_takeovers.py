@@ -1,4 +1,7 @@
-"""Races between recovery's takeovers and the worker's own writes, on separate database sessions."""
+"""Tests for races in which recovery takes over an attempt while the worker is writing to the same export.
+
+Recovery and the worker use separate database sessions.
+"""
 
 from collections.abc import Callable
 from typing import Any
@@ -53,7 +56,7 @@ def authorize_params(job: ExportJob, destination: Destination) -> dict[str, Any]
     }
 
 
-def test_cancellation_after_requeue_records_queued_status_and_attempt_count(
+def test_canceling_a_requeued_export_records_its_status_and_attempt_count(
     destination: Destination,
 ) -> None:
     job = ExportFactory.create(destination=destination, running=True)
@@ -67,7 +70,7 @@ def test_cancellation_after_requeue_records_queued_status_and_attempt_count(
     assert get_event_kinds(job) == ["Claimed", "RequeuedByRecovery"]
 
 
-def test_authorization_after_concurrent_requeue_returns_not_owner(destination: Destination) -> None:
+def test_attempt_is_refused_authorization_as_not_owner_after_a_concurrent_requeue(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination, running=True)
     expire_lease(job)
     with session("worker") as taking_over:
@@ -81,7 +84,7 @@ def test_authorization_after_concurrent_requeue_returns_not_owner(destination: D
     assert (reload(job).status, get_event_kinds(job)) == (Status.QUEUED, ["Claimed", "RequeuedByRecovery"])
 
 
-def test_authorization_after_rolled_back_requeue_returns_lease_lapsed(destination: Destination) -> None:
+def test_authorization_reports_an_expired_lease_after_a_concurrent_requeue_rolls_back(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination, running=True)
     expire_lease(job)
     with session("worker") as taking_over:
@@ -97,7 +100,7 @@ def test_authorization_after_rolled_back_requeue_returns_lease_lapsed(destinatio
 
 
 @pytest.mark.parametrize("commits", [True, False])
-def test_requeue_applies_only_if_concurrent_authorization_rolls_back(
+def test_export_is_requeued_only_if_a_concurrent_authorization_rolls_back(
     destination: Destination, *, commits: bool
 ) -> None:
     job = ExportFactory.create(destination=destination, running=True)
@@ -142,7 +145,9 @@ def run_once_at(point: str, action: Callable[[], object]) -> None:
 
 
 @pytest.mark.parametrize("status", [Status.RUNNING, Status.DELIVERING])
-def test_lease_renewed_after_scan_prevents_takeover(destination: Destination, status: Status) -> None:
+def test_recovery_skips_an_attempt_whose_lease_is_renewed_after_the_scan(
+    destination: Destination, status: Status
+) -> None:
     job = ExportFactory.create(destination=destination, status=status)
     expire_lease(job, seconds=10_000)
     point = "recover.requeued.before" if job.status == Status.RUNNING else "recover.resolved.before"
@@ -156,7 +161,7 @@ def test_lease_renewed_after_scan_prevents_takeover(destination: Destination, st
     assert [kind for kind in get_event_kinds(job) if kind != EventKind.DELIVERY_EVIDENCE] == before
 
 
-def test_requeue_waits_for_concurrent_renewal_and_is_refused(destination: Destination) -> None:
+def test_requeuing_waits_for_a_concurrent_lease_renewal_and_is_then_refused(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination, running=True)
     expire_lease(job)
     with session("worker") as worker:
@@ -169,7 +174,7 @@ def test_requeue_waits_for_concurrent_renewal_and_is_refused(destination: Destin
     assert get_event_kinds(job) == ["Claimed"]
 
 
-def test_crash_between_authorization_and_publishing_fails_as_not_delivered(
+def test_export_fails_as_not_delivered_after_a_crash_between_authorization_and_publishing(
     destination: Destination,
 ) -> None:
     job = ExportFactory.create(destination=destination, delivering=True)
@@ -283,7 +288,7 @@ def test_export_that_always_crashes_fails_at_the_attempt_limit(destination: Dest
     assert len(get_wake_up_ids(job)) == 5  # one at creation, and one for each of four requeues
 
 
-def test_released_attempt_does_not_count_toward_the_limit(destination: Destination) -> None:
+def test_released_attempt_does_not_count_toward_the_attempt_limit(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     for _ in range(7):
         attempt_id = claim(reload(job), destination)

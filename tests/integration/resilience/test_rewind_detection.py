@@ -1,4 +1,7 @@
-"""Rewind detection, and the effects of the resulting freeze."""
+"""Tests for detecting a database rewind, which is a restore or failover that loses committed data.
+
+The tests also cover the freeze of all exports that follows a rewind.
+"""
 
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
@@ -50,7 +53,7 @@ def detect() -> list[str]:
 
 @pytest.mark.parametrize("is_synchronous", [False, True])
 @pytest.mark.parametrize("signal", ["system_identifier", "timeline", "table_oid", "high_water_mark"])
-def test_synchronous_replication_disables_only_the_timeline_check(
+def test_rewind_detection_ignores_only_timeline_changes_if_replication_is_synchronous(
     signal: str, settings: Any, *, is_synchronous: bool
 ) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, synchronous_replication=is_synchronous)
@@ -77,7 +80,7 @@ def test_invalid_high_water_mark_does_not_freeze_exports(mark: bytes | str | Non
     assert detect() == []
 
 
-def test_rewind_during_a_redis_outage_is_detected_afterwards(empty_broker: redis.Redis) -> None:
+def test_database_rewind_during_a_redis_outage_is_detected_afterwards(empty_broker: redis.Redis) -> None:
     lose_an_hour()
     empty_broker.acl_setuser("default", enabled=True, commands=["-get"])
     try:
@@ -87,7 +90,7 @@ def test_rewind_during_a_redis_outage_is_detected_afterwards(empty_broker: redis
     assert detect() == ["high_water_mark"]
 
 
-def test_concurrent_checks_record_one_rewind() -> None:
+def test_concurrent_checks_record_a_database_rewind_only_once() -> None:
     def check_repeatedly(_: int) -> None:
         for _round in range(10):
             run_as("worker", check_for_rewind)
@@ -116,7 +119,7 @@ def sentinel_url(stack: Stack, tmp_path: Path) -> Iterator[str]:
 
 @pytest.mark.processes
 @pytest.mark.parametrize("url_fixture", ["tls_url", "sentinel_url"])
-def test_first_connection_reads_and_advances_high_water_mark(
+def test_starting_process_detects_a_database_rewind_and_updates_the_high_water_mark(
     request: pytest.FixtureRequest, url_fixture: str, services: Services, empty_broker: redis.Redis
 ) -> None:
     broker = {"BROKER_URL": request.getfixturevalue(url_fixture), "BROKER_MASTER": MASTER_NAME}
@@ -144,7 +147,9 @@ def test_startup_check_passes_during_a_freeze_although_readiness_fails(services:
     assert RoleClient().get("/healthz/ready").status_code == 503
 
 
-def test_running_attempt_is_not_authorized_after_rewind(recipient: Recipient, local_worker: LocalWorker) -> None:
+def test_running_attempt_is_not_authorized_after_a_database_rewind(
+    recipient: Recipient, local_worker: LocalWorker
+) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     with paused_at("authorize.before") as stand:
         running = local_worker.start(job)
@@ -164,7 +169,7 @@ def test_authorization_is_refused_after_in_place_restore() -> None:
 
 
 @pytest.mark.parametrize(("is_rewound", "status"), [(False, Status.FAILED), (True, Status.OUTCOME_UNKNOWN)])
-def test_missing_publish_record_proves_nothing_after_a_rewind(
+def test_missing_publish_intent_does_not_prove_failed_delivery_after_a_database_rewind(
     recipient: Recipient, local_worker: LocalWorker, status: Status, *, is_rewound: bool
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -178,18 +183,18 @@ def test_missing_publish_record_proves_nothing_after_a_rewind(
         assert reload(job).status == status
 
 
-def test_schedules_do_not_run_while_frozen(recipient: Recipient) -> None:
+def test_schedules_do_not_run_while_exports_are_frozen(recipient: Recipient) -> None:
     schedule = ScheduleFactory.create(destination=recipient.destination)
     rewind_database()
     assert not run_as("api", run_schedules.run_next, schedule.id)
     assert not ExportJob.objects.exists()
 
 
-def test_rewind_freeze_cannot_be_ended_like_other_holds() -> None:
+def test_freeze_caused_by_a_database_rewind_cannot_be_ended_like_other_holds() -> None:
     ending = EndHoldRequest(hold_id=rewind_database().hold_id, ended_by="user:ann", reason="in a hurry")
     assert run_as("api", end_hold, ending) == NotEndable()
 
 
-def test_read_only_role_cannot_freeze() -> None:
+def test_read_only_role_cannot_freeze_exports() -> None:
     with pytest.raises(DatabaseError, match="may not check for rewinds"):
         run_as("auditor", check_for_rewind)

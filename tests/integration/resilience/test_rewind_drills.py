@@ -58,7 +58,10 @@ def lagging_replica(cluster: Cluster, _directory: Path) -> Restore:
 
 
 def dump(cluster: Cluster, directory: Path) -> Restore:
-    """Restore in place, which leaves the running processes' sessions open."""
+    """Back up the database with pg_dump, and return a function that restores the backup.
+
+    The backup is restored in place, so running processes keep their database sessions.
+    """
     file = directory / "exports.dump"
     run_program("pg_dump", "--format=custom", "--file", file, cluster.primary.conninfo)
     return lambda: run_program("pg_restore", "--clean", "--dbname", cluster.primary.conninfo, file)
@@ -94,7 +97,7 @@ def count_completed() -> int:
         pytest.param(data_directory_copy, ["high_water_mark"], marks=pytest.mark.soak),
     ],
 )
-def test_rewind_freezes_exports_before_anything_is_sent(
+def test_database_rewind_freezes_exports_before_any_file_is_sent(
     back_up: Backup, signals: list[str], *, recipient: Recipient, cluster: Cluster, services: Services, tmp_path: Path
 ) -> None:
     delivered = ExportFactory.create(destination=recipient.destination)

@@ -1,6 +1,7 @@
-"""The review page that follows a database rewind.
+"""Tests for the page on which an administrator reviews exports after a database rewind.
 
-The tests check which files the partner receives after the review.
+A rewind is a restore or failover that loses committed data. The tests check which files the partner receives
+after the review.
 """
 
 from datetime import timedelta
@@ -53,7 +54,7 @@ def run_queued(local_worker: LocalWorker) -> None:
         local_worker.run(job)
 
 
-def test_only_released_and_new_exports_are_sent(
+def test_only_new_exports_and_those_the_reviewer_released_are_sent_after_a_database_rewind(
     recipient: Recipient, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
     recorded, sent, cancelled, wanted = (ExportFactory.create(destination=recipient.destination) for _ in range(4))
@@ -90,7 +91,7 @@ def test_only_released_and_new_exports_are_sent(
 
 
 @pytest.mark.parametrize("predates_rewind", [True, False])
-def test_cancellation_warns_if_the_export_predates_a_rewind(
+def test_cancellation_warns_if_the_export_predates_a_database_rewind(
     recipient: Recipient, administrator: RoleClient, *, predates_rewind: bool
 ) -> None:
     older = ExportFactory.create(destination=recipient.destination)
@@ -104,7 +105,7 @@ def test_cancellation_warns_if_the_export_predates_a_rewind(
     assert ("nothing was sent" in page) is not predates_rewind
 
 
-def test_runs_missed_during_rewind_start_only_if_reviewer_chooses(
+def test_scheduled_runs_lost_in_a_database_rewind_start_only_if_the_reviewer_chooses(
     recipient: Recipient, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
     schedule = ScheduleFactory.create(destination=recipient.destination)
@@ -128,7 +129,7 @@ def test_runs_missed_during_rewind_start_only_if_reviewer_chooses(
     assert schedule.runs.filter(outcome=RunOutcome.MISSED).count() == 2
 
 
-def test_retrying_a_request_that_a_rewind_erased_sends_no_duplicate(
+def test_retrying_a_request_lost_in_a_database_rewind_sends_no_duplicate_file(
     recipient: Recipient, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
     during_freeze = uuid4()
@@ -149,7 +150,7 @@ def test_retrying_a_request_that_a_rewind_erased_sends_no_duplicate(
     assert [file.read_bytes() for file in recipient.inbox.iterdir()] == [b"", b""]
 
 
-def test_export_cannot_be_released_once_any_scan_has_found_its_file(
+def test_rewind_reviewer_cannot_release_an_export_whose_file_was_ever_found_at_the_partner(
     recipient: Recipient, administrator: RoleClient
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -163,7 +164,7 @@ def test_export_cannot_be_released_once_any_scan_has_found_its_file(
         assert "File found" in text_of(finish(administrator))
 
 
-def test_rewind_review_continues_sequence_and_resets_delta_baseline(
+def test_file_numbering_continues_and_delta_baseline_is_reset_after_a_database_rewind(
     partner: PartnerAccount, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
     delta = {"only_changes": True, "key_column": "external_id", "columns": ["external_id", "email"]}
@@ -189,7 +190,7 @@ def test_rewind_review_continues_sequence_and_resets_delta_baseline(
     assert (recipient.inbox / "delta-005.csv").read_text().count("@example.org") == CONTACT_COUNT
 
 
-def test_rewind_review_sets_daily_sequence_for_days_without_files(
+def test_rewind_reviewer_can_set_the_next_sequence_number_for_a_day_without_files(
     partner: PartnerAccount, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"file_name": "{yyyy}-{mm}-{dd}_{nnn}.csv"})
@@ -205,7 +206,7 @@ def test_rewind_review_sets_daily_sequence_for_days_without_files(
     assert recipient.list_files() == [f"{lost_time.date()}_008.csv"]
 
 
-def test_scan_finds_collected_files_by_their_responses_and_control_files(partner: PartnerAccount) -> None:
+def test_rewind_scan_infers_delivered_files_from_response_files_and_control_files(partner: PartnerAccount) -> None:
     terms = {
         "file_name": "people-{nnn}.csv",
         "acknowledgment_name": "done/{stem}.ok",
@@ -224,7 +225,9 @@ def test_scan_finds_collected_files_by_their_responses_and_control_files(partner
     assert scan.error == ""
 
 
-def test_scan_covers_claimed_and_proposed_contract_versions(recipient: Recipient, partner: PartnerAccount) -> None:
+def test_rewind_scan_uses_the_name_patterns_of_contracts_that_are_in_use_or_proposed(
+    recipient: Recipient, partner: PartnerAccount
+) -> None:
     running = ExportFactory.create(destination=recipient.destination, running=True)
     for name, is_active in (("unused", True), ("active", True), ("proposed", False)):
         terms = {"file_name": f"{name}-{{n}}.csv"}
@@ -237,7 +240,7 @@ def test_scan_covers_claimed_and_proposed_contract_versions(recipient: Recipient
     assert RewindScan.objects.get().files == ["active-1.csv", recipient.file_path(running).name, "proposed-1.csv"]
 
 
-def test_new_server_is_scanned_only_after_approval(recipient: Recipient) -> None:
+def test_rewind_scan_connects_to_a_new_partner_server_only_after_approval(recipient: Recipient) -> None:
     moved = get_terms(recipient.destination).model_copy(update={"host": "localhost", "file_name": "moved-{n}.csv"})
     version = contracts.propose(recipient.destination, contract=moved, is_tested=False)
     (recipient.inbox / "moved-1.csv").touch()
@@ -251,7 +254,9 @@ def test_new_server_is_scanned_only_after_approval(recipient: Recipient) -> None
     assert RewindScan.objects.get().files == ["moved-1.csv"]
 
 
-def test_file_found_after_rewind_counts_as_possible_disclosure(recipient: Recipient, administrator: RoleClient) -> None:
+def test_file_found_after_a_database_rewind_is_reported_as_a_possible_disclosure(
+    recipient: Recipient, administrator: RoleClient
+) -> None:
     name = f"contacts-{uuid4()}.csv"
     (recipient.inbox / name).touch()
     rewind_and_scan()
@@ -284,7 +289,7 @@ def test_rewind_scan_reports_a_reusable_file_name_even_if_its_export_completed(
     assert (reload(job).status, RewindScan.objects.get().files) == (Status.COMPLETED, ["people.csv"])
 
 
-def test_review_waits_for_scans_but_not_for_an_unreachable_partner(
+def test_rewind_review_waits_for_server_scans_unless_the_partner_is_unreachable(
     partner: PartnerAccount, administrator: RoleClient
 ) -> None:
     RecipientFactory.create(account=partner, terms={"port": 1})
@@ -297,7 +302,7 @@ def test_review_waits_for_scans_but_not_for_an_unreachable_partner(
     assert finish(administrator).status_code == 302
 
 
-def test_review_waits_for_running_attempts(administrator: RoleClient) -> None:
+def test_review_of_a_database_rewind_waits_for_running_attempts(administrator: RoleClient) -> None:
     job = ExportFactory.create(running=True)
     ExportFactory.create(delivering=True)
     rewind_and_scan()
@@ -308,7 +313,7 @@ def test_review_waits_for_running_attempts(administrator: RoleClient) -> None:
     assert "Already authorized" in page
 
 
-def test_second_rewind_discards_decisions_and_open_forms(administrator: RoleClient) -> None:
+def test_second_database_rewind_invalidates_earlier_review_decisions_and_forms(administrator: RoleClient) -> None:
     job = ExportFactory.create()
     first = rewind_database()
     stale_form = fields_of(administrator.get(REVIEW_URL), "decide-form")
@@ -321,7 +326,7 @@ def test_second_rewind_discards_decisions_and_open_forms(administrator: RoleClie
     assert "1 undecided" in text_of(finish(administrator))
 
 
-def test_review_requires_an_administrator_of_all_tenants() -> None:
+def test_review_of_a_database_rewind_requires_an_administrator_of_all_tenants() -> None:
     tenants = TenantFactory.create_batch(2)
     form = {"rewind": rewind_database().pk, "step": "finish"}
     for user in (sign_in_as("Export operators", *tenants), sign_in_as("Export administrators", tenants[0])):
@@ -333,7 +338,7 @@ def test_review_requires_an_administrator_of_all_tenants() -> None:
     assert find_open_rewind() is None
 
 
-def test_review_does_not_expose_an_inactive_tenant() -> None:
+def test_rewind_review_is_forbidden_without_access_to_inactive_tenants_too() -> None:
     administrator = sign_in_as("Export administrators", TenantFactory.create())
     TenantFactory.create(is_active=False)
     rewind_database()

@@ -1,4 +1,4 @@
-"""Exports are requested through the web process's role, and delivered by the real worker."""
+"""Fixtures that request exports with the web process's database role and deliver them with the real worker."""
 
 import pytest
 

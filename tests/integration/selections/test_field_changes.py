@@ -1,4 +1,7 @@
-"""Changes to fields and contacts must not undo a privacy request or change the meaning of a selection (I11)."""
+"""Changes to fields and contacts must not undo a privacy request or change the meaning of a selection.
+
+These tests cover invariant I11.
+"""
 
 import pytest
 
@@ -37,7 +40,9 @@ def confirm_change(manager: RoleClient, preview_url: str) -> ContactImport:
 
 
 @pytest.mark.parametrize("page", ["", "delete/"], ids=["conversion", "deletion"])
-def test_email_field_change_cannot_end_a_suppression(german: GermanList, manager: RoleClient, page: str) -> None:
+def test_changing_the_email_field_is_refused_if_it_would_end_a_suppression(
+    german: GermanList, manager: RoleClient, page: str
+) -> None:
     suppress(german.tenant, email="eve@example.org")
     save_contacts(german.tenant.id, {"eve": {"email": "eve@example.org", "country": "DE"}})
     url = get_field_url(german, "email", page)
@@ -60,7 +65,9 @@ def test_suppression_applies_if_the_email_address_is_used_as_a_contact_id(german
     assert "fay@example.org" not in read_values(german.tenant, "country")
 
 
-def test_erasure_finds_conditions_on_a_renamed_field(german: GermanList, manager: RoleClient) -> None:
+def test_erasure_removes_personal_values_from_filters_on_a_renamed_field(
+    german: GermanList, manager: RoleClient
+) -> None:
     cancel(german.create(selection={"conditions": [BY_PHONE]}))
     ContractDraft.objects.create(destination=german.destination, base_version=1, changes={"filters": [BY_PHONE]})
     assert fill(manager, get_field_url(german, "phone"), key="mobile").status_code == 302
@@ -83,7 +90,7 @@ def test_deleting_a_field_clears_the_values_of_conditions_that_use_it(
     assert fill(operator, operator.get(f"{EXPORTS}{job.id}/again/")["Location"], confirmed="yes").status_code == 400
 
 
-def test_erasure_finds_conditions_on_a_deleted_contact(german: GermanList) -> None:
+def test_erasure_removes_personal_values_from_filters_even_if_the_contact_was_deleted(german: GermanList) -> None:
     DestinationFactory.create(tenant=german.tenant, approved=True, terms={"columns": ["phone"]})
     german.create(selection={"conditions": [BY_PHONE]})
     delete(german.tenant, "cy")

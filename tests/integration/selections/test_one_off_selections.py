@@ -1,4 +1,4 @@
-"""A one-off selection can remove contacts from an export, but never add them (I11).
+"""A one-off selection can remove contacts from an export, but never add them (invariant I11).
 
 The tests check the file that the partner receives.
 """
@@ -87,7 +87,7 @@ def test_idempotent_retry_must_repeat_the_original_selection(german: GermanList)
     assert Selection.objects.count() == 1
 
 
-def test_replacement_inherits_the_selection(german: GermanList) -> None:
+def test_replacement_export_inherits_the_contact_selection(german: GermanList) -> None:
     original = german.lose(german.create(selection={"external_ids": ["bob"]}))
 
     result = decisions.replacement(original)
@@ -98,7 +98,9 @@ def test_replacement_inherits_the_selection(german: GermanList) -> None:
 
 
 @pytest.mark.parametrize("terms", [{"file_name": "people.csv"}, {"only_changes": True, "key_column": "external_id"}])
-def test_sequential_partner_rejects_selections(german: GermanList, operator: RoleClient, terms: dict[str, Any]) -> None:
+def test_one_off_contact_selection_is_rejected_if_the_destination_is_sequential(
+    german: GermanList, operator: RoleClient, terms: dict[str, Any]
+) -> None:
     selection = {"external_ids": ["ann"]}
     other = DestinationFactory.create(tenant=german.tenant)
     ContractFactory.create(destination=other, account=german.account, active=True)
@@ -116,7 +118,9 @@ def test_sequential_partner_rejects_selections(german: GermanList, operator: Rol
     assert german.recipient.list_files() == []
 
 
-def test_console_reviews_and_sends_a_selection(german: GermanList, operator: RoleClient) -> None:
+def test_operator_can_review_and_export_a_contact_selection_in_the_console(
+    german: GermanList, operator: RoleClient
+) -> None:
     german.change_contract(console_cancellation_seconds=0)
     User.objects.get(username="olga").groups.add(Group.objects.get(name="Contact managers"))  # may see the count
     with_row = fill(operator, START, edit="filters-add", external_ids="ann\r\nbob\r\n\r\ntypo")
@@ -177,7 +181,7 @@ def test_saving_schedule_with_deleted_contacts_does_not_widen_its_selection(germ
     assert german.receive(run_schedule()) == []
 
 
-def test_documented_example_works(german: GermanList) -> None:
+def test_selection_example_in_the_integration_guide_works(german: GermanList) -> None:
     (example,) = (
         block for block in find_code_blocks(PROJECT / "docs/integrating.md", "json") if '"selection"' in block
     )
@@ -202,7 +206,9 @@ def test_erasure_removes_only_that_person_from_selection(german: GermanList) -> 
     assert german.receive(job) == ["ann"]
 
 
-def test_export_is_rejected_if_erasure_empties_its_condition(german: GermanList, operator: RoleClient) -> None:
+def test_export_is_rejected_if_an_erasure_removes_the_last_value_of_a_filter_condition(
+    german: GermanList, operator: RoleClient
+) -> None:
     job = german.create(
         selection={"conditions": [{"field": "phone", "operator": "is", "values": ["+49 (30) 1234567"]}]}
     )

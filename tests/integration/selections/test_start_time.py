@@ -1,4 +1,4 @@
-"""An export stays Queued until its start time and cancellation window have passed (I5)."""
+"""An export stays Queued until its start time and cancellation window have passed (invariant I5)."""
 
 import uuid
 from dataclasses import replace
@@ -81,7 +81,9 @@ def test_cancellation_window_depends_on_origin_and_contract(german: GermanList, 
     assert windows() == [0, 300, 300]
 
 
-def test_cancel_within_the_window_sends_nothing(german: GermanList, operator: RoleClient) -> None:
+def test_no_file_is_sent_if_the_export_is_canceled_within_the_cancellation_window(
+    german: GermanList, operator: RoleClient
+) -> None:
     job = german.run(start(operator))
     assert b"data-seconds-left" in operator.get(f"{EXPORTS}{job.id}/change/").content
 
@@ -93,7 +95,7 @@ def test_cancel_within_the_window_sends_nothing(german: GermanList, operator: Ro
     assert not Hold.objects.filter(released_at=None).exists()
 
 
-def test_send_now_wakes_the_export_and_is_recorded(german: GermanList, operator: RoleClient) -> None:
+def test_send_now_action_wakes_the_export_and_is_recorded(german: GermanList, operator: RoleClient) -> None:
     job = german.run(start(operator))
 
     operator.post(f"{EXPORTS}{job.id}/send_now/")
@@ -104,7 +106,7 @@ def test_send_now_wakes_the_export_and_is_recorded(german: GermanList, operator:
     assert operator.get(f"{EXPORTS}{job.id}/change/").status_code == 200
 
 
-def test_send_now_does_not_override_a_pause(german: GermanList, operator: RoleClient) -> None:
+def test_send_now_action_does_not_override_a_pause(german: GermanList, operator: RoleClient) -> None:
     job = start(operator)
     Hold.objects.create(destination=german.destination, reason="Moving.", created_by="user:ann")
 
@@ -113,7 +115,9 @@ def test_send_now_does_not_override_a_pause(german: GermanList, operator: RoleCl
     assert german.run(job).status == Status.QUEUED
 
 
-def test_start_time_survives_a_change_of_partner_and_a_custom_policy(german: GermanList, settings: Any) -> None:
+def test_start_time_still_applies_after_a_partner_change_and_under_a_custom_policy(
+    german: GermanList, settings: Any
+) -> None:
     job = german.create(not_before=TOMORROW.isoformat())
     other = DestinationFactory.create(tenant=german.tenant)
     ContractFactory.create(destination=other, account=german.account, active=True)
@@ -136,7 +140,7 @@ def test_delayed_exports_do_not_count_toward_concurrency_limit(german: GermanLis
     assert run_as("worker", run_once).woken == 1
 
 
-def test_file_is_dated_by_its_start_time(german: GermanList) -> None:
+def test_file_is_dated_with_the_start_time_of_the_export(german: GermanList) -> None:
     german.change_contract(file_name="c_{yyyy}{mm}{dd}_{key}.csv")
     job = german.create(not_before=TOMORROW.isoformat())
     Hold.objects.update(until=datetime(2020, 3, 4, 12, tzinfo=UTC))
@@ -170,7 +174,7 @@ def test_console_reads_the_start_time_in_the_users_zone(operator: RoleClient) ->
     assert Hold.objects.get().until == TOMORROW - timedelta(hours=9)
 
 
-def test_waiting_for_the_start_time_is_not_reported_as_late(german: GermanList) -> None:
+def test_export_that_waits_for_its_start_time_is_not_reported_as_late(german: GermanList) -> None:
     job = german.create(not_before=TOMORROW.isoformat())
     backdate_creation(job, 86_400)
 

@@ -1,4 +1,7 @@
-"""Applying deltas in order gives the partner exactly the currently selected contacts (I11, I12, I13)."""
+"""A partner that applies all deltas in order has exactly the currently selected contacts.
+
+These tests cover invariants I11, I12 and I13.
+"""
 
 import csv
 import hashlib
@@ -48,7 +51,7 @@ TWO = "000002"
 
 @pytest.fixture
 def series(partner: PartnerAccount, local_worker: LocalWorker) -> Series:
-    """Return a delta partner that has received both contacts."""
+    """Return a `Series` for a partner that receives deltas. The first delta, with two contacts, is delivered."""
     series = Series(partner, local_worker, **TERMS)
     assert export(series) == ["000000,person0@example.org,new", "000001,person1@example.org,new"]
     return series
@@ -96,7 +99,7 @@ def test_suppressed_contact_gets_one_removal_row_without_data(series: Series) ->
     assert export(series) == []
 
 
-def test_removal_row_contains_only_the_key_and_marker_and_constant_columns(series: Series) -> None:
+def test_delta_row_for_a_removed_contact_has_only_its_key_the_change_marker_and_constants(series: Series) -> None:
     columns = (
         {"value": "acme", "header": "Source", "format": "constant"},
         {"field": "email", "format": "sha256"},
@@ -111,14 +114,14 @@ def test_removal_row_contains_only_the_key_and_marker_and_constant_columns(serie
     assert series.path(series.deliver()).read_bytes() == b'1\r\n"acme","","+49301234567","-%"\r\n'
 
 
-def test_delta_without_marker_has_no_removal_rows(series: Series) -> None:
+def test_delta_omits_removed_contacts_if_it_has_no_change_marker_column(series: Series) -> None:
     series.change_contract(columns=("external_id", "email"))
     delete(series.recipient.tenant, ONE)
 
     assert export(series) == ["000000,person0@example.org"]
 
 
-def test_duplicate_key_uses_contact_with_lowest_number(series: Series) -> None:
+def test_delta_uses_the_lowest_numbered_contact_if_contacts_share_a_key(series: Series) -> None:
     series.change_contract(key_column="email")
     save(series, ONE, email="person0@example.org")
     save(series, TWO, email="")
@@ -163,7 +166,9 @@ def test_rows_of_delta_with_unknown_outcome_are_sent_again(series: Series) -> No
 
 
 @pytest.mark.parametrize("cause", ["rejection", "correction"])
-def test_keys_of_disputed_delta_are_sent_again_after_compaction(series: Series, cause: str) -> None:
+def test_rows_of_a_rejected_or_corrected_delta_are_resent_even_after_baseline_compaction(
+    series: Series, cause: str
+) -> None:
     series.change_contract(rejection_name="{name}.nak")
     save(series, ZERO, email="new@example.org")
     delete(series.recipient.tenant, ONE)
@@ -180,7 +185,7 @@ def test_keys_of_disputed_delta_are_sent_again_after_compaction(series: Series, 
     assert export(series) == []
 
 
-def test_failed_delta_enters_baseline_only_after_correction(series: Series) -> None:
+def test_failed_delta_counts_as_received_only_after_it_is_corrected_to_completed(series: Series) -> None:
     save(series, TWO)
     failed = series.lose()
     assert decisions.reconcile(failed, Status.FAILED) is DecisionResult.RECORDED
@@ -193,7 +198,7 @@ def test_failed_delta_enters_baseline_only_after_correction(series: Series) -> N
     assert export(series) == ["000002,,gone"]
 
 
-def test_keys_are_not_sent_in_the_old_format_if_the_format_changes_during_a_build(series: Series) -> None:
+def test_delta_is_rebuilt_if_the_format_of_its_key_column_changes_during_the_build(series: Series) -> None:
     series.change_contract(columns=("email", MARKER), key_column="email")
     export(series)
     delete(series.recipient.tenant, ONE)
@@ -217,7 +222,9 @@ def test_keys_are_not_sent_in_the_old_format_if_the_format_changes_during_a_buil
         (BaselineChoice.NEW_LIST, "000000,person0@example.org,new\n"),
     ],
 )
-def test_new_location_receives_all_contacts(series: Series, choice: BaselineChoice, expected: str) -> None:
+def test_first_delta_to_a_new_folder_contains_all_contacts(
+    series: Series, choice: BaselineChoice, expected: str
+) -> None:
     (live := series.recipient.inbox / "live").mkdir()
     series.change_contract(baseline=choice, folder="/live")
     delete(series.recipient.tenant, ONE)
@@ -227,7 +234,7 @@ def test_new_location_receives_all_contacts(series: Series, choice: BaselineChoi
     assert [file.read_text() for file in live.iterdir()] == [expected]
 
 
-def test_full_resend_stays_pending_until_a_delta_is_delivered(series: Series) -> None:
+def test_request_to_resend_all_contacts_stays_pending_until_a_delta_is_delivered(series: Series) -> None:
     run_as("api", resend_all, series.recipient.destination.id)
     assert decisions.reconcile(series.lose(), Status.FAILED) is DecisionResult.RECORDED
 
@@ -235,7 +242,7 @@ def test_full_resend_stays_pending_until_a_delta_is_delivered(series: Series) ->
     assert export(series) == []
 
 
-def test_header_change_resends_all_contacts(series: Series) -> None:
+def test_delta_contains_all_contacts_after_a_header_is_changed(series: Series) -> None:
     series.change_contract(columns=({"field": "external_id", "header": "ID"}, "email", MARKER), key_column="ID")
 
     assert export(series) == ["000000,person0@example.org,changed", "000001,person1@example.org,changed"]
@@ -249,7 +256,7 @@ def test_late_committed_change_appears_in_next_delta(series: Series) -> None:
     assert export(series) == ["000000,late@example.org,changed"]
 
 
-def test_baseline_is_compacted_and_kept_only_while_deltas_are_sent(series: Series) -> None:
+def test_delta_baseline_is_compacted_and_is_deleted_when_the_contract_stops_using_deltas(series: Series) -> None:
     for number in range(4):
         save(series, ONE, email=f"{number}@example.org")
         export(series)
@@ -263,7 +270,7 @@ def test_baseline_is_compacted_and_kept_only_while_deltas_are_sent(series: Serie
     assert (DeltaRow.objects.count(), DeltaFile.objects.count()) == (0, 0)
 
 
-def test_erased_key_is_kept_until_removal_is_accepted(series: Series) -> None:
+def test_key_of_an_erased_contact_is_kept_until_the_partner_acknowledges_the_removal(series: Series) -> None:
     series.change_contract(acknowledgment_name="{name}.ack", rejection_name="{name}.nak")
     number = Contact.objects.get(external_id=ONE).id
     pending = [series.recipient.destination.id]
@@ -280,7 +287,7 @@ def test_erased_key_is_kept_until_removal_is_accepted(series: Series) -> None:
     assert export(series) == []
 
 
-def test_dismissed_removal_erases_key_immediately(series: Series) -> None:
+def test_contact_key_is_erased_immediately_if_its_removal_at_the_partner_is_dismissed(series: Series) -> None:
     assert erase_keys(Contact.objects.get(external_id=ONE).id, series.recipient.destination.id) == []
     assert [row.key for row in DeltaRow.objects.all()] == [ZERO]
 

@@ -1,4 +1,4 @@
-"""Graceful shutdown at each stage of an attempt, and claims with a full spool."""
+"""Tests for graceful shutdown at each stage of an attempt, and for a worker whose spool directory is full."""
 
 from __future__ import annotations
 
@@ -98,7 +98,7 @@ def test_drain_timeout_cancels_the_build_and_releases_the_lease(
     assert recover_and_get_detail(job) == "returned"
 
 
-def test_released_attempt_does_not_count_towards_the_limit(
+def test_released_attempt_does_not_count_toward_the_attempt_limit(
     short_drain: Path, recipient: Recipient, local_worker: LocalWorker, settings: Any
 ) -> None:
     del short_drain

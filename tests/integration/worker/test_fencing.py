@@ -1,4 +1,4 @@
-"""Fencing an earlier attempt uses the folder and deadline of that attempt's contract."""
+"""A worker that fences an earlier attempt uses the folder and deadline from the earlier attempt's contract."""
 
 import time
 from datetime import timedelta

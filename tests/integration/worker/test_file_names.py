@@ -1,4 +1,4 @@
-"""File name patterns, sequence numbers, and the rule that a delivery key has one file name (I8)."""
+"""Tests for file name patterns and sequence numbers. A delivery key has only one file name (invariant I8)."""
 
 import secrets
 from datetime import UTC, date, datetime, timedelta
@@ -59,7 +59,7 @@ def replace_export(job: ExportJob) -> ExportJob:
     return result.job
 
 
-def test_name_follows_pattern_in_contract_time_zone(series: Series) -> None:
+def test_file_name_follows_the_pattern_in_the_time_zone_of_the_contract(series: Series) -> None:
     names = {
         "people.csv": "people.csv",
         "c_{yyyy}-{mm}-{dd}.csv": "c_2026-02-01.csv",
@@ -73,7 +73,7 @@ def test_name_follows_pattern_in_contract_time_zone(series: Series) -> None:
     assert find_violations() == []
 
 
-def test_sequence_restarts_daily_only_if_pattern_has_full_date(series: Series) -> None:
+def test_file_numbering_restarts_daily_only_if_the_name_pattern_has_a_full_date(series: Series) -> None:
     tomorrow = CREATED_AT + timedelta(days=1)
     assert [deliver_created_at(series, at) for at in (CREATED_AT, tomorrow)] == ["c_01.csv", "c_02.csv"]
 
@@ -83,7 +83,7 @@ def test_sequence_restarts_daily_only_if_pattern_has_full_date(series: Series) -
     assert names == ["c_20260131_001.csv", "c_20260201_001.csv", "c_20260131_002.csv"]
 
 
-def test_contract_change_does_not_restart_sequence(series: Series, other_account: PartnerAccount) -> None:
+def test_contract_change_does_not_restart_file_numbering(series: Series, other_account: PartnerAccount) -> None:
     series.change_contract(file_name=DAILY)
     assert deliver_created_at(series) == "c_20260131_001.csv"
     series.change_contract(other_account)
@@ -92,7 +92,7 @@ def test_contract_change_does_not_restart_sequence(series: Series, other_account
     assert deliver_created_at(series) == "new_c_20260131_003.csv"
 
 
-def test_scheduled_run_is_named_after_due_time(series: Series) -> None:
+def test_file_of_a_scheduled_run_is_named_after_the_due_time(series: Series) -> None:
     series.change_contract(file_name="c_{unix}.csv")
     due_at = datetime.now(UTC) - timedelta(minutes=30)
     schedule = ScheduleFactory.create(
@@ -105,7 +105,7 @@ def test_scheduled_run_is_named_after_due_time(series: Series) -> None:
     assert series.recipient.list_files() == [f"c_{int(due_at.timestamp())}.csv"]
 
 
-def test_concurrent_exports_get_consecutive_numbers(series: Series) -> None:
+def test_concurrent_exports_get_consecutive_sequence_numbers(series: Series) -> None:
     jobs = [ExportFactory.create(destination=series.recipient.destination) for _ in range(4)]
     workers = [series.local_worker.start(job) for job in jobs]
 
@@ -114,7 +114,7 @@ def test_concurrent_exports_get_consecutive_numbers(series: Series) -> None:
 
 
 @pytest.mark.parametrize("pattern", ["c_{nn}.csv", "c_0{n}.csv"])
-def test_destinations_with_same_location_share_no_name(series: Series, pattern: str) -> None:
+def test_destinations_that_share_a_remote_folder_never_use_the_same_file_name(series: Series, pattern: str) -> None:
     other = DestinationFactory.create(tenant=series.recipient.tenant)
     ContractFactory.create(destination=other, account=series.account, active=True, terms={"file_name": pattern})
     series.path(series.deliver()).unlink()
@@ -124,7 +124,7 @@ def test_destinations_with_same_location_share_no_name(series: Series, pattern: 
     assert series.recipient.list_files() == ["c_02.csv"]
 
 
-def test_database_refuses_to_release_or_reuse_consumed_name(series: Series) -> None:
+def test_database_refuses_to_release_or_reuse_the_name_of_a_delivered_file(series: Series) -> None:
     series.deliver()
     names = FileName.objects.using("worker")
     assert (names.update(is_consumed=False), names.all().delete()[0]) == (0, 0)
@@ -134,7 +134,7 @@ def test_database_refuses_to_release_or_reuse_consumed_name(series: Series) -> N
             FileName.objects.create(**taken | change)
 
 
-def test_takeover_keeps_reserved_sequence_number(series: Series) -> None:
+def test_export_keeps_its_reserved_sequence_number_after_a_takeover(series: Series) -> None:
     job = ExportFactory.create(destination=series.recipient.destination, running=True)
     contract = Contract.model_validate(series.recipient.contract.terms)
     assert run_as("worker", reserve_name, job, get_attempt_id(job), contract, job.created_at) == "c_01.csv"
@@ -145,7 +145,7 @@ def test_takeover_keeps_reserved_sequence_number(series: Series) -> None:
     assert series.deliver(job).expected_file_name == "c_01.csv"
 
 
-def test_queued_export_is_named_by_its_new_contract_or_destination(series: Series) -> None:
+def test_queued_export_takes_its_file_name_from_its_new_contract_or_destination(series: Series) -> None:
     stays = ExportFactory.create(destination=series.recipient.destination)
     moves = ExportFactory.create(destination=series.recipient.destination)
     series.change_contract(file_name="new_{n}.csv")
@@ -170,7 +170,7 @@ def test_sequence_number_never_decreases(series: Series) -> None:
     assert series.deliver().expected_file_name == "c_08.csv"
 
 
-def test_replacement_keeps_the_file_name_and_fences_the_attempt_on_the_old_account(
+def test_replacement_on_a_new_account_keeps_the_file_name_and_fences_the_original_attempt(
     series: Series, other_account: PartnerAccount
 ) -> None:
     with series.freeze() as original:

@@ -1,4 +1,4 @@
-"""An unresponsive partner does not block a stop or a shutdown before authorization."""
+"""Before delivery is authorized, an unresponsive partner blocks neither a cancellation nor a worker shutdown."""
 
 from __future__ import annotations
 

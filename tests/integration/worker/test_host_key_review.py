@@ -25,7 +25,7 @@ def series(partner: PartnerAccount, local_worker: LocalWorker) -> Series:
     return Series(partner, local_worker, host_keys=[public_line(make_key())])
 
 
-def test_export_is_delivered_after_the_new_key_is_approved(
+def test_export_is_delivered_after_the_new_host_key_is_approved(
     series: Series, partner: PartnerAccount, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("exports.queries.attention.MIN_WAIT", timedelta(0))
@@ -46,7 +46,7 @@ def test_export_is_delivered_after_the_new_key_is_approved(
     assert b"person0@example.org" in series.path(series.deliver(job)).read_bytes()
 
 
-def test_hold_reports_a_key_that_changed_during_an_outage(series: Series) -> None:
+def test_hold_reports_a_host_key_that_changed_during_an_outage(series: Series) -> None:
     run_as(
         "worker",
         hold_destination,

@@ -34,7 +34,7 @@ pytestmark = [
 
 
 class LeaseHolder:
-    """A lease renewer that records its leases and the jobs it has lost."""
+    """A lease renewer for tests. It records the leases that it holds and the jobs whose lease was lost."""
 
     def __init__(self, using: str = "worker") -> None:
         self.renewer = bind_role(using, LeaseRenewer())
@@ -134,7 +134,9 @@ def test_renewer_survives_a_database_outage(proxy: WireProxy, lossy: str, recipi
     holder.leases[0].finish()
 
 
-def test_local_expiry_is_measured_from_before_the_renewal(proxy: WireProxy, lossy: str, recipient: Recipient) -> None:
+def test_worker_measures_lease_expiry_from_the_time_it_sent_the_renewal(
+    proxy: WireProxy, lossy: str, recipient: Recipient
+) -> None:
     holder = LeaseHolder(lossy)
     job = ExportFactory.create(
         destination=recipient.destination, running=True, lease_seconds=get_settings().lease_seconds
@@ -152,7 +154,7 @@ def test_local_expiry_is_measured_from_before_the_renewal(proxy: WireProxy, loss
     lease.finish()
 
 
-def test_renew_now_returns_whether_the_attempt_owns_the_job(recipient: Recipient) -> None:
+def test_on_demand_lease_renewal_returns_whether_the_attempt_owns_the_job(recipient: Recipient) -> None:
     own = ExportFactory.create(destination=recipient.destination, running=True)
     lost = ExportFactory.create(destination=recipient.destination, running=True)
     ExportJob.objects.filter(id=lost.id).update(attempt_id=None, status="Queued")
@@ -163,7 +165,7 @@ def test_renew_now_returns_whether_the_attempt_owns_the_job(recipient: Recipient
         lease.finish()
 
 
-def test_renew_now_gives_up_after_the_retry_limit(
+def test_on_demand_lease_renewal_gives_up_after_the_retry_limit(
     proxy: WireProxy, lossy: str, recipient: Recipient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(time, "sleep", lambda _seconds: None)
@@ -177,7 +179,7 @@ def test_renew_now_gives_up_after_the_retry_limit(
     assert run_as(lossy, lease.renew) is WriteResult.APPLIED
 
 
-def test_finish_waits_for_a_renewal_in_progress(proxy: WireProxy, lossy: str, recipient: Recipient) -> None:
+def test_finishing_a_lease_waits_for_a_renewal_in_progress(proxy: WireProxy, lossy: str, recipient: Recipient) -> None:
     holder = LeaseHolder(lossy)
     injected = proxy.inject("renew_lease", Fault.HOLD_REPLY)
     lease = holder.hold(ExportFactory.create(destination=recipient.destination, running=True))

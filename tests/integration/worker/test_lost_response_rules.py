@@ -1,4 +1,4 @@
-"""How database errors are classified, and when a write is retried or its row is re-read."""
+"""Tests for how database errors are classified, and when a write is retried or its row is re-read."""
 
 from __future__ import annotations
 
@@ -39,12 +39,12 @@ def run(statement: str, using: str = "worker") -> None:
 
 
 def raising(code: str) -> str:
-    """Return a statement the server refuses with this SQLSTATE."""
+    """Return an SQL statement that fails with the given SQLSTATE."""
     return f"DO $$ BEGIN RAISE EXCEPTION USING ERRCODE = '{code}'; END $$"
 
 
 class Write:
-    """A write that fails with a SQLSTATE the given number of times, then succeeds."""
+    """A fake database write that fails with a SQLSTATE a given number of times, then succeeds."""
 
     def __init__(self, code: str, times: int) -> None:
         self.left = times
@@ -64,14 +64,14 @@ def resolve_write(write: Any, *, seconds: float = 5.0, using: str = "worker") ->
 
 
 @pytest.mark.parametrize("code", sorted(lost_response.TRANSIENT_SQLSTATES))
-def test_transient_error_is_retried_without_a_reread(code: str) -> None:
+def test_write_is_retried_after_a_transient_error_without_rereading_the_row(code: str) -> None:
     write = Write(code, times=2)
     assert resolve_write(write) == APPLIED
     assert write.tries == 3
 
 
 @pytest.mark.parametrize("code", sorted(lost_response.TRANSIENT_SQLSTATES))
-def test_transient_error_at_the_deadline_causes_a_reread(code: str) -> None:
+def test_row_is_reread_after_a_transient_error_at_the_deadline(code: str) -> None:
     write = Write(code, times=1_000)
     assert resolve_write(write, seconds=0.0) == REREAD
     assert write.tries == 1
@@ -119,12 +119,12 @@ def test_error_on_a_closed_connection_is_classified_as_no_response() -> None:
 
 
 @pytest.mark.parametrize("fault", [Fault.CUT_REPLY, Fault.DROP_REQUEST])
-def test_lost_connection_causes_a_reread(fault: Fault, proxy: WireProxy, lossy: str) -> None:
+def test_row_is_reread_after_the_database_connection_is_lost(fault: Fault, proxy: WireProxy, lossy: str) -> None:
     proxy.inject(containing("SELECT 42"), fault)
     assert resolve_write(lambda: run("SELECT 42", lossy), using=lossy) == REREAD
 
 
-def test_terminated_session_causes_a_reread(
+def test_row_is_reread_after_the_database_session_is_terminated(
     superuser_connection: psycopg.Connection[Any],
 ) -> None:
     run("SELECT 1")
@@ -156,7 +156,7 @@ def test_read_is_retried_after_an_idle_connection_is_lost(superuser_connection: 
     assert run_as("worker", retry_idempotent, read_name, give_up_at=time.monotonic() + 5) == name
 
 
-def test_read_raises_at_its_deadline(proxy: WireProxy, lossy: str) -> None:
+def test_database_read_raises_an_error_at_its_deadline(proxy: WireProxy, lossy: str) -> None:
     proxy.set_accept_mode(AcceptMode.CLOSED)
     with pytest.raises(DatabaseError):
         run_as(lossy, retry_idempotent, lambda: run("SELECT 1", lossy), give_up_at=time.monotonic() + 0.2)
@@ -188,7 +188,7 @@ def test_abandoned_session_can_be_terminated() -> None:
     abandoned.close()
 
 
-def test_session_on_another_server_cannot_be_terminated() -> None:
+def test_session_on_another_database_server_cannot_be_terminated() -> None:
     run("SELECT 1", "worker")
     here = get_session("worker")
     assert here is not None

@@ -1,4 +1,4 @@
-"""Formats that recipients specify, checked against the bytes on the partner's server."""
+"""Tests that delivered files match, byte for byte, the formats that partners specify."""
 
 import hashlib
 

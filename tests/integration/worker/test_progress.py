@@ -1,4 +1,4 @@
-"""Progress reporting during builds and uploads."""
+"""Tests for progress reporting during builds and uploads."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The receipt, the export page and its contact list agree with the bytes at the partner."""
+"""An export's receipt, console page and contact list all match the file that the partner received."""
 
 import csv
 import hashlib

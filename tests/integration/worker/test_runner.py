@@ -1,4 +1,4 @@
-"""How the worker handles a wake-up message, and when it acknowledges the message."""
+"""Tests for how the worker handles a wake-up message, and when it acknowledges the message."""
 
 from __future__ import annotations
 
@@ -60,7 +60,7 @@ def test_message_is_acknowledged_between_the_claim_and_the_build(
         running.result()
 
 
-def test_local_lease_expiry_is_measured_from_before_the_claim(
+def test_worker_measures_lease_expiry_from_the_time_it_sent_the_claim(
     proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -139,7 +139,9 @@ def test_held_export_stays_queued_and_its_message_is_acknowledged(
     assert local_worker.message.acknowledged == 1
 
 
-def test_cancellation_just_before_the_claim_wins(recipient: Recipient, local_worker: LocalWorker) -> None:
+def test_cancellation_succeeds_just_before_a_worker_claims_the_export(
+    recipient: Recipient, local_worker: LocalWorker
+) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     with paused_at("claim.before") as reading:
         running = local_worker.start(job)
@@ -153,7 +155,7 @@ def test_cancellation_just_before_the_claim_wins(recipient: Recipient, local_wor
     assert recipient.list_files() == []
 
 
-def test_terms_edit_just_before_the_claim_requires_a_new_wake_up(
+def test_export_stays_queued_if_its_terms_are_edited_just_before_the_claim(
     recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -222,7 +224,7 @@ def test_hold_is_not_duplicated_after_a_lost_response(
 
 
 class BrokenPolicy:
-    """A policy with a bug."""
+    """An export policy that always raises `ZeroDivisionError`."""
 
     def evaluate(self, job: ExportJob) -> Decision:
         del job

@@ -1,4 +1,4 @@
-"""Deliveries to sequential destinations (I8, I12).
+"""Tests for deliveries to sequential destinations (invariants I8, I12).
 
 The tests cover reused file names, fencing, and matching evidence to the correct delivery.
 """
@@ -79,7 +79,7 @@ def test_exports_wait_until_file_with_same_name_is_collected(series: Series) -> 
     assert find_violations() == []
 
 
-def test_name_conflict_during_build_holds_export(series: Series) -> None:
+def test_export_is_held_if_a_file_name_conflict_arises_during_the_build(series: Series) -> None:
     with paused_at("build.after") as pause:
         worker = series.local_worker.start(job := ExportFactory.create(destination=series.recipient.destination))
         pause.wait()
@@ -89,7 +89,7 @@ def test_name_conflict_during_build_holds_export(series: Series) -> None:
     assert (list_waiting(), series.recipient.list_files()) == ([job.id], ["people.csv"])
 
 
-def test_waiting_export_does_not_block_other_names(series: Series) -> None:
+def test_export_waiting_for_its_file_name_does_not_block_exports_with_other_names(series: Series) -> None:
     series.change_contract(file_name="c_{yyyy}{mm}{dd}.csv")
     first = ExportFactory.create(destination=series.recipient.destination)
     second = ExportFactory.create(destination=series.recipient.destination)
@@ -103,7 +103,7 @@ def test_waiting_export_does_not_block_other_names(series: Series) -> None:
     assert (list_waiting(), len(series.recipient.list_files())) == ([second.id], 2)
 
 
-def test_overwrite_removes_old_marker_first_and_accepts_identical_bytes(series: Series) -> None:
+def test_overwriting_removes_the_old_marker_file_first_and_accepts_identical_content(series: Series) -> None:
     series.change_contract(**OVERWRITE, **MARKER)
     marker = series.path(series.deliver(), ".ready")
     had_marker = []
@@ -119,7 +119,7 @@ def test_overwrite_removes_old_marker_first_and_accepts_identical_bytes(series: 
     assert series.recipient.list_files() == ["people.csv", "people.csv.ready"]
 
 
-def test_worker_frozen_during_upload_does_not_remove_newer_marker(series: Series) -> None:
+def test_worker_suspended_during_an_upload_does_not_remove_a_newer_marker_file(series: Series) -> None:
     series.change_contract(**OVERWRITE, **MARKER)
     with series.freeze("delivery.before_write"):
         series.deliver()
@@ -128,7 +128,7 @@ def test_worker_frozen_during_upload_does_not_remove_newer_marker(series: Series
 
 
 @pytest.mark.parametrize("is_fenced", [True, False], ids=["fenced", "negative control"])
-def test_worker_frozen_before_marker_removal_does_not_remove_newer_marker(
+def test_worker_suspended_before_removing_a_marker_file_does_not_remove_a_newer_marker(
     series: Series, monkeypatch: pytest.MonkeyPatch, *, is_fenced: bool
 ) -> None:
     move_to_trash = SftpSession.move_to_trash
@@ -150,7 +150,7 @@ def test_worker_frozen_before_marker_removal_does_not_remove_newer_marker(
     assert names == (["people.csv", "people.csv.ready"] if is_fenced else ["people.csv"])
 
 
-def test_first_non_sequential_export_fences_last_sequential_attempt(series: Series) -> None:
+def test_earlier_attempt_is_fenced_even_if_the_destination_is_no_longer_sequential(series: Series) -> None:
     with series.freeze():
         series.change_contract(file_name="contacts-{key}.csv")
         later = series.deliver()
@@ -194,7 +194,9 @@ def test_delta_file_dates_follow_delivery_order(series: Series) -> None:
 
 @pytest.mark.parametrize("is_reconciled", [False, True])
 @pytest.mark.parametrize("terms", [{"immediate_pickup": True}, OVERWRITE, DELTAS], ids=["wait", "overwrite", "deltas"])
-def test_worker_frozen_before_rename_is_fenced(series: Series, terms: dict[str, Any], *, is_reconciled: bool) -> None:
+def test_worker_suspended_before_renaming_its_file_is_fenced(
+    series: Series, terms: dict[str, Any], *, is_reconciled: bool
+) -> None:
     series.change_contract(**terms)
     with series.freeze() as frozen:
         if is_reconciled:
@@ -210,7 +212,7 @@ def test_worker_frozen_before_rename_is_fenced(series: Series, terms: dict[str, 
 def test_frozen_worker_would_publish_late_if_fencing_were_disabled(
     series: Series, next_name: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Negative control: without fencing, the late file appears and the audit reports it."""
+    """Negative control: without fencing, a resumed worker publishes its file late, and the audit reports it."""
     monkeypatch.setattr("exports.worker.preparing.begin_fencing", lambda _: [])
     with series.freeze() as frozen:
         series.change_contract(file_name=next_name)
@@ -230,7 +232,9 @@ def test_earlier_attempt_is_fenced_after_folder_change(series: Series) -> None:
 
 
 @pytest.mark.parametrize("terms", [{"may_remove": False}, {"publishing": "direct"}], ids=["no removal", "direct"])
-def test_export_waits_for_deadline_of_attempt_that_cannot_be_fenced(series: Series, terms: dict[str, Any]) -> None:
+def test_export_waits_until_the_deadline_of_an_earlier_attempt_that_cannot_be_fenced(
+    series: Series, terms: dict[str, Any]
+) -> None:
     series.change_contract(**DELTAS, **terms)
     with series.freeze() as frozen:
         worker = series.local_worker.start(waiting := ExportFactory.create(destination=series.recipient.destination))
@@ -254,7 +258,9 @@ def test_later_identical_file_does_not_prove_earlier_delivery(series: Series) ->
     assert conclude(frozen) is Conclusion.OUTCOME_UNKNOWN
 
 
-def test_marker_of_fenced_delivery_is_never_published(series: Series, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_marker_file_is_never_published_after_its_attempt_has_been_fenced(
+    series: Series, monkeypatch: pytest.MonkeyPatch
+) -> None:
     series.change_contract(**DELTAS, **MARKER)
     with series.freeze("delivery.after_publish") as frozen:
         series.deliver()
@@ -267,7 +273,7 @@ def test_marker_of_fenced_delivery_is_never_published(series: Series, monkeypatc
     assert sorted(file.name for file in series.recipient.inbox.glob("d_*")) == ["d_1.csv", "d_2.csv", "d_2.csv.ready"]
 
 
-def test_sequential_file_cannot_be_replaced_under_any_contract(series: Series) -> None:
+def test_export_to_a_sequential_destination_cannot_be_replaced_under_any_contract(series: Series) -> None:
     series.change_contract(**DELTAS)
     lost = series.lose()
     assert decisions.replacement(lost) == ReplacementRefused(SEQUENTIAL)
@@ -290,7 +296,7 @@ def test_preexisting_acknowledgment_is_ignored_until_it_contains_file_hash(serie
 
 
 @pytest.mark.parametrize(("has_hash", "status"), [(False, Status.OUTCOME_UNKNOWN), (True, Status.COMPLETED)])
-def test_acknowledgment_of_reused_name_must_identify_delivery(
+def test_acknowledgment_of_a_reused_file_name_counts_only_if_it_contains_the_file_hash(
     series: Series, status: Status, *, has_hash: bool
 ) -> None:
     series.change_contract(**ACKNOWLEDGED)
@@ -304,7 +310,7 @@ def test_acknowledgment_of_reused_name_must_identify_delivery(
     assert (reload(first).status, reload(second).status) == (Status.OUTCOME_UNKNOWN, status)
 
 
-def test_acknowledgment_completes_an_overwrite_that_was_not_read_back(series: Series) -> None:
+def test_acknowledgment_completes_an_export_that_overwrote_a_file_without_reading_it_back(series: Series) -> None:
     series.change_contract(may_read=False, **OVERWRITE, **ACKNOWLEDGED)
     for status in (Status.COMPLETED, Status.OUTCOME_UNKNOWN, Status.OUTCOME_UNKNOWN):
         job = series.run()
@@ -314,7 +320,7 @@ def test_acknowledgment_completes_an_overwrite_that_was_not_read_back(series: Se
         assert (job.status, reload(job).status) == (status, Status.COMPLETED)
 
 
-def test_acknowledgment_in_new_folder_does_not_prove_old_delivery(series: Series) -> None:
+def test_acknowledgment_in_a_new_folder_does_not_prove_delivery_to_the_old_folder(series: Series) -> None:
     series.change_contract(**ACKNOWLEDGED)
     job = series.lose()
     (series.recipient.inbox / "new").mkdir()

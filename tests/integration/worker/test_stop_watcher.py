@@ -64,7 +64,7 @@ def test_stop_request_does_not_reach_an_earlier_attempt(recipient: Recipient) ->
     watcher.forget(earlier_id)
 
 
-def test_unwatched_attempt_is_not_notified(recipient: Recipient) -> None:
+def test_stop_watcher_does_not_notify_an_attempt_that_it_no_longer_watches(recipient: Recipient) -> None:
     watcher = bind_role("worker", StopWatcher())
     forgotten = ExportFactory.create(destination=recipient.destination, running=True)
     other = ExportFactory.create(destination=recipient.destination, running=True)

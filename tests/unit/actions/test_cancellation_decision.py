@@ -1,4 +1,4 @@
-"""The cancellation outcome for each export status."""
+"""Tests for the cancellation outcome for each export status."""
 
 from __future__ import annotations
 
@@ -20,12 +20,12 @@ DECISIONS = {
 }
 
 
-def test_decision_table_covers_every_status() -> None:
+def test_cancellation_outcome_is_defined_for_every_export_status() -> None:
     assert set(DECISIONS) == set(Status)
 
 
 @pytest.mark.parametrize(("status", "outcome"), DECISIONS.items())
-def test_status_determines_cancellation_outcome(status: Status, outcome: CancellationOutcome) -> None:
+def test_export_status_determines_the_cancellation_outcome(status: Status, outcome: CancellationOutcome) -> None:
     assert decide(status, stop_requested=False) is outcome
 
 

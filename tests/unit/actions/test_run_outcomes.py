@@ -1,4 +1,4 @@
-"""The outcome of a scheduled run that is due."""
+"""Tests for the decision whether a due scheduled run creates an export."""
 
 import pytest
 
@@ -16,7 +16,7 @@ from exports.models import RunOutcome
         (True, True, True, RunOutcome.SKIPPED),
     ],
 )
-def test_run_outcome_depends_on_lateness_and_previous_export(
+def test_outcome_of_a_scheduled_run_depends_on_its_delay_and_the_previous_export(
     *, is_late: bool, is_blocked: bool, waits: bool, outcome: RunOutcome | None
 ) -> None:
     assert decide(is_late=is_late, is_blocked=is_blocked, waits=waits) is outcome

@@ -1,4 +1,4 @@
-"""Every statement that changes an export's terms also increments its version (I1)."""
+"""Every statement that changes an export's terms also increments its version (invariant I1)."""
 
 import re
 
@@ -25,15 +25,15 @@ def writes_terms_without_increment(text: str) -> bool:
 
 
 @pytest.mark.parametrize("name", sorted(STATEMENTS))
-def test_statement_that_changes_terms_increments_version(name: str) -> None:
+def test_statement_that_changes_export_terms_also_increments_the_export_version(name: str) -> None:
     assert not writes_terms_without_increment(STATEMENTS[name].text)
 
 
-def test_version_check_covers_statements_of_both_apps() -> None:
+def test_check_for_version_increments_covers_the_sql_of_both_apps() -> None:
     assert {"change_terms", "sweep", "requeue", "correct"} <= STATEMENTS.keys()
 
 
-def test_version_check_detects_missing_increment() -> None:
+def test_statement_that_omits_the_version_increment_is_detected() -> None:
     """Negative control: remove the version increment from the real statement."""
     text = STATEMENTS["change_terms"].text
     assert writes_terms_without_increment(text.replace("version = j.version + 1, ", ""))

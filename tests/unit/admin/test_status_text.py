@@ -1,4 +1,4 @@
-"""Labels of the console."""
+"""Tests for the status labels that the console displays."""
 
 from exports.admin.status_text import HOLD_CAUSES
 from exports.states import HoldCause

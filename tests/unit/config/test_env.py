@@ -1,4 +1,4 @@
-"""Validation of settings, derived secrets, and discovery of a local installation."""
+"""Tests for validation of settings, derived secrets, and discovery of a local installation."""
 
 import os
 from collections.abc import Iterator
@@ -60,7 +60,7 @@ def _empty_environment() -> Iterator[None]:
         ("EXPORT_API_CANCELS_PER_MINUTE", "0"),
     ],
 )
-def test_invalid_setting_error_names_the_setting_but_hides_its_password(name: str, value: str) -> None:
+def test_error_for_an_invalid_setting_includes_the_name_but_not_the_password(name: str, value: str) -> None:
     os.environ.update(REQUIRED | {name: value})
     with pytest.raises(ImproperlyConfigured, match=name) as raised:
         read_environment()

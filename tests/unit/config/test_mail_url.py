@@ -1,4 +1,4 @@
-"""Parsing of the MAIL_URL setting."""
+"""Tests for parsing of the MAIL_URL setting."""
 
 from config.service_urls import mail_options
 

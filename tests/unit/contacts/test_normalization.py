@@ -1,4 +1,4 @@
-"""Each field type has one canonical form, and ambiguous text is invalid."""
+"""Contact values are normalized to one canonical form per field type. Ambiguous text is invalid."""
 
 import pytest
 from hypothesis import given
@@ -37,7 +37,7 @@ AMERICAN = ParseOptions(DateOrder.MDY, "US")
         ("boolean", ISO, ["maybe", "2", ""], None),
     ],
 )
-def test_spellings_have_one_canonical_form(
+def test_different_spellings_of_a_value_are_normalized_to_the_same_form(
     field_type: str, options: ParseOptions, spellings: list[str], expected: str | None
 ) -> None:
     assert {text: normalize(field_type, text, options) for text in spellings} == dict.fromkeys(spellings, expected)

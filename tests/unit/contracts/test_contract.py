@@ -1,4 +1,4 @@
-"""Validation of contract terms."""
+"""Tests for validation of contract terms."""
 
 import re
 from datetime import UTC, date, datetime, time
@@ -95,11 +95,11 @@ def test_contract_describes_every_field() -> None:
         ("filters", [{"field": "country", "values": ["DE", "AT"]}]),
     ],
 )
-def test_invalid_value_is_reported_at_its_field(field: str, value: object) -> None:
+def test_invalid_contract_value_is_reported_under_its_field_name(field: str, value: object) -> None:
     assert any(path.partition(".")[0] == field for path in get_errors(**{field: value}))
 
 
-def test_conflicting_fields_are_reported() -> None:
+def test_conflicting_contract_fields_are_reported() -> None:
     assert "temporary_folder" in get_errors(publishing="direct", temporary_folder="/work")
     assert "acknowledgment_name" in get_errors(file_name="contacts.{key}", acknowledgment_name="{stem}.ok")
     assert "unquoted_header" in get_errors(unquoted_header=True, columns=[{"field": "email", "header": "a,b"}])
@@ -107,7 +107,7 @@ def test_conflicting_fields_are_reported() -> None:
     assert "acknowledgment_name" in get_errors(acknowledgment_name="x{name}", acknowledged_by="disappears")
 
 
-def test_header_outside_the_encoding_is_rejected() -> None:
+def test_column_header_that_cannot_be_encoded_is_rejected() -> None:
     columns = [{"field": "email", "header": "電話"}]
     assert "latin-1 has no “電” (U+96FB)" in get_errors(columns=columns, encoding="latin-1")["columns"][0]
 

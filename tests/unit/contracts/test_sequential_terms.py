@@ -1,4 +1,4 @@
-"""Name patterns, and the combinations of terms that a sequential destination rejects."""
+"""Tests for file name patterns, and for contract terms that are invalid for a sequential destination."""
 
 from datetime import date
 from typing import Any
@@ -38,7 +38,7 @@ DELTAS = {"only_changes": True, "key_column": "email"}
         (DELTAS | {"key_column": "phone"}, "key_column"),
     ],
 )
-def test_unsafe_combination_is_rejected(terms: dict[str, Any], field: str) -> None:
+def test_unsafe_combination_of_contract_terms_is_rejected(terms: dict[str, Any], field: str) -> None:
     with pytest.raises(ValidationError) as raised:
         Contract.model_validate(BASE | terms)
     assert list(list_problems(raised.value)) == [field]

@@ -10,26 +10,26 @@ from tests.support.interleavings.rules import Call
 from tests.support.interleavings.setups import SETUPS
 
 
-def test_model_has_exactly_one_rule_per_statement() -> None:
+def test_interleaving_model_has_exactly_one_rule_per_sql_statement() -> None:
     assert MODELS.keys() - READS.keys() == STATEMENTS.keys()
 
 
-def test_every_statement_is_run_by_some_action() -> None:
+def test_every_sql_statement_is_run_by_an_action_of_the_interleaving_model() -> None:
     run = {name for setup in SETUPS.values() for action in actions_on(setup) for name in action.statements}
     assert run == STATEMENTS.keys()
 
 
-def test_model_binds_every_statement_parameter() -> None:
+def test_interleaving_model_supplies_every_sql_parameter() -> None:
     bound = parameters(Call(target="original"), 0).keys()
     assert {name: each.parameters - bound for name, each in STATEMENTS.items() if each.parameters - bound} == {}
 
 
-def test_model_roles_match_statement_headers() -> None:
+def test_roles_in_the_interleaving_model_match_the_sql_file_headers() -> None:
     wrong = {name for name, each in STATEMENTS.items() if MODELS[name].role.value not in each.roles}
     assert wrong == set()
 
 
-def test_model_transitions_match_transition_table() -> None:
+def test_transitions_of_the_interleaving_model_match_the_transition_table() -> None:
     transitions = {
         transition for rule in RULES.values() for transition in rule.transitions if transition[0] is not transition[1]
     }
@@ -37,7 +37,7 @@ def test_model_transitions_match_transition_table() -> None:
     assert transitions == {transition for transition in TRANSITIONS if transition[0] is not None}
 
 
-def test_model_roles_match_transition_table() -> None:
+def test_roles_in_the_interleaving_model_match_the_transition_table() -> None:
     wrong = {
         (name, transition)
         for name, rule in RULES.items()

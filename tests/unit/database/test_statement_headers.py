@@ -1,4 +1,4 @@
-"""Statement files agree with their headers and with exports.states."""
+"""The SQL in each statement file agrees with the file's header comment and with `exports.states`."""
 
 import re
 
@@ -21,7 +21,7 @@ def test_statement_casts_every_parameter_and_has_no_bare_percent_sign(name: str)
 
 
 def parse_transitions(header: str) -> set[tuple[Status | None, Status]]:
-    """Return the transitions that a header states."""
+    """Return the status transitions that the header comment of an SQL file declares."""
     match = _TRANSITION.match(header)
     if match is None:
         assert header.startswith("none"), f"the header must start with a transition or 'none': {header}"
@@ -32,7 +32,7 @@ def parse_transitions(header: str) -> set[tuple[Status | None, Status]]:
     return {(source, status) for status in targets} | back
 
 
-def test_headers_match_transition_table() -> None:
+def test_sql_file_headers_match_the_transition_table() -> None:
     stated = {
         (*transition, Role(role))
         for statement in STATEMENTS.values()

@@ -123,19 +123,19 @@ def test_migrations_neither_import_statements_nor_write_protocol_tables() -> Non
         "cursor.execute('INSERT INTO terms_changes VALUES (1)')",
     ],
 )
-def test_scanner_detects_direct_write(source: str) -> None:
+def test_source_scan_detects_a_direct_write_to_a_protocol_table(source: str) -> None:
     tree = ast.parse(source)
     assert [*orm_writes(tree), *sql_in_strings(tree)] == [1]
 
 
 @pytest.mark.parametrize("source", ["seen.update(job_id=1)", "form.save()", "'SELECT 1 FROM export_jobs FOR UPDATE'"])
-def test_scanner_ignores_unrelated_code(source: str) -> None:
+def test_scan_for_direct_table_writes_ignores_unrelated_code(source: str) -> None:
     tree = ast.parse(source)
     assert [*orm_writes(tree), *sql_in_strings(tree)] == []
 
 
 @pytest.mark.parametrize("name", sorted(STATEMENTS))
-def test_statement_that_changes_destination_increments_version(name: str) -> None:
+def test_statement_that_changes_the_destination_also_increments_the_export_version(name: str) -> None:
     assignments = re.findall(r"\bSET\b(.*?)(?:\bFROM\b|\bWHERE\b)", STATEMENTS[name].text, re.DOTALL)
     for assigned in assignments:
         if re.search(r"\bdestination_id\s*=", assigned):

@@ -67,18 +67,18 @@ def fake_resolver(*addresses: str) -> Any:
     return getaddrinfo
 
 
-def test_resolve_returns_only_allowed_addresses(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_resolving_a_host_returns_only_allowed_addresses(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(socket, "getaddrinfo", fake_resolver("127.0.0.1", "8.8.8.8", "10.0.0.1"))
     assert resolve("partner.example", 22, (), 5) == ["8.8.8.8"]
 
 
-def test_resolve_error_names_the_rejected_address(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_error_from_resolving_a_host_includes_the_rejected_address(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(socket, "getaddrinfo", fake_resolver("10.0.0.1"))
     with pytest.raises(AddressError, match=r"10\.0\.0\.1.*EXPORT_ALLOWED_NETWORKS"):
         resolve("partner.example", 22, (), 5)
 
 
-def test_resolve_times_out(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_resolving_a_host_has_a_timeout(monkeypatch: pytest.MonkeyPatch) -> None:
     never = threading.Event()
 
     def hanging(*_: Any, **__: Any) -> list[Any]:

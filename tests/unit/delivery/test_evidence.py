@@ -1,4 +1,4 @@
-"""Serialization of evidence, and escaping of untrusted text."""
+"""Tests for serialization of evidence, and escaping of untrusted text."""
 
 from datetime import UTC, datetime
 from typing import get_args
@@ -58,16 +58,16 @@ RECORDS = [
 
 
 @pytest.mark.parametrize("record", RECORDS, ids=lambda each: each.kind)
-def test_record_survives_a_round_trip(record: Evidence) -> None:
+def test_evidence_record_survives_a_serialization_round_trip(record: Evidence) -> None:
     assert decode(encode(record)) == record
 
 
-def test_examples_cover_every_record_type() -> None:
+def test_every_type_of_evidence_record_has_a_test_example() -> None:
     assert {type(each) for each in RECORDS} == set(get_args(Evidence))
 
 
 @given(st.text() | st.sampled_from(["{}", "[]", '{"kind": "published"}', "9" * (MAX_DETAIL_LENGTH + 1)]))
-def test_invalid_record_decodes_as_unreadable(text: str) -> None:
+def test_invalid_evidence_record_is_decoded_as_unreadable(text: str) -> None:
     assert isinstance(decode(text), Unreadable)
 
 

@@ -1,4 +1,7 @@
-"""Verdicts for all combinations of facts, for the partner's responses, and for each evaluator."""
+"""Tests for the proof rules, which decide from the recorded evidence whether a file was delivered.
+
+They cover all combinations of facts, the partner's responses, and each `Evaluator`.
+"""
 
 from dataclasses import replace
 from datetime import UTC, datetime
@@ -51,7 +54,7 @@ EVERY_COMBINATION = [
 
 
 def expect(facts: Facts) -> Conclusion:
-    """Return the expected conclusion from an independent, order-free model of the rules."""
+    """Return the expected delivery conclusion, from a separate, order-independent model of the proof rules."""
     accepted = facts.reply is Reply.ACCEPTED
     free = facts.before is Before.FREE
     gone = facts.after is After.GONE
@@ -69,12 +72,14 @@ def expect(facts: Facts) -> Conclusion:
     return Conclusion.COMPLETED if any(proofs) else Conclusion.OUTCOME_UNKNOWN
 
 
-def test_rules_match_the_model_for_all_combinations_of_facts() -> None:
+def test_proof_rules_match_an_independent_model_for_all_combinations_of_facts() -> None:
     assert [each for each in EVERY_COMBINATION if apply_rules(each).conclusion is not expect(each)] == []
 
 
 @pytest.mark.parametrize("rule", proof_rules.RULES, ids=lambda rule: rule.name)
-def test_each_rule_is_necessary(rule: proof_rules.Rule, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_removing_any_proof_rule_causes_a_wrong_conclusion(
+    rule: proof_rules.Rule, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(proof_rules, "RULES", tuple(each for each in proof_rules.RULES if each is not rule))
 
     assert any(apply_rules(each).conclusion is not expect(each) for each in EVERY_COMBINATION)
@@ -161,13 +166,13 @@ def test_ambiguous_evidence_is_ignored_only_if_recorded_after_fencing(
         (Reply.ACCEPTED, OURS, UNKNOWN),
     ],
 )
-def test_overwriting_identical_content_needs_both_response_and_readback_as_proof(
+def test_overwriting_an_identical_file_counts_as_delivered_only_if_accepted_and_read_back(
     reply: Reply, after: StatResult, outcome: Conclusion
 ) -> None:
     assert conclude(plan(OURS_BY_CONTENT), result(reply, after), if_name_taken=IfNameTaken.OVERWRITE) is outcome
 
 
-def test_immediate_pickup_proves_delivery_only_within_an_hour() -> None:
+def test_missing_file_counts_as_picked_up_only_if_checked_within_an_hour() -> None:
     gone: list[Evidence] = [plan(), result(Reply.NO_RESPONSE, ABSENT, ABSENT, seconds=3_600)]
     late: list[Evidence] = [plan(), result(Reply.NO_RESPONSE, ABSENT, ABSENT, seconds=3_601)]
 
@@ -175,14 +180,14 @@ def test_immediate_pickup_proves_delivery_only_within_an_hour() -> None:
     assert conclude(*late, immediate_pickup=True) is UNKNOWN
 
 
-def test_accepted_rename_proves_delivery_of_a_hidden_file_only_if_contract_allows() -> None:
+def test_rename_alone_proves_delivery_of_a_hidden_file_only_if_the_contract_allows_it() -> None:
     hidden: list[Evidence] = [plan(HIDDEN), result(Reply.ACCEPTED, HIDDEN)]
 
     assert conclude(*hidden) is UNKNOWN
     assert conclude(*hidden, accepted_is_delivered=True) is COMPLETED
 
 
-def test_delivery_is_unknown_until_its_marker_is_confirmed() -> None:
+def test_delivery_outcome_is_unknown_until_the_marker_file_is_confirmed() -> None:
     files = tuple(FileToPublish(temporary=".t", final=each.name, before=ABSENT) for each in (FILE, MARKER))
     data = PublishedFile(final=FILE.name, response=ServerResponse(reply=Reply.ACCEPTED), after=OURS)
     marker = PublishedFile(final=MARKER.name, response=ServerResponse(reply=Reply.NO_RESPONSE), after=NO_RESPONSE)
@@ -223,7 +228,7 @@ REJECTED = Acknowledged(binding=Binding.ATTEMPT, accepted=False)
         ([plan(), result(Reply.REFUSED, ABSENT, PRESENT), VAGUE], UNKNOWN),
     ],
 )
-def test_partner_response_decides_the_outcome_unless_contradicted(
+def test_partner_response_decides_the_outcome_unless_other_evidence_contradicts_it(
     evidence: list[Evidence], outcome: Conclusion
 ) -> None:
     assert conclude(*evidence, evaluator=Evaluator.USER, acknowledgment_name="{name}.ok") is outcome
@@ -252,7 +257,7 @@ def test_partner_response_decides_the_outcome_unless_contradicted(
         (Evaluator.USER, [NotPublished(reason=NotPublishedReason.NAME_TAKEN)], {}, UNKNOWN),
     ],
 )
-def test_evaluator_is_limited_to_its_allowed_conclusions(
+def test_each_evaluator_of_delivery_evidence_reaches_only_its_allowed_conclusions(
     evaluator: Evaluator, evidence: list[Evidence], changes: dict[str, object], outcome: Conclusion
 ) -> None:
     assert conclude(*evidence, evaluator=evaluator, **changes) is outcome
@@ -279,7 +284,7 @@ def test_publishing_depends_on_what_exists_under_the_final_file_name(
     assert find_obstacle(case, {FILE.name: found}) is reason
 
 
-def test_acknowledged_original_blocks_its_replacement() -> None:
+def test_replacement_is_blocked_once_the_partner_acknowledges_the_original_export() -> None:
     contract = CONTRACT.model_copy(update={"acknowledgment_name": "{name}.ok"})
     case = Case(contract, (FILE,), [Acknowledged(binding=Binding.ORIGINAL)], original=FILE)
 
@@ -287,7 +292,7 @@ def test_acknowledged_original_blocks_its_replacement() -> None:
     assert find_obstacle(replace(case, evidence=[]), {}) is None
 
 
-def test_partner_statement_proves_delivery_of_replacement_only_if_original_file_differs() -> None:
+def test_partner_confirmation_completes_a_replacement_only_if_the_two_files_differ() -> None:
     case = Case(CONTRACT, (FILE,), [*INCONCLUSIVE, RECEIVED])
 
     assert evaluate(replace(case, original=FILE), Evaluator.USER).conclusion is UNKNOWN
@@ -302,7 +307,7 @@ def test_verdict_reason_omits_inapplicable_details() -> None:
     assert evaluate(interrupted, Evaluator.ATTEMPT).reason == proof_rules.RULES[0].verdict.reason
 
 
-def test_missing_file_after_direct_write_has_unknown_outcome() -> None:
+def test_outcome_is_unknown_if_a_file_written_directly_to_its_final_name_is_missing() -> None:
     contract = CONTRACT.model_copy(update={"publishing": Publishing.DIRECT})
     case = Case(contract, (FILE,), [plan(directly=True), result(Reply.ACCEPTED, ABSENT)])
 

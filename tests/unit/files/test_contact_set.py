@@ -1,4 +1,7 @@
-"""The bitmap of contact numbers, for scattered and consecutive numbers and across part boundaries."""
+"""Tests for the bitmap that records which contacts a file contains.
+
+They cover scattered and consecutive contact numbers, and bitmaps that are stored in several parts.
+"""
 
 from hypothesis import example, given
 from hypothesis import strategies as st

@@ -1,4 +1,4 @@
-"""The thresholds of the safety checks."""
+"""Tests for the thresholds at which safety checks put an export on hold."""
 
 from datetime import UTC, datetime, timedelta
 from typing import Any

@@ -1,4 +1,4 @@
-"""Classification of single evidence records."""
+"""Tests that classify a single evidence record as evidence for or against delivery."""
 
 from typing import Any
 

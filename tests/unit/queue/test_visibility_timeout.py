@@ -9,7 +9,7 @@ from exports.states import Role
 from exports.worker.writes import CLAIM_RETRY_SECONDS
 
 
-def test_visibility_timeout_exceeds_the_slowest_claim() -> None:
+def test_broker_visibility_timeout_exceeds_the_longest_time_to_claim_an_export() -> None:
     statement = float(DEFAULTS[Role.WORKER]["statement_timeout"].removesuffix("s"))
     slowest_response = statement + RESPONSE_MARGIN_SECONDS
     slowest_claim = CLAIM_RETRY_SECONDS + slowest_response + REREAD_SECONDS + slowest_response

@@ -1,4 +1,4 @@
-"""The rules of the checker that compares client responses with the final state."""
+"""Tests for the consistency checker, which compares the responses that clients received with the final state."""
 
 from typing import Any
 
@@ -56,7 +56,7 @@ def test_checker_distinguishes_valid_histories_from_contradictions(
     assert found in contradictions
 
 
-def test_checker_requires_the_file_at_the_correct_destination() -> None:
+def test_consistency_checker_requires_the_file_to_be_at_the_correct_destination() -> None:
     exports = {"1": Row(Observation(frozenset({"Completed"}), destination="a"), "key", "5a")}
 
     assert find_contradictions([], Snapshot(exports, files={("a", "key"): "5a"})) == []

@@ -1,4 +1,4 @@
-"""The drain timeout and its callbacks."""
+"""Tests for the timeout that limits a worker's graceful shutdown, and for the callbacks that run when it expires."""
 
 import threading
 from dataclasses import replace
@@ -21,7 +21,7 @@ def test_starting_drain_in_signal_handler_does_not_deadlock() -> None:
     assert drain.wait_until_begun(5)
 
 
-def test_starting_drain_twice_keeps_the_first_deadline() -> None:
+def test_starting_graceful_shutdown_twice_keeps_the_first_deadline() -> None:
     drain = Drain()
     drain.begin()
     ends_at = drain.ends_at

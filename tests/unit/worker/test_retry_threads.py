@@ -1,4 +1,4 @@
-"""Waiting for delivery retry threads during shutdown."""
+"""Tests for how a worker that is shutting down waits for the threads that retry deliveries."""
 
 import threading
 import time
@@ -8,7 +8,7 @@ import pytest
 from exports.worker.retries import RetryThreads
 
 
-def test_join_abandons_blocked_thread_at_deadline(caplog: pytest.LogCaptureFixture) -> None:
+def test_shutdown_stops_waiting_for_a_blocked_retry_thread_at_the_deadline(caplog: pytest.LogCaptureFixture) -> None:
     released = threading.Event()
 
     def block() -> None:

@@ -1,4 +1,4 @@
-"""The stop signal and its callbacks."""
+"""Tests for the signal that tells a running attempt to stop, and for the signal's callbacks."""
 
 from __future__ import annotations
 
@@ -83,7 +83,7 @@ def test_callback_can_use_the_signal_without_a_deadlock() -> None:
     assert calls == [StopReason.STOP_REQUESTED]
 
 
-def test_wait_returns_on_signal_or_timeout() -> None:
+def test_waiting_for_the_stop_signal_ends_when_it_is_set_or_after_the_timeout() -> None:
     stop = StopSignal()
     assert stop.wait(0.01) is False
 
@@ -95,7 +95,7 @@ def test_wait_returns_on_signal_or_timeout() -> None:
 
 
 def race(stop: StopSignal, calls: list[int]) -> None:
-    """Set the signal with each reason and register three callbacks, from six concurrent threads."""
+    """Set the stop signal with each stop reason and register three callbacks, from six concurrent threads."""
     start = threading.Barrier(6)
 
     def setting(reason: StopReason) -> None:
@@ -114,7 +114,7 @@ def race(stop: StopSignal, calls: list[int]) -> None:
         thread.join(20)
 
 
-def test_concurrent_calls_run_each_callback_once() -> None:
+def test_each_callback_runs_once_if_threads_set_the_stop_signal_concurrently() -> None:
     for _ in range(200):
         stop = StopSignal()
         calls = list[int]()
