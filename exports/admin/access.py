@@ -21,7 +21,7 @@ Result = TypeVar("Result")
 
 
 class TenantRequiredError(Exception):
-    """The page works on one tenant, and none is selected. The site responds with a tenant chooser."""
+    """A page requires a single tenant, but no tenant is selected. The console then shows a tenant chooser."""
 
 
 def per_request(function: Callable[[HttpRequest], Result]) -> Callable[[HttpRequest], Result]:
@@ -78,13 +78,19 @@ def selected_tenant(request: HttpRequest) -> Tenant | None:
 
 
 def selected_scope(request: HttpRequest) -> TenantScope:
-    """Return the tenants that lists show: the selected one, or all that the user may access."""
+    """Return the tenant scope for list pages.
+
+    This is the selected tenant or, if no tenant is selected, all tenants that the user may access.
+    """
     tenant = selected_tenant(request)
     return TenantScope(frozenset({tenant.id})) if tenant else tenant_scope(request)
 
 
 def current_tenant(request: HttpRequest) -> Tenant:
-    """Return the selected tenant, or the user's only one. Raise TenantRequiredError if there is neither."""
+    """Return the selected tenant. If the user has only one tenant, return that tenant.
+
+    Raise TenantRequiredError if neither applies.
+    """
     if tenant := selected_tenant(request):
         return tenant
     tenants = available_tenants(request)

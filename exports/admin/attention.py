@@ -157,7 +157,7 @@ def _run_providers(request: HttpRequest) -> list[AttentionItem]:
 
 
 def count_items(request: HttpRequest) -> int:
-    """Return the number of items. Exports are counted up to `MAX_UNDECIDED`, without being loaded."""
+    """Return the number of "Needs attention" items. Exports are counted only up to `MAX_UNDECIDED`."""
     return len(_run_providers(request)) + len(find_undecided(request))
 
 
@@ -173,9 +173,10 @@ def refresh_item_count(request: HttpRequest) -> str:
 
 
 def get_cached_item_count(request: HttpRequest) -> str | None:
-    """Return the cached text of the sidebar's badge, or None if the browser must load it from `count_view()`.
+    """Return the cached "Needs attention" count for the sidebar's badge, or None if it is not cached.
 
-    Counting costs more than most pages, so only the pages that list the items wait for the count.
+    If the count is not cached, the browser loads it from `count_view()`. Counting is slower than rendering most pages,
+    so only the pages that list the items wait for the count.
     """
     text: str | None = cache.get(_get_cache_key(request))
     return text
@@ -183,13 +184,13 @@ def get_cached_item_count(request: HttpRequest) -> str | None:
 
 @require_safe
 def count_view(request: HttpRequest) -> HttpResponse:
-    """Return the text of the sidebar's badge."""
+    """Respond with the item count for the "Needs attention" badge in the sidebar."""
     require_permission(request, "exports.view_exportjob")
     return HttpResponse(refresh_item_count(request), content_type="text/plain")
 
 
 def invalidate_item_count(request: HttpRequest) -> None:
-    """Invalidate the user's cached item count."""
+    """Invalidate the user's cached count of "Needs attention" items."""
     cache.delete(_get_cache_key(request))
 
 
@@ -237,7 +238,7 @@ class AttentionView(ConsoleView):
     title = gettext_lazy("Needs attention")
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the items to the context."""
+        """Add the "Needs attention" items to the context."""
         return super().get_context_data(
             items=list_items(self.request, MAX_LISTED_EXPORTS),
             attention_count=refresh_item_count(self.request),

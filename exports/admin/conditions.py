@@ -1,4 +1,4 @@
-"""The formset for typed conditions. Render it with components/conditions.html."""
+"""The formset for the conditions that filter contacts. Render it with components/conditions.html."""
 
 import csv
 from contextlib import suppress
@@ -13,7 +13,7 @@ from exports.files.conditions import OPERATORS, compose_condition
 
 
 class ConditionForm(RowForm):
-    """One condition. For "is one of", the value is a comma-separated list."""
+    """The form for one filter condition. For the operator "is one of", the value is a comma-separated list."""
 
     model = Condition
     prefix_name = "filters"
@@ -35,7 +35,7 @@ class ConditionForm(RowForm):
         return row | {"value": join_values(values) if row.get("operator") == Operator.ONE_OF else "".join(values)}
 
     def to_row(self) -> Row:
-        """Split the input into the condition's values."""
+        """Convert the form's inputs to a condition, splitting the entered text into a list of values."""
         row = super().to_row()
         values = [row.pop("value")]
         if row["operator"] == Operator.ONE_OF:

@@ -165,7 +165,7 @@ def list_changes(
 
 
 def describe_counts(counts: BuildCounts, fields: Fields) -> Iterator[str]:
-    """Yield lines that report the contacts and values that were omitted or invalid when a file was built (I13)."""
+    """Yield lines of text that count the omitted or invalid contacts and values of a file (invariant I13)."""
     reasons = (
         (counts.suppressed, "suppressed"),
         (counts.unmatched_invalid, "a condition tests an invalid value"),

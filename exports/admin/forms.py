@@ -1,4 +1,4 @@
-"""The base form and field factories of console actions."""
+"""The base form for console actions, and helper functions that create form fields."""
 
 from datetime import date, datetime, time
 from enum import Enum, auto
@@ -39,7 +39,10 @@ class FormStep(Enum):
 
 
 class ActionForm(forms.Form):
-    """An action's form. It is validated on the server only, so that all errors appear in one summary."""
+    """The base form for console actions.
+
+    It is validated only on the server, so that all errors appear in one summary.
+    """
 
     use_required_attribute = False
 
@@ -68,7 +71,10 @@ class _LimitedChoiceIterator(ModelChoiceIterator):  # type: ignore[type-arg] # g
 
 
 class DestinationField(forms.ModelChoiceField):  # type: ignore[type-arg] # generic to the type checker only
-    """A partner picker that offers up to `MAX_CHOICES` partners, but accepts any in its queryset."""
+    """A form field for choosing a partner.
+
+    It displays up to `MAX_CHOICES` partners, but accepts any partner in its queryset.
+    """
 
     iterator = _LimitedChoiceIterator
 
@@ -169,7 +175,7 @@ class DateRangeForm(forms.Form):
         return end
 
     def get_range(self, column: str) -> Q:
-        """Return the condition that a timestamp column lies within the range."""
+        """Return a filter condition that restricts a timestamp column to the chosen date range."""
         condition = Q()
         zone = timezone.get_current_timezone()
         if start := self.cleaned_data["start"]:

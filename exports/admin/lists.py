@@ -1,4 +1,4 @@
-"""Keyset pagination, and the base class of the model pages."""
+"""The console's ModelAdmin base class, and helpers for keyset pagination."""
 
 from typing import TYPE_CHECKING, Any, ClassVar
 
@@ -28,7 +28,7 @@ else:
 CURSOR_VAR = "at"
 """The query parameter that holds the pagination cursor."""
 MAX_SHOWN_CHANGES = 10
-"""Audit entries shown on a record's page."""
+"""The maximum number of audit log entries shown on a record's page."""
 PAGE_SIZE = 50
 
 
@@ -51,7 +51,7 @@ class KeysetChangeList(ChangeList):
         self.title = str(self.model_admin.list_title) or capfirst(str(self.opts.verbose_name_plural))
 
     def get_queryset(self, request: HttpRequest, exclude_parameters: Any = None) -> Any:
-        """Apply the filters, the search and the tenant switcher."""
+        """Return the rows that match the filters, the search term and the selected tenant."""
         self.params.pop(CURSOR_VAR, None)
         self.filter_params.pop(CURSOR_VAR, None)
         rows = super().get_queryset(request, exclude_parameters)
@@ -72,7 +72,7 @@ class KeysetChangeList(ChangeList):
         self.paginator = Paginator(self.page.rows, self.list_per_page)
 
     def get_ordering(self, request: HttpRequest, queryset: Any) -> list[Any]:  # noqa: ARG002 - the framework's signature
-        """Return the keyset's ordering, the only one with an index."""
+        """Return the ordering defined by `keyset`. No other ordering is supported by an index."""
         return list(self.model_admin.keyset.ordering())
 
 
@@ -147,11 +147,11 @@ class ConsoleAdmin(_ModelAdmin):
         return super().render_change_form(request, context, *args, **kwargs)
 
     def lookup_allowed(self, lookup: str, value: Any, request: HttpRequest | None = None) -> bool:  # noqa: ARG002 - the framework's signature
-        """Allow the declared filters and no other column."""
+        """Allow query string lookups only for the declared list filters."""
         return lookup in {getattr(declared, "parameter_name", None) for declared in self.list_filter}
 
     def has_add_permission(self, request: HttpRequest, obj: Any = None) -> bool:  # noqa: ARG002 - the framework's signature
-        """Return False: actions have their own pages."""
+        """Return False to disable the admin's add form. Records are created on separate console pages."""
         return False
 
     has_change_permission = has_delete_permission = has_add_permission

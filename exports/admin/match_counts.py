@@ -1,8 +1,10 @@
-"""Limits the match counts shown to users who lack the permission to view contacts.
+"""Restricts the counts of matching contacts that are shown to users who may not view contacts.
 
 A count can reveal a value: "email is X and birthday is before 1980" matches either one contact or none. Hiding small
-counts would not help, because the difference between two large counts reveals the same. Counts that name a person are
-therefore withheld, and all other unapproved selections are audited and limited in number.
+counts would not help, because the difference between two large counts reveals the same information.
+
+A count is therefore withheld if its selection identifies a person. Counts of other unapproved selections are recorded
+in the audit log and limited in number.
 """
 
 import json

@@ -1,4 +1,4 @@
-"""The overview: a setup checklist, what needs attention, key numbers and each partner's recent exports."""
+"""The overview page: a setup checklist, items that need attention, statistics and recent exports by partner."""
 
 from dataclasses import dataclass
 from datetime import timedelta

@@ -1,4 +1,4 @@
-"""Idempotency keys for console forms (I9)."""
+"""Idempotency keys for console forms (invariant I9)."""
 
 import uuid
 from uuid import UUID
@@ -7,13 +7,13 @@ from django.http import HttpRequest
 from django.utils.crypto import salted_hmac
 
 REQUEST_NUMBER = "request"
-"""The query parameter that distinguishes a new request from a replay."""
+"""The name of the query parameter that distinguishes a new request from a retry of an earlier request."""
 MAX_REQUEST_NUMBER = 1_000
 """The exclusive upper limit of the request number in the query string."""
 
 
 def request_id_for(request: HttpRequest, action: str, subject: object) -> UUID:
-    """Return an idempotency key that is the same each time a user opens an action's page (I9).
+    """Return an idempotency key that is the same each time a user opens an action's page (invariant I9).
 
     A second tab, a double click and a retry therefore replay the first request. The key is derived from the session,
     so other users cannot guess it.

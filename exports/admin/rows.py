@@ -18,7 +18,10 @@ Row = dict[str, Any]
 
 
 class TypedSelect(forms.Select):
-    """A select box whose options carry field types, so that rows.js can hide the ones that do not apply."""
+    """A select widget that tags each option with the contact field types that it supports.
+
+    rows.js uses the tags to hide the options that do not apply to the chosen field.
+    """
 
     def __init__(self, types: Mapping[str, Sequence[str]]) -> None:
         super().__init__()
@@ -32,7 +35,7 @@ class TypedSelect(forms.Select):
 
     @classmethod
     def for_options(cls, options_by_type: Mapping[str, Sequence[str]]) -> "TypedSelect":
-        """Build the widget from a mapping of field types to their allowed options."""
+        """Build the widget from a dictionary that maps each contact field type to its allowed options."""
         types: dict[str, list[str]] = {}
         for field_type, options in options_by_type.items():
             for option in options:
@@ -41,13 +44,16 @@ class TypedSelect(forms.Select):
 
 
 class RowForm(forms.Form):
-    """One record. Its inputs are all optional, because `model` validates them together."""
+    """The form for one row of a formset.
+
+    All inputs are optional, because the pydantic class in `model` validates the row as a whole.
+    """
 
     model: ClassVar[type[BaseModel]]
     prefix_name: ClassVar[str]
     """The prefix of the formset, which is also the name of the contract field."""
     main_inputs: ClassVar[tuple[str, ...]]
-    """A row is blank, and skipped, if all of these inputs are empty."""
+    """The names of the row's main inputs. If all of them are empty, the row is ignored."""
 
     def __init__(self, *, contact_fields: Fields, initial: Row | None = None, **kwargs: Any) -> None:
         super().__init__(initial=self.from_row(initial or {}), **kwargs)
@@ -59,7 +65,7 @@ class RowForm(forms.Form):
         return not any(self[name].data for name in self.main_inputs)
 
     def add_field_picker(self, extra: Sequence[tuple[str, str]] = ()) -> None:
-        """Add the input `field`: a choice among the tenant's contact fields, followed by the `extra` choices."""
+        """Add a select input named `field`, which offers the tenant's contact fields and then the `extra` choices."""
         labels = {key: field.label for key, field in self.contact_fields.items()}
         choices = {"": "Choose a field"} | labels | dict(extra)
         # A field may be renamed while a draft uses it. Its row must fail validation, not turn blank and be skipped.
@@ -69,7 +75,7 @@ class RowForm(forms.Form):
         self.fields["field"] = forms.ChoiceField(choices=choices, required=False, widget=widget)
 
     def from_row(self, row: Row) -> dict[str, Any]:
-        """Convert a record's JSON to the values of the inputs."""
+        """Convert a record's JSON to the values of the form's inputs."""
         return row
 
     def to_row(self) -> Row:
@@ -77,7 +83,10 @@ class RowForm(forms.Form):
         return {name: self[name].data if name in self.errors else self.cleaned_data[name] for name in self.fields}
 
     def check_record(self, record: Any) -> None:
-        """Raise SelectionError if a well-formed record does not fit the tenant's fields."""
+        """Check a parsed row against the tenant's contact fields.
+
+        Subclasses override this hook to raise SelectionError on a mismatch.
+        """
 
     def has_changed(self) -> bool:
         """Return True, so that the formset validates every row."""
@@ -115,11 +124,14 @@ class RowFormSet(forms.BaseFormSet):  # type: ignore[type-arg] # generic to the 
 
     @property
     def items(self) -> list[Any]:
-        """The records of a valid formset."""
+        """The pydantic records parsed from the rows. The formset must be valid."""
         return [self.form.model.model_validate(row) for row in self.rows]
 
     def edit(self, command: str) -> list[Row]:
-        """Return the submitted rows after applying a button's command. Commands for other formsets change nothing."""
+        """Return the submitted rows after applying an add, move or remove command.
+
+        A command that is addressed to another formset is ignored.
+        """
         rows = [form.to_row() for form in self]
         with suppress(IndexError, ValueError):
             match command.split("-"):

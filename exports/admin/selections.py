@@ -1,4 +1,7 @@
-"""Choosing a partner and narrowing its contacts: shared by the New export and schedule pages."""
+"""The form and view for choosing a partner and the contacts to export.
+
+The "New export" page and the schedule pages share them.
+"""
 
 import uuid
 from typing import Any, Final
@@ -26,9 +29,9 @@ MAX_SHOWN_IDS: Final = 50
 
 
 def describe_selection(selection: Selection) -> list[str]:
-    """Describe a selection as lines of text.
+    """Describe a contact selection as lines of text.
 
-    Each condition has one line. Further lines give the length of the ID list and count any omitted entries.
+    Each condition has one line. Further lines give the number of listed contact IDs and the number of omitted entries.
     """
     fields = get_fields(selection.tenant_id)
     try:
@@ -46,7 +49,10 @@ def describe_selection(selection: Selection) -> list[str]:
 
 
 class PartnerField(DestinationField):
-    """A partner, shown with its tenant: two tenants may use the same name."""
+    """A form field for choosing a partner.
+
+    Each label includes the tenant, because partners of different tenants may have the same name.
+    """
 
     def __init__(self, **options: Any) -> None:
         super().__init__(**options)
@@ -59,7 +65,9 @@ class PartnerField(DestinationField):
 
 
 class SelectionForm(ActionForm):
-    """A partner with optional conditions and contact IDs. Render it with components/selection_fields.html.
+    """The form for choosing a partner and, optionally, narrowing the contacts by conditions or IDs.
+
+    Render the form with components/selection_fields.html.
 
     Attributes:
         partner: The chosen partner, if it is among `partners`. Its tenant determines the available fields.
@@ -76,7 +84,10 @@ class SelectionForm(ActionForm):
     )
 
     def __init__(self, *, partners: QuerySet[Destination], previous: Selection | None, **kwargs: Any) -> None:
-        """Offer `partners`, and start from the `previous` selection if there is one."""
+        """Initialize the form with `partners` as the partner choices.
+
+        If `previous` is given, that contact selection supplies the initial values.
+        """
         super().__init__(**kwargs)
         self.previous = previous
         self.selection: Selection | None = None
@@ -95,7 +106,7 @@ class SelectionForm(ActionForm):
 
     @property
     def unknown_ids_message(self) -> str:
-        """A sentence that lists the first unknown IDs."""
+        """A message that lists the first few entered IDs that match no contact."""
         shown = ", ".join(self.unknown_ids[:MAX_SHOWN_IDS]) + (", …" if len(self.unknown_ids) > MAX_SHOWN_IDS else "")
         return _("Unknown IDs ({:,}): {}").format(len(self.unknown_ids), shown)
 
@@ -121,7 +132,7 @@ class SelectionForm(ActionForm):
     def _get_external_ids(self, partner: Destination) -> set[str] | None:
         """Return the contact IDs to export, or None if the export is not restricted by ID.
 
-        If the user keeps the previous list and none of its contacts still exist, return an empty set rather than None.
+        If the user keeps the previous ID list but all of those contacts have been deleted, the result is an empty set.
         """
         ids = {line.strip() for line in self.cleaned_data["external_ids"].splitlines()} - {""}
         if self.previous is not None and self.cleaned_data.get("keep_list"):
@@ -144,11 +155,11 @@ class SelectionFormView(ConsoleFormView):
         return tenant_scope(self.request).narrow(enabled).order_by("name", "id")
 
     def get_previous_selection(self) -> Selection | None:
-        """Return the selection that the form starts from."""
+        """Return the contact selection with which to prefill the form, if any."""
         return None
 
     def get_initial(self) -> dict[str, Any]:
-        """Preselect the partner in the query string, or the only one."""
+        """Preselect the partner named in the query string. If only one partner is available, preselect that partner."""
         ids = list(self.get_partners().values_list("id", flat=True)[:2])
         return {"destination": self.request.GET.get("destination", ids[0] if len(ids) == 1 else None)}
 

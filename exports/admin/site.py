@@ -181,7 +181,10 @@ class ConsoleSite(AdminSite):
         return redirect(f"{self.name}:index")
 
     def autocomplete_view(self, request: HttpRequest) -> HttpResponse:  # noqa: ARG002 - the framework's signature
-        """Raise Http404: no form uses autocompletion, which would count whole tables."""
+        """Raise Http404 to disable the admin's autocomplete endpoint.
+
+        No form uses the endpoint, and its queries would count the rows of whole tables.
+        """
         raise Http404
 
 

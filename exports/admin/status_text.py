@@ -33,7 +33,7 @@ MAX_COUNTDOWN_SECONDS = 300
 
 @dataclass(frozen=True, slots=True)
 class Badge:
-    """A status label with a symbol, so that nothing depends on the tone's color alone."""
+    """A colored status label. It includes a symbol, so that color is not the only cue."""
 
     mark: str
     tone: str
@@ -59,7 +59,10 @@ DISPUTED = Badge("!", "amber", gettext_lazy("Disputed"))
 
 @dataclass(frozen=True, slots=True)
 class StatusText:
-    """An export's status: `headline` and `detail` for its page, and a one-line `summary` for lists."""
+    """The text that describes an export's status.
+
+    The export's page shows `headline` and `detail`. Lists show the one-line `summary`.
+    """
 
     badge: Badge
     headline: str
@@ -68,7 +71,7 @@ class StatusText:
 
     @property
     def text(self) -> SafeString:
-        """The headline followed by the detail."""
+        """The full status message, which consists of `headline` followed by `detail`."""
         return format_html("{} {}", self.headline, self.detail)
 
 
@@ -271,7 +274,7 @@ REQUEST_ID_REUSED = gettext_lazy("This request ID was already used for another r
 
 
 def describe_cancellation(request: CancellationRequest, history: History) -> Notice:
-    """Describe the recorded outcome of a cancellation request to its author (I9)."""
+    """Describe a cancellation request's recorded outcome for the user who made the request (invariant I9)."""
     warning = _describe_lost_delivery(history)
     match CancellationOutcome(request.outcome):
         case CancellationOutcome.CANCELED_WHILE_QUEUED | CancellationOutcome.STOP_REQUESTED if warning:

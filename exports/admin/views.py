@@ -21,7 +21,7 @@ from exports.admin.access import current_tenant
 from exports.models import Tenant
 
 REFRESH_HEADER = "X-Refresh"
-"""Marks a background request by a script, which does not count as user activity."""
+"""The HTTP header that marks an automatic background request. Such requests do not count as user activity."""
 Breadcrumbs = list[tuple[str, str]]
 """The label and URL of each parent page, outermost first."""
 
@@ -80,7 +80,7 @@ def render_notice(
 
 
 class ConsoleMixin(PermissionRequiredMixin, ContextMixin):
-    """Checks `permission_required` and adds the sidebar, title and breadcrumbs to the context."""
+    """A view mixin that checks `permission_required` and adds the sidebar, title and breadcrumbs to the context."""
 
     request: HttpRequest
     title: str | Promise = ""
@@ -105,11 +105,14 @@ class ConsoleMixin(PermissionRequiredMixin, ContextMixin):
 
 
 class ConsoleView(ConsoleMixin, TemplateView):
-    """A read-only page."""
+    """The base class for read-only console pages."""
 
 
 class ConsoleFormView(ConsoleMixin, FormView):  # type: ignore[type-arg] # generic to the type checker only
-    """A page with one form. Extend the default template and fill its `intro` block to add text above the form."""
+    """The base class for console pages with one form.
+
+    To add text above the form, extend the default template and fill its `intro` block.
+    """
 
     template_name = "admin/exports/form.html"
     submit_label: str | Promise = gettext_lazy("Save")

@@ -25,16 +25,22 @@ from exports.api.strict import HeaderNegotiation, StrictSerializer, validate_que
 from exports.models import Client, ClientScope, ClientToken, Tenant
 
 LAST_USE_INTERVAL: Final = timedelta(minutes=1)
-"""Limits how often a token's last use is written."""
+"""The minimum interval between updates of the time at which a token was last used."""
 MAX_BODY_BYTES: Final = 1024 * 1024
 """The maximum size of a JSON request body. It is large enough for the longest list of contact IDs."""
 
 
 class ClientTokenAuthentication(TokenAuthentication):
-    """Loads the client and its tenants by token hash, in one query. All invalid tokens get the same response."""
+    """Authenticates an API client by the hash of its token.
+
+    The client and its tenants are loaded in one query. All invalid tokens get the same response.
+    """
 
     def authenticate_credentials(self, key: str) -> tuple[Any, ClientToken]:
-        """Return the client and its token, and update the token's last use at most once a minute."""
+        """Return the API client and its token.
+
+        The time at which the token was last used is updated at most once a minute.
+        """
         rows = ClientToken.objects.select_related("client").annotate(tenant_ids=ArrayAgg("client__tenants", default=[]))
         token = rows.filter(digest=ClientToken.digest_of(key)).first()
         now = timezone.now()
@@ -83,10 +89,16 @@ def _reject_constant(name: str) -> NoReturn:
 
 
 class ScopePermission(BasePermission):
-    """Requires the scope of the action. Actions without a declared scope check permissions themselves."""
+    """A permission class that requires the API client to have the scope declared for the view's action.
+
+    An action without a declared scope must check permissions itself.
+    """
 
     def has_permission(self, request: Request, view: Any) -> bool:
-        """Return whether the action is allowed. An unsupported method passes, and returns 405 later."""
+        """Return whether the API client may perform the action.
+
+        An unsupported HTTP method passes this check, so that the view can respond with 405.
+        """
         client: object = request.user  # the stubs type this as a User
         scope = view.required_scopes.get(view.action)
         return isinstance(client, Client) and (scope is None or scope in client.scopes)
@@ -133,7 +145,10 @@ class ClientViewSet(GenericViewSet[Any]):
 
     @property
     def throttle_scope(self) -> str:
-        """The rate limit for this request. Cancellations have a separate limit that other requests cannot exhaust."""
+        """The name of the rate limit that applies to this request.
+
+        Cancellations have their own limit, so that other requests cannot block them.
+        """
         return "read" if self.request.method in SAFE_METHODS else self.throttle_scopes.get(self.action, "write")
 
     @cached_property
@@ -143,7 +158,7 @@ class ClientViewSet(GenericViewSet[Any]):
 
     @property
     def approver(self) -> User | None:
-        """The user in whose name the calling token may replace exports."""
+        """The user on whose behalf the request's API token may replace exports, if any."""
         return cast("ClientToken", self.request.auth).approver
 
     @cached_property

@@ -1,4 +1,4 @@
-"""Single contacts over REST."""
+"""API endpoints that read, write and delete individual contacts."""
 
 import logging
 from typing import Any, ClassVar, Final
@@ -47,7 +47,7 @@ class ParseQuery(TenantQuery):
 
 @extend_schema_field({"oneOf": [{"type": "string", "nullable": True}, {"type": "number"}, {"type": "boolean"}]})
 class ValueField(serializers.JSONField):
-    """A JSON scalar, converted to text."""
+    """A serializer field that accepts a JSON scalar and converts it to text."""
 
     def to_internal_value(self, data: Any) -> Any:
         """Reject arrays, objects and null characters."""
@@ -58,7 +58,7 @@ class ValueField(serializers.JSONField):
 
 
 class ContactBody(StrictSerializer):
-    """All values of a contact."""
+    """A request body that contains all field values of a contact."""
 
     values = serializers.DictField(
         child=ValueField(allow_null=True), help_text="By field key. Omitted fields become empty."
@@ -87,7 +87,7 @@ PUT_RESPONSES: Final = {
 
 
 class ContactViewSet(ClientViewSet):
-    """The contacts of one of the client's tenants."""
+    """API endpoints for the contacts of one tenant."""
 
     required_scopes: ClassVar = {
         "retrieve": ClientScope.READ_CONTACTS,
@@ -125,13 +125,16 @@ class ContactViewSet(ClientViewSet):
 
     @schema.operation("delete_contact", {204: None, **schema.LOOKUP_ERRORS, **BUSY}, PATH_ID, TenantQuery)
     def destroy(self, _request: Request, external_id: str) -> Response:
-        """Delete a contact. A later import can add it again; an erasure request prevents that."""
+        """Delete a contact.
+
+        A later import can add the contact again. To prevent that, record an erasure request instead.
+        """
         with changing_contacts(self.tenant.id):  # a running import may be adding this contact
             delete_contacts(self.tenant.id, [self._find(external_id).id])
         return Response(status=204)
 
     def handle_exception(self, exc: Exception) -> Response:
-        """Report a timeout on the tenant's lock as Busy."""
+        """Return a 503 `Busy` response if the request timed out waiting for the tenant's lock."""
         if is_lock_timeout(exc):
             return error_response(
                 503, "Busy", "An import is saving its changes. Repeat the request.", retry_after=RETRY_AFTER_SECONDS

@@ -1,4 +1,4 @@
-"""The partners that a client can export to."""
+"""The API endpoint that lists the partners to which a client can export."""
 
 from typing import ClassVar
 
@@ -13,7 +13,7 @@ from exports.models import ClientScope, Destination
 
 
 class DestinationViewSet(ClientViewSet):
-    """The destinations of the client's tenants. Connection details are never exposed."""
+    """The API endpoint for the destinations of the client's tenants. It never exposes connection details."""
 
     required_scopes: ClassVar = {"list": ClientScope.VIEW}
     queries: ClassVar = {"list": DestinationQuery}

@@ -20,7 +20,7 @@ Json = dict[str, Any]
 
 @require_safe
 def docs_view(request: HttpRequest) -> HttpResponse:
-    """Show every operation and object. Like the OpenAPI document, the page is public."""
+    """Render the API reference. Like the OpenAPI document, the page is public."""
     return render(request, "api_docs.html", _build_reference())
 
 

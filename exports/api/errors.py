@@ -1,4 +1,7 @@
-"""Error responses: `{"code", "detail"}`, with validation errors by field and no internal details."""
+"""The API's error responses.
+
+Each body has a `code` and a `detail`. Validation errors are listed by field. Internal details are never included.
+"""
 
 import logging
 from collections.abc import Mapping
@@ -50,7 +53,9 @@ def error_response(
 
 
 def handle(error: Exception, context: dict[str, Any]) -> Response | None:
-    """Convert an exception to a response, or return None so that Django logs it and returns 500 (EXCEPTION_HANDLER).
+    """Convert an exception to an API response. This function is REST framework's `EXCEPTION_HANDLER`.
+
+    For an unexpected exception, return None, so that Django logs the exception and responds with 500.
 
     A database connection error or timeout returns 503, and the request can be retried.
     """

@@ -1,4 +1,4 @@
-"""Exports over REST: create, list, read, cancel, change the destination, replace, and read the history."""
+"""API endpoints that create, read, change, cancel and replace exports, and list their history."""
 
 import logging
 import uuid
@@ -62,7 +62,7 @@ FILTER_LOOKUPS = {
 
 
 class ExportViewSet(ClientViewSet):
-    """Exports of the client's tenants; another tenant's export is indistinguishable from a missing one."""
+    """API endpoints for exports. Another tenant's export gets the same response as a nonexistent export."""
 
     required_scopes: ClassVar = {
         "list": ClientScope.VIEW,
@@ -88,7 +88,7 @@ class ExportViewSet(ClientViewSet):
         return job
 
     def respond_with(self, job: ExportJob, *, is_new: bool, **extra: Any) -> Response:
-        """Return the export, with status 201 and a Location header if it is new."""
+        """Return a response that contains the export. A new export gets status 201 and a Location header."""
         headers = {"Location": reverse("api:export", args=[job.id], request=self.request)} if is_new else {}
         return Response(represent([job])[0] | extra, status=201 if is_new else 200, headers=headers)
 
@@ -173,7 +173,10 @@ class ExportViewSet(ClientViewSet):
 
     @schema.SEND_NOW
     def send_now(self, _request: Request, job_id: str) -> Response:
-        """Skip an export's start time or cancellation window. Pauses and other holds still apply."""
+        """Let an export start without waiting for its start time or cancellation window.
+
+        Pauses and other holds still apply.
+        """
         job = self.find(job_id)
         self.read_body(StrictSerializer)
         if holds.send_now(job, self.actor) or holds.has_skipped_delay(job, self.actor):
@@ -206,7 +209,7 @@ class ExportViewSet(ClientViewSet):
 
     @schema.CHANGE_TERMS
     def change_terms(self, _request: Request, job_id: str) -> Response:
-        """Change the destination of a queued export that is not a replacement."""
+        """Change the destination of a queued export. The destination of a replacement cannot be changed."""
         job = self.find(job_id)
         body = self.read_body(TermsBody)
         edit = TermsEdit(
@@ -235,7 +238,10 @@ class ExportViewSet(ClientViewSet):
 
     @schema.REPLACE
     def replace(self, _request: Request, job_id: str) -> Response:
-        """Replace a failed or unknown export, in the name of the approver who issued the token."""
+        """Replace an export that failed or whose outcome is unknown.
+
+        The replacement is attributed to the approver who issued the API token.
+        """
         job = self.find(job_id)
         approver = self.approver
         if approver is None or not approver.is_active or not can_approve(approver, [job.tenant_id]):
@@ -260,13 +266,16 @@ class ExportViewSet(ClientViewSet):
 
 
 def respond_busy(retry_after: int = RETRY_AFTER_SECONDS, **fields: str) -> Response:
-    """Return 503 for a write whose result is unknown. `id` is the idempotency key for the retry."""
+    """Return a 503 response when the server cannot determine whether a write was committed.
+
+    An `id` in `fields` gives the client the idempotency key to retry with.
+    """
     detail = "The result is not known. Retry the request with the same IDs and version."
     return error_response(503, "Busy", detail, retry_after=retry_after, **fields)
 
 
 def build_replacement_request(job: ExportJob, decided_by: str, body: dict[str, Any]) -> replacement.ReplacementRequest:
-    """Convert a validated request body to the action's input."""
+    """Convert a validated request body to the request object for replacing an export."""
     return replacement.ReplacementRequest(
         tenant_id=job.tenant_id,
         replaced_job_id=job.id,

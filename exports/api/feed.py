@@ -15,7 +15,7 @@ PAGE_SIZE = 100
 
 
 class FeedViewSet(ClientViewSet):
-    """Events of the client's tenants, in the order of the feed."""
+    """The API endpoint that lists the events of the client's tenants in feed order."""
 
     required_scopes: ClassVar = {"read": ClientScope.VIEW}
     queries: ClassVar = {"read": FeedQuery}

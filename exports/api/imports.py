@@ -1,4 +1,4 @@
-"""Contact imports over REST. The request body is the file, and the options are query parameters."""
+"""API endpoints for contact imports. The file is sent as the request body, and options as query parameters."""
 
 import hashlib
 import json
@@ -34,7 +34,10 @@ CSV_OPTIONS: Final = ("encoding", "delimiter", "header_line", "decimal_separator
 
 
 class ImportQuery(ParseQuery):
-    """The options of an import. Omitted options are detected, or remembered from earlier imports."""
+    """The query parameters of a contact import.
+
+    An omitted option is detected from the file or taken from an earlier import.
+    """
 
     id = serializers.UUIDField(required=False, help_text="Becomes the import's ID, and makes the request idempotent.")
     mode = serializers.ChoiceField(ImportMode.values, default="merge", help_text="`full` deletes missing contacts.")
@@ -49,7 +52,7 @@ class ImportQuery(ParseQuery):
     header_line = serializers.IntegerField(min_value=1, max_value=100, required=False)
 
     def validate_columns(self, text: str) -> dict[str, str]:
-        """Decode the mapping."""
+        """Parse the JSON object that maps column headers to contact fields."""
         try:
             columns = ImportSettings(columns=json.loads(text)).columns
         except (ValueError, RecursionError):
@@ -60,20 +63,20 @@ class ImportQuery(ParseQuery):
 
 
 class ImportConfirmation(StrictSerializer):
-    """Confirms the preview that the client has seen."""
+    """A request to confirm an import. `preview_digest` identifies the preview that the client has seen."""
 
     preview_digest = serializers.CharField(help_text="From the waiting import.")
 
 
 class ImportProblemSerializer(serializers.Serializer[Any]):
-    """A row that was skipped or has an invalid value."""
+    """A row of an imported file that was skipped or has an invalid value."""
 
     line = serializers.IntegerField()
     message = serializers.CharField()
 
 
 class ImportSerializer(serializers.ModelSerializer[ContactImport]):
-    """An import. Its counts are a preview while it is Waiting, and final once it is Completed."""
+    """A contact import. The counts are a preview in the status `Waiting`, and final in the status `Completed`."""
 
     tenant = serializers.SlugField(source="tenant.slug")
     status = serializers.CharField(help_text=f"One of {', '.join(ImportStatus.values)}.")
@@ -118,7 +121,7 @@ DECISION_RESPONSES: Final = {
 
 
 class ImportViewSet(ClientViewSet):
-    """The imports of the client's tenants."""
+    """API endpoints for the contact imports of the client's tenants."""
 
     required_scopes: ClassVar = dict.fromkeys(("list", "retrieve", "create", "confirm", "cancel"), ClientScope.IMPORT)
     throttle_scopes: ClassVar = {"cancel": "cancel"}

@@ -12,7 +12,7 @@ ModelT = TypeVar("ModelT", bound=Model)
 
 
 class Pagination(CursorPagination):
-    """Cursor pagination with an ordering for each list."""
+    """Cursor pagination that lets each list endpoint specify its own ordering."""
 
     page_size = 50
 

@@ -1,4 +1,7 @@
-"""Privacy requests over REST: a CRM reports an objection or erasure, and fetches the disclosure list."""
+"""API endpoints for privacy requests.
+
+A CRM uses them to report a person's objection or erasure, and to list the exports that contained the person's data.
+"""
 
 import uuid
 from typing import Any, ClassVar
@@ -43,14 +46,14 @@ REQUEST_ID = OpenApiParameter("request_id", uuid.UUID, OpenApiParameter.PATH)
 
 
 class PrivacyRequestViewSet(ClientViewSet):
-    """The privacy requests of the client's tenants."""
+    """API endpoints for the privacy requests of the client's tenants."""
 
     required_scopes: ClassVar = dict.fromkeys(("list", "retrieve", "create", "search"), ClientScope.PRIVACY)
     queries: ClassVar = {"list": PageQuery, "create": TenantQuery, "search": TenantQuery}
     pagination_class = Pagination
 
     def handle_exception(self, exc: Exception) -> Response:
-        """Translate the errors of privacy actions."""
+        """Convert exceptions from privacy operations to API errors."""
         if isinstance(exc, RequestIdReusedError):
             return error_response(409, "IdReused", str(exc))
         return super().handle_exception(exceptions.ValidationError(str(exc)) if isinstance(exc, SubjectError) else exc)
@@ -69,7 +72,10 @@ class PrivacyRequestViewSet(ClientViewSet):
 
     @schema.operation("find_person", {200: PersonSerializer, **schema.WRITE_ERRORS}, TenantQuery, request=SubjectBody)
     def search(self, _request: Request) -> Response:
-        """Find a person's contacts and who received them. This is a POST to keep personal data out of URLs."""
+        """Find a person's contact records and the partners that received them.
+
+        The endpoint uses POST to keep personal data out of URLs.
+        """
         tenant = self.tenant
         matches = find_matches(tenant.id, Subject(**self.read_body(SubjectBody)))
         numbers = [each.contact.id for each in matches]
@@ -86,7 +92,10 @@ class PrivacyRequestViewSet(ClientViewSet):
         "create_privacy_request", CREATE_RESPONSES, TenantQuery, schema.LOCATION, request=PrivacyRequestBody
     )
     def create(self, request: Request) -> Response:
-        """Record an objection or erasure, whether or not such a contact exists. Idempotent by `id`."""
+        """Record a person's objection or erasure, even if no contact matches the person.
+
+        Requests with the same `id` are idempotent.
+        """
         body = self.read_body(PrivacyRequestBody)
         subject = Subject(body.pop("external_id", ""), body.pop("email", ""))
         confirmed = body.pop("contacts", None)

@@ -39,7 +39,7 @@ class MatchSerializer(serializers.Serializer[Any]):
 
 
 class DisclosedColumnSerializer(serializers.Serializer[Any]):
-    """A column that held the person's data."""
+    """A column of an exported file that contained the person's data."""
 
     field = serializers.CharField()
     header = serializers.CharField(source="title")
@@ -61,7 +61,10 @@ class DisclosureSerializer(serializers.Serializer[Any]):
 
 
 class PossibleDisclosureSerializer(serializers.Serializer[Any]):
-    """Files of unknown content that were found at a partner after a database restore or failover."""
+    """Files that were found on a partner's server after a database restore or failover.
+
+    There is no record of their contents, so they may contain the person's data.
+    """
 
     destination_id = serializers.UUIDField()
     destination_name = serializers.CharField(source="destination.name")
@@ -69,7 +72,7 @@ class PossibleDisclosureSerializer(serializers.Serializer[Any]):
 
 
 class DisclosureGapSerializer(serializers.Serializer[Any]):
-    """A period whose exports may be missing from the list, because the database was restored or failed over."""
+    """A period for which the disclosure list may be incomplete because of a database restore or failover."""
 
     start = serializers.DateTimeField()
     end = serializers.DateTimeField()
@@ -84,13 +87,13 @@ class DisclosureListSerializer(serializers.Serializer[Any]):
 
 
 class PersonSerializer(DisclosureListSerializer):
-    """The matching contacts and the exports that contained them."""
+    """The result of a search for a person: the matching contacts and the exports that contained them."""
 
     matches = MatchSerializer(many=True)
 
 
 class NoticeSerializer(serializers.Serializer[Any]):
-    """A notice to one partner."""
+    """A message that informs one partner of a person's objection or erasure."""
 
     id = serializers.UUIDField()
     destination_id = serializers.UUIDField()
@@ -100,7 +103,10 @@ class NoticeSerializer(serializers.Serializer[Any]):
 
 
 class PrivacyRequestSerializer(serializers.Serializer[Any]):
-    """A recorded request. The submitted ID and address are stored only as keyed hashes, and are not returned."""
+    """A recorded privacy request.
+
+    The submitted contact ID and email address are not returned, because they are stored only as keyed hashes.
+    """
 
     id = serializers.UUIDField()
     tenant_id = serializers.UUIDField()

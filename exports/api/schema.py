@@ -37,7 +37,7 @@ Responses = dict[int, Any]
 
 
 def response(description: str, body: Any = ErrorSerializer) -> OpenApiResponse:
-    """Describe a response. The body defaults to an error."""
+    """Describe a response for the OpenAPI document. The body uses the error schema by default."""
     return OpenApiResponse(body, description)
 
 

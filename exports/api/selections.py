@@ -1,4 +1,4 @@
-"""One-off selections in request bodies."""
+"""Serializers for the selection that narrows the contacts of a single export."""
 
 from typing import Any
 
@@ -12,7 +12,7 @@ from exports.files.selections import MAX_LISTED_CONTACTS
 
 
 class ConditionSerializer(StrictSerializer):
-    """A test that exported contacts must pass. An invalid contact value never matches."""
+    """A condition that a contact must meet to be exported. An invalid contact value never matches."""
 
     field = serializers.CharField(help_text="The key of a contact field, or `external_id`.")
     operator = serializers.ChoiceField([operator.value for operator in Operator])
@@ -33,7 +33,10 @@ class ConditionSerializer(StrictSerializer):
 
 
 class SelectionBody(StrictSerializer):
-    """Narrows an export. A contact is sent only if it satisfies the contract's filter and everything given here."""
+    """A selection that narrows the contacts of an export.
+
+    A contact is sent only if it matches both the contract's filter and every part of this selection.
+    """
 
     conditions = serializers.ListField(child=ConditionSerializer(), required=False, max_length=MAX_CONDITIONS)
     external_ids = serializers.ListField(
@@ -45,7 +48,7 @@ class SelectionBody(StrictSerializer):
     )
 
     def validate(self, attrs: dict[str, Any]) -> dict[str, Any]:
-        """Reject an empty selection: a client that meant to narrow the export must not send every contact."""
+        """Reject an empty selection, which would export every contact although the client meant to send only some."""
         if not any(attrs.values()):
             raise serializers.ValidationError("Give `conditions` or `external_ids`, or omit `selection`.")
         return attrs

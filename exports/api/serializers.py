@@ -29,7 +29,10 @@ DESTINATION_ID = "5b0c9f0e-0d0a-4f0c-8a56-1f6f1c1de5a2"
 
 
 def _one_of(values: type[StrEnum]) -> dict[str, Any]:
-    """Return an enum's schema as a pattern, because drf-spectacular warns if one enum is used under two field names."""
+    """Return an OpenAPI schema that lists an enum's values in a regular expression.
+
+    This avoids the warning that drf-spectacular emits when one enum is used under two field names.
+    """
     return {"type": "string", "pattern": f"^({'|'.join(each.value for each in values)})$"}
 
 
@@ -39,10 +42,10 @@ def _example(name: str, **value: Any) -> Any:
 
 
 class AwareDateTimeField(serializers.DateTimeField):
-    """A time with a UTC offset. The framework would silently read a local time as UTC."""
+    """A timestamp field that requires a UTC offset. REST framework would silently read a local time as UTC."""
 
     def to_internal_value(self, value: datetime | str) -> datetime:
-        """Reject a time without an offset."""
+        """Parse a timestamp, and reject it if it has no UTC offset."""
         aware = super().to_internal_value(value)
         submitted = parse_datetime(str(value))
         if submitted is None or submitted.tzinfo is None:
@@ -51,7 +54,7 @@ class AwareDateTimeField(serializers.DateTimeField):
 
 
 class ReasonField(serializers.CharField):
-    """An optional reason for the history."""
+    """A serializer field for an optional reason, which is saved in the export's history."""
 
     def __init__(self, **options: Any) -> None:
         options = {
@@ -79,7 +82,10 @@ class CreationBody(StrictSerializer):
 
 @_example("A cancellation request", request_id="f0d6a1b6-51a0-4f6e-a5a5-6f3b0a9f2c11", reason="The wrong list.")
 class CancellationBody(StrictSerializer):
-    """A cancellation request. A retry uses the same `request_id`; the first reason is kept."""
+    """A request to cancel an export.
+
+    To retry, send the same `request_id`. A retry does not change the reason that was first recorded.
+    """
 
     request_id = RequestIdField()
     reason = ReasonField()
@@ -92,7 +98,10 @@ class CancellationBody(StrictSerializer):
     reason="The agency has changed.",
 )
 class TermsBody(StrictSerializer):
-    """A new destination. The change applies only if the export still has `expected_version`."""
+    """A request to change an export's destination.
+
+    The change applies only if the export's version still equals `expected_version`.
+    """
 
     destination_id = IdField()
     expected_version = serializers.IntegerField(min_value=1, max_value=2_147_483_647)
@@ -100,18 +109,21 @@ class TermsBody(StrictSerializer):
 
 
 class AnswerBody(StrictSerializer):
-    """The approver's yes or no, and the source of that information."""
+    """The approver's answer to one yes-or-no question, with the source of the information."""
 
     yes = serializers.BooleanField()
     source = serializers.CharField(max_length=MAX_LINE_LENGTH)  # type: ignore[assignment] # the metaclass removes declared fields
 
     def validate(self, attrs: dict[str, Any]) -> Answer:
-        """Convert the fields to the action's input."""
+        """Convert the validated fields to an `Answer` object."""
         return Answer(**attrs)
 
 
 class AnswersBody(StrictSerializer):
-    """Facts that the records cannot show. If they suggest a duplicate delivery, `why_nevertheless` is required."""
+    """The approver's answers about the risk that a replacement delivers a file twice.
+
+    If the answers leave that risk open, `why_nevertheless` must give a justification.
+    """
 
     original_may_still_upload = AnswerBody()
     reconciliation_was_tried = AnswerBody()
@@ -119,7 +131,7 @@ class AnswersBody(StrictSerializer):
     why_nevertheless = serializers.CharField(required=False, allow_blank=True, max_length=MAX_REASON_LENGTH)
 
     def validate(self, attrs: dict[str, Any]) -> Answers:
-        """Convert the fields to the action's input."""
+        """Convert the validated fields to an `Answers` object."""
         return Answers(**attrs)
 
 
@@ -164,13 +176,16 @@ class HeldSerializer(serializers.Serializer[ActiveHold]):
     until = serializers.DateTimeField(allow_null=True)
 
     def to_representation(self, instance: ActiveHold) -> dict[str, Any]:
-        """Omit the reason of a global hold, which may mention other tenants."""
+        """Serialize the hold. The reason for a global hold is omitted, because it may mention other tenants."""
         data = super().to_representation(instance)
         return data | {"reason": None} if instance.scope is Scope.EVERYTHING else data
 
 
 class ExportSerializer(serializers.ModelSerializer[ExportJob]):
-    """An export. `cancellable` predicts the outcome of cancelling it now; `held` explains why it waits."""
+    """An export.
+
+    `cancellable` predicts the outcome of cancelling the export now. `held` explains why the export is waiting.
+    """
 
     tenant = serializers.SlugRelatedField[Any](slug_field="slug", read_only=True)
     tenant_id = serializers.UUIDField(read_only=True)
@@ -199,7 +214,7 @@ class ExportSerializer(serializers.ModelSerializer[ExportJob]):
 
     @extend_schema_field(_one_of(CancellationOutcome))
     def get_cancellable(self, job: ExportJob) -> str:
-        """Return the outcome of cancelling the export in its current state."""
+        """Predict the outcome of a request to cancel the export now."""
         return decide(Status(job.status), stop_requested=job.stop_request_id is not None).value
 
     @extend_schema_field(HeldSerializer(allow_null=True))
@@ -221,7 +236,7 @@ class ExportDetailSerializer(ExportSerializer):
 
 
 class CreatedExportSerializer(ExportSerializer):
-    """An export, in response to the request that created it."""
+    """The response to a request that creates an export."""
 
     unknown_ids = serializers.ListField(
         child=serializers.CharField(),
@@ -257,7 +272,7 @@ class DestinationSerializer(serializers.ModelSerializer[Destination]):
 
 
 class EventSerializer(serializers.ModelSerializer[ExportAttemptEvent]):
-    """An event of an export attempt. For DeliveryEvidence, `detail` is a string that contains versioned JSON."""
+    """An event of an export attempt. In a `DeliveryEvidence` event, `detail` is a string of versioned JSON."""
 
     class Meta:
         model = ExportAttemptEvent
@@ -266,7 +281,7 @@ class EventSerializer(serializers.ModelSerializer[ExportAttemptEvent]):
 
 @extend_schema_field(_one_of(Status))
 class FoundStatusField(serializers.CharField):
-    """The export's status at the time of a cancellation request."""
+    """A serializer field for the status that an export had when its cancellation was requested."""
 
 
 class CancellationRequestSerializer(serializers.ModelSerializer[CancellationRequest]):
@@ -294,17 +309,20 @@ class CancellationRequestSerializer(serializers.ModelSerializer[CancellationRequ
 
 
 class DigitsField(serializers.IntegerField):
-    """An integer written only in digits. The base class also accepts 1.0 and 1_0, which the schema does not allow."""
+    """An integer field that accepts only digits.
+
+    The base class also accepts `1.0` and `1_0`, which the OpenAPI schema does not allow.
+    """
 
     def to_internal_value(self, data: Any) -> int:
-        """Reject a value that is not written only in digits."""
+        """Parse an integer, rejecting any character other than a digit."""
         if not re.fullmatch("[0-9]+", str(data)):
             self.fail("invalid")
         return int(super().to_internal_value(data))
 
 
 class FeedQuery(StrictSerializer):
-    """The position from which to read the event feed."""
+    """The query parameters that specify where to start reading the event feed."""
 
     after = DigitsField(
         default=0,
@@ -353,7 +371,7 @@ def represent(jobs: Iterable[ExportJob]) -> list[dict[str, Any]]:
 
 
 def represent_in_detail(job: ExportJob) -> dict[str, Any]:
-    """Return one export with its failure detail and its hold, including a hold by a custom policy."""
+    """Serialize one export with its failure details and its hold. Holds imposed by a custom policy are included."""
     attach_summaries([job])
     held, _rejections = find_hold(job)
     return dict(ExportDetailSerializer(job, context={"held": {job.id: held} if held else {}}).data)

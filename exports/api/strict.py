@@ -1,4 +1,4 @@
-"""Strict request validation: input that an endpoint would ignore is an error (I13)."""
+"""Strict request validation, which rejects unexpected input instead of ignoring it (invariant I13)."""
 
 from collections.abc import Iterable, Mapping
 from typing import Any, cast
@@ -35,7 +35,7 @@ class StrictSerializer(serializers.Serializer[Any]):
 
 
 class IdField(serializers.UUIDField):
-    """A UUID as a string. The base class would also accept an integer."""
+    """A serializer field that accepts a UUID only as a string. The base class would also accept an integer."""
 
     def to_internal_value(self, data: object) -> UUID:
         """Return the UUID, or fail validation."""
@@ -45,7 +45,7 @@ class IdField(serializers.UUIDField):
 
 
 class RequestIdField(IdField):
-    """An idempotency key chosen by the client. IDs that the application reserves are rejected."""
+    """A serializer field for a client's idempotency key. It rejects IDs that are reserved for internal use."""
 
     def __init__(self, **options: Any) -> None:
         super().__init__(validators=[validate_request_id], **options)
@@ -77,7 +77,10 @@ def validate_query(request: Request, serializer: type[StrictSerializer]) -> dict
 
 
 class HeaderNegotiation(DefaultContentNegotiation):
-    """Negotiates by the Accept header only, so that `?format=` is validated like any other parameter."""
+    """Content negotiation that uses only the Accept header.
+
+    As a result, `?format=` is validated like any other query parameter.
+    """
 
     def select_renderer(
         self, request: Request, renderers: Iterable[BaseRenderer], format_suffix: str | None = None

@@ -1,4 +1,4 @@
-"""Everything under /api/v1/, and a JSON 404 for any other path."""
+"""The URL patterns under /api/v1/. Unknown paths return a JSON 404."""
 
 from django.urls import path, re_path
 

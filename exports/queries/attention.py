@@ -34,7 +34,7 @@ MAX_WAITING = 50
 """The maximum number of queued exports that are counted for each destination."""
 MAX_STUCK = 50
 MIN_WAIT = timedelta(seconds=30)
-"""The shortest wait that is reported. Exports normally start within seconds."""
+"""The minimum time that an export must wait to be reported as delayed. Exports normally start in seconds."""
 STUCK_AFTER = timedelta(minutes=2)
 
 
@@ -55,7 +55,7 @@ def find_attention(scope: TenantScope, limit: int = MAX_EXPORTS) -> list[UUID]:
 
 
 def find_open_failures(scope: TenantScope) -> QuerySet[ExportJob]:
-    """Return the Failed and OutcomeUnknown exports that were neither replaced nor dismissed."""
+    """Return the `Failed` and `OutcomeUnknown` exports that were neither replaced nor dismissed."""
     original = Coalesce(OuterRef("replaces_job_id"), OuterRef("id"))
     later = ExportJob.objects.filter(replaces_job_id=original, created_at__gt=OuterRef("created_at"))
     replacements = later.exclude(status__in=(Status.CANCELED, Status.STOPPED, Status.REJECTED))
@@ -71,7 +71,7 @@ def _is_not_dismissed() -> Coalesce:
 
 
 def _find_late_evidence() -> list[ExportAttemptEvent]:
-    """Return recent evidence that was recorded after the last transition of its attempt."""
+    """Return recent delivery evidence that was recorded after its attempt's last status change."""
     events = ExportAttemptEvent.objects.order_by("-id")
     evidence = events.filter(kind=EventKind.DELIVERY_EVIDENCE)
     # This is the predicate of the index ix_x_attempt_events_late.
@@ -102,7 +102,10 @@ def _find_contradictions(scope: TenantScope) -> Iterator[UUID]:
 
 @dataclass(frozen=True, slots=True)
 class Waiting:
-    """A destination's queued exports: their number, the start of the longest wait, and the hold, if any."""
+    """A summary of a destination's queued exports.
+
+    It has the number of exports, the time at which the longest wait began, and any hold that applies.
+    """
 
     destination: Destination
     count: int
@@ -111,7 +114,10 @@ class Waiting:
 
 
 def find_waiting(scope: TenantScope) -> list[Waiting]:
-    """Return the destinations with waiting exports, longest wait first. Exports with their own hold are not counted."""
+    """Return the destinations that have waiting exports, longest wait first.
+
+    An export is not counted if a hold applies to that export individually.
+    """
     own_hold = Hold.objects.filter(job_id=OuterRef("id"), version=OuterRef("version"), ended_at=None)
     delay = Hold.objects.filter(job_id=OuterRef("id"), cause=HoldCause.DELAYED)
     start = Coalesce(delay.values(end=Coalesce("ended_at", "until")), "created_at")

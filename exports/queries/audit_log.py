@@ -1,7 +1,7 @@
-"""The audit log: one chronological view of every table that records who did what.
+"""The audit log, which merges all tables that record who did what into one chronological list.
 
-Actions with a history table are read from that table. They are written in the same statement as their effect, so the
-log cannot miss them, whichever entry point was used.
+If an action has its own history table, the log reads that table. A history row is written by the same SQL statement
+that performs the action, so the log cannot miss the action.
 """
 
 from collections.abc import Iterator
@@ -36,7 +36,10 @@ class Category(TextChoices):
 
 @dataclass(frozen=True, slots=True)
 class LogLine:
-    """One action. `subject` names the partner or other object; `export_id` is set if an export was acted on."""
+    """One entry of the audit log.
+
+    `subject` names the affected object, such as a partner. `export_id` is set if the action concerned an export.
+    """
 
     at: datetime
     who: str
@@ -47,7 +50,7 @@ class LogLine:
 
 
 def read_audit_log(scope: TenantScope, condition: Q, *, actor: str, category: str, limit: int) -> list[LogLine]:
-    """Return up to `limit` lines, newest first.
+    """Return up to `limit` audit log entries, newest first.
 
     Args:
         scope: The tenants to include. Only an unrestricted scope includes lines that belong to no tenant.
@@ -55,7 +58,6 @@ def read_audit_log(scope: TenantScope, condition: Q, *, actor: str, category: st
         actor: The name of a user or API client, or empty for all.
         category: A `Category` value, or empty for all.
         limit: Also bounds the rows read from each table.
-
     """
     lines = []
     for source_category, source in _list_sources():

@@ -1,4 +1,4 @@
-"""Loads a delivery's case: the contract, files and evidence from which its verdict is computed."""
+"""Loads the contract, files and evidence needed to determine whether an export was delivered."""
 
 from collections import defaultdict
 from collections.abc import Sequence
@@ -93,7 +93,7 @@ def read_expected_file(job: ExportJob) -> ExpectedFile | None:
 
 
 def load_contract(job: ExportJob) -> Contract | None:
-    """Return the contract that the current attempt was claimed under; None when it cannot be read."""
+    """Return the contract that applies to the export's current attempt, or None if the contract cannot be read."""
     if job.attempt_id is None:
         return None
     claimed = ExportAttemptEvent.objects.filter(job_id=job.id, attempt_id=job.attempt_id, kind=EventKind.CLAIMED)
@@ -111,5 +111,5 @@ def load_evidence(job: ExportJob) -> tuple[Evidence, ...]:
 
 
 def _is_acknowledgment(record: Evidence) -> bool:
-    """Return whether a record is a positive acknowledgment of this specific attempt."""
+    """Return whether an evidence record is the partner's confirmation that it received this attempt's file."""
     return isinstance(record, Acknowledged) and record.accepted and record.binding is Binding.ATTEMPT

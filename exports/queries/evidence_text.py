@@ -97,7 +97,10 @@ def _quote(text: str) -> str:
 
 
 def failure_detail(job: ExportJob, history: History | None = None) -> str:
-    """Return the cause and next step for a Failed or OutcomeUnknown export, or else an empty string."""
+    """Return the cause of an export's failure or unknown outcome, and the suggested next step.
+
+    Return an empty string unless the status is `Failed` or `OutcomeUnknown`.
+    """
     if job.status not in {Status.FAILED, Status.OUTCOME_UNKNOWN}:
         return ""
     history = history or load_history(job)
@@ -136,7 +139,7 @@ def failure_detail(job: ExportJob, history: History | None = None) -> str:
 
 
 def summarize_failure(history: History) -> str:
-    """Return only the cause of a Failed or OutcomeUnknown export, for lists."""
+    """Return the cause of a `Failed` or `OutcomeUnknown` export, without the suggested next step."""
     job = history.job
     transition = history.last_transition
     if job.status == Status.OUTCOME_UNKNOWN:
@@ -202,7 +205,7 @@ def is_user_decision(event: ExportAttemptEvent) -> bool:
 
 
 def get_decision_reference(event: ExportAttemptEvent) -> str:
-    """Return the evidence reference of a reconciliation or correction, for display."""
+    """Return the reference to evidence that a user cited when reconciling or correcting an export's outcome."""
     return make_printable(OutcomeDetail.parse(event.detail).reference)
 
 
@@ -215,7 +218,7 @@ class Side(StrEnum):
 
 
 def classify_evidence(record: evidence.Evidence, expected: ExpectedFile | None) -> Side:
-    """Return whether a record supports or contradicts delivery of the `expected` file."""
+    """Classify an evidence record by whether it supports or contradicts delivery of the `expected` file."""
     match record:
         case evidence.Published(files=(data, *_others)):
             if data.response.reply is evidence.Reply.ACCEPTED:
@@ -245,7 +248,7 @@ def _classify_stat(stat: evidence.StatResult, expected: ExpectedFile | None) -> 
 
 
 def contradicts(job: ExportJob, event: ExportAttemptEvent, record: evidence.Evidence) -> bool:
-    """Return whether late evidence contradicts an export's recorded outcome.
+    """Return whether evidence that arrived after an export's outcome was recorded contradicts that outcome.
 
     Any sign of delivery by a superseded attempt is a contradiction. The later absence of a file is not a contradiction,
     because partners remove the files that they collect.

@@ -1,4 +1,4 @@
-"""Reads the bitmap that records which contacts an export's file contained (I14)."""
+"""Reads the bitmap that records which contacts an export's file contained (invariant I14)."""
 
 from itertools import islice
 

@@ -16,7 +16,7 @@ from exports.queries.keyset import Keyset
 from exports.states import Status
 
 NEWEST_FIRST = Keyset(("created_at", "id"))
-"""The indexed order of export lists."""
+"""The sort order of export lists, which a database index supports."""
 MAX_MATCHES = 100
 """The maximum number of exports that one ID, key or file name can match."""
 
@@ -131,7 +131,10 @@ def _find_originals(keys: set[str], scope: TenantScope) -> set[UUID]:
 
 
 def _find_by_file_name(name: str, scope: TenantScope) -> set[UUID]:
-    """Return the IDs of exports with this file name. Only names without a delivery key are indexed."""
+    """Return the IDs of the exports with this file name.
+
+    File names that contain the export's delivery key are not searched, because the index excludes them.
+    """
     has_no_key = Func(
         "delivery_key",
         "expected_file_name",

@@ -30,14 +30,17 @@ from exports.queries.exports import as_uuid
 from exports.states import EventKind, Status
 
 MAX_HISTORY_ROWS = 1_000
-"""The number of rows read from each table for each export, newest first."""
+"""The maximum number of rows loaded from each history table for one export. The newest rows are kept."""
 
 
 Row = TypeVar("Row", bound=Model)
 
 
 class History:
-    """One export's records, oldest first. Records that lists do not need are loaded lazily."""
+    """The database records about one export, oldest first.
+
+    Only the records needed by list pages are loaded in advance. The rest are loaded on first access.
+    """
 
     def __init__(
         self,
@@ -69,17 +72,17 @@ class History:
 
     @property
     def stop_request(self) -> CancellationRequest | None:
-        """The export's first stop request, if any."""
+        """The first request to stop the export while it was running, if any."""
         return self._cancellation(self.job.stop_request_id)
 
     @property
     def cancellation(self) -> CancellationRequest | None:
-        """The request that cancelled the export while it waited."""
+        """The cancellation request that cancelled the export while it was queued, if any."""
         return self._cancellation(self.job.cancellation_request_id)
 
     @property
     def since(self) -> datetime:
-        """When the export reached its status."""
+        """The time at which the export entered its current status."""
         if self.job.status == Status.REJECTED and self.rejections:
             return self.rejections[-1].recorded_at
         if self.job.status == Status.CANCELED and self.cancellation is not None:
@@ -99,13 +102,13 @@ class History:
 
     @cached_property
     def terms(self) -> list[TermsChange]:
-        """The changes of the export's destination."""
+        """The records of changes to the export's destination."""
         rows = TermsChange.objects.select_related("from_destination", "to_destination").filter(job_id=self.job.id)
         return _newest(rows, "version")
 
     @cached_property
     def dismissals(self) -> list[Dismissal]:
-        """The export's dismissals and their reversals."""
+        """The records of the export being dismissed from "Needs attention" or restored to that list."""
         return _newest(Dismissal.objects.filter(job_id=self.job.id), "id")
 
     @property
@@ -119,12 +122,12 @@ class History:
 
     @property
     def dismissal(self) -> Dismissal | None:
-        """The dismissal in force, if any."""
+        """The record that currently dismisses the export from "Needs attention", if any."""
         return self.dismissals[-1] if self.dismissals and not self.dismissals[-1].is_undone else None
 
     @property
     def replacement(self) -> ExportJob | None:
-        """Another replacement with the same delivery key, if it is in progress or may have been delivered."""
+        """Another export that replaces the same original and is in progress or may have been delivered, if any."""
         unsent = {Status.CANCELED, Status.STOPPED, Status.REJECTED, Status.FAILED}
         return next((job for job in self.related if job.replaces_job_id and job.status not in unsent), None)
 
@@ -152,7 +155,7 @@ class History:
 
     @cached_property
     def file(self) -> AuthorizedFile | None:
-        """The row counts of the current attempt's authorized file."""
+        """The record of the file that the current attempt was authorized to deliver, including its row counts."""
         return AuthorizedFile.objects.filter(attempt_id=self.job.attempt_id).first() if self.job.attempt_id else None
 
     @cached_property
@@ -162,7 +165,7 @@ class History:
 
     @cached_property
     def holds(self) -> list[Hold]:
-        """The holds of any scope that applied while the export was queued."""
+        """The holds that applied while the export was queued, including partner, tenant and global holds."""
         until = Q(created_at__lt=self.waited_until) if self.waited_until else Q()
         waited = Q(ended_at=None) | Q(ended_at__gt=self.job.created_at)
         held = Hold.objects.select_related("tenant", "destination").filter(until, waited)
@@ -178,7 +181,7 @@ class History:
 
     @cached_property
     def contract_version(self) -> DestinationContract | None:
-        """The contract version under which the current attempt was claimed."""
+        """The contract version that applied when a worker claimed the export for its current attempt."""
         claimed = [as_uuid(event.detail or "") for event in self.attempt_events if event.kind == EventKind.CLAIMED]
         return DestinationContract.objects.select_related("decision").filter(id__in=list(filter(None, claimed))).first()
 
@@ -194,7 +197,7 @@ def load_histories(jobs: Iterable[ExportJob]) -> dict[UUID, History]:
 
 
 def prefetch_attempts(histories: Iterable[History]) -> None:
-    """Load `file` and `progress` of many histories in two queries."""
+    """Load the `file` and `progress` attributes of many `History` objects in two queries."""
     by_attempt = {history.job.attempt_id: history for history in histories if history.job.attempt_id}
     files = AuthorizedFile.objects.in_bulk(by_attempt)
     progress = AttemptProgress.objects.in_bulk(by_attempt)

@@ -1,4 +1,4 @@
-"""Finds the holds and policy decisions that keep exports queued (I5)."""
+"""Finds the holds and policy decisions that keep exports queued (invariant I5)."""
 
 import logging
 from collections.abc import Iterable
@@ -19,7 +19,7 @@ logger = logging.getLogger(__name__)
 
 
 class Scope(StrEnum):
-    """The extent of a hold, from narrowest to widest."""
+    """What a hold applies to. The members are ordered from narrowest to widest."""
 
     EXPORT = "export"
     DESTINATION = "destination"
@@ -29,7 +29,10 @@ class Scope(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class ActiveHold:
-    """The hold that applies to an export. A policy hold is not stored, so it has no `id`, `since` or `cause`."""
+    """A hold that currently keeps an export waiting.
+
+    A hold imposed by the export policy is not stored in the database, so it has no `id`, `since` or `cause`.
+    """
 
     id: UUID | None
     scope: Scope
@@ -42,12 +45,15 @@ class ActiveHold:
 
     @property
     def is_full(self) -> bool:
-        """Whether the export only waits for the destination's concurrency limit."""
+        """Whether the export is waiting only because the destination has reached its concurrency limit."""
         return self.cause == HoldCause.FULL
 
 
 _PARTNER_ERRORS: Final = (HoldCause.REFUSED, HoldCause.UNREACHABLE)
-"""The hold causes that indicate an error at the partner. They also explain why an authorized delivery is stalled."""
+"""The hold causes that indicate an error at the partner's server.
+
+Holds with these causes are also used to explain why a delivery has stalled after authorization.
+"""
 _HOLDS: Final = """
     SELECT h.*, j.id AS held
     FROM unnest(%(ids)s::uuid[], %(versions)s::int[], %(destinations)s::uuid[], %(tenants)s::uuid[])
@@ -126,7 +132,10 @@ def find_hold(job: ExportJob) -> tuple[ActiveHold | None, tuple[str, ...]]:
 
 
 def _evaluate_policy(job: ExportJob) -> policy.Decision | None:
-    """Return the policy's decision. The built-in policy is checked only for rejections, without a query."""
+    """Return the export policy's decision on an export.
+
+    For the built-in policy, only the rejection rules are evaluated, which requires no database query.
+    """
     try:
         configured = policy.get_policy()
         if type(configured) is not policy.BuiltInPolicy:
@@ -151,7 +160,7 @@ def filter_holds(holds: QuerySet[Hold], scope: TenantScope) -> QuerySet[Hold]:
 
 
 def scope_of(hold: Hold) -> Scope:
-    """Return whether a hold applies to an export, a destination, a tenant or everything."""
+    """Return a hold's scope: one export, one destination, one tenant or all exports."""
     if hold.job_id is not None:
         return Scope.EXPORT
     if hold.destination_id is not None:

@@ -82,7 +82,7 @@ class Keyset:
         )
 
     def _build_condition(self, position: _Position) -> Q:
-        """Return a condition that matches the rows after a position.
+        """Return a filter condition that matches the rows after a cursor position.
 
         It includes a range on the first column, so that PostgreSQL can use an index scan.
         """

@@ -24,7 +24,10 @@ NO_RECEIPT: Final = "There is no receipt, because no delivery was authorized for
 
 
 class ReceiptFileSerializer(_Serializer):
-    """The file as it was authorized. Size and hash cover the uploaded bytes, after compression and encryption."""
+    """The file that was authorized for delivery.
+
+    The size and hash describe the uploaded bytes, after compression and encryption.
+    """
 
     name = serializers.CharField(source="job.expected_file_name")
     bytes = serializers.IntegerField(source="job.expected_file_bytes")
@@ -60,7 +63,7 @@ class ReceiptContractSerializer(_Serializer):
 
 
 class ReceiptRecordSerializer(_Serializer):
-    """One piece of evidence or one decision."""
+    """An entry in a delivery receipt: either a piece of delivery evidence or a user's decision on the outcome."""
 
     at = serializers.DateTimeField(format=None)
     by = serializers.CharField(allow_null=True)
@@ -69,7 +72,10 @@ class ReceiptRecordSerializer(_Serializer):
 
 
 class ReceiptSerializer(_Serializer):
-    """What was sent, where and when, with the evidence and approvals. Only the status Completed confirms delivery."""
+    """A delivery receipt, which records what was sent, where and when, with the evidence and approvals.
+
+    The receipt confirms delivery only if its status is `Completed`.
+    """
 
     export_id = serializers.UUIDField(source="job.id")
     delivery_key = serializers.CharField(source="job.delivery_key")
@@ -94,7 +100,10 @@ class ReceiptSerializer(_Serializer):
 
 
 def build_receipt(history: History) -> dict[str, Any] | None:
-    """Return the data of `ReceiptSerializer`, with times as UTC datetimes, or None if no delivery was authorized."""
+    """Return an export's delivery receipt, or None if delivery was never authorized.
+
+    The receipt has the structure of `ReceiptSerializer`, with times as UTC datetimes.
+    """
     job = history.job
     if job.delivery_authorized_at is None:
         return None

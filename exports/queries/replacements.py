@@ -1,4 +1,4 @@
-"""Checks whether the recorded evidence proves that a replacement cannot cause a duplicate delivery (I8)."""
+"""Checks whether the evidence rules out a duplicate delivery if an export is replaced (invariant I8)."""
 
 from collections.abc import Collection
 from typing import Final
@@ -18,9 +18,9 @@ _UNSENT: Final = {Conclusion.NOT_DELIVERED, Conclusion.FINAL_NAME_OCCUPIED}
 
 
 def is_proven_unsent(original_ids: Collection[UUID]) -> bool:
-    """Return whether the evidence proves that neither these originals nor their replacements published a file.
+    """Return whether the evidence proves that the given exports and their replacements published no file.
 
-    The status Failed is not enough: a user may have recorded it without proof, or later evidence may contradict it.
+    The status `Failed` is not enough: a user may have recorded it without proof, or later evidence may contradict it.
     """
     same_keys = Q(any_of("id", original_ids)) | Q(any_of("replaces_job_id", original_ids))
     authorized = ExportJob.objects.filter(same_keys, delivery_authorized_at__isnull=False)

@@ -28,7 +28,7 @@ from exports.states import EventKind, Status, derive_delivery_key
 
 UNFINISHED = (Status.QUEUED, Status.RUNNING, Status.DELIVERING)
 MAX_LOST_DAYS = 14
-"""The maximum number of days before a rewind whose daily sequence numbers are reviewed.
+"""The maximum number of past days for which the rewind review asks for daily file sequence numbers.
 
 Each day adds one form field per partner.
 """
@@ -40,10 +40,10 @@ def find_scanned_destinations() -> QuerySet[Destination]:
 
 
 def list_possible_versions(destination: Destination, rewind: DatabaseRewind) -> list[DestinationContract]:
-    """Return the contract versions under which files may have been sent in the lost period, newest first.
+    """Return the contract versions that may have been used in the period lost by a database rewind, newest first.
 
-    These are the proposed version, whose approval may have been lost, every version that has been active since the
-    period began, and the versions under which unfinished exports were claimed.
+    These include every version that has been active since the period began, and the versions under which unfinished
+    exports were claimed. A proposed version is also included, because its approval may have been lost.
     """
     versions = load_versions(destination)
     possible = {versions.proposed}
@@ -62,7 +62,8 @@ def list_possible_versions(destination: Destination, rewind: DatabaseRewind) -> 
 def list_missed_runs(schedule: Schedule, rewind: DatabaseRewind) -> list[datetime]:
     """Return the times of the schedule's missed runs, oldest first.
 
-    A run was missed if it was due before the freeze and is not recorded.
+    A run was missed if it was due before the database rewind stopped all exports, but the database has no record of the
+    run.
     """
     first = schedule.next_run_at
     if first is None or first > rewind.detected_at:
@@ -74,7 +75,7 @@ def list_missed_runs(schedule: Schedule, rewind: DatabaseRewind) -> list[datetim
 
 @dataclass(frozen=True)
 class PartnerState:
-    """A destination with its current contract and the scan of its server."""
+    """A destination under review after a database rewind, with its current contract and the scan of its server."""
 
     destination: Destination
     contract: Contract | None
@@ -83,12 +84,15 @@ class PartnerState:
 
     @property
     def is_scan_pending(self) -> bool:
-        """Whether the review is waiting for a scan of this server."""
+        """Whether the rewind review is still waiting for the list of files on this partner's server."""
         return self.is_scanned and (self.scan is None or self.scan.finished_at is None)
 
     @cached_property
     def files(self) -> dict[str, ParsedName]:
-        """Maps each file name found on the server to its parsed parts. The newest matching name pattern is used."""
+        """Maps each file name on the partner's server to the values parsed from that name.
+
+        If several file name patterns match, the newest pattern is used.
+        """
         if self.scan is None or not self.scan.files:
             return {}
         files = dict.fromkeys(self.scan.files, ParsedName(key=None, day=None, number=None))
@@ -99,13 +103,16 @@ class PartnerState:
 
     @property
     def has_unattributed_files(self) -> bool:
-        """Whether the server has files whose names do not identify an export."""
+        """Whether the partner's server has files that cannot be matched to an export by name."""
         return any(parsed.key is None for parsed in self.files.values())
 
 
 @dataclass(frozen=True)
 class ReviewItem:
-    """An unfinished export (`job`), or a missed run of a schedule (`schedule`). Either may already have been sent."""
+    """An item that needs review because its file may have been sent before a database rewind.
+
+    The item is either an unfinished export (`job`) or a missed run of a schedule (`schedule`).
+    """
 
     export_id: UUID
     partner: PartnerState
@@ -115,13 +122,13 @@ class ReviewItem:
 
     @cached_property
     def file(self) -> str | None:
-        """The name of this item's file, if it was found at the partner."""
+        """The name of the file found on the partner's server for this export or missed run, if any."""
         key = self.job.delivery_key if self.job else derive_delivery_key(self.export_id)
         return self.partner.scan.find_file(key) if self.partner.scan else None
 
     @property
     def is_absent(self) -> bool:
-        """Whether a complete scan shows that this item's file is not on the partner's server."""
+        """Whether a complete scan of the partner's server found no file for this export or missed run."""
         scan = self.partner.scan
         is_complete = scan is not None and scan.finished_at is not None and not scan.error
         return is_complete and not self.file and not self.partner.has_unattributed_files
@@ -144,12 +151,15 @@ class NumberSequence:
 
     @property
     def min_next_number(self) -> int:
-        """The lowest number that is not known to have been used."""
+        """The lowest allowed next sequence number: one more than the highest in the database or on the server."""
         return max(self.highest_recorded, self.highest_found) + 1
 
 
 class Review:
-    """The state of a rewind's review, across all tenants. Each attribute is read from the database once."""
+    """The state of the review that follows a database rewind, across all tenants.
+
+    Each attribute is read from the database only once.
+    """
 
     def __init__(self, rewind: DatabaseRewind) -> None:
         self.rewind = rewind
@@ -177,17 +187,17 @@ class Review:
 
     @cached_property
     def undecided(self) -> list[ReviewItem]:
-        """The exports and missed runs that block the end of the freeze, oldest first."""
+        """The exports and missed runs that need a decision before exporting can resume, oldest first."""
         return sorted([*self._find_undecided_exports(), *self._find_missed_runs()], key=lambda item: item.due_at)
 
     @cached_property
     def sequences(self) -> list[NumberSequence]:
-        """The sequences that the next files will take their numbers from."""
+        """The sequences that supply the numbers in future file names."""
         return [sequence for partner in self.partners.values() for sequence in self._find_sequences(partner)]
 
     @property
     def delta_destinations(self) -> list[Destination]:
-        """The destinations whose baselines are reset when the review ends."""
+        """The destinations that receive delta files. Their delta baselines are reset when the review ends."""
         return [each.destination for each in self.partners.values() if each.contract and each.contract.only_changes]
 
     def _find_undecided_exports(self) -> Iterator[ReviewItem]:

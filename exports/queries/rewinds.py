@@ -1,4 +1,7 @@
-"""The open database rewind, and the gaps that rewinds leave in the disclosure records (I14)."""
+"""Queries about database rewinds (restores or failovers that lost committed data).
+
+They find the rewind that awaits review, and the periods for which disclosure records may be missing (invariant I14).
+"""
 
 from dataclasses import dataclass
 from datetime import datetime
@@ -8,15 +11,15 @@ from exports.models import DatabaseRewind, RewindScan
 
 
 def find_open_rewind() -> DatabaseRewind | None:
-    """Return the rewind that is waiting for review. There is at most one."""
+    """Return the database rewind that awaits review, if any. Only one rewind can be open at a time."""
     return DatabaseRewind.objects.filter(hold__ended_at=None).first()
 
 
 @dataclass(frozen=True, slots=True)
 class DisclosureGap:
-    """A period in which exports may have been sent without a surviving record.
+    """A period in which files may have been sent, but whose records were lost in a database rewind.
 
-    `scans` lists the scans that found files at the tenant's partners.
+    `scans` lists the server scans that found files at the tenant's partners.
     """
 
     start: datetime
@@ -25,7 +28,10 @@ class DisclosureGap:
 
 
 def find_disclosure_gaps(tenant_id: UUID) -> list[DisclosureGap]:
-    """Return every gap, newest first. The content of the files is unknown, so they may contain any contact."""
+    """Return the periods whose disclosure records may have been lost in a database rewind, newest first.
+
+    There is no record of what the files sent in these periods contained, so they may include any contact.
+    """
     with_files = RewindScan.objects.filter(destination__tenant_id=tenant_id).exclude(files=[])
     scans = with_files.select_related("destination").order_by("destination__name")
     return [

@@ -1,4 +1,4 @@
-"""Facts about exports that are stored outside the job row."""
+"""Loads the export details that are stored outside the `ExportJob` table."""
 
 from collections.abc import Sequence
 from typing import Any, Final
@@ -39,7 +39,7 @@ def attach_summaries(jobs: Sequence[Any]) -> None:
 
 
 class SelectionSerializer(serializers.Serializer[Selection]):
-    """How an export is narrowed, in addition to the filter of its contract."""
+    """The selection that narrows an export's contacts beyond the contract's filter."""
 
     conditions = serializers.ListField(child=serializers.DictField())
     listed_count = serializers.SerializerMethodField(help_text="Contacts in the ID list; null without a list.")
@@ -47,5 +47,5 @@ class SelectionSerializer(serializers.Serializer[Selection]):
     erased_count = serializers.IntegerField(help_text="Listed contacts and condition values erased since.")
 
     def get_listed_count(self, selection: Selection) -> int | None:
-        """Return the length of the ID list."""
+        """Return the number of contact IDs that the selection lists."""
         return None if selection.numbers is None else len(selection.numbers)

@@ -86,13 +86,16 @@ def status_bars(statuses: list[str]) -> dict[str, Any]:
 
 @register.inclusion_tag("components/stat.html")
 def stat(label: str, value: int | str | None, url: str = "") -> dict[str, Any]:
-    """Render a key number inside a `<div class="stats">`."""
+    """Render one labelled statistic. Use this tag inside a `<div class="stats">`."""
     return {"label": label, "value": number(value), "url": url}
 
 
 @register.inclusion_tag("components/field.html")
 def field(bound_field: forms.BoundField, *, compact: bool = False, hides_optional: bool = False) -> dict[str, Any]:
-    """Render a field with its label, errors and help. `compact` shows label and help to screen readers only."""
+    """Render a form field with its label, errors and help text.
+
+    If `compact` is true, the label and help text are available only to screen readers.
+    """
     return {"field": bound_field, "compact": compact, "hides_optional": hides_optional}
 
 
@@ -133,5 +136,8 @@ def pagination(context: template.RequestContext, page: Page) -> dict[str, Any]:
 
 @register.inclusion_tag("components/tenant_input.html", takes_context=True)
 def tenant_input(context: template.RequestContext) -> dict[str, Any]:
-    """Store the selected tenant in a form, so that switching tenants in another tab does not affect the form."""
+    """Render a hidden input that holds the selected tenant.
+
+    The form then keeps its tenant even if the user switches tenants in another browser tab.
+    """
     return {"name": TENANT_FIELD, "tenant": selected_tenant(context.request)}

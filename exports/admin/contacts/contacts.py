@@ -1,4 +1,7 @@
-"""Contact search and the page of one contact. Every view is logged, without any of the contact's values."""
+"""Pages for searching contacts and viewing one contact.
+
+Every access is logged. The log contains no contact values.
+"""
 
 import logging
 from functools import cached_property
@@ -34,7 +37,7 @@ class ContactListView(ConsoleView):
     title = gettext_lazy("Contacts")
 
     def post(self, request: HttpRequest) -> HttpResponse:
-        """Search. The text is posted to keep names and addresses out of URLs and access logs."""
+        """Search for contacts. The search uses POST to keep names and addresses out of URLs and access logs."""
         reject_null_characters(request.POST)
         return self.get(request)
 
@@ -76,7 +79,10 @@ class ContactView(ConsoleView):
         return [(_("Contacts"), reverse("admin:exports_contact_changelist"))]
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the contact's values, the requests that suppress it, and its disclosure records to the context."""
+        """Add the contact's values and disclosure records to the context.
+
+        Also add the privacy requests that keep the contact out of exports.
+        """
         contact = self.contact
         fields = get_fields(contact.tenant_id).values()
         values = [(field, contact.get_original(field), contact.get_normalized(field)) for field in fields]

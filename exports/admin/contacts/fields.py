@@ -24,7 +24,7 @@ from exports.states import FieldType
 
 
 class FieldForm(forms.Form):
-    """A field's definition."""
+    """The form that defines a contact field."""
 
     label = forms.CharField(label=gettext_lazy("Label"), max_length=100)
     key = forms.CharField(
@@ -34,11 +34,14 @@ class FieldForm(forms.Form):
 
 
 class ConvertibleFieldForm(ParseForm, FieldForm):
-    """A field's definition, and the conventions for parsing its values if the type changes."""
+    """The form for editing a contact field.
+
+    It includes the options for parsing the existing values if the field's type changes.
+    """
 
 
 class FieldListView(ConsoleView):
-    """Lists a tenant's fields."""
+    """The page that lists a tenant's contact fields."""
 
     permission_required = "exports.view_contactfield"
     template_name = "admin/exports/contacts/fields.html"
@@ -50,13 +53,13 @@ class FieldListView(ConsoleView):
 
 
 class FieldFormView(ConsoleFormView):
-    """Adds a field, or changes the field identified by the URL."""
+    """The page that adds a contact field, or edits the field identified by the URL."""
 
     permission_required = "exports.change_contactfield"
 
     @cached_property
     def field(self) -> ContactField | None:
-        """The field to change, or None to add a field."""
+        """The contact field being edited, or None if a field is being added."""
         fields = tenant_scope(self.request).narrow(ContactField.objects.all())
         return get_object_or_404(fields, id=self.kwargs["pk"]) if self.kwargs else None
 
@@ -73,7 +76,7 @@ class FieldFormView(ConsoleFormView):
         return forms.model_to_dict(self.field) if self.field else {}
 
     def get_form(self, _form_class: Any = None) -> FieldForm:
-        """Lock the key and type of a field that a contract uses."""
+        """Return the form. If a contract uses the contact field, the field's key and type are read-only."""
         form = FieldForm(**self.get_form_kwargs())
         if self.field is None:
             return form
@@ -146,7 +149,7 @@ class DeleteFieldView(ConsoleFormView):
         return [(_("Fields"), reverse("admin:fields"))]
 
     def form_valid(self, form: forms.Form) -> HttpResponse:
-        """Queue the preview, unless the field is in use."""
+        """Queue a preview of the contact field's deletion. Show an error if the field is in use."""
         try:
             record = request_deletion(self.field, actor_name(self.request.user))
         except ContactDataError as error:

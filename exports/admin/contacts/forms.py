@@ -21,7 +21,7 @@ from exports.models import ContactImport, ImportMode
 from exports.states import FieldType
 
 NEW_FIELD: Final = "new:"
-"""The prefix of a mapping choice that adds a field. The field's type follows it."""
+"""The prefix of the choice values that map a column to a new contact field. The rest is the field's type."""
 SHOWN_EXAMPLES: Final = 3
 
 _DETECT: Final = ("", _("Detect automatically"))
@@ -50,7 +50,7 @@ class UploadForm(forms.Form):
     header_line = forms.IntegerField(label=_("Line of the header"), min_value=1, required=False)
 
     def clean(self) -> None:
-        """Read the header and the first rows."""
+        """Validate the uploaded file by reading its header and first rows."""
         if self.errors:
             return
         layout = {name: self.cleaned_data[name] or None for name in ("encoding", "delimiter", "header_line")}
@@ -62,7 +62,7 @@ class UploadForm(forms.Form):
 
 
 class ParseForm(forms.Form):
-    """The date format, number format and default country for parsing values."""
+    """The form for the date format, number format and default country used to parse contact values."""
 
     date_order = forms.ChoiceField(
         label=_("Date format"),
@@ -84,12 +84,15 @@ class ParseForm(forms.Form):
     )
 
     def get_parse_settings(self) -> dict[str, Any]:
-        """Return the chosen conventions as arguments of ImportSettings."""
+        """Return the chosen parsing options as keyword arguments for `ImportSettings`."""
         return {name: self.cleaned_data[name] for name in PARSE_SETTINGS}
 
 
 class MappingForm(ParseForm):
-    """Maps each column of a paused import to a field. Validation sets the `settings` attribute."""
+    """The form that maps each column of a paused import to a contact field.
+
+    Validation sets the `settings` attribute.
+    """
 
     def __init__(self, record: ContactImport, **kwargs: Any) -> None:
         super().__init__(**kwargs)
@@ -118,7 +121,7 @@ class MappingForm(ParseForm):
         return NEW_FIELD + self.settings.field_types[key] if key in self.settings.field_types else key
 
     def list_columns(self) -> list[tuple[forms.BoundField, list[str]]]:
-        """Return each column's form field with a few of its distinct values."""
+        """Return the form field for each column of the import, with a few sample values from that column."""
         columns = []
         for index in range(len(self._header)):
             values = dict.fromkeys(row[index] for row in self._sample if row[index])
@@ -126,7 +129,7 @@ class MappingForm(ParseForm):
         return columns
 
     def clean(self) -> None:
-        """Build and validate the settings."""
+        """Build and validate the import settings from the chosen column mapping."""
         if self.errors:
             return
         targets = {name: self.cleaned_data[f"column_{index}"] for index, name in enumerate(self._header)}

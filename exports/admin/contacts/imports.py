@@ -1,4 +1,4 @@
-"""The import pages: upload, mapping, preview and result, and the history."""
+"""Pages for uploading, mapping and previewing a contact import, and for viewing past imports."""
 
 from collections.abc import Iterator
 from functools import cached_property
@@ -44,7 +44,7 @@ TONES: Final[dict[str, str]] = {
 
 
 class ImportSummary:
-    """An import as the console presents it."""
+    """The display data for one contact import."""
 
     def __init__(self, record: ContactImport) -> None:
         self.record = record
@@ -72,7 +72,7 @@ def list_import_problems(request: HttpRequest, scope: TenantScope) -> Iterator[A
 
 
 class ImportsMixin(ConsoleMixin):
-    """Provides the breadcrumbs and the requested import for pages in the Imports section."""
+    """A view mixin for the import pages. It adds breadcrumbs and loads the import identified by the URL."""
 
     kwargs: dict[str, Any]
 
@@ -108,7 +108,7 @@ class ImportListView(ConsoleView):
 
 
 class UploadView(ImportsMixin, ConsoleFormView):
-    """Receives a file. Nothing changes until its preview is confirmed."""
+    """The page for uploading a contact file. No contacts change until the user confirms the import's preview."""
 
     permission_required = "exports.add_contactimport"
     template_name = "admin/exports/contacts/upload.html"
@@ -119,7 +119,7 @@ class UploadView(ImportsMixin, ConsoleFormView):
         return _("Import contacts into {}").format(self.tenant)
 
     def form_valid(self, form: UploadForm) -> HttpResponse:
-        """Store the file and continue to the mapping."""
+        """Store the uploaded file and redirect to the page that maps its columns."""
         file = form.cleaned_data["file"]
         record = ContactImport(
             tenant=self.tenant,
@@ -137,7 +137,10 @@ class UploadView(ImportsMixin, ConsoleFormView):
 
 
 class MappingView(ImportsMixin, ConsoleFormView):
-    """Maps columns to fields. It shows sample values, so it also needs the permission to view contacts."""
+    """The page that maps an import's columns to contact fields.
+
+    It shows sample values, so the user also needs the permission to view contacts.
+    """
 
     permission_required = ("exports.add_contactimport", "exports.view_contact")
     template_name = "admin/exports/contacts/mapping.html"
@@ -163,7 +166,7 @@ class MappingView(ImportsMixin, ConsoleFormView):
         return {**super().get_form_kwargs(), "record": self.record}
 
     def form_valid(self, form: MappingForm) -> HttpResponse:
-        """Queue the preview."""
+        """Queue a preview of the import with the chosen column mapping."""
         if not request_preview(self.record, form.settings):
             messages.warning(self.request, _("The mapping of this import cannot be changed now."))
         return redirect("admin:import", self.record.id)

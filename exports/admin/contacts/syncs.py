@@ -34,7 +34,7 @@ Changing any of them requires the password again, so that the stored password is
 
 
 class SyncForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the type checker only
-    """A sync's server, query and schedule."""
+    """The form for a database sync's server, SQL query and schedule."""
 
     engine = forms.ChoiceField(label=_("Server type"), choices=DatabaseEngine.choices)
     host = forms.RegexField(
@@ -114,7 +114,10 @@ class SyncForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the type
 
 
 class SyncMixin(ImportsMixin):
-    """Provides the permission and the requested sync for the database sync pages."""
+    """A view mixin for the database sync pages.
+
+    It sets the required permission and loads the sync identified by the URL.
+    """
 
     permission_required = "exports.change_databasesync"
 
@@ -126,7 +129,7 @@ class SyncMixin(ImportsMixin):
 
 @method_decorator(sensitive_post_parameters("password"), name="dispatch")
 class SyncFormView(SyncMixin, ConsoleFormView):
-    """Adds or changes a sync."""
+    """The page that adds or edits a database sync."""
 
     form_class = SyncForm
 
@@ -154,7 +157,7 @@ class SyncFormView(SyncMixin, ConsoleFormView):
 
 
 class RunSyncView(SyncMixin, View):
-    """Runs a sync on demand."""
+    """The view that runs a database sync on demand."""
 
     def post(self, request: HttpRequest, **_kwargs: Any) -> HttpResponse:
         """Queue a run of the sync. If `review` is posted, the run pauses for the user to review the mapping."""
@@ -163,7 +166,7 @@ class RunSyncView(SyncMixin, View):
 
 
 class DeleteSyncView(SyncMixin, ConsoleFormView):
-    """Deletes a sync and its password. Its contacts and its history stay."""
+    """The page that deletes a database sync and its password. Imported contacts and past imports are kept."""
 
     form_class = forms.Form
     submit_label = _("Delete the sync and keep its contacts")

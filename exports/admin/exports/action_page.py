@@ -31,7 +31,7 @@ from exports.states import TERMINAL
 
 View = Callable[..., HttpResponseBase]
 ORDER = ("cancel", "terms", "reconcile", "replace", "again", "correct", "evidence", "dismiss")
-"""Action names, the most likely next step first."""
+"""The display order of the actions on an export. The most likely next action comes first."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -129,7 +129,7 @@ def export_url(job_id: UUID, page: str = "change", *args: object) -> str:
 
 
 def repeat_url(job: ExportJob) -> str:
-    """Return the New export page with this export's partner and selection filled in."""
+    """Return the URL of the "New export" page, prefilled with this export's partner and selection."""
     url = f"{reverse('admin:exports_exportjob_start')}?destination={job.destination_id}"
     selection_id = CreationRequest.objects.filter(job_id=job.id).values_list("selection_id", flat=True).first()
     return f"{url}&selection={selection_id}" if selection_id else url
@@ -171,7 +171,7 @@ def render_export_notice(
 def render_confirmation(
     request: HttpRequest, job: ExportJob, title: str, form: ActionForm, **context: Any
 ) -> TemplateResponse:
-    """Render a form's values for confirmation."""
+    """Render the page that asks the user to confirm the values entered in a form."""
     return render_export_page(request, job, "admin/exports/check.html", title, form=form, **context)
 
 

@@ -49,11 +49,11 @@ from exports.queries.exports import any_of, as_uuid, sort_by_urgency, visible_ex
 from exports.states import CancellationOutcome, Status
 
 MAX_SHOWN = 200
-"""The number of results on the page. The CSV download has all of them."""
+"""The maximum number of results shown on a bulk action's page. The CSV download has all results."""
 
 
 class ReasonForm(ActionForm):
-    """The reason, which is recorded for each export."""
+    """The form that asks for the reason for a bulk action. The reason is recorded for each export."""
 
     reason = long_text(gettext_lazy("Reason"), help_text=gettext_lazy("Shown in each export's timeline."))
     proposal: ClassVar[dict[str, Any]] = {}
@@ -107,12 +107,12 @@ RESULTS: dict[str, Promise] = {
     NOT_REPLACEABLE: gettext_lazy("Cannot be replaced; nothing was changed"),
 }
 SUCCESSFUL_OUTCOMES = (CancellationOutcome.CANCELED_WHILE_QUEUED, DISMISSED, REPLACED)
-"""Successful outcomes, which are listed last."""
+"""The outcomes that count as successful. A bulk action's page lists them last."""
 
 
 @require_POST
 def plan_view(request: HttpRequest) -> HttpResponseBase:
-    """Store the selected exports, or all that match the posted filter, as an unconfirmed bulk action."""
+    """Create an unconfirmed bulk action for the selected exports, or for all exports that match the posted filter."""
     kind = request.GET.get("kind", "")
     _check_permission(request, kind)
     chosen_by = None
@@ -148,7 +148,7 @@ def bulk_url(action_id: UUID, page: str = "bulk") -> str:
 
 @require_http_methods(["GET", "HEAD", "POST"])
 def bulk_view(request: HttpRequest, action_id: UUID) -> HttpResponseBase:
-    """Show and confirm the plan; after confirmation, show the progress."""
+    """Serve a bulk action's page, which shows the plan before confirmation and the progress afterwards."""
     action = _get_action_or_404(request, action_id)
     if request.method == "POST" or action.confirmed_at is None:
         _require_all_tenants(request, action)
@@ -259,7 +259,7 @@ class Result(NamedTuple):
 
 
 def _list_results(request: HttpRequest, action: BulkAction, limit: int | None = None) -> list[Result]:
-    """Return the results in the user's tenants. Those that may need a follow-up come first."""
+    """Return a bulk action's results for the exports of the user's tenants. Successful results come last."""
     items = tenant_scope(request).narrow(action.items.all(), "job__tenant_id")
     ordered = items.alias(is_done=Q(outcome__in=SUCCESSFUL_OUTCOMES, outcome__isnull=False)).order_by(
         "is_done", "outcome", "id"

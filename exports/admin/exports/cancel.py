@@ -1,4 +1,4 @@
-"""The cancel page and the page that shows a cancellation request's recorded outcome (I9)."""
+"""Pages for cancelling an export and viewing the recorded outcome of that request (invariant I9)."""
 
 from typing import Any, assert_never
 from uuid import UUID
@@ -48,7 +48,7 @@ TITLE = gettext_lazy("Cancel this export")
 
 
 class CancelForm(ActionForm):
-    """A cancellation request. A replay keeps the reason that was recorded first."""
+    """The form for cancelling an export. Submitting it again does not change the recorded reason."""
 
     request_id = hidden_uuid()
     reason = long_text(gettext_lazy("Reason"), required=False, help_text=gettext_lazy("Shown in the timeline."))
@@ -56,7 +56,7 @@ class CancelForm(ActionForm):
 
 @require_http_methods(["GET", "HEAD", "POST"])
 def cancel_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
-    """Show the form, or record the request and redirect to its outcome."""
+    """Show the cancellation form, or record the cancellation request and redirect to its outcome."""
     if request.method != "POST":
         return _render_form(request, job, CancelForm(initial={"request_id": request_id_for(request, "cancel", job.id)}))
     form = CancelForm(request.POST)

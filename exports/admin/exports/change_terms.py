@@ -1,4 +1,7 @@
-"""The page that changes a queued export's partner, with optimistic locking on its version (I1)."""
+"""The page that changes a queued export's partner.
+
+It uses optimistic locking on the export's version (invariant I1).
+"""
 
 from typing import Any, assert_never
 
@@ -45,7 +48,10 @@ TITLE = gettext_lazy("Change the partner")
 
 
 class TermsForm(ActionForm):
-    """The new partner, the reason, and the export version that the user saw."""
+    """The form that changes an export's partner.
+
+    It submits the new partner, the reason, and the version of the export that the user saw.
+    """
 
     expected_version = forms.IntegerField(
         widget=forms.HiddenInput(),
@@ -63,7 +69,7 @@ class TermsForm(ActionForm):
 
 @require_http_methods(["GET", "HEAD", "POST"])
 def terms_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
-    """Show the form or its confirmation page, or change the partner."""
+    """Serve the page that changes an export's partner, including the confirmation step."""
     enabled = Destination.objects.filter(tenant_id=job.tenant_id, is_enabled=True).order_by("name")
     # A replay names the export's current partner, so a POST must accept that partner too.
     partners = enabled if request.method == "POST" else enabled.exclude(id=job.destination_id)

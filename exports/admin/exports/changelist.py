@@ -59,7 +59,7 @@ CSV_COLUMNS: Final = {
     "sha256": "expected_file_sha256",
     "replaces": "replaces_job_id",
 }
-"""The ORM lookup of each CSV header."""
+"""Maps each header of the CSV download to the ORM lookup that supplies its values."""
 
 
 class ExportListView(ConsoleView):

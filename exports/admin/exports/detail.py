@@ -117,7 +117,10 @@ def _describe_content(history: History) -> dict[str, Any]:
 
 
 def _compare_with_previous(history: History) -> str:
-    """Return the change in rows since the partner's previous delivery, such as "+1.2%", or an empty string."""
+    """Return the change in row count since the partner's previous delivery, such as "+1.2%".
+
+    Return an empty string if the count is unchanged or cannot be compared.
+    """
     job = history.job
     if history.file is None or job.delivery_authorized_at is None or history.selection:
         return ""
@@ -155,7 +158,10 @@ def _to_text(value: object) -> str:
 
 @require_safe
 def receipt_view(request: HttpRequest, job_id: str) -> HttpResponse:
-    """Show the printable delivery receipt or, with `?format=json`, download the same document as the API returns."""
+    """Show the printable delivery receipt.
+
+    With `?format=json`, download the receipt in the API's JSON format instead.
+    """
     job = get_export_or_404(request, job_id)
     title = _("Delivery receipt")
     history = load_history(job)

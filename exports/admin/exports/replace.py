@@ -1,4 +1,4 @@
-"""The pages on which a named user replaces an export and records an overwrite agreement (I8)."""
+"""Pages for replacing an export and recording a partner's consent to overwriting a file (invariant I8)."""
 
 from typing import Any, assert_never
 from urllib.parse import urlencode
@@ -40,7 +40,10 @@ TITLE = gettext_lazy("Replace this export")
 
 @require_http_methods(["GET", "HEAD", "POST"])
 def replace_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
-    """Show the form, or create the replacement. If the export is itself a replacement, replace its original."""
+    """Show the replacement form, or create the replacement export.
+
+    If the given export is itself a replacement, the original export is replaced instead.
+    """
     original = action.find_original(job.tenant_id, job.id)
     assert original is not None, "an export that was found has an original"  # noqa: S101 - guaranteed by a foreign key
     history = load_history(original)
@@ -97,7 +100,10 @@ def _replace(request: HttpRequest, job: ExportJob, form: ReplaceForm) -> HttpRes
 
 
 def may_be_replaced(job: ExportJob) -> bool:
-    """Return whether the export's status allows a replacement. The statement checks again under the row lock."""
+    """Return whether the export's status allows a replacement.
+
+    The SQL statement that creates the replacement repeats this check under a row lock.
+    """
     return job.status == Status.OUTCOME_UNKNOWN or job.failure_reason in REPLACEABLE_FAILURES
 
 
@@ -139,7 +145,7 @@ def _describe_existing(request: HttpRequest, other_id: UUID | None) -> Notice:
 
 
 class AgreementForm(ActionForm):
-    """The partner's consent to overwriting a file."""
+    """The form that records a partner's consent to overwriting a file."""
 
     ref = short_text(gettext_lazy("Reference"), help_text=gettext_lazy("For example, a ticket number."))
     agreed_by = short_text(gettext_lazy("Who at the partner agreed?"), help_text=gettext_lazy("Name and role."))
@@ -149,7 +155,10 @@ class AgreementForm(ActionForm):
 
 @require_http_methods(["GET", "HEAD", "POST"])
 def agreement_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
-    """Record an overwrite agreement, and return to the replacement form with it selected."""
+    """Record a partner's consent to overwriting a file.
+
+    Then redirect to the replacement form, with the new agreement preselected.
+    """
     form = AgreementForm(posted_data(request))
     if form.is_valid():
         agreement = Agreement(

@@ -1,4 +1,7 @@
-"""The replacement form, which omits questions that the records already answer (I8)."""
+"""The form for replacing an export (invariant I8).
+
+The form omits any question that can be answered from the export's records.
+"""
 
 from collections.abc import Mapping
 from dataclasses import asdict
@@ -31,7 +34,7 @@ def _question(label: "StrOrPromise", help_text: "StrOrPromise") -> forms.ChoiceF
 
 
 class ReplaceForm(ActionForm):
-    """Asks for the reason for a replacement, and about the risk of a duplicate delivery.
+    """The form that asks why an export is being replaced, and whether its file could be delivered twice.
 
     If `is_unsent` is true, the records prove that nothing was sent, and the risk questions are omitted. `known` maps
     questions to the answers that the records already provide.
@@ -91,7 +94,7 @@ class ReplaceForm(ActionForm):
             self.fields["agreement"].widget = forms.HiddenInput()
 
     def clean(self) -> dict[str, Any]:
-        """Require a justification if an answer leaves the risk of a duplicate open."""
+        """Require a justification unless the answers rule out a duplicate delivery."""
         answers = None if self.errors else self.get_answers()
         if answers and not answers.why_nevertheless and (objections := list_objections(self.original, answers)):
             self.add_error(
@@ -100,7 +103,10 @@ class ReplaceForm(ActionForm):
         return self.cleaned_data
 
     def get_answers(self) -> Answers | None:
-        """Combine the user's answers with those derived from the records. Return None if nothing was sent."""
+        """Combine the user's answers to the risk questions with the answers derived from the export's records.
+
+        Return None if the records prove that no file was sent.
+        """
         if self.is_unsent:
             return None
         values = self.cleaned_data
@@ -117,7 +123,7 @@ class ReplaceForm(ActionForm):
 
     @property
     def proposal(self) -> dict[str, Any]:
-        """The answers and the agreement, in the format of `BulkActionItem.proposal`."""
+        """The answers to the risk questions and the chosen overwrite agreement, as in `BulkActionItem.proposal`."""
         answers = self.get_answers()
         return {"answers": asdict(answers) if answers else None, "agreement": self.cleaned_data["agreement"] or None}
 

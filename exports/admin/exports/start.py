@@ -41,7 +41,7 @@ from exports.states import TERMINAL, Status
 
 
 class StartForm(SelectionForm):
-    """A new export. `request_id` makes the submission idempotent."""
+    """The form that starts an export. `request_id` makes the submission idempotent."""
 
     request_id = hidden_uuid()
     not_before = forms.DateTimeField(
@@ -68,7 +68,7 @@ class StartForm(SelectionForm):
 
 
 class StartExportView(SelectionFormView):
-    """Collects the terms of an export, shows what would be sent, and creates it on confirmation."""
+    """The "New export" page. It previews what would be sent, and creates the export after confirmation."""
 
     permission_required = "exports.add_exportjob"
     template_name = "admin/exports/new_export.html"
@@ -91,7 +91,7 @@ class StartExportView(SelectionFormView):
         return get_object_or_404(selections, id=as_uuid(self.request.GET["selection"]))
 
     def form_valid(self, form: StartForm) -> HttpResponse:
-        """Show the review page, or create the export once that is confirmed."""
+        """Show the review page, or create the export if the user has already confirmed it."""
         partner = form.cleaned_data["destination"]
         if CONFIRMED in self.request.POST:
             return self._create(form, partner)
@@ -174,7 +174,7 @@ def run_again_view(request: HttpRequest, job: ExportJob) -> HttpResponse:
 
 @require_POST
 def send_now_view(request: HttpRequest, job: ExportJob) -> HttpResponse:
-    """Skip the rest of an export's wait for its start time."""
+    """Let an export start now instead of at its scheduled start time."""
     if not send_now(job, actor_name(request.user)):
         messages.warning(request, _("This export is no longer waiting for its start time."))
     return redirect(export_url(job.id))

@@ -19,7 +19,7 @@ from exports.states import HoldCause
 
 @dataclass(frozen=True, slots=True)
 class ExportRow:
-    """An export with its status. It may also have the label and URL of a suggested next action."""
+    """One row of an export list: the export, its status, and optionally a link to the suggested next action."""
 
     job: ExportJob
     history: History

@@ -29,7 +29,7 @@ class Entry:
 
     @property
     def by(self) -> str:
-        """The name of the user, API client or schedule; empty for our own processes."""
+        """The name of the user, API client or schedule that acted. It is empty for background processes."""
         return name_actor(self.actor) if self.actor.startswith(("user:", "client:", "schedule:")) else ""
 
 

@@ -1,4 +1,4 @@
-"""The form of a notification."""
+"""The form for adding or editing a notification."""
 
 from typing import Any, Final
 
@@ -16,13 +16,16 @@ from exports.notifications.messages import TEXTS
 from exports.states import FeedKind
 
 MANAGE_WEBHOOKS: Final = "exports.change_client"
-"""The permission needed for every channel other than the user's own email."""
+"""The permission to manage webhooks and chat channels. A user's own email notifications do not require it."""
 ROUTINE_KINDS: Final = (FeedKind.COMPLETED, FeedKind.CANCELED, FeedKind.STOPPED, FeedKind.PROPOSED)
 """The events that do not indicate a problem. The form preselects all other events."""
 
 
 class SubscriptionForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the type checker only
-    """A notification's events and recipient. Tenant and channel are fixed once the notification exists."""
+    """The form for a notification's events and recipient.
+
+    The tenant and channel of an existing notification cannot be changed.
+    """
 
     kinds = forms.MultipleChoiceField(
         label=gettext_lazy("Notify about"),

@@ -1,4 +1,4 @@
-"""Notifications: each user's own emails, and the webhooks and chat channels of a tenant."""
+"""Pages for managing a user's email notifications and a tenant's webhooks and chat channels."""
 
 from datetime import datetime, timedelta
 from functools import cached_property
@@ -45,7 +45,7 @@ def _get_title(kind: str) -> str:
 
 
 class AddSubscriptionView(ConsoleFormView):
-    """Creates a notification. Every role may subscribe to emails."""
+    """The page that creates a notification. Users of any role may subscribe to email notifications."""
 
     permission_required = "exports.view_exportjob"
     form_class = SubscriptionForm
@@ -75,7 +75,7 @@ class SubscriptionView(AddSubscriptionView):
 
     @cached_property
     def subscription(self) -> Subscription:
-        """The notification in the URL."""
+        """The notification identified by the URL."""
         return get_object_or_404(find_subscriptions(self.request), pk=self.kwargs["pk"])
 
     def get_title(self) -> str:
@@ -112,14 +112,14 @@ class SubscriptionView(AddSubscriptionView):
 
 
 class BaseWebhookView(ConsoleFormView):
-    """Confirms an action on a webhook."""
+    """The base class for pages that ask the user to confirm an action on a webhook."""
 
     permission_required = "exports.view_exportjob"
     form_class = forms.Form
 
     @cached_property
     def webhook(self) -> Subscription:
-        """The webhook in the URL."""
+        """The webhook identified by the URL."""
         return get_object_or_404(find_subscriptions(self.request), pk=self.kwargs["pk"], channel=Channel.WEBHOOK)
 
     def get_breadcrumbs(self) -> Breadcrumbs:
@@ -132,7 +132,7 @@ class BaseWebhookView(ConsoleFormView):
 
 @method_decorator(reauthentication_required, name="dispatch")
 class IssueSecretView(BaseWebhookView):
-    """Issues a signing secret and shows it once."""
+    """The page that issues a webhook's signing secret and shows the secret once."""
 
     title = gettext_lazy("Issue a signing secret")
     submit_label = gettext_lazy("Issue secret")
@@ -148,7 +148,7 @@ class IssueSecretView(BaseWebhookView):
         return super().get_context_data(effects=effects, **kwargs)
 
     def form_valid(self, form: forms.Form) -> HttpResponse:  # noqa: ARG002 - the framework's signature
-        """Issue the secret."""
+        """Issue the webhook's signing secret and show it once."""
         secret = issue_secret(self.webhook)
         audit(self.request, "Issued signing secret", self.webhook)
         return render_page(
@@ -178,7 +178,7 @@ class RedeliverView(BaseWebhookView):
         return _("Redeliver event {}: {}").format(self.event.number, _get_title(self.event.kind))
 
     def form_valid(self, form: forms.Form) -> HttpResponse:  # noqa: ARG002 - the framework's signature
-        """Queue the event."""
+        """Queue the event to be sent to the webhook again."""
         redeliver(self.webhook, self.event)
         audit(self.request, "Redelivered event", self.webhook, f"Event {self.event.number}.")
         messages.success(self.request, _("The event is queued for delivery."))
@@ -205,11 +205,11 @@ class SubscriptionAdmin(ConsoleAdmin):
         ]
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[Any]:
-        """Hide other users' emails."""
+        """Return the notifications that the user may see. Other users' email subscriptions are excluded."""
         return find_subscriptions(request)
 
     def has_view_permission(self, request: HttpRequest, obj: Any = None) -> bool:  # noqa: ARG002 - the framework's signature
-        """Allow every role."""
+        """Let users of any role view the notification list."""
         return request.user.has_perm("exports.view_exportjob")
 
     def list_links(self, request: HttpRequest) -> list[tuple[str, str]]:  # noqa: ARG002 - the base class's signature
@@ -218,12 +218,12 @@ class SubscriptionAdmin(ConsoleAdmin):
 
     @admin.display(description=gettext_lazy("channel"))
     def receiver(self, subscription: Subscription) -> str:
-        """Name the channel and its host."""
+        """Show where the notification is sent."""
         return str(subscription)
 
     @admin.display(description=gettext_lazy("events"))
     def about(self, subscription: Subscription) -> str:
-        """Name the partner or tenant, and the first events."""
+        """Show the notification's partner or tenant, followed by a truncated list of its event types."""
         events = Truncator(", ".join(map(_get_title, subscription.kinds))).chars(80)
         return f"{subscription.destination or subscription.tenant}: {events}"
 

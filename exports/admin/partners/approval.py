@@ -37,7 +37,10 @@ from exports.states import Approval, BaselineChoice
 REFRESH_SECONDS: Final = 2
 """How often the browser reloads the page during a connection test."""
 EXPECTED_START: Final = timedelta(seconds=30)
-"""A test normally starts within seconds. After this delay the page suggests a cause."""
+"""The time within which a connection test should start.
+
+If the test has not started by then, the page suggests a cause for the delay.
+"""
 
 _REFUSALS: Final = {
     ApprovalResult.DECIDED_BEFORE: "Another user has already decided on this version. Nothing was changed.",
@@ -53,7 +56,10 @@ _BASELINE_LABELS: Final = {
 
 
 class DecisionForm(ActionForm):
-    """The reason for approving or declining a version, and its effect on the delta baseline."""
+    """The form for approving or declining a contract version.
+
+    It asks for a reason and, where needed, how to treat the partner's delta baseline.
+    """
 
     reason = long_text("Reason", help_text="Saved permanently in the audit log.", rows=2)
 
@@ -71,7 +77,7 @@ class DecisionForm(ActionForm):
 
 
 class VersionView(PartnerMixin, ConsoleFormView):
-    """Shows a version. Its buttons submit `do=test`, `adapt`, `approve` or `decline`."""
+    """The page of one contract version. Its buttons set `do` to `test`, `adapt`, `approve` or `decline`."""
 
     permission_required = "exports.view_destinationcontract"
     template_name = "admin/exports/partner/version.html"
@@ -79,7 +85,7 @@ class VersionView(PartnerMixin, ConsoleFormView):
 
     @cached_property
     def version(self) -> DestinationContract:
-        """The version, checked against the user's tenants."""
+        """The contract version identified by the URL. It must belong to one of the user's tenants."""
         versions = DestinationContract.objects.select_related("destination__tenant", "decision")
         visible = tenant_scope(self.request).narrow(versions, "destination__tenant_id")
         return get_object_or_404(visible, id=self.kwargs["contract_id"])
@@ -101,7 +107,7 @@ class VersionView(PartnerMixin, ConsoleFormView):
 
     @property
     def is_proposed(self) -> bool:
-        """Whether the version awaits a decision."""
+        """Whether the contract version is waiting to be approved or declined."""
         return self.versions.proposed == self.version
 
     @property
@@ -125,7 +131,7 @@ class VersionView(PartnerMixin, ConsoleFormView):
 
     @cached_property
     def baseline_choices(self) -> tuple[BaselineChoice, ...]:
-        """The delta baseline options that the approver must choose from."""
+        """The approver's options for the delta baseline, from which the partner's next delta file is computed."""
         return list_baseline_choices(self.versions) if self.is_proposed and not self.needs_other_approver else ()
 
     def get_form_kwargs(self) -> dict[str, Any]:
@@ -163,14 +169,14 @@ class VersionView(PartnerMixin, ConsoleFormView):
         return context
 
     def get(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
-        """Show the page, and reload it while a test is running."""
+        """Show the contract version's page, which reloads automatically while a connection test is running."""
         response = super().get(request, *args, **kwargs)
         if self.is_testing:
             response["Refresh"] = str(REFRESH_SECONDS)
         return response
 
     def post(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
-        """Check the permission for the submitted button, and act on it."""
+        """Perform the action of the clicked button, after checking the user's permission."""
         version = self.version
         match request.POST.get("do"):
             case "test":
@@ -187,7 +193,7 @@ class VersionView(PartnerMixin, ConsoleFormView):
         raise BadRequest("Unknown action.")
 
     def form_valid(self, form: DecisionForm) -> HttpResponse:
-        """Record the decision."""
+        """Record that the contract version was approved or declined."""
         approves = self.request.POST["do"] == "approve"
         baseline = form.cleaned_data.get("baseline")
         result = decide_contract(

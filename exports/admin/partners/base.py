@@ -40,19 +40,19 @@ def version_url(version: DestinationContract) -> str:
 
 
 def get_breadcrumbs(destination: Destination | None = None) -> Breadcrumbs:
-    """Return the breadcrumbs up to the partner list, or up to one partner."""
+    """Return breadcrumbs that link to the partner list and, if a partner is given, to that partner."""
     own = [(destination.name, destination_url(destination))] if destination else []
     return [("Partners", reverse("admin:exports_destination_changelist")), *own]
 
 
 class PartnerMixin(ConsoleMixin):
-    """A page about the partner that the URL parameter `destination_id` identifies."""
+    """A view mixin that loads the partner identified by the URL parameter `destination_id`."""
 
     kwargs: dict[str, Any]
 
     @cached_property
     def destination(self) -> Destination:
-        """The partner, checked against the user's tenants."""
+        """The partner identified by the URL. It must belong to one of the user's tenants."""
         return find_destination(self.request, self.kwargs["destination_id"])
 
     @cached_property

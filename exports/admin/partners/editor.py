@@ -69,7 +69,7 @@ def offer_host_key(request: HttpRequest, draft: Draft) -> None:
 
 
 class EditorMixin(PartnerMixin):
-    """Provides the user's draft and the navigation between steps."""
+    """A view mixin for the contract editor. It loads the user's draft and provides the links between steps."""
 
     permission_required = "exports.add_destinationcontract"
     step: ClassVar[str]
@@ -95,11 +95,14 @@ class EditorMixin(PartnerMixin):
         return problems
 
     def get_query(self, contract: Contract) -> ContactQuery:
-        """Return the contract's selection from the tenant's contacts."""
+        """Return the query for the contacts that the contract selects."""
         return ContactQuery(self.destination.tenant_id, contract, self.contact_fields)
 
     def authorize_count(self, query: ContactQuery) -> str:
-        """Return the reason why the match count is hidden from the user, or an empty string if it may be shown."""
+        """Check whether the user may see the number of matching contacts.
+
+        Return an empty string if so, and otherwise the reason why the number is hidden.
+        """
         return authorize_count(current_user(self.request), query, find_contract(self.destination.active_contract_id))
 
     def get_title(self) -> str:
@@ -120,7 +123,7 @@ class EditorMixin(PartnerMixin):
 
 
 class StepView(EditorMixin, ConsoleView):
-    """One editing step. The submitted button decides what happens to the input.
+    """The base view for a step of the contract editor. The clicked button determines what happens to the input.
 
     - `preview` and `edit` (add, move or remove a row) render it again without saving.
     - `goto` saves it, valid or not, and opens another step or the partner's page.
@@ -136,7 +139,7 @@ class StepView(EditorMixin, ConsoleView):
         return self.render_form(self.get_form(self.draft.terms), self.draft.terms)
 
     def post(self, request: HttpRequest, **_: Any) -> HttpResponse:
-        """Handle one of the buttons."""
+        """Preview, edit or save the step's input, depending on the clicked button."""
         reject_null_characters(request.POST)
         form = self.get_form(self.draft.terms, request.POST)
         is_valid = form.is_valid()
@@ -163,7 +166,10 @@ class StepView(EditorMixin, ConsoleView):
         return False
 
     def get_preview(self, terms: dict[str, Any]) -> dict[str, Any]:
-        """Return the preview's context: `preview` or `problem`, plus `count` if the conditions are valid."""
+        """Return the template context for the file preview.
+
+        It contains either `preview` or `problem`. If the filter conditions are valid, it also contains `count`.
+        """
         context: dict[str, Any] = {"total": Contact.objects.filter(tenant=self.destination.tenant).count}
         show_contacts = self.request.user.has_perm("exports.view_contact")
         try:
@@ -187,14 +193,14 @@ class StepView(EditorMixin, ConsoleView):
         return context
 
     def render_form(self, form: StepForm, terms: dict[str, Any], status: int = 200) -> HttpResponse:
-        """Render the step with a preview of `terms`, which is computed only if the template shows it."""
+        """Render the editor step with a preview of `terms`. The preview is computed only if the template uses it."""
         live = SimpleLazyObject(lambda: self.get_preview(terms))
         return self.render_to_response(self.get_context_data(form=form, live=live), status=status)
 
 
 @method_decorator(sensitive_post_parameters(*SECRET_INPUTS), name="dispatch")
 class ConnectionStep(StepView):
-    """Step 1: the server and our credential."""
+    """Step 1 of the contract editor, which covers the SFTP server and the credential."""
 
     step = "contract"
     template_name = "admin/exports/partner/step_connection.html"
@@ -229,13 +235,13 @@ class ConnectionStep(StepView):
 
 
 class SelectionStep(StepView):
-    """Step 2: conditions and columns."""
+    """Step 2 of the contract editor, which covers the filter conditions and the file's columns."""
 
     step = "contract_selection"
     template_name = "admin/exports/partner/step_selection.html"
 
     def save(self, form: SelectionForm) -> bool:
-        """Apply a chosen preset or a pasted header row."""
+        """Save the step to the draft, filling in the columns from any chosen preset or pasted header row."""
         filled: dict[str, Any] = {}
         if preset := load_presets().get(form.cleaned_data.get("preset", "")):
             filled = preset.get_terms()
@@ -251,21 +257,27 @@ class SelectionStep(StepView):
 
 
 class FileStep(StepView):
-    """Step 3: the file's format and its delivery."""
+    """Step 3 of the contract editor, which covers the file's format and delivery."""
 
     step = "contract_file"
     template_name = "admin/exports/partner/step_file.html"
 
 
 class ProposalForm(ActionForm):
-    """The reason for a new version, and a fingerprint of the draft that its author reviewed."""
+    """The form that proposes a draft as a new contract version.
+
+    The hidden `fingerprint` field identifies the draft that the author reviewed.
+    """
 
     fingerprint = forms.CharField(widget=forms.HiddenInput)
     reason = long_text("Reason", help_text="Shown to the approver and saved with this version.", rows=2)
 
 
 class ReviewStep(EditorMixin, ConsoleFormView):
-    """Step 4: review the draft and propose it, which starts the connection test."""
+    """Step 4 of the contract editor, in which the user reviews and proposes the draft.
+
+    Proposing the draft starts the connection test.
+    """
 
     step = "contract_review"
     template_name = "admin/exports/partner/step_review.html"
@@ -296,7 +308,7 @@ class ReviewStep(EditorMixin, ConsoleFormView):
         }
 
     def post(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
-        """Open another step, or propose the draft."""
+        """Open another step of the contract editor, or propose the draft for approval."""
         if (target := request.POST.get("goto", "")) in (*STEPS, "change"):
             return redirect(destination_url(self.destination, target))
         if self.versions.base and not self.draft.record.changes:  # for example, after a double click
@@ -327,7 +339,10 @@ class DiscardDraftView(EditorMixin, View):
     """Deletes the user's draft."""
 
     def get(self, *_: Any, **__: Any) -> HttpResponse:
-        """Redirect to the partner's page. A GET request occurs when the user had to sign in again."""
+        """Redirect to the partner's page without discarding the draft.
+
+        This view receives a GET request when the user is redirected back after signing in again.
+        """
         return redirect(destination_url(self.destination))
 
     def post(self, request: HttpRequest, **_: Any) -> HttpResponse:

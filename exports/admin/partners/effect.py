@@ -1,4 +1,7 @@
-"""The effect of a contract change on what the partner receives, shown to its author and its approver."""
+"""Describes how a contract change affects the data that the partner receives.
+
+The description is shown to the author and the approver of the change.
+"""
 
 from uuid import UUID
 
@@ -15,7 +18,10 @@ from exports.files.source import ContactQuery
 def describe_effect(
     tenant_id: UUID, before: Contract | None, after: Contract, fields: Fields, *, show_counts: bool = True
 ) -> str:
-    """Summarize a change against the current contacts, such as "4 → 59 contacts (55 new); adds Street, Birthday"."""
+    """Summarize how a contract change would affect the exported data, based on the current contacts.
+
+    For example: "4 → 59 contacts (55 new); adds Street, Birthday".
+    """
     try:
         counts = _describe_selection(tenant_id, before, after, fields) if show_counts else "Counted once submitted"
     except SelectionError as error:
@@ -48,7 +54,7 @@ def _describe_selection(tenant_id: UUID, before: Contract | None, after: Contrac
 
 
 def _get_formats(contract: Contract, fields: Fields) -> dict[str, set[str]]:
-    """Return the formats in which each field is sent, by field label."""
+    """Map the label of each exported contact field to the formats in which the field is sent."""
     labels = [field.label for field in fields.values()]
     formats: dict[str, set[str]] = {}
     for column in contract.columns:

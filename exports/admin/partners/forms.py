@@ -34,7 +34,7 @@ class SecretTextarea(forms.Textarea):
     """A text area that never renders its value."""
 
     def format_value(self, value: Any) -> None:
-        """Omit the value, so that it is never rendered."""
+        """Omit the widget's value, so that the secret never appears in the HTML."""
 
 
 def make_input(name: str) -> forms.Field:
@@ -55,17 +55,18 @@ def make_input(name: str) -> forms.Field:
 
 
 class StepForm(forms.Form):
-    """The inputs and formsets for some groups of terms.
+    """The base form for one step of the contract editor. Each step edits some groups of contract terms.
 
-    `terms` is the JSON of the whole draft. Validation updates it with the submitted values, valid or not.
+    `terms` is the JSON of the whole draft. Validation copies the submitted values into `terms`, even if they are
+    invalid.
     """
 
     groups: ClassVar[dict[type[Terms], str]]
     """Maps each group of terms to the title of a collapsed section, which holds the group's less common terms."""
     main_terms: ClassVar[tuple[str, ...]] = ()
-    """The terms that are always visible."""
+    """The contract terms that are shown outside the collapsed sections."""
     custom_terms: ClassVar[tuple[str, ...]] = ()
-    """The terms for which a subclass provides the inputs."""
+    """The contract terms whose form fields are defined by a subclass instead of being generated."""
 
     def __init__(self, data: QueryDict | None, *, terms: dict[str, Any], contact_fields: Fields) -> None:
         super().__init__(data, initial=terms)
@@ -85,19 +86,19 @@ class StepForm(forms.Form):
 
     @property
     def main_inputs(self) -> list[forms.BoundField]:
-        """The inputs that are always visible."""
+        """The form fields that are shown outside the collapsed sections."""
         return [self[name] for name in self.main_terms]
 
     @property
     def sections(self) -> Iterator[tuple[str, list[forms.BoundField], bool]]:
-        """Each collapsed section's title and inputs, and whether it must be open to show an error."""
+        """The title and inputs of each collapsible section, and whether the section must be open to show an error."""
         collapsed = set(self.plain_terms) - set(self.main_terms)
         for group, title in self.groups.items():
             inputs = [self[name] for name in group.model_fields if name in collapsed]
             yield title, inputs, any(each.errors for each in inputs)
 
     def is_valid(self) -> bool:
-        """Validate the formsets as well."""
+        """Return whether the form and all its formsets are valid."""
         return super().is_valid() and all(formset.is_valid() for formset in self.formsets.values())
 
     def clean(self) -> None:
@@ -117,7 +118,10 @@ class StepForm(forms.Form):
 
 
 class ConnectionForm(StepForm):
-    """The server, its host keys and our credential. A credential is never rendered, even after an error."""
+    """The form for a partner's SFTP server, its host keys and the credential used to authenticate.
+
+    The credential is never rendered, even after a validation error.
+    """
 
     groups = {ConnectionTerms: "Connection test, timeout and contact"}
     main_terms = ("host", "port", "user", "folder")
@@ -210,7 +214,7 @@ class SelectionForm(StepForm):
 
 
 class FileForm(StepForm):
-    """The file's name and format, and how it is delivered."""
+    """The form for the export file's name, format and delivery options."""
 
     groups = {
         FileTerms: "Quoting, header and trailer records, encryption",

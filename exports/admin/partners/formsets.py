@@ -16,11 +16,14 @@ from exports.files.columns import FORMATS, get_column_field
 from exports.files.conditions import Fields
 
 _WITHOUT_FIELD: Final = {":constant": ColumnFormat.CONSTANT, ":change": ColumnFormat.CHANGE}
-"""Formats that the field picker offers in place of a field. No field key starts with a colon."""
+"""The column formats that need no contact field, keyed by their value in the field picker.
+
+The values start with a colon, so they cannot collide with the key of a contact field.
+"""
 
 
 class ColumnForm(RowForm):
-    """One column of the file."""
+    """The form for one column of the export file."""
 
     model = Column
     prefix_name = "columns"
@@ -58,13 +61,13 @@ class ColumnForm(RowForm):
         return row
 
     def check_record(self, record: Column) -> None:
-        """Check the format against the field's type."""
+        """Check that the column's format suits the type of its contact field."""
         if record.has_contact_data:
             get_column_field(record, self.contact_fields)
 
 
 class ControlFileForm(RowForm):
-    """One control file."""
+    """The form for one control file, which is published after the data file to mark it as complete."""
 
     model = ControlFile
     prefix_name = "control_files"
@@ -80,7 +83,10 @@ ControlFileFormSet = make_formset(ControlFileForm, MAX_CONTROL_FILES)
 
 
 def parse_header_row(line: str, fields: Fields) -> dict[str, Any]:
-    """Return the terms `columns` and `delimiter` for a partner's header row. Unrecognized headers get no field."""
+    """Derive the contract terms `columns` and `delimiter` from a pasted CSV header row.
+
+    If a header matches no contact field, the column's `field` is left empty.
+    """
     delimiter = max(Delimiter, key=line.count)
     headers = [header.strip() for header in next(csv.reader(line.splitlines(), delimiter=delimiter))]
     keys = match_headers(headers, fields, {})

@@ -18,7 +18,7 @@ from exports.sftp.connection import ConnectError
 
 
 class HostKeyForm(forms.Form):
-    """Records which key the user saw and how it was verified."""
+    """The form that records which host key the user saw and how the user verified it."""
 
     host_key = forms.CharField(widget=forms.HiddenInput)
     reason = forms.CharField(
@@ -44,7 +44,7 @@ class HostKeyView(PartnerMixin, ConsoleFormView):
 
     @cached_property
     def contract(self) -> Contract | None:
-        """The contract in force, if there is one."""
+        """The partner's active contract, if any."""
         return find_contract(self.destination.active_contract_id)
 
     @cached_property
@@ -80,7 +80,10 @@ class HostKeyView(PartnerMixin, ConsoleFormView):
         )
 
     def form_valid(self, form: HostKeyForm) -> HttpResponse:
-        """Propose the key if the server still presents it and no other version is waiting for approval."""
+        """Propose a contract version with the new host key.
+
+        The server must still present that key, and no other version may be waiting for approval.
+        """
         if self.contract and form.cleaned_data["host_key"] == self.server_key and self.versions.proposed is None:
             version = propose_contract(
                 self.destination,

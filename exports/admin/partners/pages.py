@@ -29,14 +29,14 @@ from exports.queries.keyset import Keyset
 from exports.states import Approval, HoldCause, Status
 
 MAX_RECENT: Final = 8
-"""The number of exports and of audit entries on a partner's page."""
+"""The maximum length of the export list and of the audit entry list on a partner's page."""
 _GROUP_TITLES: Final = ("Connection", "Contacts and columns", "File", "Delivery")
 _ALWAYS_SHOWN: Final = {"port", "filters", "file_name", "delimiter", "encoding", "pgp_keys", "publishing", "keep_days"}
 """The terms that a partner's page shows even when they have their default value."""
 
 
 def get_state(destination: Destination, *, is_held: bool) -> dict[str, str]:
-    """Return the label and tone of a partner's badge."""
+    """Return the label and color (`tone`) of a partner's status badge."""
     if not destination.is_enabled:
         return {"label": "Closed", "tone": "grey"}
     if destination.active_contract_id is None:
@@ -45,12 +45,12 @@ def get_state(destination: Destination, *, is_held: bool) -> dict[str, str]:
 
 
 def _find_holds(destination: Destination | OuterRef) -> QuerySet[Hold]:
-    """Return a partner's open holds, except for the routine wait for a free connection."""
+    """Return a partner's active holds, except those caused by the partner's concurrency limit."""
     return Hold.objects.filter(destination=destination, job_id=None, ended_at=None).exclude(cause=HoldCause.FULL)
 
 
 class PartnerView(PartnerMixin, ConsoleView):
-    """A partner's terms in force, health, schedules and recent exports."""
+    """The page that shows a partner's active contract, health, schedules and recent exports."""
 
     permission_required = "exports.view_destination"
     template_name = "admin/exports/partner/partner.html"
@@ -157,7 +157,7 @@ class DestinationAdmin(ConsoleAdmin):
 
 
 class DestinationContractAdmin(ConsoleAdmin):
-    """The versions of all contracts, newest first."""
+    """The admin list of all contract versions, newest first."""
 
     keyset = Keyset(("created_at", "id"))
     tenant_path = "destination__tenant_id"
@@ -175,7 +175,7 @@ class DestinationContractAdmin(ConsoleAdmin):
 
     @admin.display(description="decision")
     def outcome(self, version: DestinationContract) -> str | None:
-        """Show the decision, if there is one."""
+        """Show whether the contract version was approved or declined."""
         if (decision := get_decision(version)) is None:
             return None
         verb = "Approved" if decision.decision == Approval.CONFIRMED else "Declined"

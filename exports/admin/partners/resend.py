@@ -1,4 +1,4 @@
-"""Make a partner's next delta contain all contacts."""
+"""The page that makes a partner's next delta file include all contacts, changed or not."""
 
 from typing import Any
 
@@ -16,13 +16,13 @@ from exports.files.baseline import resend_all
 
 
 class ResendForm(ActionForm):
-    """The reason for resending all contacts."""
+    """The form that asks for the reason for resending all contacts."""
 
     reason = long_text("Reason", help_text="Saved permanently in the audit log.")
 
 
 class ResendView(PartnerMixin, ConsoleFormView):
-    """Marks the whole delta baseline for resending, without starting an export."""
+    """The page that makes a partner's next delta file include all contacts. It does not start an export."""
 
     permission_required = "exports.add_exportjob"
     form_class = ResendForm

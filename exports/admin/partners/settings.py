@@ -1,4 +1,4 @@
-"""Add a partner, rename it, and close or reopen it."""
+"""Pages that add, rename, close and reopen a partner."""
 
 import uuid
 from typing import Any, Final
@@ -28,7 +28,7 @@ MAX_NAME_LENGTH: Final = 200
 
 
 class AddPartnerForm(ActionForm):
-    """A partner's name and server. `destination_id` makes a repeated submission idempotent."""
+    """The form for a new partner's name and server. `destination_id` makes the submission idempotent."""
 
     destination_id = hidden_uuid()
     name = forms.CharField(label="Name", max_length=MAX_NAME_LENGTH)
@@ -59,7 +59,7 @@ class AddPartnerView(ConsoleFormView):
         return get_breadcrumbs()
 
     def get_initial(self) -> dict[str, Any]:
-        """Choose the new partner's ID."""
+        """Generate the new partner's ID as an initial form value."""
         return {"destination_id": uuid.uuid4()}
 
     def form_valid(self, form: AddPartnerForm) -> HttpResponse:
@@ -82,7 +82,7 @@ class AddPartnerView(ConsoleFormView):
 
 
 class SettingsForm(ActionForm):
-    """A partner's name and state, with the reason for the change."""
+    """The form that renames, closes or reopens a partner, and asks for the reason."""
 
     name = forms.CharField(label="Name", max_length=MAX_NAME_LENGTH)
     state = radio_choice("State", [(OPEN, "Open"), (CLOSED, "Closed: new and queued exports are rejected")])
@@ -90,7 +90,7 @@ class SettingsForm(ActionForm):
 
 
 class SettingsView(PartnerMixin, ConsoleFormView):
-    """Renames, closes or reopens a partner. Closing needs a confirmation."""
+    """The page that renames, closes or reopens a partner. Closing requires confirmation."""
 
     permission_required = "exports.change_destination"
     form_class = SettingsForm
@@ -100,7 +100,7 @@ class SettingsView(PartnerMixin, ConsoleFormView):
         return f"Settings of {self.destination.name}"
 
     def get_initial(self) -> dict[str, Any]:
-        """Start from the current settings."""
+        """Return the partner's current settings as the form's initial values."""
         return {"name": self.destination.name, "state": OPEN if self.destination.is_enabled else CLOSED}
 
     def form_valid(self, form: SettingsForm) -> HttpResponse:

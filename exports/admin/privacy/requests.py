@@ -31,7 +31,7 @@ MAX_ATTENTION_ITEMS: Final = 20
 
 
 def list_failed_notices(request: HttpRequest, scope: TenantScope) -> Iterator[AttentionItem]:
-    """Yield an attention item for each notice that could not be sent."""
+    """Yield a "Needs attention" item for each privacy notice that could not be sent to a partner."""
     if not request.user.has_perm("exports.view_privacyrequest"):
         return
     failed = scope.narrow(PrivacyNotice.objects.filter(closed_at=None).exclude(problem=""), "destination__tenant_id")
@@ -48,7 +48,7 @@ def list_failed_notices(request: HttpRequest, scope: TenantScope) -> Iterator[At
 
 
 class RequestListView(ConsoleView):
-    """The requests of the selected tenants, newest first."""
+    """The page that lists the privacy requests of the selected tenants, newest first."""
 
     permission_required = "exports.view_privacyrequest"
     template_name = "admin/exports/privacy/list.html"
@@ -62,13 +62,13 @@ class RequestListView(ConsoleView):
 
 
 class RequestMixin(ConsoleMixin):
-    """A page about the privacy request in the URL."""
+    """A view mixin that loads the privacy request identified by the URL."""
 
     kwargs: dict[str, Any]
 
     @cached_property
     def privacy_request(self) -> PrivacyRequest:
-        """The request; raises Http404 if it is another tenant's."""
+        """The privacy request identified by the URL. Raises Http404 if it belongs to another tenant."""
         visible = tenant_scope(self.request).narrow(PrivacyRequest.objects.all())
         return get_object_or_404(visible, id=self.kwargs["request_id"])
 
@@ -82,7 +82,7 @@ class RequestMixin(ConsoleMixin):
 
 
 class RequestView(RequestMixin, ConsoleView):
-    """Shows what has been done for a request and what is pending."""
+    """The page that shows the completed and pending steps of a privacy request."""
 
     permission_required = "exports.view_privacyrequest"
     template_name = "admin/exports/privacy/request.html"
@@ -92,7 +92,10 @@ class RequestView(RequestMixin, ConsoleView):
         return str(self.privacy_request)
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the contacts, notices, pending removal rows and disclosure records to the context."""
+        """Add the privacy request's contacts, notices and disclosure records to the context.
+
+        Also add the removals that have yet to be sent to partners in delta files.
+        """
         shown = self.privacy_request
         mentions = DestinationContract.objects.filter(id__in=shown.mentioned_in)
         notices = shown.notices.select_related("destination").order_by("destination__name", "created_at")
@@ -119,7 +122,7 @@ class RequestView(RequestMixin, ConsoleView):
 
 
 class ReasonForm(forms.Form):
-    """The justification of an action."""
+    """The form that asks for the reason for an action on a privacy request."""
 
     reason = forms.CharField(
         label=gettext_lazy("Reason"),
@@ -129,7 +132,7 @@ class ReasonForm(forms.Form):
 
 
 class ActionView(RequestMixin, ConsoleFormView):
-    """Explains the `effect` of an action on a request, and asks for confirmation."""
+    """The base class for pages that confirm an action on a privacy request. `effect` explains the action."""
 
     permission_required = "exports.change_privacyrequest"
     template_name = "admin/exports/privacy/action.html"
@@ -143,7 +146,7 @@ class ActionView(RequestMixin, ConsoleFormView):
 
 
 class LiftView(ActionView):
-    """Ends a suppression."""
+    """The page that ends a person's suppression, so that the person can be exported again."""
 
     title = submit_label = gettext_lazy("Lift suppression")
     effect = gettext_lazy(
@@ -158,7 +161,7 @@ class LiftView(ActionView):
 
 
 class EraseView(ActionView):
-    """Turns an objection into an erasure."""
+    """The page that erases the data of a person who previously only objected to being exported."""
 
     permission_required = "exports.add_privacyrequest"
     form_class = forms.Form
@@ -173,7 +176,7 @@ class EraseView(ActionView):
         return super().get_context_data(contacts=find_named_contacts(self.privacy_request), **kwargs)
 
     def form_valid(self, form: forms.Form) -> HttpResponse:
-        """Record the erasure and show it."""
+        """Record the erasure request and redirect to its page."""
         if self.privacy_request.kind != RequestKind.OBJECTION or self.privacy_request.lifted_at:
             form.add_error(None, _("Only an objection that is in force can become an erasure."))
             return self.form_invalid(form)
@@ -186,11 +189,11 @@ class EraseView(ActionView):
 
 
 class DismissView(ActionView):
-    """An action that concerns the partner in the URL."""
+    """The base class for pages that dismiss a pending step of a privacy request for one partner."""
 
     @cached_property
     def destination(self) -> Destination:
-        """The partner; raises Http404 unless it belongs to the request's tenant."""
+        """The partner identified by the URL. Raises Http404 unless it belongs to the privacy request's tenant."""
         return get_object_or_404(Destination, tenant=self.privacy_request.tenant_id, id=self.kwargs["destination_id"])
 
     def get_title(self) -> str:
@@ -199,7 +202,7 @@ class DismissView(ActionView):
 
 
 class DismissNoticeView(DismissView):
-    """Closes a notice without sending it."""
+    """The page that dismisses a privacy notice, so that it is never sent to the partner."""
 
     submit_label = gettext_lazy("Dismiss notice")
     effect = gettext_lazy(
@@ -214,13 +217,13 @@ class DismissNoticeView(DismissView):
 
 
 class DismissRemovalView(DismissView):
-    """Completes an erasure without waiting for the partner's next delta."""
+    """The page that lets an erasure finish without sending a partner the delta row that removes the person."""
 
     submit_label = gettext_lazy("Dismiss removal row")
     effect = gettext_lazy("The person's key is deleted, so no delta will remove the person from this partner's list.")
 
     def form_valid(self, form: ReasonForm) -> HttpResponse:
-        """Stop waiting for the delta that removes the contact at this partner."""
+        """Stop waiting to send this partner the delta row that removes the erased contact."""
         actor = actor_name(self.request.user)
         requests.dismiss_removal(self.privacy_request, self.destination, actor, form.cleaned_data["reason"])
         return super().form_valid(form)

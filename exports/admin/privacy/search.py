@@ -26,16 +26,17 @@ BUSY = _("The contacts are locked, probably by an import. Try again when it has 
 
 
 class SearchForm(forms.Form):
-    """Identifies the person."""
+    """The search form that identifies the person in a privacy request."""
 
     email = forms.CharField(label=_("Email address"), required=False, max_length=320)
     external_id = forms.CharField(label=_("Contact ID"), required=False, max_length=255)
 
 
 class ContactNumbersField(forms.TypedMultipleChoiceField):
-    """A list of contact numbers, which `record_request` validates.
+    """A form field for a list of contact numbers. `record_request` validates the numbers.
 
-    The field has no fixed choices, because erased contacts no longer match when the form is submitted twice.
+    The field has no fixed choices, so that the form can be submitted twice. After an erasure, the erased contacts would
+    no longer be among the choices.
     """
 
     def valid_value(self, value: str) -> bool:
@@ -44,9 +45,9 @@ class ContactNumbersField(forms.TypedMultipleChoiceField):
 
 
 class ConfirmationForm(forms.Form):
-    """Confirms which of the matching contacts belong to the person.
+    """The form on which a user confirms which contacts belong to the person in a privacy request.
 
-    If `kind` is empty, the submission only requests their disclosure records.
+    If `kind` is empty, the submission only requests the disclosure records of those contacts.
     """
 
     request_id = forms.UUIDField(widget=forms.HiddenInput, initial=uuid.uuid4, validators=[validate_request_id])
@@ -61,14 +62,17 @@ class ConfirmationForm(forms.Form):
     confirms_erasure = forms.BooleanField(label=_("I understand that an erasure cannot be undone"), required=False)
 
     def clean(self) -> None:
-        """Require the checkbox for an erasure, whose button is next to the one for an objection."""
+        """Require the confirmation checkbox for an erasure.
+
+        The erasure button is next to the objection button, so it could be clicked by mistake.
+        """
         is_confirmed = self.cleaned_data.pop("confirms_erasure")
         if self.cleaned_data.get("kind") == RequestKind.ERASURE and not is_confirmed:
             self.add_error("confirms_erasure", _("To erase this person, confirm that it cannot be undone."))
 
 
 class SearchView(ConsoleFormView):
-    """The search form and, once submitted, its matches with the confirmation form."""
+    """The page that finds a person's contacts for a privacy request, and asks the user to confirm the matches."""
 
     permission_required = "exports.view_privacyrequest"
     template_name = "admin/exports/privacy/search.html"
@@ -84,7 +88,7 @@ class SearchView(ConsoleFormView):
         return super().get_context_data(tenant=self.tenant, **kwargs)
 
     def form_valid(self, form: SearchForm) -> HttpResponse:
-        """Show the matches, or act on a submitted confirmation."""
+        """Show the contacts that match the search, or process the confirmation form if it was submitted."""
         subject = Subject(**form.cleaned_data)
         try:
             matches = find_matches(self.tenant.id, subject)

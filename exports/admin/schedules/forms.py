@@ -1,4 +1,4 @@
-"""The form of a schedule. Days and a time are stored as a cron expression."""
+"""The form for adding or editing a schedule. The chosen days and time are stored as a cron expression."""
 
 from contextlib import suppress
 from datetime import datetime, time
@@ -26,11 +26,11 @@ DAYS: Any = (
     ),
     ("", gettext_lazy("Custom cron expression")),
 )
-"""The last three fields of a cron expression."""
+"""The choices for the days on which a schedule runs. Each value is the last three fields of a cron expression."""
 
 
 class ScheduleForm(SelectionForm):
-    """A schedule's partner, run times and contact selection."""
+    """The form for a schedule's partner, run times and contact selection."""
 
     days = forms.ChoiceField(label=gettext_lazy("Days"), choices=DAYS, required=False, initial=DAYS[0][0])
     at = forms.TimeField(
@@ -80,7 +80,10 @@ class ScheduleForm(SelectionForm):
             self.add_error("cron_line", problem.format(line))
 
     def get_values(self, current: Schedule | None) -> dict[str, Any]:
-        """Return the model fields of a valid form. A run that is already due stays due unless the times change."""
+        """Return the `Schedule` field values from the validated form.
+
+        An enabled schedule keeps its next run time unless the cron expression or time zone has changed.
+        """
         values = {name: self.cleaned_data[name] for name in ("cron_line", "time_zone", "window_hours", "waits")}
         times = (values["cron_line"], values["time_zone"])
         if not self.cleaned_data["is_on"]:

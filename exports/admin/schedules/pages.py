@@ -1,4 +1,4 @@
-"""Schedules, with their upcoming and recent runs."""
+"""Pages that list and edit schedules, and show their upcoming and recent runs."""
 
 from functools import cached_property
 from itertools import islice
@@ -66,13 +66,13 @@ class ScheduleView(AddScheduleView):
 
     @cached_property
     def schedule(self) -> Schedule:
-        """The schedule in the URL."""
+        """The schedule identified by the URL."""
         schedules = Schedule.objects.select_related("destination", "selection")
         in_scope = tenant_scope(self.request).narrow(schedules, "destination__tenant_id")
         return get_object_or_404(in_scope, id=self.kwargs["schedule_id"])
 
     def get_permission_required(self) -> list[str]:
-        """Let every role read the page."""
+        """Return the view permission for GET and HEAD requests, and the change permission otherwise."""
         return ["exports.view_schedule" if self.request.method in {"GET", "HEAD"} else "exports.change_schedule"]
 
     def get_title(self) -> str:
@@ -80,7 +80,10 @@ class ScheduleView(AddScheduleView):
         return _("Schedule for {}").format(self.schedule.destination)
 
     def get_partners(self) -> QuerySet[Destination]:
-        """Return only the schedule's current partner. The partner cannot change, because past runs belong to it."""
+        """Return the schedule's current partner as the only choice.
+
+        The partner cannot be changed, because the schedule's past runs belong to that partner.
+        """
         return Destination.objects.filter(id=self.schedule.destination_id)
 
     def get_previous_selection(self) -> Selection | None:
@@ -158,7 +161,7 @@ class ScheduleAdmin(ConsoleAdmin):
 
     @admin.display(description=gettext_lazy("contacts"))
     def contacts(self, schedule: Schedule) -> str:
-        """Show whether the schedule narrows its exports."""
+        """Show whether the schedule exports all of the contract's contacts or only a selection."""
         return _("Selected") if schedule.selection_id else _("All in the contract")
 
     @admin.display(description=gettext_lazy("next run"))

@@ -17,7 +17,10 @@ from exports.queries.keyset import Page
 
 
 class AuditFilterForm(DateRangeForm):
-    """Filters the audit log. `at` is the pagination cursor: the time of the page's first line."""
+    """The filter form of the audit log.
+
+    The field `at` is the pagination cursor. It holds the time of the first entry on the page.
+    """
 
     actor = forms.CharField(
         label=_("User or API client"),
@@ -38,7 +41,7 @@ class AuditFilterForm(DateRangeForm):
 
 
 class AuditLogView(ConsoleView):
-    """Lists who did what, newest first."""
+    """The Audit log page, which lists recorded actions, newest first."""
 
     permission_required = "exports.view_auditentry"
     template_name = "admin/exports/audit_log.html"
@@ -60,7 +63,10 @@ class AuditLogView(ConsoleView):
         return super().get_context_data(form=form, page=Page(lines, following, None), **kwargs)
 
     def _get_scope(self) -> TenantScope:
-        """Include installation-wide actions for a user who is viewing every tenant."""
+        """Return the tenant scope of the audit log.
+
+        If the user is viewing every tenant, the scope also covers actions that belong to no tenant.
+        """
         if selected_tenant(self.request) is None and len(available_tenants(self.request)) == Tenant.objects.count():
             return TenantScope(None)
         return selected_scope(self.request)

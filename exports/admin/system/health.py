@@ -1,4 +1,4 @@
-"""The Health page, and the attention items for system components that are down."""
+"""The Health page, and the "Needs attention" items that report system outages."""
 
 from collections.abc import Iterator, Mapping
 from datetime import datetime, timedelta
@@ -36,9 +36,9 @@ RAW_RECORDS: Final = (
 
 
 def find_outages(request: HttpRequest, _scope: TenantScope) -> Iterator[AttentionItem]:
-    """Yield an attention item for each component that is down.
+    """Yield a "Needs attention" item for each system component that is down.
 
-    If a process is down, idle queues are not reported, because they are only a symptom.
+    While a process is down, idle queues are not reported, because they are only a symptom of that outage.
     """
     if not request.user.has_perm("exports.view_exportjob"):
         return
@@ -57,7 +57,10 @@ def _get_last_seen(component: ComponentStatus) -> datetime | None:
 
 
 class HealthView(ConsoleView):
-    """Shows each component and the processes that sent a heartbeat within the last hour."""
+    """The Health page, which shows the state of each system component.
+
+    It also lists the processes that sent a heartbeat within the last hour.
+    """
 
     permission_required = "exports.view_exportjob"
     template_name = "admin/exports/health.html"

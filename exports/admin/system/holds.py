@@ -1,4 +1,4 @@
-"""The hold list, and the pages that pause exports, stop all exports and end a hold (I5)."""
+"""Pages that list holds, pause or stop exports, and end a hold (invariant I5)."""
 
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
@@ -50,7 +50,7 @@ from exports.states import HoldCause, Status
 
 Links = list[tuple[str, str]]
 MAX_COUNTED = 1_000
-"""The limit for counting the exports that a new hold affects."""
+"""The number at which counting stops when the page shows how many exports a new hold affects."""
 FORM_TEMPLATE = "admin/exports/form.html"
 ALL_TENANTS_REQUIRED = gettext_lazy(
     "This affects the exports of all tenants, so it requires membership of every tenant."
@@ -78,7 +78,7 @@ class HoldAdmin(ConsoleAdmin):
         return [*own, *super().get_urls()]
 
     def narrow(self, rows: QuerySet[Any], scope: TenantScope) -> QuerySet[Any]:
-        """Keep the holds of the tenants in scope, and global holds."""
+        """Filter the queryset to global holds and the holds of the tenants in scope."""
         return filter_holds(rows, scope)
 
     def list_links(self, request: HttpRequest) -> Links:
@@ -157,7 +157,10 @@ def hold_links(request: HttpRequest, *, tenant_id: UUID, destination_id: UUID | 
 
 @dataclass(frozen=True, slots=True)
 class _HoldTarget:
-    """The target of a new hold: the page title, the URL to return to, and the hold's scope columns."""
+    """The partner, tenant or installation that a new hold will apply to.
+
+    It provides the page title, the URL to return to, and the values of the hold's scope columns.
+    """
 
     title: str
     url: str
@@ -165,7 +168,7 @@ class _HoldTarget:
 
 
 class PauseForm(ActionForm):
-    """The reason for a pause. `hold_id` makes the request idempotent."""
+    """The form that asks for the reason for pausing exports. `hold_id` makes the submission idempotent."""
 
     hold_id = hidden_uuid()
     reason = long_text(gettext_lazy("Reason"), help_text=gettext_lazy("Shown on every export that waits for it."))
@@ -191,7 +194,10 @@ def pause_view(request: HttpRequest) -> HttpResponseBase:
 
 @require_http_methods(["GET", "HEAD", "POST"])
 def freeze_view(request: HttpRequest) -> HttpResponseBase:
-    """Stop all exports: none is claimed or authorized for delivery until the hold ends."""
+    """Serve the page that stops all exports by opening a global hold.
+
+    Until the hold ends, no export is claimed by a worker or authorized for delivery.
+    """
     require_permission(request, "exports.add_hold")
     everything = {"tenant_id": None, "destination_id": None}
     target = _HoldTarget(_("Stop all exports"), reverse("admin:exports_hold_changelist"), everything)
@@ -265,7 +271,7 @@ def _count_exports(request: HttpRequest, target: _HoldTarget, status: Status) ->
 
 
 class EndForm(ActionForm):
-    """The reason for ending a hold."""
+    """The form that asks for the reason for ending a hold."""
 
     reason = long_text(gettext_lazy("Reason"), help_text=gettext_lazy("Saved permanently in the audit log."))
 

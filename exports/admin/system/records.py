@@ -1,4 +1,4 @@
-"""Raw records for debugging: attempt events, outbox messages, cancellation requests and delivery keys."""
+"""Debugging pages that list attempt events, outbox messages, cancellation requests and delivery keys."""
 
 from typing import Any
 
@@ -28,7 +28,7 @@ MAX_DETAIL_LENGTH = 65_536
 
 
 class ExportAttemptEventAdmin(ConsoleAdmin):
-    """Every event of every attempt, newest first."""
+    """The admin list of the events of all export attempts, newest first."""
 
     keyset = Keyset(("id",))
     tenant_path = "job__tenant_id"
@@ -43,7 +43,11 @@ class ExportAttemptEventAdmin(ConsoleAdmin):
     def get_search_results(
         self, request: HttpRequest, queryset: QuerySet[Any], search_term: str
     ) -> tuple[QuerySet[Any], bool]:
-        """Search by export ID. Without a search term, apply `MAX_SCANNED_EVENTS`."""
+        """Search events by export ID.
+
+        Without a search term, users who are restricted to some tenants see only events among the newest
+        `MAX_SCANNED_EVENTS`.
+        """
         if search_term.strip():
             return queryset.filter(job_id=as_uuid(search_term.strip())), False
         if tenant_scope(request).tenant_ids is None:
@@ -63,12 +67,12 @@ class ExportAttemptEventAdmin(ConsoleAdmin):
 
     @admin.display(description=gettext_lazy("detail"))
     def summary(self, event: ExportAttemptEvent) -> str:
-        """Show the beginning of the detail."""
+        """Show the beginning of the event's `detail` text."""
         return make_printable(event.detail or "", MAX_SUMMARY_LENGTH)
 
     @admin.display(description=gettext_lazy("detail"))
     def full_detail(self, event: ExportAttemptEvent) -> SafeString:
-        """Show the stored detail, with control characters escaped."""
+        """Show the event's full `detail` text, with control characters escaped."""
         return render_component("raw_text", text=make_printable(event.detail or "", MAX_DETAIL_LENGTH))
 
     @admin.display(description=gettext_lazy("recorded"))
@@ -116,7 +120,10 @@ class OutboxMessageAdmin(ConsoleAdmin):
 
 
 class CancellationRequestListView(ConsoleView):
-    """Lists cancellation requests. A ModelAdmin does not support their composite primary key."""
+    """The page that lists cancellation requests.
+
+    It is a plain view because ModelAdmin does not support composite primary keys.
+    """
 
     permission_required = "exports.view_cancellationrequest"
     template_name = "admin/exports/cancellation_requests.html"
@@ -129,7 +136,10 @@ class CancellationRequestListView(ConsoleView):
 
 
 class DeliveryKeyListView(ConsoleView):
-    """Lists delivery keys. A ModelAdmin does not support their composite primary key."""
+    """The page that lists delivery keys.
+
+    It is a plain view because ModelAdmin does not support composite primary keys.
+    """
 
     permission_required = "exports.view_delivery"
     template_name = "admin/exports/delivery_keys.html"

@@ -1,4 +1,8 @@
-"""The two forms of the rewind review: decisions on single items, and the confirmation that ends the freeze."""
+"""Forms for the review after a database rewind.
+
+One form records decisions on individual exports and missed runs. The other finishes the review, so that exports can
+resume.
+"""
 
 from collections.abc import Iterator, Sequence
 
@@ -21,7 +25,10 @@ class Decision(TextChoices):
 
 
 class DecisionsForm(forms.Form):
-    """One optional decision per item, in a field named by its export ID."""
+    """The form for deciding whether to send each unfinished export or missed run after a database rewind.
+
+    Each item has an optional form field, whose name is the item's export ID.
+    """
 
     others = forms.ChoiceField(
         label=gettext_lazy("Rows left undecided above"),
@@ -46,11 +53,11 @@ class DecisionsForm(forms.Form):
             )
 
     def rows(self) -> list[tuple[ReviewItem, forms.BoundField]]:
-        """Return each item with its field."""
+        """Return each item under review with the form field for its decision."""
         return [(item, self[str(item.export_id)]) for item in self.items]
 
     def get_decisions(self) -> Iterator[tuple[ReviewItem, Decision]]:
-        """Yield each decided item with its decision.
+        """Yield (item, decision) for each item of the rewind review that the user has decided.
 
         The default decision in the field `others` applies only to rows that were displayed.
         """
@@ -63,9 +70,9 @@ class DecisionsForm(forms.Form):
 
 
 class FinishForm(forms.Form):
-    """The form that finishes a rewind review.
+    """The form that finishes the review after a database rewind (a restore or failover that lost data).
 
-    The reviewer enters the next sequence numbers, and confirms that the lost changes have been made again.
+    The reviewer enters the next file sequence numbers, and confirms that the lost changes have been made again.
     """
 
     cancellations = forms.BooleanField(label=gettext_lazy("Cancellations and pauses are entered again"))
@@ -97,13 +104,13 @@ class FinishForm(forms.Form):
             )
 
     def sequence_rows(self) -> list[tuple[NumberSequence, forms.BoundField]]:
-        """Return each sequence with its field."""
+        """Return each file number sequence with the form field for its next number."""
         return [(sequence, self[name]) for name, sequence in self._sequences.items()]
 
     def confirmations(self) -> list[forms.BoundField]:
-        """Return all fields except the sequence numbers."""
+        """Return the form's confirmation fields, which are all fields except the sequence numbers."""
         return [field for field in self if field.name not in self._sequences]
 
     def get_next_numbers(self) -> list[tuple[NumberSequence, int]]:
-        """Return the numbers of a valid form."""
+        """Return each file number sequence with the next number that the reviewer entered for it."""
         return [(sequence, self.cleaned_data[name]) for name, sequence in self._sequences.items()]

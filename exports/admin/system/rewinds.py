@@ -23,17 +23,20 @@ from exports.queries.rewinds import find_open_rewind
 from exports.states import Status
 
 MAX_ITEMS = 100
-"""The maximum number of undecided items shown and saved per request."""
+"""The maximum number of undecided items that the rewind review shows or saves at a time."""
 
 
 def may_review(request: HttpRequest) -> bool:
-    """Return whether the user may review a rewind, which affects every tenant."""
+    """Return whether the user may review a database rewind. The review affects every tenant."""
     tenant_ids = Tenant.objects.values_list("id", flat=True)  # The review includes inactive tenants.
     return request.user.has_perm("exports.change_hold") and all(map(tenant_scope(request).covers, tenant_ids))
 
 
 def list_open_rewind(request: HttpRequest, _scope: TenantScope) -> Iterator[AttentionItem]:
-    """Yield the open rewind as an attention item. Users who cannot review it see only the banner."""
+    """Yield a "Needs attention" item if a database rewind awaits review.
+
+    Users who may not review the rewind get no item. They see only the banner.
+    """
     rewind = find_open_rewind()
     if rewind is not None and may_review(request):
         summary = _("All exports are frozen until the restore or failover is reviewed.")
@@ -43,7 +46,7 @@ def list_open_rewind(request: HttpRequest, _scope: TenantScope) -> Iterator[Atte
 
 
 class RewindReviewView(ConsoleView):
-    """Shows the open review, and handles its three actions: `scan`, `decide` and `finish`."""
+    """The page for reviewing a database rewind. It handles the actions `scan`, `decide` and `finish`."""
 
     template_name = "admin/exports/rewind.html"
     title = gettext_lazy("Database rewind")
@@ -54,12 +57,12 @@ class RewindReviewView(ConsoleView):
 
     @cached_property
     def review(self) -> Review | None:
-        """The open review, if any."""
+        """The review of the database rewind that is currently open, if any."""
         rewind = find_open_rewind()
         return Review(rewind) if rewind else None
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the review to the context. A bound form in `kwargs` replaces the unbound form."""
+        """Add the rewind review and its forms to the context. A bound form in `kwargs` takes precedence."""
         review = self.review
         if review is None:
             return super().get_context_data(**kwargs)
@@ -74,7 +77,7 @@ class RewindReviewView(ConsoleView):
         return super().get_context_data(**context | kwargs)
 
     def post(self, request: HttpRequest) -> HttpResponse:
-        """Carry out an action, unless the form was for an earlier rewind."""
+        """Perform the submitted review action. Change nothing if the form belongs to an earlier database rewind."""
         review = self.review
         if review is None or request.POST.get("rewind") != str(review.rewind.pk):
             messages.error(request, _("That review has ended or was superseded. Nothing was changed."))

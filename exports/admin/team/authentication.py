@@ -26,7 +26,7 @@ SIGNED_IN_AT: Final = "signed_in_at"
 USED_AT: Final = "used_at"
 """Session keys whose values are Unix timestamps."""
 ACTIVITY_INTERVAL_SECONDS: Final = 60
-"""Limits how often activity is recorded, because each update writes the session."""
+"""The minimum interval between updates of a user's activity time. Each update writes the session."""
 SIGNUP_GRACE_SECONDS: Final = 300
 """How long a new user can set up a second factor without repeating the password."""
 
@@ -55,14 +55,20 @@ def _get_network(client_ip: str) -> str:
 
 
 class AccountAdapter(DefaultAccountAdapter):
-    """Disables public sign-up, and throttles failed sign-ins without locking out other clients."""
+    """The django-allauth adapter, which disables public sign-up and throttles failed sign-ins.
+
+    Failed sign-ins from one network do not lock the user out on other networks.
+    """
 
     def is_open_for_signup(self, request: HttpRequest) -> bool:  # noqa: ARG002 - the library's signature
         """Return False: users join by invitation."""
         return False
 
     def pre_authenticate(self, request: HttpRequest, **credentials: Any) -> None:
-        """Limit failed sign-ins per username and network. A limit per username would let anyone lock a user out."""
+        """Limit failed sign-ins for each combination of username and client network.
+
+        A limit on the username alone would let anyone lock a user out.
+        """
         network = _get_network(self.get_client_ip(request))
         super().pre_authenticate(request, username=f"{credentials.get('username', '')} from {network}")
 
@@ -71,7 +77,10 @@ class AccountAdapter(DefaultAccountAdapter):
         logger.warning("sign_in_failed", extra={"address": self.get_client_ip(request)})
 
     def is_reauthentication_required(self, *, app: str, **kwargs: Any) -> bool:
-        """Let the session that has just chosen the password set up a second factor without repeating it."""
+        """Return whether the user must authenticate again.
+
+        A user who has just signed up may set up a second factor without entering the password again.
+        """
         if app == "allauth.mfa" and time.time() - self.request.session.get(SIGNED_UP_AT, 0) < SIGNUP_GRACE_SECONDS:
             return False
         return bool(super().is_reauthentication_required(app=app, **kwargs))

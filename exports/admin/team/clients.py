@@ -1,4 +1,4 @@
-"""API clients and their tokens."""
+"""Pages for managing API clients and their tokens."""
 
 import uuid
 from datetime import timedelta
@@ -48,7 +48,7 @@ def audit_client(request: HttpRequest, action: str, client: Client, detail: str)
 
 
 class ClientForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the type checker only
-    """A client's tenants and scopes, limited to those that the user may grant."""
+    """The form for an API client. It offers only the tenants and scopes that the user may grant."""
 
     class Meta:
         model = Client
@@ -78,7 +78,7 @@ class BaseClientView(ConsoleFormView):
 
     @cached_property
     def client(self) -> Client:
-        """The client in the URL."""
+        """The client identified by the URL."""
         clients = tenant_scope(self.request).narrow(Client.objects.all(), "tenants").distinct()
         return get_object_or_404(clients, id=self.kwargs["client_id"])
 
@@ -131,13 +131,16 @@ class ClientView(BaseClientView):
         return super().get_breadcrumbs()[:1]
 
     def get_form_kwargs(self) -> dict[str, Any]:
-        """Check the permission before validation changes the instance."""
+        """Pass the API client to the form, after checking that the user may submit changes.
+
+        The check must come first, because form validation modifies the client instance.
+        """
         if self.request.method not in {"GET", "HEAD"} and not may_change(self.request, self.client):
             raise PermissionDenied
         return super().get_form_kwargs() | {"request": self.request, "instance": self.client}
 
     def get_form(self, form_class: Any = None) -> Any:
-        """Warn that giving the client more access revokes its existing tokens."""
+        """Return the form, with a warning that giving the API client more access revokes its existing tokens."""
         form = super().get_form(form_class)
         form.fields["scopes"].help_text = _("Adding a scope or a tenant revokes the client's existing tokens.")
         return form
@@ -153,7 +156,7 @@ class ClientView(BaseClientView):
         )
 
     def form_valid(self, form: ClientForm) -> HttpResponse:
-        """Save the client, effective from its next request."""
+        """Save the API client. The changes apply from the client's next request."""
         tenants = form.cleaned_data["tenants"]
         with transaction.atomic():
             for tenant in self.client.tenants.exclude(id__in=tenants):
@@ -181,7 +184,7 @@ def _describe(client: Client) -> str:
 
 
 class TokenForm(ActionForm):
-    """A new token. `request_id` makes the submission idempotent."""
+    """The form that issues an API token. `request_id` makes the submission idempotent."""
 
     request_id = hidden_uuid()
     days = forms.IntegerField(
@@ -200,14 +203,17 @@ class TokenForm(ActionForm):
 
 @method_decorator(reauthentication_required, name="dispatch")
 class IssueTokenView(BaseClientView):
-    """Issues a token and shows it once. A token can be bound only to the approver who issues it."""
+    """The page that issues an API token and shows it once.
+
+    A token that may replace exports acts in the name of the approver who issued it, never another user.
+    """
 
     form_class = TokenForm
     title = gettext_lazy("Issue a token")
     submit_label = gettext_lazy("Issue token")
 
     def has_permission(self) -> bool:
-        """Require the user to have all the access that the client has, because the page reveals the token."""
+        """Require the user to have at least the API client's access, because the page reveals the client's token."""
         return super().has_permission() and may_change(self.request, self.client)
 
     def get_form(self, form_class: Any = None) -> Any:
@@ -255,7 +261,7 @@ class IssueTokenView(BaseClientView):
 
 
 class RevokeTokenView(BaseClientView):
-    """Revokes a token. Administering any one of the client's tenants is enough."""
+    """The page that revokes an API token. An administrator of any of the client's tenants may use it."""
 
     form_class = forms.Form
     submit_label = gettext_lazy("Revoke token")
@@ -264,7 +270,7 @@ class RevokeTokenView(BaseClientView):
 
     @cached_property
     def token(self) -> ClientToken:
-        """The token in the URL."""
+        """The token identified by the URL."""
         return get_object_or_404(self.client.tokens, prefix=self.kwargs["prefix"])
 
     def get_title(self) -> str:

@@ -15,7 +15,7 @@ from exports.models import Tenant
 
 
 class RolesField(forms.ModelMultipleChoiceField):  # type: ignore[type-arg] # generic to the type checker only
-    """Checkboxes that explain each role."""
+    """A form field that shows a checkbox and a description for each role."""
 
     widget = forms.CheckboxSelectMultiple
 
@@ -25,7 +25,7 @@ class RolesField(forms.ModelMultipleChoiceField):  # type: ignore[type-arg] # ge
 
 
 class AccessForm(forms.Form):
-    """Roles, tenants and ownership."""
+    """The form for a user's roles, tenants and owner status."""
 
     def __init__(self, *args: Any, user: User, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -50,13 +50,13 @@ class AccessForm(forms.Form):
 
     @property
     def access(self) -> Access:
-        """The access chosen on a valid form."""
+        """The roles, tenants and owner status chosen in the form. The form must be valid."""
         values = self.cleaned_data
         return Access(list(values["roles"]), list(values["tenants"]), values.get("is_owner", False))
 
 
 class MemberForm(AccessForm):
-    """The access of an existing user."""
+    """The form that edits an existing user's access."""
 
     def __init__(self, *args: Any, user: User, member: User, **kwargs: Any) -> None:
         super().__init__(*args, user=user, **kwargs)
@@ -75,12 +75,15 @@ class MemberForm(AccessForm):
 
 
 class EmailForm(forms.Form):
-    """An email address that no account uses. Password reset and single sign-on find users by address."""
+    """A form for an email address that no other account uses.
+
+    Addresses must be unique, because password reset and single sign-on look up users by address.
+    """
 
     email = forms.EmailField(label=gettext_lazy("Email address"), max_length=254)
 
     def clean_email(self) -> str:
-        """Reject an address that is taken."""
+        """Reject an email address that another account already uses."""
         email: str = self.cleaned_data["email"]
         if User.objects.filter(email__iexact=email).exists():
             raise ValidationError(_("This address already has an account. An owner can edit it on the Team page."))
@@ -88,7 +91,7 @@ class EmailForm(forms.Form):
 
 
 class InvitationForm(AccessForm, EmailForm):
-    """A colleague's address and future access."""
+    """The form for an invited colleague's email address and the access to be granted."""
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)

@@ -1,4 +1,4 @@
-"""Invite a colleague, copy the link, or revoke it."""
+"""Pages for inviting a colleague, copying the invitation link and revoking the invitation."""
 
 import logging
 from functools import cached_property
@@ -81,14 +81,17 @@ class InviteView(ConsoleFormView):
 
 @method_decorator(reauthentication_required, name="get")
 class InvitationView(ConsoleView):
-    """Shows a pending invitation. Any administrator of its tenants can revoke it; only the inviter sees the link."""
+    """The page of a pending invitation.
+
+    An administrator of any of the invitation's tenants can revoke it. Only the inviter can see the invitation link.
+    """
 
     permission_required = "exports.add_membership"
     template_name = "admin/team/invitation.html"
 
     @cached_property
     def invitation(self) -> Invitation:
-        """The invitation in the URL."""
+        """The invitation identified by the URL."""
         return get_object_or_404(find_invitations(tenant_scope(self.request)), id=self.kwargs["invitation_id"])
 
     def get_title(self) -> str:

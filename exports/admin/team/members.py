@@ -30,7 +30,10 @@ from exports.models import Membership, UnconfirmedAccount
 from exports.queries.keyset import Keyset
 
 RECOVER_ACCOUNTS = "auth.change_user"
-"""The permission to recover accounts. Only owners have it, because it also allows taking an account over."""
+"""The permission to reset other users' credentials.
+
+Only owners have this permission, because it could be used to take over an account.
+"""
 
 
 def find_members(scope: TenantScope) -> QuerySet[User]:
@@ -59,13 +62,13 @@ class TeamView(ConsoleView):
 
 @method_decorator(reauthentication_required, name="post")
 class BaseMemberView(ConsoleFormView):
-    """A form about one user. Users of other tenants return 404."""
+    """The base class for form pages about one team member. It returns 404 for members of other tenants."""
 
     form_class: type[forms.Form] = forms.Form
 
     @cached_property
     def member(self) -> User:
-        """The user in the URL."""
+        """The user identified by the URL."""
         return get_object_or_404(find_members(tenant_scope(self.request)), id=self.kwargs["user_id"])
 
     def get_breadcrumbs(self) -> Breadcrumbs:
@@ -73,12 +76,12 @@ class BaseMemberView(ConsoleFormView):
         return [(_("Team"), reverse("admin:team")), (self.member.username, self.get_cancel_url())]
 
     def get_cancel_url(self) -> str:
-        """Return the user's page."""
+        """Return the URL of the team member's page."""
         return reverse("admin:team_member", args=[self.member.id])
 
 
 class MemberView(BaseMemberView):
-    """Shows a user, and edits their access if the current user has permission."""
+    """The page of one team member. Authorized users can edit the member's access there."""
 
     permission_required = "exports.view_membership"
     template_name = "admin/team/member.html"
@@ -102,7 +105,7 @@ class MemberView(BaseMemberView):
         return super().get_context_data(member=self.member, may_manage=may_manage, **kwargs)
 
     def form_valid(self, form: MemberForm) -> HttpResponse:
-        """Save the access."""
+        """Save the changes to the team member's access."""
         is_active = form.cleaned_data["is_active"]
         try:
             team.change_access(current_user(self.request), self.member, form.access, is_active=is_active)
@@ -125,7 +128,7 @@ class RemoveMemberView(BaseMemberView):
     is_dangerous = True
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add a description of the removal to the context."""
+        """Add text to the context that explains the effect of removing the member."""
         names = ", ".join(membership.tenant.name for membership in self.member.memberships.all())
         effect = _("{} is removed from {}. An owner can undo this.").format(self.member, names)
         return super().get_context_data(effects=[effect], **kwargs)
@@ -158,7 +161,7 @@ class ChangeEmailView(BaseMemberView):
 
 
 class RecoveryForm(forms.Form):
-    """The credentials to reset."""
+    """The form for choosing which of a user's credentials to reset."""
 
     credentials = forms.MultipleChoiceField(
         label=gettext_lazy("What should be reset?"),
@@ -173,7 +176,7 @@ class RecoveryForm(forms.Form):
 
 
 class RecoverAccountView(BaseMemberView):
-    """Resets lost credentials. Works without a mail server."""
+    """The page that resets a team member's lost credentials. It works without a mail server."""
 
     permission_required = RECOVER_ACCOUNTS
     form_class = RecoveryForm

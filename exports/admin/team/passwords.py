@@ -20,7 +20,7 @@ from exports.models import AuditEntry
 
 
 def make_reset_link(request: HttpRequest, user: User) -> str:
-    """Return a link that sets the user's password once, within PASSWORD_RESET_TIMEOUT."""
+    """Return a single-use password reset link that expires after `PASSWORD_RESET_TIMEOUT`."""
     args = [urlsafe_base64_encode(force_bytes(user.pk)), default_token_generator.make_token(user)]
     return public_url(request, reverse("password_reset_confirm", args=args))
 
@@ -34,7 +34,7 @@ class RequestResetView(views.PasswordResetView):
     success_url = reverse_lazy("account_login")
 
     def form_valid(self, form: Any) -> HttpResponse:
-        """Send the link."""
+        """Email the password reset link."""
         self.extra_email_context = {"base_url": public_url(self.request, ""), "site_name": "Contact exports"}
         messages.info(self.request, _("If this address has an account, a reset link is on its way."))
         return super().form_valid(form)

@@ -24,7 +24,7 @@ from exports.models import Tenant
 
 
 class AccountForm(UserCreationForm):  # type: ignore[type-arg] # generic to the type checker only
-    """A username and a password."""
+    """The form for a new account's username and password."""
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -35,7 +35,7 @@ class AccountForm(UserCreationForm):  # type: ignore[type-arg] # generic to the 
 
 
 class SetupForm(AccountForm):
-    """The first user and the first tenant."""
+    """The form that creates the first user and the first tenant."""
 
     organization = forms.CharField(
         label=gettext_lazy("Organization"),
@@ -50,7 +50,7 @@ class SetupForm(AccountForm):
         fields = ("organization", "username", "email")
 
     def build_tenant(self) -> Tenant:
-        """Return the unsaved tenant of a valid form."""
+        """Build an unsaved tenant from the validated form data."""
         name = self.cleaned_data["organization"]
         slug = slugify(name)[: Tenant.MAX_SLUG_LENGTH] or "main"
         return Tenant(name=name, slug=slug, allows_self_approval=self.cleaned_data["allows_self_approval"])
@@ -58,7 +58,7 @@ class SetupForm(AccountForm):
 
 @method_decorator([never_cache, sensitive_post_parameters()], name="dispatch")
 class SignupView(FormView):  # type: ignore[type-arg] # generic to the type checker only
-    """Base class that handles invalid links and signs the new user in."""
+    """The base class for sign-up pages. It rejects invalid links and signs the new user in."""
 
     template_name = "account/create_account.html"
 
@@ -81,12 +81,12 @@ class SignupView(FormView):  # type: ignore[type-arg] # generic to the type chec
 
 
 class SetupView(SignupView):
-    """Creates the first user and tenant."""
+    """The setup page, which creates the first user and the first tenant."""
 
     form_class = SetupForm
 
     def get_form_kwargs(self) -> dict[str, Any]:
-        """Check the link before the form is shown or validated."""
+        """Check the signed setup link before the form is shown or validated."""
         team.check_setup_token(self.kwargs["token"])
         return super().get_form_kwargs()
 
@@ -102,7 +102,7 @@ class AcceptInvitationView(SignupView):
     form_class = AccountForm
 
     def get_form_kwargs(self) -> dict[str, Any]:
-        """Check the link before the form is shown or validated, and suggest a username."""
+        """Check the invitation link before the form is shown or validated, and suggest a username."""
         invitation = team.read_invitation_token(self.kwargs["token"]).invitation
         self.extra_context = {"invitation": invitation}
         return super().get_form_kwargs() | {"initial": {"username": invitation.email.partition("@")[0]}}

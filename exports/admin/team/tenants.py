@@ -36,7 +36,7 @@ def make_self_approval_field() -> forms.BooleanField:
 
 
 class TenantForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the type checker only
-    """A tenant's settings."""
+    """The form for a tenant's settings."""
 
     allows_self_approval = make_self_approval_field()
 
@@ -62,7 +62,7 @@ class TenantFormView(ConsoleFormView):
 
     @cached_property
     def instance(self) -> Tenant | None:
-        """The tenant in the URL."""
+        """The tenant identified by the URL."""
         tenants = tenant_scope(self.request).narrow(Tenant.objects.all(), "id")
         return get_object_or_404(tenants, id=self.kwargs["tenant_id"]) if self.kwargs else None
 
