@@ -73,7 +73,7 @@ def find_in_memory(process: psutil.Process, values: dict[str, str]) -> set[str]:
 
 @pytest.fixture(scope="module")
 def servers() -> Iterator[Stack]:
-    """Run a server that accepts `admin` and the application's roles only over TLS, and only in one database."""
+    """Run a PostgreSQL server that requires TLS and limits `admin` and the application's roles to one database."""
     programs = sorted(Path("/usr/lib/postgresql").glob("*/bin/postgres")) or skip_or_fail(
         "PostgreSQL with TLS is missing"
     )
@@ -144,7 +144,7 @@ def test_export_is_delivered_logged_and_counted(installation: Installation, tmp_
     assert 'exports_last_task_timestamp_seconds{queue="exports"}' in counters
 
 
-def test_url_options_apply_to_every_session(installation: Installation) -> None:
+def test_options_in_the_database_url_apply_to_every_session(installation: Installation) -> None:
     query = "SELECT DISTINCT ssl, application_name FROM pg_stat_activity JOIN pg_stat_ssl USING (pid)"
     with psycopg.connect(installation.servers.postgres.url()) as provider:
         sessions = provider.execute(f"{query} WHERE usename ^@ 'exports_' AND state = 'idle'").fetchall()

@@ -18,7 +18,7 @@ pytestmark = pytest.mark.image
 
 IMAGE = "contact-exports:test"
 RESTRICTIONS = ("--read-only", "--tmpfs=/tmp", "--cap-drop=ALL", "--security-opt=no-new-privileges")
-"""The same as in deploy/compose.yml."""
+"""The container's security options, which match those in deploy/compose.yml."""
 
 
 def find_engine() -> str:
@@ -28,7 +28,7 @@ def find_engine() -> str:
     pytest.fail("No container engine is available. Start Docker or install Podman.", pytrace=False)
 
 
-def test_image_sets_up_database_and_delivers_export(tmp_path: Path, request: pytest.FixtureRequest) -> None:
+def test_container_image_sets_up_database_and_delivers_export(tmp_path: Path, request: pytest.FixtureRequest) -> None:
     engine = find_engine()
     build = [engine, "build", "--network=host", "--file=deploy/Dockerfile", f"--tag={IMAGE}", "."]
     subprocess.run(build, cwd=PROJECT, check=True, timeout=1800)

@@ -27,7 +27,7 @@ def _require_chromium() -> str:
 
 @pytest.fixture(scope="module")
 def chromium(django_db_setup: None) -> Iterator[Browser]:  # noqa: ARG001 - order
-    """Start a browser for one module. Playwright's event loop occupies the main thread until it closes."""
+    """Start a browser for one test module. Playwright occupies the main thread until the browser closes."""
     program = _require_chromium()
     with pytest.MonkeyPatch.context() as patch, sync_playwright() as playwright:
         # Django otherwise refuses queries in a thread with a running event loop.
@@ -41,7 +41,7 @@ def chromium(django_db_setup: None) -> Iterator[Browser]:  # noqa: ARG001 - orde
 
 @pytest.fixture
 def visit(chromium: Browser, address: str) -> Iterator[Callable[..., Visitor]]:
-    """Return a function that opens a tab as a user, or anonymously for None.
+    """Return a function that opens a browser tab for a user, or for an anonymous visitor if given None.
 
     Teardown fails the test if any tab recorded an error or an accessibility violation.
     """
@@ -65,5 +65,5 @@ def visit(chromium: Browser, address: str) -> Iterator[Callable[..., Visitor]]:
 
 @pytest.fixture
 def operator(visit: Callable[..., Visitor], tenant: Tenant) -> Visitor:
-    """Return a tab that is signed in as the export operator olga."""
+    """Return a browser tab that is signed in as the export operator `olga`."""
     return visit(UserFactory.create(tenants=[tenant], role="Export operators", username="olga"))

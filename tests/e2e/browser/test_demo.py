@@ -1,4 +1,4 @@
-"""The demo's scenarios, followed from the overview as a visitor would."""
+"""Follow each demo scenario in a browser, starting from the console's overview page."""
 
 import pytest
 from playwright.sync_api import Browser, Page
@@ -51,6 +51,6 @@ def follow_scenarios(page: Page, demo: Demo) -> None:
 
 
 @pytest.mark.soak
-def test_every_scenario_reaches_its_outcome(chromium: Browser) -> None:
+def test_every_demo_scenario_ends_with_the_expected_outcome(chromium: Browser) -> None:
     with running_demo() as demo:
         follow_scenarios(demo.sign_in(chromium), demo)

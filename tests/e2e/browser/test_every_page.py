@@ -1,4 +1,7 @@
-"""Console pages pass axe, fit the viewport and print correctly. The soak suite saves screenshots for review."""
+"""Console pages pass the axe accessibility checks, fit the viewport and print correctly.
+
+The long-running (soak) tests also save screenshots for review.
+"""
 
 import re
 from collections.abc import Callable
@@ -43,7 +46,7 @@ def owner() -> User:
 
 @pytest.fixture
 def urls(owner: User) -> dict[str, str]:
-    """Return the URL of every page by name, except for the filtered variants of the export list."""
+    """Return the URLs of the console pages, keyed by page name. Filtered export lists are omitted."""
     data = PageData()
     data.grow(1)
     client = signed_in(owner)
@@ -105,7 +108,7 @@ def test_receipt_prints_on_one_page_without_controls(operator: Visitor, approved
     assert len(re.findall(rb"/Type /Page\b", page.pdf(format="A4"))) == 1
 
 
-def test_sidebar_loads_attention_count(operator: Visitor) -> None:
+def test_sidebar_loads_the_number_of_exports_needing_attention(operator: Visitor) -> None:
     operator.open(EXPORTS).get_by_role("link", name=re.compile(r"Needs attention \d")).wait_for()
 
 

@@ -82,7 +82,7 @@ def test_live_update_preserves_text_selection(operator: Visitor, destination: De
     assert page.evaluate("document.getSelection().toString()") == selected_text
 
 
-def test_live_update_skips_list_with_selected_rows(operator: Visitor, destination: Destination) -> None:
+def test_export_list_is_not_refreshed_while_rows_are_selected(operator: Visitor, destination: Destination) -> None:
     selected = ExportFactory.create(destination=destination)
     page = operator.open(f"{LIST}?status=Queued")
     box = page.get_by_label(f"Select {selected.id}")

@@ -121,7 +121,7 @@ def schedule_weekly(page: Page) -> None:
 
 
 def export(page: Page, partner: TestPartner) -> bytes:
-    """Start an export, and return the one new file at the partner."""
+    """Start an export, and return the file that arrives on the partner's server."""
     before = set(partner.root.iterdir())
     navigate(page, "Exports", "New export")
     page.get_by_label("Partner", exact=True).select_option(index=1)

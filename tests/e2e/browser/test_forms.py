@@ -17,7 +17,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
 @pytest.mark.parametrize("has_scripts", [True, False])
-def test_user_can_subscribe_and_unsubscribe(
+def test_user_can_subscribe_to_notifications_and_unsubscribe(
     visit: Callable[..., Visitor], tenant: Tenant, destination: Destination, *, has_scripts: bool
 ) -> None:
     vera = visit(

@@ -35,7 +35,7 @@ def _set_up(settings: Any, tmp_path: Path) -> None:
 
 
 def run_in_thread(task: Callable[[], object]) -> None:
-    """Run a background task in another thread, because Playwright's event loop occupies this one."""
+    """Run a background task in another thread, because Playwright's event loop occupies the current thread."""
 
     def run() -> None:
         try:

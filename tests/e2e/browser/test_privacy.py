@@ -1,4 +1,4 @@
-"""Recording and lifting an objection in a browser."""
+"""Browser tests for recording a contact's objection to being exported, and for lifting the suppression."""
 
 from collections.abc import Callable
 
@@ -14,7 +14,7 @@ from tests.support.queries import get_attempt_id
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
-def test_objection_is_recorded_and_lifted(
+def test_privacy_objection_can_be_recorded_and_lifted(
     visit: Callable[..., Visitor], destination: Destination, tenant: Tenant
 ) -> None:
     contact = ContactFactory.create(tenant=tenant, external_id="C-1", email="zoe@example.org")

@@ -1,4 +1,7 @@
-"""Under random faults, no response contradicts the database, the delivered files or another response."""
+"""API and console responses stay consistent while random faults are injected.
+
+Each response must agree with the database, the delivered files and all other responses.
+"""
 
 from __future__ import annotations
 
@@ -37,14 +40,17 @@ pytestmark = [
     pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "dispatcher", "auditor"]),
 ]
 SHORT_RUN_SEED = 39799
-"""This seed's short run includes a broker flush, two connection resets, a kill, a freeze and a clock jump."""
+"""The random seed for the short version of the test.
+
+It produces a broker flush, two connection resets, a killed process, a frozen process and a clock jump.
+"""
 SEED = int(os.environ.get("EXPORT_TEST_SEED", "16"))
 COUNT = int(os.environ.get("EXPORT_TEST_EXPORTS", "100000"))
-"""The size of the soak run. Set EXPORT_TEST_SEED to reproduce a failure."""
+"""The number of exports in the long-running (soak) test. Set EXPORT_TEST_SEED to reproduce a failure."""
 
 
 def make_clients(recipient: Recipient, port: int) -> tuple[Client, Client]:
-    """Return an API client and a console client that may perform every operation in the plan."""
+    """Return an API client and a console client that have permission for every operation in the test."""
     user = UserFactory.create(tenants=[recipient.tenant], role="Export replacement approvers")
     user.groups.add(Group.objects.get(name="Export operators"))
     caller = CallerFactory.create(tenants=[recipient.tenant], scopes=list(ClientScope), approver=user)

@@ -41,7 +41,7 @@ def respond_before_commit(patch: pytest.MonkeyPatch, _: Path) -> None:
 
 
 def serve_stale_reads(patch: pytest.MonkeyPatch, _: Path) -> None:
-    """Make reads return stale data, like a lagging replica."""
+    """Make the API return outdated export details, as if it read from a lagging replica."""
     patch.setattr(exports, "represent_in_detail", cache(serializers.represent_in_detail))
 
 
@@ -65,7 +65,7 @@ def publish_canceled_exports(patch: pytest.MonkeyPatch, inbox: Path) -> None:
         (publish_canceled_exports, ["no export delivered it"]),
     ],
 )
-def test_checker_detects_injected_bugs(
+def test_consistency_checker_detects_injected_bugs(
     inject_bug: Callable[[pytest.MonkeyPatch, Path], None],
     found: list[str],
     address: str,

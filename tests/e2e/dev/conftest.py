@@ -1,4 +1,4 @@
-"""Stack directories and system accounts for tests of the embedded servers."""
+"""Fixtures that provide data directories and system accounts for the embedded development servers."""
 
 import os
 import secrets
@@ -16,7 +16,7 @@ from config.dev.postgres import get_server_account
 
 @pytest.fixture
 def directory() -> Iterator[Path]:
-    """Return an unused path that contains a space and that all system accounts can access."""
+    """Return an unused path that all system accounts can access. The path contains a space."""
     path = Path(tempfile.gettempdir()) / f"dev stack {secrets.token_hex(4)}"
     yield path
     _remove(path)

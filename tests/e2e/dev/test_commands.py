@@ -46,8 +46,8 @@ def test_devstack_interrupted_during_migration_leaves_no_processes(directory: Pa
 
 
 @pytest.mark.soak
-def test_demo_runs_again_after_documented_first_change(directory: Path, tmp_path: Path) -> None:
-    """The second run starts with port 8000 in use, existing data, and a new database column."""
+def test_demo_still_runs_after_following_the_first_change_tutorial(directory: Path, tmp_path: Path) -> None:
+    """The demo's second run must cope with an occupied port 8000, existing data and a new database column."""
     run = RunningCommand("manage.py", "demo", directory, "--once")
     assert run.wait() == 0, run.output
     assert_every_outcome(run, directory)
@@ -72,7 +72,7 @@ def assert_every_outcome(run: RunningCommand, directory: Path) -> None:
 
 
 def apply_first_change(project: Path) -> None:
-    """Follow docs/first-change.md in a copy of the code."""
+    """Apply the steps in docs/first-change.md to a copy of the source code."""
     for name in ("config", "exports", "reconciliation", "templates"):
         shutil.copytree(PROJECT / name, project / name)
     shutil.copy(PROJECT / "manage.py", project)
@@ -124,6 +124,6 @@ def test_next_test_run_stops_orphaned_servers(tmp_path: Path, monkeypatch: pytes
     assert list(tmp_path.glob("contact-exports-tests-*")) == []
 
 
-def test_documented_first_change_applies_to_current_code(tmp_path: Path) -> None:
+def test_first_change_tutorial_applies_to_the_current_code(tmp_path: Path) -> None:
     apply_first_change(tmp_path)
     assert "birth_year" in (tmp_path / "config/dev/demo/run.py").read_text()

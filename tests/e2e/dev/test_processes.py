@@ -1,4 +1,4 @@
-"""Processes are recorded before they run, and unrelated processes are never stopped."""
+"""The development stack records each process's PID before the process runs, and never stops unrelated processes."""
 
 import json
 import signal
@@ -35,7 +35,7 @@ def test_stop_all_ignores_process_with_reused_pid(
     assert list((tmp_path / "processes").iterdir()) == []
 
 
-def test_process_does_not_run_if_recording_fails(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_process_does_not_run_if_its_pid_cannot_be_saved(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     def fill_disk(_file: Path, _text: str) -> None:
         raise OSError(28, "No space left on device")
 
@@ -48,7 +48,7 @@ def test_process_does_not_run_if_recording_fails(tmp_path: Path, monkeypatch: py
     assert not mark.exists()
 
 
-def test_process_does_not_run_if_parent_dies_before_recording(tmp_path: Path) -> None:
+def test_process_does_not_run_if_its_parent_dies_before_saving_the_pid(tmp_path: Path) -> None:
     mark = tmp_path / "it ran"
     gate = subprocess.Popen([*processes._GATE, "/bin/touch", mark], stdin=subprocess.PIPE)
     gate.communicate(timeout=10)
@@ -56,7 +56,7 @@ def test_process_does_not_run_if_parent_dies_before_recording(tmp_path: Path) ->
     assert not mark.exists()
 
 
-def test_servers_are_stopped_last(tmp_path: Path) -> None:
+def test_devstack_stops_workers_before_servers(tmp_path: Path) -> None:
     code = "import signal,sys,time\nsignal.signal(15, lambda *_: sys.exit(print(time.monotonic())))\n"
     code += "print('up', flush=True)\nwhile True: signal.pause()"
     running = Processes(tmp_path)

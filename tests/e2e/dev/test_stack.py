@@ -1,4 +1,7 @@
-"""The embedded servers stop completely and keep their data, for any user and any kind of shutdown."""
+"""The embedded development servers stop completely and keep their data.
+
+The tests cover different system users and different kinds of shutdown.
+"""
 
 import os
 import shutil
@@ -81,7 +84,7 @@ def test_interrupted_start_does_not_prevent_next_start(
     assert find_processes(directory) == []
 
 
-def test_second_run_in_same_directory_is_rejected(directory: Path) -> None:
+def test_second_devstack_in_same_directory_is_rejected(directory: Path) -> None:
     with serving(directory):
         second = RunningCommand(*SERVERS, directory)
         assert second.wait() == 1
@@ -112,7 +115,7 @@ def test_stack_in_private_directory_leaves_parent_permissions_unchanged(private_
     assert get_modes() == before
 
 
-def test_missing_linked_database_is_reported_instead_of_recreated(
+def test_missing_symlinked_database_directory_is_reported_instead_of_recreated(
     private_directory: Path, nobody: dict[str, Any]
 ) -> None:
     assert nobody

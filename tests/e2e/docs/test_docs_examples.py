@@ -46,7 +46,9 @@ def acme(monkeypatch: pytest.MonkeyPatch) -> ModuleType:
     return module
 
 
-def test_example_policy_allows_holds_and_rejects_exports(acme: ModuleType, recipient: Recipient, settings: Any) -> None:
+def test_example_policy_can_allow_hold_or_reject_an_export(
+    acme: ModuleType, recipient: Recipient, settings: Any
+) -> None:
     exec(get_example("integrating.md", "class OfficeHours"), acme.__dict__)  # noqa: S102 - runs the documented example
     settings.EXPORTS = replace(get_settings(), policy="acme.OfficeHours")
     rejected = ExportFactory.create(

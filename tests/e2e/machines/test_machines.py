@@ -25,7 +25,7 @@ pytestmark = [
 
 SMALL = (60, 240.0)
 LARGE = pytest.param((5_000, 7_200.0), marks=pytest.mark.soak)
-"""The number of exports, and the timeout in seconds."""
+"""The test parameters for the large run: the number of exports and the timeout in seconds."""
 SKIP_AS_ROOT = pytest.mark.skipif(
     os.geteuid() == 0, reason="Covered by the network partition test when running as root"
 )
@@ -60,7 +60,7 @@ def test_redundant_processes_deliver_every_export_once(
 
 
 @pytest.mark.parametrize("size", [SMALL, LARGE])
-def test_network_partition_with_clock_skew_loses_and_duplicates_nothing(
+def test_no_export_is_lost_or_duplicated_in_a_network_partition_with_clock_skew(
     size: tuple[int, float], stack: Stack, partner: PartnerAccount, tmp_path: Path, count: Count
 ) -> None:
     require_root()
@@ -97,8 +97,8 @@ def test_network_partition_with_clock_skew_loses_and_duplicates_nothing(
 def has_resumed(another: set[UUID], requested: set[UUID], pid: int, before: set[UUID]) -> bool:
     """Return whether the worker has claimed a new export.
 
-    `before` contains the IDs of its earlier claims. As a side effect, the IDs in `another` are added to
-    `requested`.
+    `before` contains the IDs of the exports that the worker claimed earlier. As a side effect, the IDs in
+    `another` are added to `requested`.
     """
     requested |= another
     return bool(claimed_by(pid) - before)

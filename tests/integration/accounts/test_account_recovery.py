@@ -1,4 +1,4 @@
-"""Password reset by email, recovery by an owner, and throttling."""
+"""Tests for password reset by email, account recovery by an owner, and rate limits."""
 
 import re
 from dataclasses import replace
@@ -47,7 +47,9 @@ def test_emailed_link_resets_the_password_once(administrator: User, mail_server:
     assert sign_in(NEW_PASSWORD)["Location"] == "/admin/account/second-factor/authenticate/"
 
 
-def test_reset_does_not_reveal_accounts(administrator: User, owner: User, mail_server: MailServer) -> None:
+def test_password_reset_does_not_reveal_whether_an_account_exists(
+    administrator: User, owner: User, mail_server: MailServer
+) -> None:
     User.objects.filter(id=owner.id).update(is_active=False)
     addresses = (administrator.email, owner.email, "nobody@example.com")
 
@@ -57,7 +59,7 @@ def test_reset_does_not_reveal_accounts(administrator: User, owner: User, mail_s
     assert [mail["To"] for mail in mail_server.mails] == [administrator.email]
 
 
-def test_reset_requests_are_throttled(browser: RoleClient) -> None:
+def test_password_reset_requests_are_throttled(browser: RoleClient) -> None:
     assert [browser.post(RESET, {"email": "ada@example.com"}).status_code for _ in range(6)] == [302] * 5 + [429]
 
 
@@ -85,7 +87,7 @@ def test_owner_can_change_user_email_to_unused_address(administrator: User, owne
     assert User.objects.get(email="new@example.com") == administrator
 
 
-def test_sign_in_throttle_covers_an_ipv6_network(administrator: User) -> None:
+def test_sign_in_rate_limit_applies_to_a_whole_ipv6_network(administrator: User) -> None:
     def post(password: str, address: str) -> int:
         form = {"login": administrator.username, "password": password}
         return RoleClient().post("/admin/account/login/", form, REMOTE_ADDR=address).status_code

@@ -53,7 +53,7 @@ def test_setup_creates_a_signed_in_owner_and_a_tenant(browser: RoleClient) -> No
     assert browser.get("/admin/team/").status_code == 200
 
 
-def test_setup_continues_to_the_second_factor(browser: RoleClient, settings: Any) -> None:
+def test_first_run_setup_continues_with_second_factor_enrollment(browser: RoleClient, settings: Any) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, second_factor=True)
 
     response = browser.post(setup_link(), FORM, follow=True)
@@ -61,7 +61,7 @@ def test_setup_continues_to_the_second_factor(browser: RoleClient, settings: Any
     assert response.redirect_chain[-1][0] == "/admin/account/second-factor/"
 
 
-def test_only_second_factor_setup_skips_the_password_and_only_briefly(browser: RoleClient) -> None:
+def test_reauthentication_is_waived_only_for_second_factor_setup_just_after_signup(browser: RoleClient) -> None:
     browser.post(setup_link(), FORM)
 
     assert browser.get(reverse("mfa_activate_totp")).status_code == 200
@@ -73,7 +73,7 @@ def test_only_second_factor_setup_skips_the_password_and_only_briefly(browser: R
     assert "reauthenticate" in browser.get(reverse("mfa_activate_totp"))["Location"]
 
 
-def test_self_approval_is_recorded(browser: RoleClient) -> None:
+def test_enabling_self_approval_during_setup_is_recorded_in_the_audit_log(browser: RoleClient) -> None:
     browser.post(setup_link(), FORM | {"allows_self_approval": "on", "organization": "株式会社"})
 
     entry = AuditEntry.objects.about(Tenant.objects.get(allows_self_approval=True, slug="main")).get()
@@ -89,7 +89,7 @@ def test_setup_link_works_only_once(browser: RoleClient) -> None:
     assert setup_link() == ""
 
 
-def test_forged_and_expired_links_are_rejected(browser: RoleClient, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_forged_and_expired_setup_links_are_rejected(browser: RoleClient, monkeypatch: pytest.MonkeyPatch) -> None:
     link = setup_link()
     assert browser.post(f"{link[:-1]}x/", FORM).status_code == 404
     monkeypatch.setattr(team, "SETUP_LINK_LIFETIME", timedelta(seconds=-1))
@@ -97,7 +97,7 @@ def test_forged_and_expired_links_are_rejected(browser: RoleClient, monkeypatch:
     assert not User.objects.exists()
 
 
-def test_weak_password_creates_nothing(browser: RoleClient) -> None:
+def test_first_run_setup_rejects_a_weak_password(browser: RoleClient) -> None:
     assert browser.post(setup_link(), FORM | {"password1": "short", "password2": "short"}).status_code == 400
     assert not Tenant.objects.exists()
 

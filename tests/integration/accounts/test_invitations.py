@@ -1,6 +1,6 @@
-"""An invitation works once and grants exactly the chosen access.
+"""An invitation link works once and grants exactly the access that the inviter chose.
 
-It never grants more access than the inviter has.
+The new user never gets more access than the inviter has.
 """
 
 import re
@@ -29,7 +29,9 @@ def accept(link: str, username: str = "vera", **fields: Any) -> Any:
     return RoleClient().post(link, {"username": username, "password1": PASSWORD, "password2": PASSWORD, **fields})
 
 
-def test_emailed_link_creates_the_account_once(administrator: User, tenant: Tenant, mail_server: MailServer) -> None:
+def test_emailed_invitation_creates_the_account_once(
+    administrator: User, tenant: Tenant, mail_server: MailServer
+) -> None:
     invite(administrator, tenant, send_email="on")
     (mail,) = mail_server.mails
     (link,) = re.findall(r"http\S+", mail.get_content())
@@ -49,7 +51,7 @@ def test_emailed_link_creates_the_account_once(administrator: User, tenant: Tena
 
 
 @pytest.mark.usefixtures("mail_server")
-def test_link_can_be_copied_when_mail_fails(administrator: User, tenant: Tenant, settings: Any) -> None:
+def test_invitation_link_can_be_copied_when_mail_fails(administrator: User, tenant: Tenant, settings: Any) -> None:
     settings.EMAIL_PORT = 1
 
     page = invite(administrator, tenant, send_email="on")
@@ -73,7 +75,7 @@ def test_owner_can_invite_an_owner(owner: User, tenant: Tenant) -> None:
     assert User.objects.get(username="vera").is_superuser
 
 
-def test_addresses_and_usernames_are_unique_ignoring_case(administrator: User, tenant: Tenant) -> None:
+def test_email_addresses_and_usernames_are_unique_ignoring_case(administrator: User, tenant: Tenant) -> None:
     assert "already has an account" in text_of(invite(administrator, tenant, email="ADA@example.com"))
     assert accept(invite(administrator, tenant).context["link"], "ADA").status_code == 400
 
@@ -170,5 +172,5 @@ def test_unconfirmed_account_can_be_deactivated_after_inviter_leaves(
     assert not User.objects.get(username="vera").is_active
 
 
-def test_email_is_not_offered_without_a_mail_server(administrator: User) -> None:
+def test_invitation_by_email_is_not_offered_without_a_mail_server(administrator: User) -> None:
     assert "send_email" not in signed_in(administrator).get("/admin/team/invite/").context["form"].fields

@@ -1,4 +1,7 @@
-"""Match counts are withheld or audited for users who may not view contacts."""
+"""Tests for the number of contacts that match a filter.
+
+If the user may not view contacts, the number is either hidden or its display is recorded in the audit log.
+"""
 
 from datetime import timedelta
 
@@ -51,7 +54,7 @@ def test_editor_hides_match_count_if_a_condition_identifies_a_person(browser: Ro
             assert page.context["live"]["count"] is None
 
 
-def test_match_count_for_an_identifying_condition_is_shown_only_after_submission(
+def test_match_count_of_a_filter_for_one_person_is_hidden_until_the_contract_is_submitted(
     browser: RoleClient, editor_url: str
 ) -> None:
     fill(browser, f"{editor_url}selection/", **condition("email", ANNA["email"]))
@@ -80,7 +83,7 @@ def test_match_count_for_specific_people_requires_permission_to_view_contacts(
 
 
 @pytest.mark.usefixtures("editor_url")
-def test_non_identifying_counts_are_audited_and_limited_per_day(
+def test_match_counts_for_general_filters_are_audited_and_limited_per_day(
     browser: RoleClient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(match_counts, "MAX_SELECTIONS_PER_DAY", 2)

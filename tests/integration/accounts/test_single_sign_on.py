@@ -68,7 +68,7 @@ def test_second_oidc_identity_is_rejected_until_owner_unlinks_the_first(administ
 
 @pytest.mark.usefixtures("administrator")
 @pytest.mark.parametrize("subject", ["unverified", "stranger"])
-def test_unverified_or_unknown_address_is_rejected(subject: str) -> None:
+def test_sso_rejects_an_unverified_or_unknown_email_address(subject: str) -> None:
     assert sign_in(subject).status_code == 403
     assert (User.objects.count(), SocialAccount.objects.count()) == (1, 0)
 

@@ -74,7 +74,7 @@ def test_administrator_removes_a_user_only_from_their_tenants(administrator: Use
     assert olga.memberships.get().tenant == other
 
 
-def test_active_owner_always_remains(owner: User, tenant: Tenant) -> None:
+def test_last_active_owner_cannot_be_demoted_or_deactivated(owner: User, tenant: Tenant) -> None:
     save(owner, owner, VIEWERS, tenant, is_active="", is_owner="")
     rival = UserFactory.create(is_superuser=True)
     save(owner, rival, VIEWERS, tenant)
@@ -101,7 +101,7 @@ def test_team_pages_hide_other_tenants(administrator: User, tenant: Tenant) -> N
 
 
 @pytest.mark.parametrize("role", GROUPS)
-def test_pages_require_their_permission(role: str, tenant: Tenant) -> None:
+def test_team_pages_require_their_permission(role: str, tenant: Tenant) -> None:
     browser = sign_in_as(role, tenant)
     member = f"/admin/team/{UserFactory.create(tenants=[tenant]).id}/"
     tenants = "/admin/exports/tenant/"

@@ -1,4 +1,7 @@
-"""The cancellation window of replacements, and "Send now" in the API (I5)."""
+"""Tests for the delay that gives users time to cancel a replacement export (invariant I5).
+
+They also cover the API's "Send now" action, which ends the delay.
+"""
 
 from datetime import timedelta
 
@@ -18,7 +21,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"
 
 
 @pytest.mark.parametrize("in_bulk", [False, True])
-def test_console_replacement_waits_for_cancellation_window(*, in_bulk: bool) -> None:
+def test_replacement_from_the_console_waits_until_the_cancellation_window_ends(*, in_bulk: bool) -> None:
     original = ExportFactory.create(failed=True)
     browser = sign_in_as(APPROVERS, original.tenant)
     path = f"{EXPORTS}{original.id}/replace/"
@@ -39,7 +42,7 @@ def test_console_replacement_waits_for_cancellation_window(*, in_bulk: bool) -> 
 
 
 @pytest.mark.parametrize("seconds", [0, 300])
-def test_api_replacement_uses_api_cancellation_window(seconds: int) -> None:
+def test_replacement_created_through_the_api_uses_the_apis_cancellation_window(seconds: int) -> None:
     destination = DestinationFactory.create(approved=True, terms={"cancellation_seconds": seconds})
     original = ExportFactory.create(destination=destination, failed=True)
     approver = UserFactory.create(tenants=[destination.tenant], role=APPROVERS)
@@ -50,7 +53,7 @@ def test_api_replacement_uses_api_cancellation_window(seconds: int) -> None:
     assert (response.json()["held"] is not None) == (seconds > 0)
 
 
-def test_api_send_now_wakes_export_and_is_idempotent(approved_destination: Destination) -> None:
+def test_send_now_endpoint_enqueues_the_export_and_is_idempotent(approved_destination: Destination) -> None:
     caller = CallerFactory.create(tenants=[approved_destination.tenant])
     body = {"destination_id": approved_destination.id, "not_before": timezone.now() + timedelta(days=1)}
     job = get_export(caller.post(body).json()["id"])
@@ -64,7 +67,7 @@ def test_api_send_now_wakes_export_and_is_idempotent(approved_destination: Desti
     assert Hold.objects.get(job_id=job.id).ended_by == f"client:{caller.name}"
 
 
-def test_api_send_now_rejects_cancelled_export(approved_destination: Destination) -> None:
+def test_send_now_endpoint_rejects_a_cancelled_export(approved_destination: Destination) -> None:
     caller = CallerFactory.create(tenants=[approved_destination.tenant])
     body = {"destination_id": approved_destination.id, "not_before": timezone.now() + timedelta(days=1)}
     job = get_export(caller.post(body).json()["id"])

@@ -1,4 +1,4 @@
-"""Changing a queued export's destination, including races and lost responses (I1, I5)."""
+"""Changing a queued export's destination, including races and lost responses (invariants I1 and I5)."""
 
 from __future__ import annotations
 
@@ -73,14 +73,16 @@ def claim_version(job: ExportJob, destination: Destination, version: int) -> Cla
     return ExportJob.objects.db_manager("worker").claim(**claim_arguments(job, destination, version=version))
 
 
-def test_edit_increments_version(destination: Destination, other_destination: Destination) -> None:
+def test_editing_an_export_increments_its_version(destination: Destination, other_destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
 
     assert submit_edit(build_edit(job, other_destination)) == Changed(2)
     assert (reload(job).version, reload(job).destination_id) == (2, other_destination.id)
 
 
-def test_claim_of_old_version_fails_after_edit(destination: Destination, other_destination: Destination) -> None:
+def test_worker_cannot_claim_the_old_version_of_an_edited_export(
+    destination: Destination, other_destination: Destination
+) -> None:
     job = ExportFactory.create(destination=destination)
     submit_edit(build_edit(job, other_destination))
 
@@ -88,7 +90,9 @@ def test_claim_of_old_version_fails_after_edit(destination: Destination, other_d
     assert (reload(job).status, get_event_kinds(job)) == (Status.QUEUED, [])
 
 
-def test_edit_enqueues_wake_up_for_new_version(destination: Destination, other_destination: Destination) -> None:
+def test_editing_an_export_enqueues_a_message_for_the_new_version(
+    destination: Destination, other_destination: Destination
+) -> None:
     job = ExportFactory.create(destination=destination)
     OutboxMessage.objects.filter(job_id=job.id).update(published_at=job.woken_at)
     submit_edit(build_edit(job, other_destination))
@@ -99,7 +103,7 @@ def test_edit_enqueues_wake_up_for_new_version(destination: Destination, other_d
     assert claim_version(reload(job), other_destination, version=2) is Claim.CLAIMED
 
 
-def test_edit_records_actor_reason_and_both_destinations(
+def test_editing_an_export_records_the_user_the_reason_and_both_destinations(
     destination: Destination, other_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -123,7 +127,7 @@ def edited(destination: Destination) -> ExportJob:
 
 
 @pytest.mark.parametrize("prepare", [valid_histories.running, cancelled, edited])
-def test_stale_edit_is_rejected_with_current_state(
+def test_edit_of_an_outdated_export_version_is_rejected_and_returns_the_current_state(
     destination: Destination, other_destination: Destination, prepare: Callable[[Destination], ExportJob]
 ) -> None:
     job = prepare(destination)
@@ -149,7 +153,7 @@ def another_tenants(_: Destination) -> Destination:
 
 
 @pytest.mark.parametrize("target", [disabled, another_tenants])
-def test_edit_requires_enabled_destination_in_same_tenant(
+def test_export_can_be_moved_only_to_an_enabled_destination_of_the_same_tenant(
     destination: Destination, target: Callable[[Destination], Destination]
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -179,7 +183,9 @@ def test_edit_of_missing_or_other_tenants_export_is_not_found(
     assert reload(inaccessible).version == 1
 
 
-def test_edit_fails_if_concurrent_claim_commits_first(destination: Destination, other_destination: Destination) -> None:
+def test_editing_an_export_fails_if_a_worker_claims_it_first(
+    destination: Destination, other_destination: Destination
+) -> None:
     job = ExportFactory.create(destination=destination)
     with session("worker") as worker:
         with worker.transaction():
@@ -192,7 +198,9 @@ def test_edit_fails_if_concurrent_claim_commits_first(destination: Destination, 
     assert (reload(job).status, reload(job).version) == (Status.RUNNING, 1)
 
 
-def test_claim_fails_if_concurrent_edit_commits_first(destination: Destination, other_destination: Destination) -> None:
+def test_worker_cannot_claim_an_export_if_a_concurrent_edit_commits_first(
+    destination: Destination, other_destination: Destination
+) -> None:
     job = ExportFactory.create(destination=destination)
     with session("api") as api:
         with api.transaction():
@@ -211,14 +219,14 @@ def _edit_in(api: psycopg.Connection[Any], job: ExportJob, to: Destination) -> N
 
 
 def end_session(admin_url: str) -> None:
-    """Terminate the `api` connection on the server, and wait until it has closed."""
+    """Terminate the `api` database connection from the server side, and wait until the connection has closed."""
     connections["api"].ensure_connection()
     pid = connections["api"].connection.info.backend_pid
     with psycopg.connect(admin_url, autocommit=True) as admin:
         admin.execute("SELECT pg_terminate_backend(%s, 5000)", [pid])
 
 
-def test_committed_edit_succeeds_despite_lost_response(
+def test_export_edit_succeeds_if_the_database_response_is_lost_after_commit(
     destination: Destination, other_destination: Destination, admin_url: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -235,7 +243,7 @@ def test_committed_edit_succeeds_despite_lost_response(
     assert TermsChange.objects.count() == 1
 
 
-def test_edit_returns_busy_if_connection_is_lost_before_write(
+def test_export_edit_returns_busy_if_the_connection_is_lost_before_the_update(
     destination: Destination, other_destination: Destination, admin_url: str
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -246,7 +254,7 @@ def test_edit_returns_busy_if_connection_is_lost_before_write(
 
 
 @pytest.mark.parametrize("differs", [{"changed_by": "user:bob"}, {"reason": "another reason"}], ids=["who", "why"])
-def test_edit_that_loses_its_connection_does_not_report_another_edit_as_its_own(
+def test_concurrent_edit_is_not_mistaken_for_success_after_a_lost_connection(
     destination: Destination, other_destination: Destination, admin_url: str, differs: dict[str, str]
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -263,7 +271,9 @@ def test_edit_that_loses_its_connection_does_not_report_another_edit_as_its_own(
     assert TermsChange.objects.count() == 1
 
 
-def test_edit_takes_wake_up_time_from_database_clock(destination: Destination, other_destination: Destination) -> None:
+def test_editing_an_export_sets_its_wake_up_time_from_the_database_clock(
+    destination: Destination, other_destination: Destination
+) -> None:
     job = ExportFactory.create(destination=destination)
     with capture_statements("api") as captured:
         submit_edit(build_edit(job, other_destination))

@@ -1,4 +1,4 @@
-"""A cancellation request is decided and recorded once, under the export's row lock (I9)."""
+"""A cancellation request is decided and recorded once, under the export's row lock (invariant I9)."""
 
 from __future__ import annotations
 
@@ -88,7 +88,7 @@ def test_concurrent_use_of_request_id_for_another_export_is_a_conflict(
     assert reload(job).status == Status.QUEUED
 
 
-def test_unique_violation_by_same_request_returns_recorded_outcome(
+def test_duplicate_cancellation_returns_the_recorded_outcome_after_a_unique_violation(
     destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -106,7 +106,7 @@ def test_unique_violation_by_same_request_returns_recorded_outcome(
     assert again.request.recorded_at == recorded(first).recorded_at
 
 
-def test_lock_timeout_returns_busy_and_retry_succeeds(
+def test_cancellation_returns_busy_on_a_lock_timeout_and_succeeds_when_retried(
     destination: Destination, holder: psycopg.Connection[Any], settings: Any
 ) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, cancel_lock_timeout_ms=100)
@@ -147,7 +147,7 @@ def test_cancellation_lock_timeout_applies_only_to_its_transaction(destination: 
     assert lock_timeout() == role_default != "123ms"
 
 
-def test_cancellation_inside_outer_transaction_raises(
+def test_cancellation_inside_outer_transaction_raises_an_error(
     destination: Destination,
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -158,7 +158,9 @@ def test_cancellation_inside_outer_transaction_raises(
     assert (CancellationRequest.objects.count(), reload(job).status) == (0, Status.QUEUED)
 
 
-def test_claim_waits_for_cancellation_lock(destination: Destination, holder: psycopg.Connection[Any]) -> None:
+def test_workers_claim_waits_while_a_cancellation_holds_the_row_lock(
+    destination: Destination, holder: psycopg.Connection[Any]
+) -> None:
     job = ExportFactory.create(destination=destination)
     lock_export(holder, job)
 
@@ -174,10 +176,10 @@ def try_claim(job: ExportJob, destination: Destination) -> Claim:
     return ExportJob.objects.db_manager("worker").claim(**claim_arguments(job, destination))
 
 
-def test_claim_can_overtake_cancellation_if_the_row_lock_is_removed(
+def test_worker_could_claim_an_export_during_cancellation_without_the_row_lock(
     destination: Destination, holder: psycopg.Connection[Any]
 ) -> None:
-    """Negative control: without the locking clause, the status that was read becomes stale."""
+    """Negative control: without the row lock, a worker can claim the export after its status has been read."""
     job = ExportFactory.create(destination=destination)
     read = STATEMENTS[LOCK].text.replace("FOR NO KEY UPDATE", "")
     row = holder.execute(read.encode(), {"tenant_id": job.tenant_id, "job_id": job.id}).fetchone()
@@ -188,7 +190,9 @@ def test_claim_can_overtake_cancellation_if_the_row_lock_is_removed(
     assert reload(job).status == Status.RUNNING
 
 
-def test_cancellation_lock_does_not_block_evidence(destination: Destination, holder: psycopg.Connection[Any]) -> None:
+def test_row_lock_of_a_cancellation_does_not_block_recording_delivery_evidence(
+    destination: Destination, holder: psycopg.Connection[Any]
+) -> None:
     job = ExportFactory.create(destination=destination, running=True)
     lock_export(holder, job)
 
@@ -202,7 +206,7 @@ def test_cancellation_lock_does_not_block_evidence(destination: Destination, hol
 def test_stronger_row_lock_would_block_evidence_inserts(
     destination: Destination, holder: psycopg.Connection[Any]
 ) -> None:
-    """Negative control: FOR UPDATE conflicts with the foreign key check of an evidence insert."""
+    """Negative control: a FOR UPDATE lock would block the foreign key check when delivery evidence is inserted."""
     job = ExportFactory.create(destination=destination, running=True)
     read = STATEMENTS[LOCK].text.replace("FOR NO KEY UPDATE", "FOR UPDATE")
     holder.execute(read.encode(), {"tenant_id": job.tenant_id, "job_id": job.id})
@@ -219,7 +223,7 @@ def _evidence(job: ExportJob) -> dict[str, Any]:
 
 
 @pytest.mark.parametrize("status", ["Queued", "Running"])
-def test_change_under_lock_is_logged_as_critical_and_rolled_back(
+def test_cancellation_logs_a_critical_error_and_rolls_back_if_the_locked_export_changes(
     destination: Destination, status: str, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
 ) -> None:
     job = (
@@ -250,7 +254,7 @@ def test_change_under_lock_is_logged_as_critical_and_rolled_back(
     "failure",
     ["lock timeout", "statement cancelled"],
 )
-def test_aborted_statement_returns_busy_and_records_nothing(
+def test_cancellation_returns_busy_and_records_nothing_if_its_query_is_aborted(
     holder: psycopg.Connection[Any], failure: str, admin_url: str, settings: Any
 ) -> None:
     limit = 2_000 if failure == "lock timeout" else 60_000

@@ -1,4 +1,7 @@
-"""After a lost database response, a cancellation reports only an outcome that it can read back (I6, I9)."""
+"""Tests for cancellations whose database response is lost (invariants I6 and I9).
+
+The caller receives an outcome only if that outcome can be read back from the database.
+"""
 
 from __future__ import annotations
 
@@ -26,14 +29,14 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
 def terminate_connection(alias: str, admin_url: str) -> None:
-    """Terminate a connection on the server, and wait until it has closed."""
+    """Terminate a database connection from the server side, and wait until the connection has closed."""
     connections[alias].ensure_connection()
     pid = connections[alias].connection.info.backend_pid
     with psycopg.connect(admin_url, autocommit=True) as admin:
         admin.execute("SELECT pg_terminate_backend(%s, 5000)", [pid])
 
 
-def test_connection_loss_before_commit_returns_busy(admin_url: str) -> None:
+def test_cancellation_returns_busy_if_the_connection_is_lost_before_commit(admin_url: str) -> None:
     job = ExportFactory.create()
     cancellation = build_cancellation(job)
     failpoints.arm("cancel.commit.before", lambda: terminate_connection("api", admin_url))
@@ -46,7 +49,9 @@ def test_connection_loss_before_commit_returns_busy(admin_url: str) -> None:
     assert recorded(submit(cancellation)).outcome == CancellationOutcome.CANCELED_WHILE_QUEUED
 
 
-def test_connection_loss_after_commit_returns_recorded_outcome(admin_url: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_cancellation_returns_its_outcome_if_the_connection_is_lost_after_commit(
+    admin_url: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
     job = ExportFactory.create()
     cancellation = build_cancellation(job)
     commit = connections["api"].commit
@@ -66,7 +71,7 @@ def test_connection_loss_after_commit_returns_recorded_outcome(admin_url: str, m
     assert CancellationRequest.objects.count() == 1
 
 
-def test_connection_loss_during_lock_wait_returns_busy(
+def test_cancellation_returns_busy_if_the_connection_is_lost_while_waiting_for_the_lock(
     admin_url: str,
 ) -> None:
     job = ExportFactory.create()
@@ -83,7 +88,7 @@ def test_connection_loss_during_lock_wait_returns_busy(
     assert (CancellationRequest.objects.count(), reload(job).status) == (0, Status.QUEUED)
 
 
-def test_unreachable_database_returns_busy(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_cancellation_returns_busy_if_the_database_is_unreachable(monkeypatch: pytest.MonkeyPatch) -> None:
     job = ExportFactory.create()
     cancellation = build_cancellation(job)
     connections["api"].close()

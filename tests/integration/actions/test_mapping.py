@@ -1,4 +1,4 @@
-"""The cancellation statements return exactly the columns of their models."""
+"""The SQL statements for cancellations return exactly the columns that the Django models define."""
 
 from __future__ import annotations
 
@@ -19,13 +19,13 @@ def mapped_columns(model: type[ExportJob | CancellationRequest]) -> list[str]:
     return [str(field.column) for field in model._meta.concrete_fields]
 
 
-def test_locking_read_selects_model_fields_in_order() -> None:
+def test_cancellation_lock_query_selects_the_model_fields_in_order() -> None:
     columns = re.search(r"SELECT(.*?)FROM", STATEMENTS["lock_for_cancellation"].text, re.DOTALL)
     assert columns is not None
     assert [name.strip() for name in columns[1].split(",")] == mapped_columns(ExportJob)
 
 
-def test_record_statement_returns_model_fields_in_order() -> None:
+def test_cancellation_insert_returns_the_model_fields_in_order() -> None:
     columns = re.search(r"RETURNING(.*)", STATEMENTS["record_cancellation"].text, re.DOTALL)
     assert columns is not None
     assert [name.strip() for name in columns[1].split(",")] == mapped_columns(CancellationRequest)
@@ -37,7 +37,7 @@ def test_export_model_maps_every_table_column() -> None:
     assert {column.name for column in described} == set(mapped_columns(ExportJob))
 
 
-def test_locking_read_matches_orm_read() -> None:
+def test_cancellation_lock_query_returns_the_same_values_as_the_orm() -> None:
     for job in (ExportFactory.create(), ExportFactory.create(running=True)):
         with transaction.atomic("api"):
             locked = ExportJob.objects.db_manager("api").lock_for_cancellation(tenant_id=job.tenant_id, job_id=job.id)

@@ -1,4 +1,4 @@
-"""The effect and recorded outcome of a cancellation request in each export status (I9)."""
+"""The effect and recorded outcome of a cancellation request in each export status (invariant I9)."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def columns_of(job: ExportJob) -> dict[str, object]:
     return {field.attname: getattr(reload(job), field.attname) for field in type(job)._meta.concrete_fields}
 
 
-def test_queued_export_is_cancelled_and_references_request() -> None:
+def test_cancelling_a_queued_export_links_it_to_the_cancellation_request() -> None:
     job = ExportFactory.create()
     cancellation = build_cancellation(job)
 
@@ -49,7 +49,7 @@ def test_running_export_keeps_first_stop_request() -> None:
 
 
 @pytest.mark.parametrize("outcome", [None, Status.COMPLETED, Status.OUTCOME_UNKNOWN])
-def test_cancellation_after_authorization_is_too_late(outcome: Status | None) -> None:
+def test_cancellation_after_delivery_authorization_is_too_late(outcome: Status | None) -> None:
     job = ExportFactory.create(delivering=True)
     job = finish(job, outcome) if outcome else job
     before = columns_of(job)
@@ -82,7 +82,7 @@ def test_cancellation_records_current_attempt() -> None:
     assert request.found_delivery_authorized_at is None
 
 
-def test_replay_returns_recorded_outcome() -> None:
+def test_repeated_cancellation_request_returns_the_recorded_outcome() -> None:
     destination = DestinationFactory.create(approved=True)
     job = ExportFactory.create(destination=destination, running=True)
     cancellation = build_cancellation(job)
@@ -96,7 +96,7 @@ def test_replay_returns_recorded_outcome() -> None:
     assert authorize(job, destination) == "StopRecorded"
 
 
-def test_replay_keeps_first_reason() -> None:
+def test_repeated_cancellation_request_keeps_the_original_reason() -> None:
     job = ExportFactory.create()
     cancellation = build_cancellation(job, reason="first")
     submit(cancellation)
@@ -107,7 +107,7 @@ def test_replay_keeps_first_reason() -> None:
     assert CancellationRequest.objects.get().reason == "first"
 
 
-def test_request_id_of_another_export_is_rejected() -> None:
+def test_cancellation_request_id_cannot_be_reused_for_another_export() -> None:
     destination = DestinationFactory.create(approved=True)
     job = ExportFactory.create(destination=destination)
     other = ExportFactory.create(destination=destination)
@@ -121,7 +121,7 @@ def test_request_id_of_another_export_is_rejected() -> None:
     assert CancellationRequest.objects.count() == 1
 
 
-def test_request_id_of_another_user_is_rejected() -> None:
+def test_cancellation_request_id_cannot_be_reused_by_another_user() -> None:
     job = ExportFactory.create()
     cancellation = build_cancellation(job)
     submit(cancellation)
@@ -131,7 +131,7 @@ def test_request_id_of_another_user_is_rejected() -> None:
     assert result == RequestIdReused(cancellation.request_id)
 
 
-def test_request_ids_are_independent_across_tenants() -> None:
+def test_cancellation_request_ids_are_independent_across_tenants() -> None:
     job = ExportFactory.create()
     other_job = ExportFactory.create()
     cancellation = build_cancellation(job)
@@ -144,7 +144,9 @@ def test_request_ids_are_independent_across_tenants() -> None:
 
 
 @pytest.mark.parametrize("case", ["missing", "another tenant's"])
-def test_inaccessible_export_is_logged_and_not_found(case: str, caplog: pytest.LogCaptureFixture) -> None:
+def test_cancelling_an_inaccessible_export_is_logged_and_reported_as_not_found(
+    case: str, caplog: pytest.LogCaptureFixture
+) -> None:
     job = ExportFactory.create()
     inaccessible = ExportFactory.create()
     requested_id = uuid.uuid4() if case == "missing" else inaccessible.id

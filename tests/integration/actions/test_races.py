@@ -1,4 +1,4 @@
-"""Races between a cancellation and a worker's claim or delivery authorization."""
+"""Tests for cancellations that race with a worker as it claims the export or authorizes the delivery."""
 
 from __future__ import annotations
 
@@ -54,7 +54,7 @@ def authorize_params(job: ExportJob, attempt_id: UUID, destination: Destination)
     }
 
 
-def test_cancellation_between_read_and_claim_prevents_claim(
+def test_worker_cannot_claim_an_export_that_was_cancelled_after_being_read(
     destination: Destination,
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -69,8 +69,8 @@ def test_cancellation_between_read_and_claim_prevents_claim(
     assert (reload(job).status, get_event_kinds(job)) == (Status.CANCELED, [])
 
 
-def test_unconditional_claim_would_run_cancelled_export(destination: Destination) -> None:
-    """Negative control: the claim without its condition on the status."""
+def test_claim_without_a_status_check_would_start_a_cancelled_export(destination: Destination) -> None:
+    """Negative control: an UPDATE that does not check the status would start a cancelled export."""
     job = ExportFactory.create(destination=destination)
     submit(build_cancellation(job))
 
@@ -80,7 +80,7 @@ def test_unconditional_claim_would_run_cancelled_export(destination: Destination
     assert len(ran) == 1
 
 
-def test_cancellation_becomes_stop_request_if_claim_commits_first(
+def test_cancellation_becomes_a_stop_request_if_a_worker_claims_the_export_first(
     destination: Destination, worker: psycopg.Connection[Any]
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -95,7 +95,7 @@ def test_cancellation_becomes_stop_request_if_claim_commits_first(
     assert (reload(job).status, reload(job).stop_request_id) == (Status.RUNNING, request.id)
 
 
-def test_cancellation_succeeds_if_concurrent_claim_rolls_back(
+def test_cancellation_succeeds_if_a_workers_concurrent_claim_rolls_back(
     destination: Destination, worker: psycopg.Connection[Any]
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -109,7 +109,7 @@ def test_cancellation_succeeds_if_concurrent_claim_rolls_back(
     assert (reload(job).status, get_event_kinds(job)) == (Status.CANCELED, [])
 
 
-def test_claim_fails_if_cancellation_commits_first(
+def test_worker_cannot_claim_an_export_if_its_cancellation_commits_first(
     destination: Destination,
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -147,7 +147,7 @@ def test_stop_request_prevents_delivery_authorization(destination: Destination) 
     assert (reload(job).status, reload(job).delivery_authorized_at) == (Status.RUNNING, None)
 
 
-def test_authorization_fails_if_stop_request_commits_first(
+def test_delivery_authorization_fails_if_stop_request_commits_first(
     destination: Destination,
 ) -> None:
     job = ExportFactory.create(destination=destination, running=True)
@@ -169,7 +169,7 @@ def test_authorization_fails_if_stop_request_commits_first(
     assert get_event_kinds(job) == ["Claimed"]
 
 
-def test_cancellation_is_too_late_if_authorization_commits_first(
+def test_cancellation_is_too_late_if_delivery_authorization_commits_first(
     destination: Destination, worker: psycopg.Connection[Any]
 ) -> None:
     job = ExportFactory.create(destination=destination)

@@ -35,7 +35,7 @@ def outcomes(schedule: Schedule) -> list[str]:
     return list(schedule.runs.order_by("due_at").values_list("outcome", flat=True))
 
 
-def test_concurrent_workers_create_one_export() -> None:
+def test_concurrent_workers_create_only_one_export_per_scheduled_run() -> None:
     schedule = ScheduleFactory.create()
 
     def work(_number: int) -> None:
@@ -56,7 +56,7 @@ def test_concurrent_workers_create_one_export() -> None:
     assert schedule.next_run_at == new_year(-1)
 
 
-def test_clock_set_back_does_not_repeat_run() -> None:
+def test_setting_the_clock_back_does_not_repeat_a_scheduled_run() -> None:
     schedule = ScheduleFactory.create()
     run_as("api", run)
     Schedule.objects.update(next_run_at=new_year())  # as if the schedule was edited after the clock was set back
@@ -68,7 +68,7 @@ def test_clock_set_back_does_not_repeat_run() -> None:
     assert outcomes(schedule) == [STARTED]
 
 
-def test_only_latest_overdue_run_starts() -> None:
+def test_schedule_starts_only_the_latest_of_its_overdue_runs() -> None:
     schedule = ScheduleFactory.create(next_run_at=new_year(3))
     run_as("api", run)
     assert outcomes(schedule) == [MISSED, MISSED, MISSED, STARTED]
@@ -79,14 +79,14 @@ def test_only_latest_overdue_run_starts() -> None:
     assert ExportJob.objects.count() == 1
 
 
-def test_run_is_missed_after_maximum_delay() -> None:
+def test_scheduled_run_is_recorded_as_missed_after_the_maximum_delay() -> None:
     schedule = ScheduleFactory.create(window_hours=0)
     run_as("api", run)
     assert outcomes(schedule) == [MISSED]
     assert not ExportJob.objects.exists()
 
 
-def test_run_is_skipped_while_previous_export_is_unfinished() -> None:
+def test_scheduled_run_is_skipped_while_previous_export_is_unfinished() -> None:
     schedule = ScheduleFactory.create()
     run_as("api", run)
     make_next_run_due()
@@ -95,7 +95,7 @@ def test_run_is_skipped_while_previous_export_is_unfinished() -> None:
     assert ExportJob.objects.count() == 1
 
 
-def test_waiting_run_starts_after_previous_export_ends() -> None:
+def test_postponed_scheduled_run_starts_after_the_previous_export_ends() -> None:
     schedule = ScheduleFactory.create(waits=True)
     run_as("api", run)
     make_next_run_due()
@@ -108,7 +108,7 @@ def test_waiting_run_starts_after_previous_export_ends() -> None:
     assert outcomes(schedule) == [STARTED, STARTED]
 
 
-def test_interrupted_run_is_rolled_back_and_retried(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_interrupted_scheduled_run_is_rolled_back_and_retried(monkeypatch: pytest.MonkeyPatch) -> None:
     schedule = ScheduleFactory.create()
 
     def die(*_: Any, **__: Any) -> None:

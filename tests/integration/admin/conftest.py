@@ -17,13 +17,13 @@ if TYPE_CHECKING:
 
 @pytest.fixture
 def viewer(tenant: Tenant) -> RoleClient:
-    """Return the browser of a signed-in export viewer of the tenant."""
+    """Return a test client that is signed in as an export viewer of the tenant."""
     return sign_in_as("Export viewers", tenant)
 
 
 @pytest.fixture
 def operator(tenant: Tenant) -> RoleClient:
-    """Return the browser of a signed-in export operator of the tenant, whose name is olga."""
+    """Return a test client that is signed in as `olga`, an export operator of the tenant."""
     return sign_in_as("Export operators", tenant, username="olga")
 
 
@@ -34,5 +34,5 @@ def staff(tenant: Tenant) -> RoleClient:
 
 @pytest.fixture
 def healthy_processes() -> None:
-    """Record a current heartbeat for every component."""
+    """Record a current heartbeat for every kind of background process."""
     ProcessHeartbeat.objects.bulk_create(ProcessHeartbeat(process_id=name, role="worker") for name in MAX_AGE_SECONDS)

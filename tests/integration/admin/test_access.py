@@ -59,16 +59,16 @@ ACTION_ROLES = {
     "correct": STAFF,
     "evidence": STAFF,
 }
-"""The role that may open each action page of an export."""
+"""Maps each export action in the console to the user role that may open the action's page."""
 BULK_ACTION_TYPES = {"cancel": OPERATORS, "dismiss": OPERATORS, "replace": APPROVERS, "reconcile": STAFF}
 LIST_PAGES = {"start", "many", "bulk", "bulk_table", "download"}
 HOLD_PAGES = {"pause", "freeze", "end"}
 ADMINISTRATOR_LISTS = {"client"}
 """The list pages that are restricted to administrators."""
 PER_USER_MODELS = {"subscription"}
-"""Models whose access is tested in tests/integration/notifications."""
+"""The models whose console permissions are tested separately, in tests/integration/notifications."""
 INVALID_DATA = {"reason": "x", "confirmed": "yes"}
-"""Form data without the hidden fields, so that a permitted request changes nothing."""
+"""Deliberately incomplete form data, so that even an authorized POST request changes nothing."""
 
 
 @dataclass(frozen=True)
@@ -220,7 +220,7 @@ def test_hold_actions_enforce_role_and_tenant(group: str) -> None:
 
 
 @pytest.mark.parametrize("group", list_roles(OPERATORS, ADMINISTRATORS))
-def test_freeze_requires_administrator_role(group: str) -> None:
+def test_freezing_all_exports_requires_administrator_role(group: str) -> None:
     browser = sign_in_as(group, TenantFactory.create(), TenantFactory.create())
     freeze = reverse("admin:exports_hold_freeze")
 

@@ -61,7 +61,7 @@ def test_attention_list_is_ordered_oldest_first_and_counted(
     assert "Needs attention 2 Schedules" in text_of(operator.get("/admin/"))
 
 
-def test_export_needs_no_attention_while_it_is_replaced_or_dismissed(
+def test_replaced_or_dismissed_export_leaves_the_attention_list_until_that_is_undone(
     operator: RoleClient, approved_destination: Destination
 ) -> None:
     replaced = failed(approved_destination)
@@ -100,7 +100,9 @@ def test_attention_items_offer_only_permitted_actions(
         assert {name for name, page in pages.items() if url in page} == roles, url
 
 
-def test_contradicting_evidence_needs_attention(staff: RoleClient, approved_destination: Destination) -> None:
+def test_export_needs_attention_if_evidence_contradicts_its_outcome(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
     lost = ExportFactory.create(destination=approved_destination, publish_timed_out=True)
     arrived = ExportFactory.create(destination=approved_destination, completed=True)
     decisions.reconcile(lost, Status.COMPLETED)
@@ -117,7 +119,9 @@ def test_contradicting_evidence_needs_attention(staff: RoleClient, approved_dest
     assert str(arrived.id) in list_export_ids(staff, ATTENTION)  # now listed as a failure
 
 
-def test_consistent_late_evidence_needs_no_attention(staff: RoleClient, approved_destination: Destination) -> None:
+def test_export_needs_no_attention_if_later_evidence_agrees_with_its_outcome(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
     job = ExportFactory.create(destination=approved_destination, completed=True)
 
     transitions.append_evidence(
@@ -129,7 +133,7 @@ def test_consistent_late_evidence_needs_no_attention(staff: RoleClient, approved
     assert list_export_ids(staff, ATTENTION) == []
 
 
-def test_safety_hold_needs_no_attention_after_the_terms_change(
+def test_held_export_leaves_the_attention_list_when_its_destination_changes(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = create_held_export(approved_destination)
@@ -151,7 +155,7 @@ def is_routine(detail: str) -> bool:
         return bool(cursor.fetchone()[0])
 
 
-def test_index_of_late_evidence_omits_only_routine_records() -> None:
+def test_only_ordinary_kinds_of_delivery_evidence_are_classified_as_routine() -> None:
     kinds = {each.model_fields["kind"].default for each in get_args(seen.Evidence)}
     routine = {kind for kind in kinds if is_routine(json.dumps({"text": "", "kind": kind}))}
 
@@ -178,7 +182,9 @@ def test_attention_list_uses_constant_number_of_queries(staff: RoleClient, appro
     assert counts[0] == counts[1]
 
 
-def test_routine_evidence_after_reconciliation_needs_attention(staff: RoleClient, destination: Destination) -> None:
+def test_reconciled_export_needs_attention_if_a_refused_rename_is_recorded_later(
+    staff: RoleClient, destination: Destination
+) -> None:
     job = ExportFactory.create(destination=destination, unknown=True)
     decisions.reconcile(job, Status.COMPLETED)
 

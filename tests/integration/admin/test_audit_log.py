@@ -61,7 +61,7 @@ def test_audit_log_lists_actions_of_own_tenants_newest_first(
     assert operator.get(LOG).status_code == 403
 
 
-def test_entries_without_a_tenant_require_access_to_all_tenants(tenant: Tenant) -> None:
+def test_audit_entries_without_a_tenant_require_access_to_all_tenants(tenant: Tenant) -> None:
     admin = sign_in_as("Export administrators", tenant)
     AuditEntry.objects.record("user:root", "Deactivated user", UserFactory.create())
     assert list_actions(admin) == ["Deactivated user"]

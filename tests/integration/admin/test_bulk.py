@@ -1,4 +1,4 @@
-"""Bulk actions: planning, background processing and per-export outcomes (I9)."""
+"""Bulk actions: planning, background processing and per-export outcomes (invariant I9)."""
 
 import csv
 import io
@@ -31,7 +31,10 @@ REASON = {"reason": "the wrong list"}
 
 
 def plan(browser: RoleClient, verb: str, *jobs: ExportJob, **filters: str) -> str:
-    """Plan a bulk action for `jobs`, or else for all exports that match `filters`, and return its URL."""
+    """Prepare a bulk action and return the URL of its page.
+
+    The action covers `jobs` if given, and otherwise all exports that match `filters`.
+    """
     if jobs:
         response = browser.post(f"{LIST}many/?kind={verb}", {"job": [str(job.id) for job in jobs]})
     else:
@@ -88,7 +91,7 @@ def test_bulk_cancel_records_an_outcome_for_each_matching_export(
     assert {row["reason"] for row in rows} == {"the wrong list"}
 
 
-def test_plan_is_ordered_by_urgency_and_limited(
+def test_bulk_action_takes_the_most_urgent_exports_first_up_to_a_limit(
     operator: RoleClient, destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("exports.admin.exports.bulk.MAX_EXPORTS", 3)
@@ -133,7 +136,7 @@ def test_bulk_action_is_denied_to_the_worker_role() -> None:
         run_as("worker", bulk_action.run_batch)
 
 
-def test_locked_export_is_reported_and_can_be_retried(operator: RoleClient, destination: Destination) -> None:
+def test_bulk_action_reports_a_locked_export_and_allows_a_retry(operator: RoleClient, destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     path = plan(operator, "cancel", job, ExportFactory.create(destination=destination))
     operator.post(path, REASON)
@@ -199,7 +202,7 @@ def test_bulk_replacement_is_idempotent_and_names_the_approver(destination: Dest
     assert len(created) == 3
 
 
-def test_plan_ignores_exports_of_other_tenants(operator: RoleClient, destination: Destination) -> None:
+def test_bulk_action_ignores_exports_of_other_tenants(operator: RoleClient, destination: Destination) -> None:
     inaccessible = ExportFactory.create(destination=DestinationFactory.create())
     mine = ExportFactory.create(destination=destination)
 
@@ -219,7 +222,7 @@ def test_results_csv_escapes_formulas(operator: RoleClient, destination: Destina
     assert download_results(operator, path)[0]["reason"] == "'=1+1"
 
 
-def test_exception_fails_only_one_bulk_item_and_allows_a_retry(
+def test_exception_in_a_bulk_action_fails_only_one_item_and_allows_a_retry(
     operator: RoleClient, destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     jobs = [ExportFactory.create(destination=destination) for _ in range(3)]
@@ -257,7 +260,9 @@ def test_bulk_replacement_of_unsent_exports_needs_only_a_reason(destination: Des
     assert ExportJob.objects.exclude(replaces_job_id=None).get().replaces_job_id == failed.id
 
 
-def test_plan_cannot_be_confirmed_after_leaving_the_tenant(operator: RoleClient, destination: Destination) -> None:
+def test_user_cannot_confirm_a_bulk_action_after_leaving_the_tenant(
+    operator: RoleClient, destination: Destination
+) -> None:
     path = plan(operator, "cancel", ExportFactory.create(destination=destination))
     destination.tenant.memberships.update(tenant=TenantFactory.create())
 

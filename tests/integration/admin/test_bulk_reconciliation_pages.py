@@ -1,4 +1,4 @@
-"""Bulk reconciliation of unknown outcomes from a partner's list of received files."""
+"""Tests for resolving many unknown delivery outcomes at once, using the partner's list of received files."""
 
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
@@ -25,7 +25,7 @@ def plan(browser: RoleClient, *jobs: ExportJob) -> str:
 
 
 def submit_list(browser: RoleClient, path: str, lines: str) -> str:
-    """Submit the partner's list, and return the text of the resulting plan."""
+    """Submit the partner's list of received files, and return the text of the proposed reconciliation."""
     sent = browser.post(path, {"answer": "list", "lines": lines, **TICKET})
     assert (sent.status_code, sent["Location"]) == (302, path)
     return text_of(browser.get(path))
@@ -40,7 +40,7 @@ def outcomes(*jobs: ExportJob) -> list[str]:
     return [str(found[job.id]) for job in jobs]
 
 
-def test_bulk_reconciliation_records_proven_and_confirmed_exports(
+def test_bulk_reconciliation_records_outcomes_that_are_proven_or_confirmed_by_the_user(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     listed, named, missing, other = (
@@ -70,7 +70,7 @@ def test_bulk_reconciliation_records_proven_and_confirmed_exports(
     assert "Recorded as delivered" in text_of(staff.get(path))
 
 
-def test_empty_file_in_partner_list_cannot_be_recorded_as_delivered(
+def test_file_that_the_partner_lists_as_empty_cannot_be_recorded_as_delivered(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, unknown=True)
@@ -80,7 +80,9 @@ def test_empty_file_in_partner_list_cannot_be_recorded_as_delivered(
     assert staff.post(path, {**REASON, "named": "on"}).status_code == 400
 
 
-def test_one_list_cannot_reconcile_two_partners(staff: RoleClient, approved_destination: Destination) -> None:
+def test_bulk_reconciliation_rejects_exports_of_more_than_one_partner(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
     destinations = [
         DestinationFactory.create(
             approved=True, tenant=approved_destination.tenant, terms={"user": user, "file_name": "people.csv"}
@@ -94,7 +96,7 @@ def test_one_list_cannot_reconcile_two_partners(staff: RoleClient, approved_dest
     assert not BulkActionItem.objects.exclude(proposal={}).exists()
 
 
-def test_partner_list_proves_delivery_of_a_reused_file_name_only_if_the_hash_is_unique(
+def test_listed_file_with_a_reused_name_proves_delivery_only_if_its_hash_is_unique(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     approved_destination = DestinationFactory.create(
@@ -112,7 +114,7 @@ def test_partner_list_proves_delivery_of_a_reused_file_name_only_if_the_hash_is_
     assert outcomes(*twins, distinct) == ["Skipped", "Skipped", "Completed"]
 
 
-def test_reply_that_nothing_was_received_marks_all_exports_failed(
+def test_bulk_reconciliation_fails_all_exports_if_the_partner_received_nothing(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     jobs = [ExportFactory.create(destination=approved_destination, unknown=True) for _ in range(2)]
@@ -127,7 +129,9 @@ def test_reply_that_nothing_was_received_marks_all_exports_failed(
     assert outcomes(*jobs) == ["Failed", "Failed"]
 
 
-def test_export_changed_after_planning_is_skipped(staff: RoleClient, approved_destination: Destination) -> None:
+def test_bulk_reconciliation_skips_an_export_that_changed_after_the_preview(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
     job = ExportFactory.create(destination=approved_destination, unknown=True)
     path = plan(staff, job)
     submit_list(staff, path, f"name,size,sha256\n{line(job)}")
@@ -165,7 +169,7 @@ def test_bulk_reconciliation_resumes_after_worker_crash(
 
 
 @pytest.mark.parametrize("count", [50, pytest.param(5_000, marks=pytest.mark.soak)])
-def test_bulk_reconciliation_accepts_list_of_maximum_length(
+def test_bulk_reconciliation_accepts_a_file_list_of_maximum_length(
     staff: RoleClient, approved_destination: Destination, count: int
 ) -> None:
     names = [
@@ -190,7 +194,9 @@ def test_bulk_reconciliation_accepts_list_of_maximum_length(
     assert ExportJob.objects.filter(status=Status.COMPLETED).count() == count
 
 
-def test_unrelated_or_oversized_pasted_list_is_rejected(staff: RoleClient, approved_destination: Destination) -> None:
+def test_bulk_reconciliation_rejects_an_unrelated_or_oversized_file_list(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
     job = ExportFactory.create(destination=approved_destination, unknown=True)
     inaccessible = ExportFactory.create(unknown=True)
     path = plan(staff, job)

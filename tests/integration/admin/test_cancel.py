@@ -1,4 +1,4 @@
-"""The cancel page records each request once and shows its outcome (I9)."""
+"""The cancel page records each request once and shows its outcome (invariant I9)."""
 
 import uuid
 from collections.abc import Callable
@@ -124,7 +124,7 @@ def test_resubmitted_cancel_form_records_one_request(operator: RoleClient, desti
     assert "You have already made this request." in text_of(back)
 
 
-def test_new_request_and_second_user_are_recorded_separately(
+def test_cancellations_from_a_new_form_or_another_user_are_recorded_separately(
     operator: RoleClient, destination: Destination, tenant: Tenant
 ) -> None:
     job = ExportFactory.create(destination=destination, running=True)
@@ -164,7 +164,7 @@ def test_cancelling_during_database_outage_offers_retry(
     with psycopg.connect(admin_url, autocommit=True) as admin:
 
         def disconnect(_point: str) -> None:
-            """Terminate the session before it commits, and refuse new connections."""
+            """Terminate the database session before it commits, and refuse new connections."""
             pid = connections["api"].connection.info.backend_pid
             admin.execute("ALTER ROLE exports_api CONNECTION LIMIT 0")
             admin.execute("SELECT pg_terminate_backend(%s, 5000)", [pid])
@@ -193,7 +193,9 @@ def test_cancellation_rejects_reused_request_id(operator: RoleClient, destinatio
     assert CancellationRequest.objects.count() == 1
 
 
-def test_outcome_page_requires_matching_export_and_tenant(operator: RoleClient, destination: Destination) -> None:
+def test_cancellation_outcome_page_requires_matching_export_and_tenant(
+    operator: RoleClient, destination: Destination
+) -> None:
     job = ExportFactory.create(destination=destination)
     other = ExportFactory.create(destination=destination)
     recorded = cancel(job)

@@ -148,7 +148,7 @@ def test_api_replacement_requires_token_bound_to_an_approver(ada: RoleClient, de
     assert f"API client {caller.name}" in text_of(ada.get(f"/admin/exports/exportjob/{replacement['id']}/change/"))
 
 
-def test_administrator_lacking_one_of_the_clients_tenants_can_only_revoke_tokens(
+def test_administrator_of_only_some_of_a_clients_tenants_is_limited_to_revoking_tokens(
     ada: RoleClient, tenant: Tenant
 ) -> None:
     caller = CallerFactory.create(tenants=[tenant, TenantFactory.create()])
@@ -205,7 +205,7 @@ def test_widening_a_clients_access_revokes_its_tokens(tenant: Tenant, tenant_cou
     assert caller.get().status_code == 401
 
 
-def test_token_is_refused_if_the_client_gains_a_tenant_meanwhile(
+def test_token_is_not_issued_if_the_client_gains_a_tenant_during_the_request(
     ada: RoleClient, tenant: Tenant, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     caller = CallerFactory.create(tenants=[tenant])

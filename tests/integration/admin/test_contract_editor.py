@@ -108,7 +108,7 @@ def test_host_key_of_an_unreachable_server_can_be_pasted(ann: RoleClient) -> Non
     assert submit(ann, destination).terms["host_keys"] == [OTHER_KEY]
 
 
-def test_invalid_input_is_kept_but_cannot_be_submitted(ann: RoleClient, destination: Destination) -> None:
+def test_invalid_contract_draft_is_saved_but_cannot_be_submitted(ann: RoleClient, destination: Destination) -> None:
     response = fill(ann, url(destination), folder="../x", port="many", password="hunter2")
 
     assert response.status_code == 400
@@ -124,7 +124,9 @@ def test_invalid_input_is_kept_but_cannot_be_submitted(ann: RoleClient, destinat
     assert not DestinationContract.objects.exists()
 
 
-def test_rows_are_validated_against_the_field_types(ann: RoleClient, destination: Destination) -> None:
+def test_contract_filters_and_columns_are_validated_against_the_field_types(
+    ann: RoleClient, destination: Destination
+) -> None:
     data = rows(
         "filters", {"field": "country", "operator": "is", "value": "Atlantis"}, {"operator": "is", "value": "x"}
     )
@@ -174,7 +176,7 @@ def test_every_term_survives_the_editor_unchanged(ann: RoleClient, destination: 
     assert (version.created_by, version.connection_tests.count(), ContractDraft.objects.count()) == ("user:ann", 1, 0)
 
 
-def test_columns_are_moved_added_and_removed(ann: RoleClient, destination: Destination) -> None:
+def test_contract_editor_can_move_add_and_remove_columns(ann: RoleClient, destination: Destination) -> None:
     activate(destination, columns=("email", "city", "phone"))
     page = ann.get(url(destination, "selection"))
 
@@ -193,7 +195,7 @@ def test_preview_counts_contacts_left_out_for_invalid_values(ann: RoleClient, de
     assert "1 contact is left out because" in text_of(ann.get(url(destination, "selection")))
 
 
-def test_header_row_and_preset_fill_the_columns(ann: RoleClient, destination: Destination) -> None:
+def test_columns_can_be_filled_from_a_pasted_header_row_or_a_preset(ann: RoleClient, destination: Destination) -> None:
     activate(destination, filters=GERMAN)
 
     fill(ann, url(destination, "selection"), header_row='"EMAIL";PLZ;Shoe;Customer ID')
@@ -223,7 +225,9 @@ def test_preview_applies_the_filter_and_requires_permission_to_show_contacts(des
     assert not ContractDraft.objects.exists()
 
 
-def test_preview_explains_empty_values_if_nothing_matches(ann: RoleClient, destination: Destination) -> None:
+def test_preview_without_matches_explains_how_filters_treat_empty_values(
+    ann: RoleClient, destination: Destination
+) -> None:
     ContactFactory.create(tenant=destination.tenant, country="")
     condition = {"field": "country", "operator": "is_not", "value": "FR"}
 
@@ -235,7 +239,9 @@ def test_preview_explains_empty_values_if_nothing_matches(ann: RoleClient, desti
     assert "Empty values" not in preview(include_empty="on")
 
 
-def test_draft_is_private_and_can_be_discarded(ann: RoleClient, bob: RoleClient, destination: Destination) -> None:
+def test_contract_draft_is_private_and_can_be_discarded(
+    ann: RoleClient, bob: RoleClient, destination: Destination
+) -> None:
     contract = activate(destination, filters=GERMAN)
     fill(ann, url(destination, "selection"), **rows("filters"))
 
@@ -304,7 +310,9 @@ def test_new_credential_is_tested_only_at_the_server_it_was_entered_for(
     assert not submit(bob, destination).connection_tests.exists()
 
 
-def test_generated_key_is_shown_and_used_only_after_approval(ann: RoleClient, destination: Destination) -> None:
+def test_generated_ssh_key_is_displayed_but_not_used_until_the_contract_is_approved(
+    ann: RoleClient, destination: Destination
+) -> None:
     contract = activate(destination)
     assert "This is a public key" in text_of(fill(ann, url(destination), private_key=OTHER_KEY))
 
@@ -340,7 +348,7 @@ def test_approval_page_opens_when_contacts_cannot_be_counted(bob: RoleClient, de
         assert "could not be counted in time; sends ID, Email" in text_of(bob.get(version_url(version)))
 
 
-def test_condition_on_a_renamed_field_is_not_dropped(ann: RoleClient, destination: Destination) -> None:
+def test_filter_on_a_renamed_field_is_reported_instead_of_dropped(ann: RoleClient, destination: Destination) -> None:
     activate(destination)
     fill(ann, url(destination, "selection"), **rows("filters", {"field": "city", "operator": "not_empty"}))
     destination.tenant.contact_fields.filter(key="city").update(key="town")
@@ -349,7 +357,7 @@ def test_condition_on_a_renamed_field_is_not_dropped(ann: RoleClient, destinatio
         assert "no field city" in text_of(fill(ann, url(destination, step), reason="x"))
 
 
-def test_declined_first_version_returns_to_its_author(
+def test_declined_first_contract_prefills_the_editor_only_for_its_author(
     ann: RoleClient, bob: RoleClient, destination: Destination
 ) -> None:
     decline(propose(destination, contract=make_contract(folder="/typo")))

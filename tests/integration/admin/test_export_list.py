@@ -84,7 +84,9 @@ def test_search_finds_custom_delivery_keys_and_replacements(viewer: RoleClient, 
     assert list_export_ids(viewer, q=original.delivery_key) == [str(replacement.id), str(original.id)]
 
 
-def test_search_finds_file_name_without_delivery_key(viewer: RoleClient, destination: Destination) -> None:
+def test_search_finds_a_file_name_that_does_not_contain_the_delivery_key(
+    viewer: RoleClient, destination: Destination
+) -> None:
     jobs = [ExportFactory.create(destination=destination, completed=True) for _ in range(2)]
     for number, job in enumerate(jobs):
         ExportJob.objects.filter(id=job.id).update(expected_file_name=f"acme_20260131_{number}.csv")
@@ -166,7 +168,9 @@ def test_filter_link_works_for_a_value_omitted_from_the_dropdown(
     assert chosen == (str(key) if model_name == "destination" else destination.tenant.slug)
 
 
-def test_rows_show_a_badge_and_the_file_or_reason(viewer: RoleClient, destination: Destination) -> None:
+def test_export_list_shows_each_status_with_the_file_name_or_reason(
+    viewer: RoleClient, destination: Destination
+) -> None:
     transitions.cancel(ExportFactory.create(destination=destination, running=True))
     ExportFactory.create(destination=destination, rejected=True, rejection_reason="The tenant is not active.")
     sent = ExportFactory.create(destination=destination, completed=True)
@@ -180,7 +184,7 @@ def test_rows_show_a_badge_and_the_file_or_reason(viewer: RoleClient, destinatio
 
 
 @pytest.mark.parametrize("path", [EXPORTS, "/admin/exports/exportattemptevent/", "/admin/exports/outboxmessage/"])
-def test_list_uses_constant_number_of_queries_and_no_count(
+def test_export_list_uses_a_constant_number_of_queries_and_no_count_query(
     viewer: RoleClient, destination: Destination, path: str
 ) -> None:
     counts = []

@@ -44,7 +44,7 @@ def state(browser: RoleClient, job: ExportJob) -> str:
 
 
 def titles(browser: RoleClient, job: ExportJob) -> list[str]:
-    """Return the timeline's titles, oldest first."""
+    """Return the titles of the entries in an export's timeline, oldest first."""
     timeline = page(browser, job).split('id="timeline"')[1]
     return [unescape(each) for each in re.findall(r"<div><p>(.*?)(?: <span.*?)?</p>", timeline)][::-1]
 
@@ -232,7 +232,9 @@ def test_long_timeline_is_truncated_without_extra_queries(
     assert "Only the newest 20 events are shown." in text
 
 
-def test_history_limit_applies_to_each_export(destination: Destination, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_limit_on_history_rows_applies_to_each_export_separately(
+    destination: Destination, monkeypatch: pytest.MonkeyPatch
+) -> None:
     jobs = ExportFactory.create_batch(2, destination=destination, unknown=True)
     complete = load_histories(jobs)
     monkeypatch.setattr("exports.queries.history.MAX_HISTORY_ROWS", 2)
@@ -245,14 +247,14 @@ def test_history_limit_applies_to_each_export(destination: Destination, monkeypa
 
 
 class SundayPolicy(policy.BuiltInPolicy):
-    """A custom policy that holds every export."""
+    """A custom export policy that puts every export on hold."""
 
     def evaluate(self, job: ExportJob) -> policy.Decision:  # noqa: ARG002 - the base class's signature
         return policy.PolicyHold("Nothing goes out on a Sunday.", datetime(2999, 1, 7, tzinfo=UTC))
 
 
 class FailingPolicy(policy.BuiltInPolicy):
-    """A custom policy that raises an exception in the web process."""
+    """A custom export policy that raises an exception in the web process."""
 
     def evaluate(self, job: ExportJob) -> policy.Decision:
         raise KeyError(job.id)
@@ -262,7 +264,7 @@ class FailingPolicy(policy.BuiltInPolicy):
     ("policy_class", "message"),
     [(SundayPolicy, "On hold: Nothing goes out on a Sunday. Nothing has been sent."), (FailingPolicy, "Waiting.")],
 )
-def test_status_shows_custom_policy_hold_and_survives_policy_error(
+def test_export_page_shows_a_custom_policys_hold_and_tolerates_policy_errors(
     policy_class: type[policy.Policy],
     message: str,
     viewer: RoleClient,
@@ -286,7 +288,9 @@ def test_queued_export_shows_why_it_is_waiting(viewer: RoleClient, approved_dest
     assert state(viewer, job).endswith("It will not be allowed: The partner is disabled.")
 
 
-def test_stages_show_where_an_export_ended(viewer: RoleClient, destination: Destination) -> None:
+def test_progress_display_shows_the_stage_at_which_an_export_ended(
+    viewer: RoleClient, destination: Destination
+) -> None:
     expected = {
         _canceled(destination): ["Cancelled"],
         _stopped(destination): ["Queued", "Stopped"],

@@ -1,4 +1,4 @@
-"""Pausing, freezing and resuming exports, and releasing safety holds (I5)."""
+"""Pausing, freezing and resuming exports, and releasing safety holds (invariant I5)."""
 
 import pytest
 from django.contrib.auth.models import User
@@ -37,7 +37,7 @@ def get_url(job: ExportJob) -> str:
 
 
 @pytest.mark.parametrize("kind", ["destination", "tenant"])
-def test_pause_holds_exports_until_resumed(
+def test_paused_exports_wait_until_they_are_resumed(
     administrator: RoleClient, destination: Destination, tenant: Tenant, kind: str
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -79,7 +79,7 @@ def test_pause_is_idempotent_and_can_be_repeated_after_resuming(
     assert Hold.objects.get(ended_at=None).reason == "It moves again."
 
 
-def test_freeze_holds_all_tenants_and_shows_banner(
+def test_freezing_pauses_the_exports_of_all_tenants_and_shows_a_banner(
     administrator: RoleClient, viewer: RoleClient, destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -99,7 +99,7 @@ def test_freeze_holds_all_tenants_and_shows_banner(
     assert "All exports are stopped" not in text_of(viewer.get("/admin/"))
 
 
-def test_freeze_requires_membership_of_all_active_tenants(administrator: RoleClient) -> None:
+def test_freezing_all_exports_requires_membership_of_all_active_tenants(administrator: RoleClient) -> None:
     TenantFactory.create(is_active=False)
     assert administrator.get(f"{HOLDS}freeze/").status_code == 200
     TenantFactory.create()
@@ -158,7 +158,7 @@ def test_ending_a_hold_twice_shows_the_first_decision(
     assert "ended it now: It has moved." in text_of(response)
 
 
-def test_pause_rejects_reused_hold_id(administrator: RoleClient, destination: Destination) -> None:
+def test_pausing_exports_rejects_a_reused_hold_id(administrator: RoleClient, destination: Destination) -> None:
     taken = Hold.objects.create(destination=DestinationFactory.create(), reason="A pause.", created_by="user:ann")
 
     response = administrator.post(pause_url(destination), {"hold_id": str(taken.id), "reason": "mine"})
@@ -168,7 +168,9 @@ def test_pause_rejects_reused_hold_id(administrator: RoleClient, destination: De
 
 
 @pytest.mark.parametrize("state", ["open", "ended"])
-def test_hold_list_filters_by_state(administrator: RoleClient, destination: Destination, state: str) -> None:
+def test_list_of_holds_can_be_filtered_by_state(
+    administrator: RoleClient, destination: Destination, state: str
+) -> None:
     Hold.objects.create(destination=destination, reason="Still.", created_by="user:ann")
     ended = Hold.objects.create(destination=destination, reason="No more.", created_by="user:ann")
     fill(administrator, end_url(ended), reason="x")

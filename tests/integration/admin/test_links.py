@@ -50,7 +50,7 @@ def follow_all(browser: RoleClient) -> dict[str, tuple[int, str]]:
 
 
 @pytest.mark.parametrize("group", [*list_roles("Export viewers"), pytest.param("superuser", marks=pytest.mark.soak)])
-def test_every_visible_link_opens_for_the_role(group: str) -> None:
+def test_each_role_can_open_every_link_that_it_is_shown(group: str) -> None:
     data = PageData()
     data.grow(1)
     user = (

@@ -35,7 +35,7 @@ def test_tenant_switcher_filters_lists_without_restricting_access(destination: D
     assert list_export_ids(browser) == [str(first.id)]
 
 
-def test_switcher_rejects_other_tenants_and_external_redirects(viewer: RoleClient) -> None:
+def test_tenant_switcher_rejects_other_tenants_and_external_redirects(viewer: RoleClient) -> None:
     assert viewer.post(SWITCH, {"_tenant": TenantFactory.create().id}).status_code == 404
     assert viewer.post(f"{SWITCH}?next=//evil.example/", {"_tenant": ""})["Location"] == "/admin/"
 
@@ -61,7 +61,9 @@ def test_open_form_keeps_its_tenant_after_a_switch_in_another_tab() -> None:
 
 
 @pytest.mark.usefixtures("healthy_processes")
-def test_attention_count_is_loaded_separately_and_cached(viewer: RoleClient, destination: Destination) -> None:
+def test_number_of_exports_needing_attention_is_loaded_separately_and_cached(
+    viewer: RoleClient, destination: Destination
+) -> None:
     propose(destination)
     assert b'data-load="/admin/attention/count/"' in viewer.get(EXPORTS).content
 

@@ -1,4 +1,4 @@
-"""The overview: attention items, key numbers and the setup checklist."""
+"""Tests for the console's overview page: items that need attention, statistics and the setup checklist."""
 
 import re
 from datetime import timedelta
@@ -139,7 +139,9 @@ def test_proposed_contract_is_listed_until_it_is_approved(viewer: RoleClient, de
     assert "needs approval" not in overview(viewer)
 
 
-def test_old_upload_is_stuck_only_without_progress(viewer: RoleClient, approved_destination: Destination) -> None:
+def test_long_running_upload_is_shown_as_stuck_unless_it_reports_progress(
+    viewer: RoleClient, approved_destination: Destination
+) -> None:
     attempt = ExportFactory.create(destination=approved_destination, delivering=True)
     ExportJob.objects.update(delivery_authorized_at=timezone.now() - timedelta(minutes=10))
     assert "Upload stuck" in overview(viewer)
@@ -160,7 +162,7 @@ def test_pgp_key_expiring_within_30_days_needs_attention(viewer: RoleClient, app
         assert ("Ask the partner for a new key. Open partner" in overview(viewer)) is is_announced
 
 
-def test_viewer_sees_freeze_banner(viewer: RoleClient) -> None:
+def test_viewer_sees_a_banner_while_exports_are_frozen(viewer: RoleClient) -> None:
     Hold.objects.create(cause=HoldCause.FROZEN, reason="an incident", created_by="user:otto")
 
     for path in ("/admin/", "/admin/exports/exportjob/"):

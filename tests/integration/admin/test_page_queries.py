@@ -24,7 +24,10 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 ROWS = 6
 MAX_REPEATS = 4
-"""The limit for identical queries on one page. It is below `ROWS`, so that a per-row query exceeds it."""
+"""The maximum number of identical queries on one page.
+
+The limit is lower than `ROWS`, so that a page that runs one query per row fails the test.
+"""
 ENDS_THE_SESSION = {"logout"}
 
 
@@ -90,7 +93,7 @@ def test_pages_have_no_per_row_queries_or_full_scans() -> None:
         ("SELECT * FROM tenants", False),
     ],
 )
-def test_plan_check_detects_full_scans(query: str, *, is_found: bool) -> None:
+def test_query_plan_check_detects_full_table_scans(query: str, *, is_found: bool) -> None:
     PageData().grow(1)
     with capture_queries("default") as queries, connections["default"].cursor() as cursor:
         cursor.execute(query)

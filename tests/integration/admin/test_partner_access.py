@@ -35,11 +35,11 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 ADMINISTRATORS = "Export administrators"
 PARTNER_PAGES = ("settings", "host_key", *STEPS, "contract_discard")
 INVALID_DATA = {"confirmed": "yes"}
-"""Form data without a reason or hidden fields, so that a permitted request changes nothing."""
+"""Deliberately incomplete form data, so that even an authorized POST request changes nothing."""
 
 
 Urls = dict[tuple[str, str], str]
-"""The URLs of one tenant's records, by model and page name."""
+"""Maps a (model name, page name) pair to the console URL of one tenant's record."""
 
 
 def create_records(tenant: Tenant) -> Urls:

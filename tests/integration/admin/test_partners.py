@@ -68,7 +68,7 @@ def test_declining_a_contract_requires_a_reason(bob: RoleClient, destination: De
     assert get_active_version_id(destination) is None
 
 
-def test_failed_connection_test_blocks_approval_and_offers_new_host_key(
+def test_failed_connection_test_prevents_approval_and_offers_the_new_host_key(
     ann: RoleClient, bob: RoleClient, destination: Destination
 ) -> None:
     version = propose(destination, is_tested=False)
@@ -84,7 +84,9 @@ def test_failed_connection_test_blocks_approval_and_offers_new_host_key(
     assert ConnectionTest.objects.filter(finished_at=None).count() == 1
 
 
-def test_suggested_settings_create_a_new_version(ann: RoleClient, destination: Destination) -> None:
+def test_applying_connection_test_suggestions_creates_a_new_contract_version(
+    ann: RoleClient, destination: Destination
+) -> None:
     version = propose(destination, is_tested=False)
     found = {"publishing": "rename", "existence_check": "list", "may_read": True, "may_remove": True}
     ConnectionTest.objects.update(finished_at=version.created_at, report={"findings": found})
@@ -98,7 +100,9 @@ def test_suggested_settings_create_a_new_version(ann: RoleClient, destination: D
     assert (contract.existence_check, contract.may_read) == ("list", False)
 
 
-def test_invalid_suggested_settings_are_rejected(ann: RoleClient, destination: Destination) -> None:
+def test_connection_test_suggestions_are_rejected_if_they_make_the_contract_invalid(
+    ann: RoleClient, destination: Destination
+) -> None:
     version = propose(destination, is_tested=False)
     ConnectionTest.objects.update(
         finished_at=version.created_at, report={"findings": {"existence_check": "not_allowed", "may_read": False}}

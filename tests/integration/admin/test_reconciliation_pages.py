@@ -1,4 +1,4 @@
-"""The pages for reconciling, correcting and adding evidence."""
+"""Tests for the pages that resolve an unknown delivery outcome, correct an outcome and add delivery evidence."""
 
 import os
 import subprocess
@@ -38,7 +38,7 @@ def get_url(job: ExportJob, action: str = "reconcile") -> str:
 
 
 def create_proven_export(destination: Destination) -> ExportJob:
-    """Create an export with an unknown outcome whose evidence proves delivery."""
+    """Create an export that has an unknown outcome, and evidence which proves that its file was delivered."""
     job = ExportFactory.create(destination=destination, unknown=True)
     transitions.append_evidence(job, transitions.published(job, Reply.NO_RESPONSE))
     return job
@@ -116,7 +116,7 @@ def test_proven_outcome_is_reconciled_without_further_input(
     assert status_of(job) == Status.COMPLETED
 
 
-def test_unproven_outcome_requires_a_reference_and_a_reason(
+def test_recording_an_unproven_outcome_requires_a_reference_and_a_reason(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, unknown=True)
@@ -170,7 +170,9 @@ def test_outcome_can_be_corrected_only_once_and_only_by_a_different_user(
     assert status_of(mine) == Status.FAILED
 
 
-def test_correction_to_delivered_requires_proof(staff: RoleClient, approved_destination: Destination) -> None:
+def test_correcting_an_outcome_to_delivered_requires_proof(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
     job = failed(approved_destination)
     waiting = replacement_of(job)
     refused = fill(staff, get_url(job, "correct"), **CORRECTION)
@@ -188,7 +190,7 @@ def test_correction_to_delivered_requires_proof(staff: RoleClient, approved_dest
     assert status_of(job) == Status.COMPLETED
 
 
-def test_correcting_a_replacement_accepts_original_delivered_as_the_failure_reason(
+def test_replacement_can_be_corrected_to_a_failure_because_the_original_was_delivered(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     replacement = replacement_of(failed(approved_destination))
@@ -201,7 +203,9 @@ def test_correcting_a_replacement_accepts_original_delivered_as_the_failure_reas
     assert reload(replacement).failure_reason == FailureReason.ORIGINAL_DELIVERED
 
 
-def test_running_or_unknown_export_cannot_be_corrected(staff: RoleClient, approved_destination: Destination) -> None:
+def test_outcome_cannot_be_corrected_while_it_is_unknown_or_the_export_is_running(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
     for job in (
         ExportFactory.create(destination=approved_destination, running=True),
         ExportFactory.create(destination=approved_destination, unknown=True),
@@ -212,7 +216,7 @@ def test_running_or_unknown_export_cannot_be_corrected(staff: RoleClient, approv
 
 @pytest.mark.parametrize("action", NOT_ARRIVED)
 @pytest.mark.parametrize("when", ["before the request", "while the request waits"])
-def test_new_evidence_blocks_decision_until_reviewed(
+def test_new_evidence_must_be_reviewed_before_an_outcome_is_recorded(
     staff: RoleClient, approved_destination: Destination, action: str, when: str
 ) -> None:
     job = (
@@ -244,7 +248,7 @@ def test_new_evidence_blocks_decision_until_reviewed(
 
 
 @pytest.mark.parametrize("action", ["reconcile", "correct"])
-def test_decision_without_attempt_id_is_rejected(
+def test_reconciliation_or_correction_without_an_attempt_id_is_rejected(
     staff: RoleClient, approved_destination: Destination, action: str
 ) -> None:
     job = (
@@ -263,7 +267,7 @@ def test_decision_without_attempt_id_is_rejected(
 STATEMENT = {"statement": "received", "reference": "mail of 3 May", "observed_at": "2020-05-03T10:00"}
 
 
-def test_partner_statement_is_recorded_once_with_its_details(
+def test_statement_from_the_partner_is_recorded_once_as_evidence(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, unknown=True)
@@ -282,7 +286,7 @@ def test_partner_statement_is_recorded_once_with_its_details(
     assert (event.attempt_id, status_of(job)) == (job.attempt_id, Status.OUTCOME_UNKNOWN)
 
 
-def test_reporting_missing_control_file_triggers_partner_poll(
+def test_reporting_a_missing_control_file_triggers_a_poll_of_the_partners_server(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, unknown=True)
@@ -295,7 +299,7 @@ def test_reporting_missing_control_file_triggers_partner_poll(
 
 
 @pytest.mark.parametrize(("kind", "record"), [("revoked", seen.AccessRevoked), ("document", seen.Document)])
-def test_revocation_and_document_evidence_are_recorded(
+def test_revocations_and_documents_can_be_recorded_as_delivery_evidence(
     staff: RoleClient, approved_destination: Destination, kind: str, record: type
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, completed_without_proof=True)

@@ -1,4 +1,7 @@
-"""The replacement page: its questions, refusals and overwrite agreements (I8)."""
+"""Tests for the page that replaces an export (invariant I8).
+
+They cover the form's questions, refused replacements, and agreements to overwrite the partner's file.
+"""
 
 from datetime import timedelta
 from typing import Any
@@ -44,7 +47,9 @@ def replacements_of(job: ExportJob) -> list[ExportJob]:
     return list(ExportJob.objects.filter(replaces_job_id=job.id).order_by("created_at"))
 
 
-def test_unsent_export_is_replaced_once_with_only_a_reason(approver: RoleClient, failed: ExportJob) -> None:
+def test_replacing_an_unsent_export_needs_only_a_reason_and_is_idempotent(
+    approver: RoleClient, failed: ExportJob
+) -> None:
     page = approver.get(get_url(failed))
     assert [field.name for field in page.context["form"].visible_fields()] == ["reason"]
 
@@ -101,7 +106,7 @@ def test_replacement_form_omits_questions_answered_by_recorded_evidence(
 def doubtful(failed: ExportJob) -> ExportJob:
     """Return a failed export whose replacement may have reached the partner.
 
-    The replacement started publishing, and was then reconciled as Failed without proof.
+    The replacement began to publish its file. A user then marked it as `Failed` without proof of non-delivery.
     """
     attempt = ExportFactory.create(original=failed, delivering=True)
     transitions.append_evidence(attempt, transitions.about_to_publish(attempt))
@@ -147,7 +152,9 @@ def test_risky_replacement_requires_justification(
     assert "nobody can settle it" in str(created.replacement_reason)
 
 
-def test_replacing_unknown_outcome_requires_justification(approver: RoleClient, destination: Destination) -> None:
+def test_replacing_an_export_with_an_unknown_outcome_requires_a_justification(
+    approver: RoleClient, destination: Destination
+) -> None:
     job = ExportFactory.create(destination=destination, publish_timed_out=True)
 
     assert "(optional)" not in text_of(approver.get(get_url(job)))
@@ -224,7 +231,7 @@ def create_agreement(job: ExportJob, ref: str, **changes: Any) -> None:
     )
 
 
-def test_agreement_of_another_tenant_cannot_be_selected(approver: RoleClient, failed: ExportJob) -> None:
+def test_overwrite_agreement_of_another_tenant_cannot_be_selected(approver: RoleClient, failed: ExportJob) -> None:
     create_agreement(failed, "ours")
     create_agreement(failed, "theirs", tenant_id=TenantFactory.create().id)
     page = approver.get(get_url(failed))
@@ -246,7 +253,7 @@ def test_agreement_of_another_tenant_cannot_be_selected(approver: RoleClient, fa
         ({"agreed_by": ""}, "Fill in “Who at the partner agreed?”."),
     ],
 )
-def test_invalid_agreement_is_rejected(
+def test_invalid_overwrite_agreement_is_rejected(
     approver: RoleClient, failed: ExportJob, changed: dict[str, str], message: str
 ) -> None:
     create_agreement(failed, "taken")
@@ -287,7 +294,7 @@ def test_replacement_rejects_reused_request_id(
     assert replacements_of(failed) == []
 
 
-def test_agreement_references_are_per_tenant(approver: RoleClient, failed: ExportJob) -> None:
+def test_overwrite_agreement_references_are_scoped_to_the_tenant(approver: RoleClient, failed: ExportJob) -> None:
     create_agreement(failed, AGREEMENT["ref"], tenant_id=TenantFactory.create().id)
 
     assert approver.post(f"{get_url(failed)}agreement/", AGREEMENT).status_code == 302

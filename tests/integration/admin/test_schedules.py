@@ -39,7 +39,7 @@ def test_schedule_shows_next_five_runs_in_its_time_zone(ann: RoleClient, destina
     assert "At 06:30 on Monday (Europe/Berlin)" in text_of(ann.get(LIST))
 
 
-def test_editing_a_schedule_keeps_its_due_run_unless_the_times_change(
+def test_editing_a_schedule_keeps_an_overdue_run_unless_the_run_times_change(
     ann: RoleClient, destination: Destination
 ) -> None:
     fill(ann, f"{LIST}add/", destination=str(destination.id), **WEEKLY)
@@ -86,7 +86,7 @@ def test_invalid_schedule_times_are_rejected(
     assert not Schedule.objects.exists()
 
 
-def test_runs_are_listed_with_their_exports(operator: RoleClient, destination: Destination) -> None:
+def test_scheduled_runs_are_listed_with_their_exports(operator: RoleClient, destination: Destination) -> None:
     now, last = (datetime(timezone.now().year - ago, 1, 1, tzinfo=UTC) for ago in (0, 1))
     schedule = ScheduleFactory.create(destination=destination, next_run_at=last)
     run_as("api", run)

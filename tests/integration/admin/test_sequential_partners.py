@@ -1,4 +1,7 @@
-"""Console actions for sequential partners, verified by the next file that the partner receives."""
+"""Tests for console actions on partners that must receive their files in order.
+
+The effect of an action is verified in the next file that the partner receives.
+"""
 
 from typing import Any
 
@@ -38,7 +41,9 @@ def propose_change(series: Series, **changes: Any) -> str:
 @pytest.mark.parametrize(
     ("choice", "marker"), [(BaselineChoice.SAME_LIST, ",changed"), (BaselineChoice.NEW_LIST, ",new")]
 )
-def test_approver_chooses_baseline_for_new_folder(series: Series, choice: BaselineChoice, marker: str) -> None:
+def test_approver_must_choose_the_delta_baseline_when_the_delivery_folder_changes(
+    series: Series, choice: BaselineChoice, marker: str
+) -> None:
     (live := series.recipient.inbox / "live").mkdir()
     approver = sign_in_as("Export administrators", series.recipient.tenant)
     url = propose_change(series, folder="/live")
@@ -51,7 +56,7 @@ def test_approver_chooses_baseline_for_new_folder(series: Series, choice: Baseli
     assert [file.read_text().count(marker) for file in live.iterdir()] == [2]
 
 
-def test_approving_a_key_column_change_requires_a_new_baseline(series: Series) -> None:
+def test_approving_a_key_column_change_requires_a_new_delta_baseline(series: Series) -> None:
     approver = sign_in_as("Export administrators", series.recipient.tenant)
     url = propose_change(series, key_column="email")
 
@@ -61,7 +66,7 @@ def test_approving_a_key_column_change_requires_a_new_baseline(series: Series) -
     assert series.path(series.deliver()).read_text() == ""
 
 
-def test_approval_page_warns_if_order_is_not_guaranteed(series: Series) -> None:
+def test_approval_page_warns_if_delivery_order_is_not_guaranteed(series: Series) -> None:
     approver = sign_in_as("Export administrators", series.recipient.tenant)
     warning = "order of files is not guaranteed"
 
@@ -86,7 +91,7 @@ def test_operator_resends_all_contacts(series: Series) -> None:
     assert AuditEntry.objects.filter(detail=data["reason"]).exists()
 
 
-def test_export_page_offers_new_export_instead_of_replacement(series: Series) -> None:
+def test_export_to_a_sequential_partner_can_be_run_again_but_not_replaced(series: Series) -> None:
     user = sign_in_as("Export operators", series.recipient.tenant, is_superuser=True)
     job = series.lose()
 

@@ -24,7 +24,9 @@ def add_contacts(destination: Destination, *names: str) -> None:
     )
 
 
-def test_review_page_mentions_delta(operator: RoleClient, approved_destination: Destination) -> None:
+def test_review_page_mentions_that_the_export_is_a_delta(
+    operator: RoleClient, approved_destination: Destination
+) -> None:
     add_contacts(approved_destination, "zoe")
     version = DestinationContract.objects.get(destination=approved_destination)
     DestinationContract.objects.filter(id=version.id).update(

@@ -1,4 +1,4 @@
-"""The lists of attempt events, outbox messages, cancellation requests and delivery keys."""
+"""Tests for the console pages that list attempt events, outbox messages, cancellation requests and delivery keys."""
 
 import re
 
@@ -19,7 +19,9 @@ REQUESTS = "/admin/exports/cancellationrequest/"
 DELIVERIES = "/admin/exports/delivery/"
 
 
-def test_outbox_lists_published_messages_only_when_searched(viewer: RoleClient, destination: Destination) -> None:
+def test_outbox_page_shows_published_messages_only_in_search_results(
+    viewer: RoleClient, destination: Destination
+) -> None:
     waiting = ExportFactory.create(destination=destination)
     sent = ExportFactory.create(destination=destination)
     OutboxMessage.objects.mark_published(

@@ -1,4 +1,4 @@
-"""Changing the partner of a queued export, including conflicts (I1)."""
+"""Changing the partner of a queued export, including conflicts (invariant I1)."""
 
 from typing import Any
 
@@ -102,7 +102,7 @@ def test_conflicting_partner_change_shows_the_other_edit(
     assert reload(job).destination_id == target.id
 
 
-def test_partner_change_after_claim_or_cancel_shows_current_status(
+def test_changing_the_partner_of_a_started_or_cancelled_export_shows_its_status(
     operator: RoleClient, destination: Destination, other_destination: Destination
 ) -> None:
     started = ExportFactory.create(destination=destination)
@@ -119,7 +119,7 @@ def test_partner_change_after_claim_or_cancel_shows_current_status(
     assert "Cancelled before it started." in submit_conflicting(operator, ended, pages[1])
 
 
-def test_partner_change_of_locked_export_offers_retry(
+def test_changing_the_partner_of_a_locked_export_offers_a_retry(
     operator: RoleClient, destination: Destination, other_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -146,7 +146,9 @@ def test_page_explains_why_partner_cannot_be_changed(
     assert "The partner can be changed only while the export is waiting." in text_of(started)
 
 
-def test_button_is_offered_only_if_there_is_another_partner(operator: RoleClient, destination: Destination) -> None:
+def test_button_to_change_the_partner_is_shown_only_if_another_partner_exists(
+    operator: RoleClient, destination: Destination
+) -> None:
     page = f"/admin/exports/exportjob/{ExportFactory.create(destination=destination).id}/change/"
     assert "Change partner" not in text_of(operator.get(page))
 

@@ -1,4 +1,4 @@
-"""The API is called under the web process's own database role."""
+"""Fixtures that call the API with the web process's database role."""
 
 from __future__ import annotations
 
@@ -14,5 +14,5 @@ if TYPE_CHECKING:
 
 @pytest.fixture
 def caller(tenant: Tenant) -> Caller:
-    """Return a client that may create and see the tenant's exports."""
+    """Return an API client that may create and see the tenant's exports."""
     return CallerFactory.create(tenants=[tenant])

@@ -30,7 +30,7 @@ def destination() -> Destination:
 
 @pytest.fixture
 def caller(destination: Destination) -> Caller:
-    """Return a client that may see and cancel the tenant's exports."""
+    """Return an API client that may see and cancel the tenant's exports."""
     return CallerFactory.create(tenants=[destination.tenant], scopes=("view", "cancel"))
 
 
@@ -53,7 +53,7 @@ def test_cancellation_returns_201_with_record(destination: Destination, caller: 
     assert reload(job).status == Status.CANCELED
 
 
-def test_replay_returns_200_with_same_record(destination: Destination, caller: Caller) -> None:
+def test_repeated_cancellation_returns_200_with_same_record(destination: Destination, caller: Caller) -> None:
     job = ExportFactory.create(destination=destination)
     request_id = str(uuid.uuid4())
     first = post_cancellation(caller, job.id, request_id=request_id)
@@ -72,7 +72,9 @@ def test_cancelling_running_export_records_stop_request(destination: Destination
     assert authorize(job, destination) == "StopRecorded"
 
 
-def test_request_id_of_another_export_returns_409(destination: Destination, caller: Caller) -> None:
+def test_reusing_a_cancellation_request_id_for_another_export_returns_409(
+    destination: Destination, caller: Caller
+) -> None:
     request_id = str(uuid.uuid4())
     post_cancellation(caller, ExportFactory.create(destination=destination).id, request_id=request_id)
     other = ExportFactory.create(destination=destination)
@@ -135,7 +137,7 @@ def test_cancellation_requires_cancel_scope(destination: Destination) -> None:
     assert reload(job).status == Status.QUEUED
 
 
-def test_empty_reason_is_stored_as_null(destination: Destination, caller: Caller) -> None:
+def test_empty_cancellation_reason_is_stored_as_null(destination: Destination, caller: Caller) -> None:
     post_cancellation(caller, ExportFactory.create(destination=destination).id, reason="")
 
     assert CancellationRequest.objects.get().reason is None

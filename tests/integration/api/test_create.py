@@ -30,7 +30,9 @@ def nothing_was_written() -> bool:
     return not any(table.objects.exists() for table in tables)
 
 
-def test_creation_writes_export_delivery_request_and_outbox_message(caller: Caller, tenant: Tenant) -> None:
+def test_creating_an_export_also_writes_its_delivery_row_request_row_and_outbox_message(
+    caller: Caller, tenant: Tenant
+) -> None:
     response = caller.post(build_body(DestinationFactory.create(approved=True, tenant=tenant)))
 
     body = response.json()
@@ -53,7 +55,7 @@ def test_request_id_becomes_export_id_but_not_delivery_key(caller: Caller, desti
     assert request_id.hex not in body["delivery_key"].replace("-", "")
 
 
-def test_creation_stores_server_generated_web_request_id(
+def test_new_export_stores_the_http_request_id_generated_by_the_server(
     caller: Caller, destination: Destination, caplog: pytest.LogCaptureFixture
 ) -> None:
     headers = caller.headers | {"x-request-id": "mine"}
@@ -67,7 +69,7 @@ def test_creation_stores_server_generated_web_request_id(
     assert {line.msg["request_id"] for line in caplog.records if isinstance(line.msg, dict)} == {stored}
 
 
-def test_replay_returns_same_export(caller: Caller, destination: Destination) -> None:
+def test_repeated_creation_request_returns_the_same_export(caller: Caller, destination: Destination) -> None:
     request = build_body(destination, uuid.uuid4())
 
     first = caller.post(request)
@@ -78,7 +80,9 @@ def test_replay_returns_same_export(caller: Caller, destination: Destination) ->
     assert ExportJob.objects.count() == OutboxMessage.objects.count() == 1
 
 
-def test_replay_after_edit_returns_edited_export(caller: Caller, destination: Destination, tenant: Tenant) -> None:
+def test_repeated_creation_request_returns_the_export_with_later_edits(
+    caller: Caller, destination: Destination, tenant: Tenant
+) -> None:
     request = build_body(destination, uuid.uuid4())
     created = caller.post(request).json()
     other = DestinationFactory.create(tenant=tenant)
@@ -99,7 +103,9 @@ def test_replay_after_edit_returns_edited_export(caller: Caller, destination: De
     assert TermsChange.objects.count() == 1
 
 
-def test_replay_with_edited_terms_returns_409(caller: Caller, destination: Destination, tenant: Tenant) -> None:
+def test_repeating_a_creation_request_with_the_edited_destination_returns_409(
+    caller: Caller, destination: Destination, tenant: Tenant
+) -> None:
     request_id = uuid.uuid4()
     other = DestinationFactory.create(tenant=tenant)
     caller.post(build_body(destination, request_id))
@@ -115,7 +121,7 @@ def test_replay_with_edited_terms_returns_409(caller: Caller, destination: Desti
     assert caller.post(build_body(other, request_id)).status_code == 409
 
 
-def test_replay_after_cancellation_returns_cancelled_export(
+def test_repeated_creation_request_returns_the_export_even_if_it_was_cancelled(
     caller: Caller, destination: Destination, tenant: Tenant
 ) -> None:
     request_id = uuid.uuid4()
@@ -162,7 +168,7 @@ def test_other_tenants_destination_is_treated_as_unknown(
     assert nothing_was_written()
 
 
-def test_destination_determines_tenant() -> None:
+def test_new_export_belongs_to_the_tenant_of_its_destination() -> None:
     first = TenantFactory.create()
     second = TenantFactory.create()
     caller = CallerFactory.create(tenants=[first, second])

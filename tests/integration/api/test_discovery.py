@@ -1,4 +1,4 @@
-"""The destination list, export summaries and the API reference page."""
+"""Tests for the API's destination list, export summaries and reference page."""
 
 import re
 from datetime import datetime

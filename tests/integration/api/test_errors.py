@@ -55,11 +55,11 @@ def send(browser: RoleClient, caller: Caller, body: Any, content_type: str = "ap
     ],
     ids=["cut", "text", "no-utf8", "nan", "deep", "long-number", "lone-surrogate"],
 )
-def test_invalid_json_returns_malformed(browser: RoleClient, caller: Caller, body: bytes) -> None:
+def test_invalid_json_is_reported_as_malformed(browser: RoleClient, caller: Caller, body: bytes) -> None:
     assert_error(send(browser, caller, body), 400, "Malformed")
 
 
-def test_empty_body_reports_required_fields(browser: RoleClient, caller: Caller) -> None:
+def test_response_to_an_empty_request_body_lists_the_required_fields(browser: RoleClient, caller: Caller) -> None:
     assert list(assert_error(send(browser, caller, b""), 400, "Invalid")["fields"]) == ["destination_id"]
 
 
@@ -219,7 +219,7 @@ def test_unavailable_database_returns_503_with_retry_after(caller: Caller, desti
     assert not ExportJob.objects.exists()
 
 
-def test_outage_after_commit_does_not_report_that_nothing_changed(
+def test_error_response_after_a_commit_does_not_claim_that_nothing_changed(
     caller: Caller, destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def lose_the_database(jobs: list[ExportJob]) -> Any:

@@ -64,7 +64,7 @@ def test_cancellation_example_cancels_export(browser: RoleClient, caller: Caller
     assert (response.status_code, response.json()["outcome"]) == (201, "CanceledWhileQueued")
 
 
-def test_terms_example_changes_destination(
+def test_api_example_for_editing_an_export_changes_its_destination(
     browser: RoleClient, caller: Caller, destination: Destination, tenant: Tenant
 ) -> None:
     example = get_example(browser, "{job_id}/terms/")
@@ -85,7 +85,9 @@ def test_replacement_example_creates_replacement(browser: RoleClient, caller: Ca
     assert (response.status_code, response.json()["replaces_job_id"]) == (201, str(job.id))
 
 
-def test_guide_shell_example_creates_and_reads_export(caller: Caller, destination: Destination, settings: Any) -> None:
+def test_shell_example_in_the_guide_creates_and_reads_an_export(
+    caller: Caller, destination: Destination, settings: Any
+) -> None:
     if shutil.which("curl") is None:
         pytest.skip("no curl is installed here")
     settings.MIDDLEWARE = ["tests.support.browser.live_server.AsWebProcess", *settings.MIDDLEWARE]

@@ -115,7 +115,7 @@ def test_duplicate_request_waits_for_first_transaction(
     assert ExportJob.objects.count() == 1
 
 
-def test_committed_creation_succeeds_despite_lost_response(
+def test_export_creation_succeeds_if_the_database_response_is_lost_after_commit(
     caller: Caller, destination: Destination, proxy: WireProxy
 ) -> None:
     proxy.inject("create_export", Fault.CUT_REPLY)
@@ -126,7 +126,9 @@ def test_committed_creation_succeeds_despite_lost_response(
     assert response.json()["id"] == str(ExportJob.objects.get().id)
 
 
-def test_lost_write_returns_503_with_id_for_retry(caller: Caller, destination: Destination, proxy: WireProxy) -> None:
+def test_lost_database_write_returns_503_with_the_export_id_for_a_retry(
+    caller: Caller, destination: Destination, proxy: WireProxy
+) -> None:
     proxy.inject("create_export", Fault.DROP_REQUEST)
 
     lost = caller.post({"destination_id": str(destination.id)}, alias=LOSSY)
@@ -138,7 +140,9 @@ def test_lost_write_returns_503_with_id_for_retry(caller: Caller, destination: D
     assert [response.status_code for response in again] == [201, 200]
 
 
-def test_replay_returns_200_despite_lost_response(caller: Caller, destination: Destination, proxy: WireProxy) -> None:
+def test_repeated_creation_request_returns_200_despite_a_lost_database_response(
+    caller: Caller, destination: Destination, proxy: WireProxy
+) -> None:
     body = {"id": str(uuid.uuid4()), "destination_id": str(destination.id)}
     caller.post(body)
     proxy.inject("create_export", Fault.CUT_REPLY)

@@ -97,7 +97,7 @@ def test_previous_link_returns_preceding_page(caller: Caller, destination: Desti
 
 
 @pytest.mark.usefixtures("_short_pages")
-def test_equal_timestamps_are_ordered_by_id(caller: Caller, destination: Destination) -> None:
+def test_exports_with_equal_timestamps_are_ordered_by_id(caller: Caller, destination: Destination) -> None:
     created = [ExportFactory.create(destination=destination) for _ in range(4)]
     ExportJob.objects.update(created_at=created[0].created_at)
 
@@ -161,7 +161,9 @@ def test_export_id_is_case_insensitive(caller: Caller, destination: Destination)
     assert caller.get(f"{str(job.id).upper()}/").json()["id"] == str(job.id)
 
 
-def test_cancellable_field_follows_export_state(caller: Caller, destination: Destination, tenant: Tenant) -> None:
+def test_api_reports_whether_an_export_is_cancellable_in_its_current_state(
+    caller: Caller, destination: Destination, tenant: Tenant
+) -> None:
     job = ExportFactory.create(destination=destination)
     before = caller.get(f"{job.id}/").json()["cancellable"]
     claim_export(job)
@@ -177,7 +179,7 @@ def test_cancellable_field_follows_export_state(caller: Caller, destination: Des
     assert (before, running, stopping) == ("CanceledWhileQueued", "StopRequested", "StopAlreadyRequested")
 
 
-def test_held_field_shows_reason_until_hold_ends(caller: Caller, tenant: Tenant) -> None:
+def test_export_response_shows_the_hold_reason_until_the_hold_ends(caller: Caller, tenant: Tenant) -> None:
     destination = DestinationFactory.create(approved=True, tenant=tenant)
     job = ExportFactory.create(destination=destination)
     hold = Hold.objects.create(destination=destination, reason="The partner moves.", created_by="user:ann")
@@ -188,7 +190,7 @@ def test_held_field_shows_reason_until_hold_ends(caller: Caller, tenant: Tenant)
     assert caller.get(f"{job.id}/").json()["held"] is None
 
 
-def test_global_hold_reason_is_hidden(caller: Caller, destination: Destination) -> None:
+def test_api_hides_the_reason_for_a_global_hold(caller: Caller, destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     Hold.objects.create(reason="An incident at another tenant.", created_by="user:ann")
 
@@ -299,7 +301,7 @@ def test_delivery_key_filter_includes_replacements(caller: Caller, destination: 
 
 
 @pytest.mark.usefixtures("_short_pages")
-def test_all_reads_use_indexes(caller: Caller, destination: Destination) -> None:
+def test_all_api_reads_use_indexes(caller: Caller, destination: Destination) -> None:
     job = ExportFactory.create(destination=destination, running=True)
     for _ in range(3):
         cancel(ExportFactory.create(destination=destination))
@@ -325,7 +327,7 @@ def test_all_reads_use_indexes(caller: Caller, destination: Destination) -> None
     assert find_full_scans(captured) == set()
 
 
-def test_reading_requires_view_scope(tenant: Tenant, destination: Destination) -> None:
+def test_reading_exports_requires_view_scope(tenant: Tenant, destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     caller = CallerFactory.create(tenants=[tenant], scopes=("create",))
 

@@ -1,4 +1,4 @@
-"""The replacement endpoint, which requires a token issued by an approver of the tenant."""
+"""Tests for the API endpoint that replaces an export. The token must have been issued by an approver of the tenant."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ BODY: dict[str, Any] = {"reason": "the partner lost it", "answers": ANSWERS}
 
 
 def bound_to(user: User | None, *tenants: Tenant, scopes: tuple[str, ...] = ("replace",)) -> Caller:
-    """Create an API client whose token replaces exports in the name of `user`."""
+    """Create an API client that can replace exports on behalf of `user`."""
     return CallerFactory.create(tenants=tenants, scopes=scopes, approver=user)
 
 
@@ -81,7 +81,7 @@ def test_replacement_is_attributed_to_approver(caller: Caller, failed: ExportJob
     assert "the original may still upload: no (its access was revoked)" in created["replacement_reason"]
 
 
-def test_replay_returns_same_replacement(caller: Caller, failed: ExportJob) -> None:
+def test_repeated_request_returns_same_replacement(caller: Caller, failed: ExportJob) -> None:
     request_id = str(uuid.uuid4())
 
     first, again = (post_replacement(caller, failed, id=request_id) for _ in range(2))
@@ -98,7 +98,7 @@ def test_replacing_a_replacement_replaces_its_original(caller: Caller, failed: E
     assert post_replacement(caller, uuid.UUID(first)).json()["replaces_job_id"] == str(failed.id)
 
 
-def test_token_without_approver_returns_person_required_error(tenant: Tenant, failed: ExportJob) -> None:
+def test_replacement_is_refused_if_the_token_has_no_approver(tenant: Tenant, failed: ExportJob) -> None:
     for scopes in (("replace",), ("add", "view")):
         assert_error(post_replacement(bound_to(None, tenant, scopes=scopes), failed), 403, "PersonRequired")
     assert count_replacements() == 0
@@ -162,7 +162,7 @@ def test_duplicate_replacement_returns_existing_id(caller: Caller, failed: Expor
     assert assert_error(post_replacement(caller, failed), 409, "ReplacementExists")["replacement_id"] == first
 
 
-def test_id_of_another_export_returns_409(caller: Caller, failed: ExportJob) -> None:
+def test_replacement_that_reuses_another_exports_id_returns_409(caller: Caller, failed: ExportJob) -> None:
     assert_error(post_replacement(caller, failed, id=str(failed.id)), 409, "IdReused")
 
 
@@ -176,7 +176,7 @@ def test_risky_replacement_requires_justification(caller: Caller, destination: D
     assert post_replacement(caller, job, answers=JUSTIFIED_ANSWERS).status_code == 201
 
 
-def test_overwrite_agreement_must_be_recorded(caller: Caller, failed: ExportJob) -> None:
+def test_replacement_can_refer_only_to_a_recorded_overwrite_agreement(caller: Caller, failed: ExportJob) -> None:
     body = assert_error(post_replacement(caller, failed, overwrite_agreement_ref="letter 12"), 400, "Invalid")
     assert list(body["fields"]) == ["overwrite_agreement_ref"]
 
@@ -214,7 +214,7 @@ def test_validation_error_names_invalid_field(
     assert count_replacements() == 0
 
 
-def test_get_request_returns_405(caller: Caller, failed: ExportJob) -> None:
+def test_get_request_to_the_replacement_endpoint_returns_405(caller: Caller, failed: ExportJob) -> None:
     assert_error(caller.get(f"{failed.id}/replacements/"), 405, "MethodNotAllowed")
 
 
@@ -224,7 +224,7 @@ def test_replacement_leaves_original_status_unchanged(caller: Caller, failed: Ex
     assert ExportJob.objects.get(id=failed.id).status == Status.FAILED
 
 
-def test_replacement_answers_are_optional_only_if_nothing_was_sent(caller: Caller, failed: ExportJob) -> None:
+def test_replacement_questionnaire_is_optional_only_if_no_file_was_sent(caller: Caller, failed: ExportJob) -> None:
     unknown = ExportFactory.create(destination=failed.destination, publish_timed_out=True)
 
     proven = caller.post({"reason": "Fixed."}, f"{failed.id}/replacements/")

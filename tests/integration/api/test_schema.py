@@ -81,7 +81,7 @@ def client(tenant: Tenant) -> Caller:
 
 @pytest.fixture
 def known_ids(destination: Destination, tenant: Tenant) -> dict[str, list[str]]:
-    """Create objects in various states, and return their IDs by parameter name."""
+    """Create exports and other objects in various states, and return their IDs keyed by API parameter name."""
     jobs = [ExportFactory.create(destination=destination) for _ in range(3)]
     jobs += [
         ExportFactory.create(destination=destination, running=True),
@@ -135,7 +135,7 @@ def fuzz(
     mode: GenerationMode,
     count: int,
 ) -> None:
-    """Send `count` generated requests to an operation, and validate the responses."""
+    """Send `count` generated requests to an API operation, and validate the responses."""
     statuses: set[int] = set()
 
     @seed(SEED)
@@ -166,7 +166,7 @@ def fuzz(
 
 
 def _use_existing_ids(case: Any, known_ids: dict[str, list[str]], data: st.DataObject) -> None:
-    """Rewrite most generated requests to refer to existing objects."""
+    """Rewrite a fuzzed API request so that it usually refers to existing objects."""
     usually = st.integers(0, 4)
     for name in case.path_parameters or {}:
         if data.draw(usually):

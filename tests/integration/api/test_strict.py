@@ -1,4 +1,7 @@
-"""Every endpoint rejects input that it would otherwise ignore (I13). New endpoints are covered automatically."""
+"""Every API endpoint rejects unsupported input instead of ignoring it (invariant I13).
+
+New endpoints are covered automatically.
+"""
 
 import re
 from collections.abc import Iterator
@@ -22,7 +25,7 @@ def document() -> Any:
 
 
 def object_schemas(node: Any, components: dict[str, Any]) -> Iterator[dict[str, Any]]:
-    """Yield every schema with named properties that is reachable from `node`."""
+    """Yield every JSON schema that has named properties and is reachable from `node`."""
     if isinstance(node, dict):
         if "$ref" in node:
             node = components[node["$ref"].rpartition("/")[2]]
@@ -45,7 +48,7 @@ def test_unknown_query_parameter_is_rejected_by_every_operation(document: Any, t
             assert "colour" in response.json()["fields"]
 
 
-def test_every_request_body_is_strict_at_every_level(document: Any) -> None:
+def test_every_request_body_rejects_unknown_fields_at_every_nesting_level(document: Any) -> None:
     bodies = [operation.get("requestBody") for path in document["paths"].values() for operation in path.values()]
 
     schemas = list(object_schemas(bodies, document["components"]["schemas"]))
@@ -61,7 +64,7 @@ def test_unknown_body_field_creates_no_export(caller: Caller, destination: Desti
     assert not ExportJob.objects.exists()
 
 
-def test_misspelled_field_is_reported_with_the_missing_field(caller: Caller) -> None:
+def test_misspelled_field_is_reported_as_both_unknown_and_missing(caller: Caller) -> None:
     assert set(caller.post({"destination": "x"}).json()["fields"]) == {"destination", "destination_id"}
 
 
@@ -72,13 +75,13 @@ def test_duplicate_json_key_is_rejected(caller: Caller, destination: Destination
 
 
 @pytest.mark.parametrize("query", [{"status": ["Queued", "Failed"]}, {"format": "csv"}, {"page_size": 5}])
-def test_list_rejects_parameters_it_cannot_honour(caller: Caller, query: dict[str, Any]) -> None:
+def test_export_list_rejects_unsupported_query_parameters(caller: Caller, query: dict[str, Any]) -> None:
     response = caller.get(**query)
 
     assert (response.status_code, list(response.json()["fields"])) == (400, list(query))
 
 
-def test_list_rejects_filters_in_the_body(caller: Caller, browser: RoleClient) -> None:
+def test_export_list_rejects_filters_in_the_request_body(caller: Caller, browser: RoleClient) -> None:
     response = browser.generic("GET", EXPORTS_URL, '{"status": "Failed"}', "application/json", headers=caller.headers)
 
     assert response.status_code == 400

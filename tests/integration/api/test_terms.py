@@ -32,7 +32,7 @@ def other_destination(destination: Destination) -> Destination:
 
 @pytest.fixture
 def caller(destination: Destination) -> Caller:
-    """Return a client that may see the tenant's exports and change their terms."""
+    """Return an API client that may see the tenant's exports and change their terms."""
     return CallerFactory.create(tenants=[destination.tenant], scopes=("view", "terms"))
 
 
@@ -41,7 +41,7 @@ def edit(caller: Caller, job: ExportJob, to: Destination, **body: Any) -> Any:
     return caller.post(body, f"{job.id}/terms/")
 
 
-def test_edit_returns_200_with_new_version(
+def test_editing_an_export_returns_200_with_the_new_version(
     destination: Destination, other_destination: Destination, caller: Caller
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -125,7 +125,7 @@ def test_invalid_fields_return_400(
     assert (response.status_code, set(response.json()["fields"])) == (400, set(body))
 
 
-def test_edit_requires_terms_scope(destination: Destination, other_destination: Destination) -> None:
+def test_editing_an_export_requires_the_terms_scope(destination: Destination, other_destination: Destination) -> None:
     viewer = CallerFactory.create(tenants=[destination.tenant], scopes=("view", "cancel"))
 
     assert edit(viewer, ExportFactory.create(destination=destination), other_destination).status_code == 403

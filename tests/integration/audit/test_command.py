@@ -36,13 +36,13 @@ def create_violation() -> ExportJob:
     return job
 
 
-def test_clean_database_exits_with_zero() -> None:
+def test_audit_command_exits_with_status_0_if_there_are_no_violations() -> None:
     ExportFactory.create()
 
     assert run_command() == (0, "violations: 0\n")
 
 
-def test_violation_is_printed_and_exits_with_one() -> None:
+def test_audit_command_prints_a_violation_and_exits_with_status_1() -> None:
     job = create_violation()
 
     code, output = run_command()
@@ -53,7 +53,7 @@ def test_violation_is_printed_and_exits_with_one() -> None:
     assert last == "violations: 1"
 
 
-def test_explained_duplicate_is_reported_as_notice() -> None:
+def test_duplicate_delivery_explained_by_a_correction_is_a_notice_and_not_a_violation() -> None:
     replacement = replaced(DestinationFactory.create(approved=True))
     assert replacement.replaces_job_id is not None
     original = correct(get_export(replacement.replaces_job_id), Status.COMPLETED)
@@ -66,7 +66,7 @@ def test_explained_duplicate_is_reported_as_notice() -> None:
     assert output.endswith("violations: 0\n")
 
 
-def test_json_output_lists_rules_and_findings() -> None:
+def test_audit_json_output_lists_rules_and_findings() -> None:
     job = create_violation()
 
     code, output = run_command("--json")
@@ -77,8 +77,8 @@ def test_json_output_lists_rules_and_findings() -> None:
     assert {rule["rule"] for rule in report["rules"]} == {rule.name for rule in RULES}
 
 
-def test_rules_do_not_time_out_on_large_tables(monkeypatch: pytest.MonkeyPatch) -> None:
-    """A rule with quadratic cost would exceed its statement timeout on 5,000 exports."""
+def test_audit_rules_do_not_time_out_on_large_tables(monkeypatch: pytest.MonkeyPatch) -> None:
+    """An audit rule with quadratic cost would exceed the statement timeout on 5,000 exports."""
     destination = DestinationFactory.create(approved=True)
     ExportBatchFactory.create(destination=destination, state=BatchState.PUBLISHED, count=4_000, expired_seconds=-60)
     ExportBatchFactory.create(destination=destination, state=BatchState.LAST_ATTEMPT, count=1_000, expired_seconds=-60)

@@ -1,6 +1,7 @@
-"""Valid histories pass the audit, and each condition of each rule detects its violation.
+"""The audit accepts valid export histories, and detects a violation of each condition of each rule.
 
-Each violation is injected into a valid export as the owner, who bypasses grants and triggers, and is rolled back.
+Each violation is injected into a valid export and then rolled back. The injection uses the table owner's role,
+which bypasses grants and triggers.
 """
 
 from collections.abc import Callable, Iterator
@@ -47,7 +48,10 @@ def update_request(outcome: str, changes: str) -> str:
 
 
 def keep_only_request(outcome: str, changes: str) -> str:
-    """Return SQL that applies `changes` to the job and keeps only the cancellation requests with `outcome`."""
+    """Return SQL that applies `changes` to the export.
+
+    The SQL also deletes the export's cancellation requests, except those with the given `outcome`.
+    """
     others = f"DELETE FROM cancellation_requests WHERE job_id = %(job)s AND outcome <> '{outcome}'"
     return f"WITH others AS ({others}) {row(changes)}"
 
@@ -405,7 +409,7 @@ SCHEMA_VIOLATIONS: dict[str, tuple[str, str]] = {
         "ALTER TABLE export_jobs ENABLE TRIGGER tg_export_jobs_transition",
     ),
 }
-"""For each rule about the schema, the SQL that violates the rule and the SQL that undoes the violation."""
+"""Maps each audit rule for the database schema to two SQL statements: a violation, and its reversal."""
 
 
 CASES = [(rule, history, statement) for rule, cases in VIOLATIONS.items() for history, statement in cases]
@@ -413,7 +417,7 @@ CASES = [(rule, history, statement) for rule, cases in VIOLATIONS.items() for hi
 
 @pytest.fixture(scope="module")
 def exports(shared_rows: None) -> dict[str, ExportJob]:  # noqa: ARG001 - commits and cleans up the rows
-    """Create one export for each valid history, keyed by the history's name."""
+    """Create one export for each valid sequence of events, and return the exports keyed by scenario name."""
     destination = DestinationFactory.create(approved=True)
     return {
         history.__name__: history(destination)
@@ -425,12 +429,12 @@ def find_violations() -> set[tuple[str, str]]:
     return {(finding.rule.name, finding.subject) for finding in run_audit() if finding.rule.is_violation}
 
 
-def test_valid_histories_have_no_violations(exports: dict[str, ExportJob]) -> None:
+def test_valid_export_histories_pass_the_audit(exports: dict[str, ExportJob]) -> None:
     assert {job.status for job in exports.values()} == set(Status)
     assert find_violations() == set()
 
 
-def test_every_rule_has_violation_case() -> None:
+def test_every_audit_rule_has_a_test_case_that_violates_it() -> None:
     assert VIOLATIONS.keys() | SCHEMA_VIOLATIONS.keys() == {rule.name for rule in RULES if rule.is_violation}
     assert {rule.invariant for rule in RULES} >= {f"I{number}" for number in (*range(1, 13), 14)}
 
@@ -438,7 +442,7 @@ def test_every_rule_has_violation_case() -> None:
 @pytest.mark.parametrize(
     ("rule", "history", "statement"), CASES, ids=lambda part: getattr(part, "__name__", str(part))[:80]
 )
-def test_rule_detects_injected_violation(
+def test_audit_rule_detects_injected_violation(
     exports: dict[str, ExportJob], rule: str, history: History, statement: str
 ) -> None:
     job = exports[history.__name__]
@@ -454,7 +458,7 @@ def test_rule_detects_injected_violation(
 
 @contextmanager
 def changed_schema(admin_url: str, statement: str, undo: str) -> Iterator[None]:
-    """Run a statement as the superuser, and run `undo` on exit."""
+    """Run an SQL statement as the superuser, and run the `undo` statement when the context exits."""
     database = connections["default"].settings_dict["NAME"]
     with psycopg.connect(admin_url, dbname=database, autocommit=True) as admin:
         admin.execute(statement.encode())
@@ -466,7 +470,7 @@ def changed_schema(admin_url: str, statement: str, undo: str) -> Iterator[None]:
 
 @pytest.mark.usefixtures("exports")
 @pytest.mark.parametrize("rule", SCHEMA_VIOLATIONS)
-def test_rule_detects_schema_change(rule: str, admin_url: str) -> None:
+def test_audit_rule_detects_schema_change(rule: str, admin_url: str) -> None:
     with changed_schema(admin_url, *SCHEMA_VIOLATIONS[rule]):
         assert {name for name, _ in find_violations()} == {rule}
     assert find_violations() == set()

@@ -1,4 +1,7 @@
-"""The statements, round trips and connections that one export needs. Unlike timings, these are deterministic."""
+"""Tests that count the SQL statements, round trips and connections per export.
+
+Unlike timings, these counts are deterministic.
+"""
 
 import re
 from collections.abc import Callable
@@ -39,7 +42,7 @@ def count_sftp_connections() -> float:
 
 
 def explain_prepared_statements() -> list[str]:
-    """Return the generic plan of each statement that the worker's session has prepared."""
+    """Return PostgreSQL's generic query plan for each statement that the worker's session has prepared."""
     plans = []
     with connections["worker"].cursor() as cursor:
         cursor.execute("DISCARD PLANS; SET plan_cache_mode = force_generic_plan")
@@ -59,7 +62,7 @@ def test_consecutive_exports_share_one_sftp_connection(deliver: Callable[[], Non
 
 
 def test_export_needs_one_round_trip_per_statement(deliver: Callable[[], None]) -> None:
-    """The build's COPY uses libpq directly and is not counted."""
+    """The COPY statement that reads the contacts is not counted, because it uses libpq directly."""
     deliver()
     connections["worker"].close_if_unusable_or_obsolete()  # as before each Celery task
 

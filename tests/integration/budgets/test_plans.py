@@ -27,7 +27,7 @@ HALF_DELIVERING = """
 
 @pytest.fixture(autouse=True)
 def superuser(stack: Stack, transactional_db: None) -> Iterator[psycopg.Connection]:  # noqa: ARG001 - needs the database
-    """Fill the tables as the superuser with triggers disabled, and yield that connection."""
+    """Fill the tables with triggers disabled, and yield the superuser connection that was used."""
     url = stack.postgres.url(database=connections["default"].settings_dict["NAME"])
     with psycopg.connect(url, autocommit=True) as session:
         session.execute("SET session_replication_role = replica")
@@ -37,7 +37,7 @@ def superuser(stack: Stack, transactional_db: None) -> Iterator[psycopg.Connecti
         yield session
 
 
-def test_single_export_statements_use_id_index_despite_stale_statistics(
+def test_statements_for_one_export_use_the_id_index_despite_stale_statistics(
     superuser: psycopg.Connection,
 ) -> None:
     superuser.execute("DELETE FROM export_jobs WHERE status <> 'Completed'")
@@ -68,7 +68,7 @@ def _find_indexes(superuser: psycopg.Connection, statement: Statement) -> set[st
     return set(re.findall(r"Scan (?:using|on) (\w*export_jobs\w*)", "\n".join(row[0] for row in plan)))
 
 
-def test_sweep_uses_range_scan_on_queued_index() -> None:
+def test_sweep_query_uses_a_range_scan_on_the_index_of_queued_exports() -> None:
     params = {"sweep_after_seconds": get_settings().sweep_after_seconds, "batch": 100}
     with connections["worker"].cursor() as cursor:
         cursor.execute(f"EXPLAIN {STATEMENTS['sweep'].text}", params)

@@ -26,7 +26,10 @@ ALLOWED_FAILURES = 5
 
 
 def use_cache(settings: Any, url: str) -> None:
-    """Switch to the production backend. Each URL has its own fallback, like a separate web process."""
+    """Switch to the Redis cache backend that production uses.
+
+    Each Redis URL gets a separate fallback cache, so different URLs simulate different web processes.
+    """
     shared = {"BACKEND": "config.cache.SharedCache", "LOCATION": url, "OPTIONS": {"master_name": "main"}}
     settings.CACHES = settings.CACHES | {"default": shared}
 
@@ -62,7 +65,7 @@ def test_pickle_in_redis_is_not_executed(servers: Stack, tmp_path: Path) -> None
 
 
 @pytest.mark.parametrize("fault", ["CONFIG SET maxmemory 1", "REPLICAOF 127.0.0.1 1", "down"])
-def test_cancellation_and_limits_survive_redis_fault(
+def test_cancellation_and_rate_limits_keep_working_when_redis_fails(
     servers: Stack, fault: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setitem(ScopedRateThrottle.THROTTLE_RATES, "cancel", "1/min")
@@ -89,7 +92,7 @@ def test_login_lockout_is_shared_through_redis_sentinel(servers: Stack, settings
         assert is_locked_out()
 
 
-def test_cache_key_reads_as_missing_until_its_failed_deletion_is_retried(
+def test_cache_key_appears_deleted_while_its_failed_deletion_awaits_a_retry(
     servers: Stack, caplog: pytest.LogCaptureFixture
 ) -> None:
     cache.set("failures", 4)

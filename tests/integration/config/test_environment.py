@@ -1,4 +1,4 @@
-"""TLS verification for Redis and mail, and commands that run without an installation."""
+"""Tests for TLS verification of Redis and mail servers, and for commands that need no configured installation."""
 
 import os
 import ssl
@@ -63,7 +63,7 @@ def test_help_works_without_installation(tmp_path: Path) -> None:
     assert "--tenant" in manage({"RUN_DIR": str(tmp_path)}, "import_contacts", "--help")
 
 
-def test_clean_refuses_to_delete_real_installation(tmp_path: Path) -> None:
+def test_clean_command_refuses_to_delete_a_real_installation(tmp_path: Path) -> None:
     (tmp_path / "passwords-and-ports.json").write_text("{}")
     (tmp_path / "settings.env").touch()
     assert "real installation" in run_python({}, "-m", "config.dev.directory", tmp_path).stderr

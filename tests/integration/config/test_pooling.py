@@ -27,7 +27,7 @@ ROLES = ("api", "worker", "dispatcher", "auditor", "acknowledger", "migration", 
 
 @pytest.fixture
 def pooler_directory() -> Iterator[Path]:
-    """Return a directory that the pooler's account can enter."""
+    """Yield a temporary directory that PgBouncer's system account can access."""
     with tempfile.TemporaryDirectory(prefix="bouncer-") as name:
         Path(name).chmod(0o755)
         yield Path(name)
@@ -47,7 +47,7 @@ def get_role_urls() -> list[str]:
 
 
 ROLE_BY_PREFIX = {"migration": "owner"}
-"""Maps the prefix of a database URL variable to its EXPORT_ROLE, where the two names differ."""
+"""Maps the prefix of a database URL variable to the EXPORT_ROLE value. Identical names are omitted."""
 COMMANDS = {
     "worker": ("-m", "celery", "-A", "config", "worker"),
     "dispatcher": ("manage.py", "dispatch_outbox"),
@@ -60,7 +60,7 @@ COMMANDS = {
     ("role", "mode"),
     [("worker", "transaction"), ("dispatcher", "statement"), ("api", "transaction"), ("migration", "transaction")],
 )
-def test_process_exits_behind_transaction_or_statement_pooling(
+def test_process_refuses_to_run_with_transaction_or_statement_pooling(
     mode: str, role: str, stack: Stack, spool: Path, pooler_directory: Path
 ) -> None:
     with pgbouncer(pooler_directory, stack.postgres.port, get_role_urls(), mode) as port:

@@ -38,17 +38,17 @@ def test_all_invalid_settings_are_reported_together() -> None:
 @pytest.mark.parametrize(
     "command", [*(f"serve {name}" for name, process in PROCESSES.items() if process.roles), "audit_exports"]
 )
-def test_process_exits_as_table_owner(command: str) -> None:
+def test_process_refuses_to_run_as_the_table_owner(command: str) -> None:
     as_owner = dict.fromkeys(URL_VARIABLE.values(), os.environ["MIGRATION_DATABASE_URL"])
     assert_refused(command, "not as exports_owner", **as_owner)
 
 
-def test_command_exits_as_superuser() -> None:
+def test_command_refuses_to_run_as_the_database_superuser() -> None:
     assert_refused("sweep --once", "not as postgres", WORKER_DATABASE_URL=os.environ["ADMIN_DATABASE_URL"])
 
 
 @pytest.mark.parametrize("command", ["serve beat", "serve dispatcher worker"])
-def test_serve_exits_without_broker(command: str) -> None:
+def test_serve_command_exits_without_a_broker(command: str) -> None:
     assert_refused(command, "BROKER_URL is not set", BROKER_URL="")
 
 
@@ -59,7 +59,7 @@ def admin(admin_url: str) -> Iterator[psycopg.Connection[Any]]:
         connection.execute("ALTER ROLE exports_dispatcher LOGIN NOSUPERUSER")
 
 
-def test_checks_run_when_database_becomes_reachable(admin: psycopg.Connection[Any], tmp_path: Path) -> None:
+def test_startup_checks_run_when_database_becomes_reachable(admin: psycopg.Connection[Any], tmp_path: Path) -> None:
     admin.execute("ALTER ROLE exports_dispatcher NOLOGIN SUPERUSER")
     command = [sys.executable, "manage.py", "serve", "dispatcher"]
     with run_service(command, os.environ | PRODUCTION, tmp_path / "log") as dispatcher:

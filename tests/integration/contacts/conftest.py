@@ -9,5 +9,5 @@ from tests.support.routing import RoleClient
 
 @pytest.fixture
 def manager(tenant: Tenant) -> RoleClient:
-    """Return the browser of a signed-in contact manager."""
+    """Return a test client that is signed in as a contact manager."""
     return sign_in_as("Contact managers", tenant, username="ann")

@@ -31,7 +31,7 @@ def use_in_contract(tenant: Tenant, key: str) -> None:
     ContractFactory.create(destination__tenant=tenant, terms=make_contract(columns=[key]).model_dump(mode="json"))
 
 
-def test_mapping_suggests_date_format_only_if_unambiguous(manager: RoleClient) -> None:
+def test_import_mapping_suggests_date_format_only_if_unambiguous(manager: RoleClient) -> None:
     def suggest(first: str, second: str) -> str:
         url = upload(manager, f"id,birthday\n1,{first}\n2,{second}\n")
         return str(fields_of(manager.get(f"{url}mapping/"))["date_order"])
@@ -82,7 +82,7 @@ def test_upload_is_imported_after_confirmation_and_its_mapping_is_remembered(
     assert "crm.csv Completed Upload 0 1 1 0 0" in text_of(manager.get("/admin/imports/"))
 
 
-def test_confirming_an_outdated_mapping_does_nothing(manager: RoleClient) -> None:
+def test_confirming_an_import_does_nothing_if_its_column_mapping_has_changed(manager: RoleClient) -> None:
     url = upload(manager, "id,x\n1,a\n")
     fill(manager, f"{url}mapping/", column_1="notes")
     run_imports()
@@ -134,7 +134,9 @@ def test_field_can_be_renamed_and_converted_until_a_contract_uses_it(manager: Ro
     assert "is used by contracts" in ContactImport.objects.latest("created_at").detail
 
 
-def test_deleting_a_field_removes_its_values_and_ignores_its_column(manager: RoleClient, tenant: Tenant) -> None:
+def test_deleting_a_field_removes_its_values_and_makes_imports_ignore_its_column(
+    manager: RoleClient, tenant: Tenant
+) -> None:
     content = "id,city,nickname\n1,Bonn,bunny\n2,Ulm,\n"
     import_text(tenant, content, "--full", "--add-fields")
 
@@ -217,7 +219,7 @@ def test_viewing_contacts_is_logged_without_their_values(
     assert "zoe" not in str([vars(each) for each in caplog.records])
 
 
-def test_pages_check_permission_and_tenant(manager: RoleClient) -> None:
+def test_contact_pages_enforce_permission_and_tenant(manager: RoleClient) -> None:
     other = TenantFactory.create()
     administrator = sign_in_as("Export administrators", other)
     record = ImportFactory.create(tenant=other, name="theirs")

@@ -1,4 +1,4 @@
-"""Imports and single contacts over REST."""
+"""Tests for the REST endpoints for contact imports and individual contacts."""
 
 import io
 import json
@@ -73,14 +73,16 @@ def test_omitted_json_key_is_kept_by_a_merge_and_cleared_by_a_full_import(caller
     assert read_values(tenant, "consent") == {"1": None, "2": None}
 
 
-def test_unknown_column_fails_unless_it_is_mapped_or_ignored(caller: Caller, tenant: Tenant) -> None:
+def test_import_fails_on_an_unknown_column_unless_the_column_is_mapped_or_ignored(
+    caller: Caller, tenant: Tenant
+) -> None:
     assert import_body(caller, "id,a,b\n1,x,y\n")["detail"].startswith("Unknown columns: a, b.")
 
     assert import_body(caller, "id,a,b\n1,x,y\n", 'columns={"a":"city","b":""}')["ignored_columns"] == ["b"]
     assert read_values(tenant, "city") == {"1": "x"}
 
 
-def test_waiting_import_is_confirmed_or_canceled(caller: Caller) -> None:
+def test_import_awaiting_confirmation_can_be_confirmed_or_canceled(caller: Caller) -> None:
     import_body(caller, "id\n1\n2\n")
     canceled, confirmed = (import_body(caller, body, "mode=full") for body in ("id\n1\n", "id\n2\n"))
     confirm = f"POST imports/{confirmed['id']}/confirmation/"
@@ -122,7 +124,7 @@ def test_single_contact_supports_put_get_and_delete(caller: Caller) -> None:
     assert [call(caller, f"{method} contacts/a/1/").status_code for method in ("DELETE", "GET")] == [204, 404]
 
 
-def test_writes_succeed_while_an_import_scans_its_file(caller: Caller, tenant: Tenant) -> None:
+def test_contacts_can_be_edited_while_an_import_scans_its_file(caller: Caller, tenant: Tenant) -> None:
     import_body(caller, "id,city\n1,Bonn\n2,Bonn\n3,Bonn\n")
     statuses: list[int] = []
 
@@ -139,14 +141,14 @@ def test_writes_succeed_while_an_import_scans_its_file(caller: Caller, tenant: T
     assert read_values(tenant, "city") == {"1": "Ulm", "3": "Kiel", "4": "Ulm"}
 
 
-def test_write_returns_503_while_the_store_is_locked(caller: Caller, tenant: Tenant) -> None:
+def test_updating_a_contact_returns_503_while_contacts_are_locked(caller: Caller, tenant: Tenant) -> None:
     with changing_contacts(tenant.id):
         response = call(caller, "PUT contacts/1/", {"values": {}})
 
     assert (response.status_code, response.json()["code"], response["Retry-After"]) == (503, "Busy", "5")
 
 
-def test_requests_check_scope_and_tenant(caller: Caller, tenant: Tenant) -> None:
+def test_contact_endpoints_enforce_scope_and_tenant(caller: Caller, tenant: Tenant) -> None:
     other = TenantFactory.create()
     ContactFactory.create(tenant=other, external_id="1")
     record = ImportFactory.create(tenant=other)

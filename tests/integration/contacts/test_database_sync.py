@@ -1,4 +1,4 @@
-"""Database syncs, set up in the console, against real PostgreSQL and MariaDB servers."""
+"""Tests that set up contact syncs in the console and run them against real PostgreSQL and MariaDB servers."""
 
 from collections.abc import Iterator
 from dataclasses import replace
@@ -38,7 +38,7 @@ def crm(server: CrmDatabase, settings: Any) -> CrmDatabase:
 
 
 def set_up(manager: RoleClient, crm: CrmDatabase, **changes: str) -> str:
-    """Submit the form and run the query. Return the URL of the import."""
+    """Submit the database sync form, run the sync's query, and return the URL of the resulting import."""
     values = {
         "name": "CRM",
         "engine": crm.engine,
@@ -62,7 +62,9 @@ def run_now(manager: RoleClient) -> ContactImport:
     return ContactImport.objects.latest("created_at")
 
 
-def test_sync_is_mapped_once_and_then_runs_on_schedule(manager: RoleClient, tenant: Tenant, crm: CrmDatabase) -> None:
+def test_database_sync_runs_on_schedule_after_its_columns_are_mapped_once(
+    manager: RoleClient, tenant: Tenant, crm: CrmDatabase
+) -> None:
     preview_and_confirm(manager, set_up(manager, crm, cron_line="0 5 1 1 *"))
     assert read_values(tenant, "notes")["1"] == '🚀 "a",\nb'
     assert read_values(tenant, "birthday", normalized=True)["1"] == "1984-02-29"
@@ -82,7 +84,7 @@ def test_sync_is_mapped_once_and_then_runs_on_schedule(manager: RoleClient, tena
 
 def test_connection_loss_during_sync_deletes_no_contacts(manager: RoleClient, crm: CrmDatabase) -> None:
     class CutNearTheEnd(Wire):
-        """Drops the connection near the end of the query result.
+        """A proxy handler that drops the database connection near the end of a query result.
 
         Only a few contacts are lost, so the safety check for mass deletions is not triggered.
         """
@@ -107,7 +109,7 @@ def test_connection_loss_during_sync_deletes_no_contacts(manager: RoleClient, cr
         assert "Could not read" not in text_of(manager.get("/admin/"))
 
 
-def test_query_cannot_write(manager: RoleClient, crm: CrmDatabase) -> None:
+def test_sync_query_cannot_write_to_the_source_database(manager: RoleClient, crm: CrmDatabase) -> None:
     body = {
         "postgresql": "LANGUAGE sql AS 'DELETE FROM people; SELECT 1'",
         "mysql": "BEGIN DELETE FROM people; RETURN 1; END",
@@ -121,7 +123,9 @@ def test_query_cannot_write(manager: RoleClient, crm: CrmDatabase) -> None:
     assert Contact.objects.count() == 5
 
 
-def test_failures_are_explained_without_contact_data(manager: RoleClient, crm: CrmDatabase, settings: Any) -> None:
+def test_sync_errors_are_explained_without_revealing_contact_data(
+    manager: RoleClient, crm: CrmDatabase, settings: Any
+) -> None:
     def fail(**changes: str) -> str:
         set_up(manager, crm, **changes)
         record = ContactImport.objects.latest("created_at")
@@ -138,7 +142,7 @@ def test_failures_are_explained_without_contact_data(manager: RoleClient, crm: C
     assert "EXPORT_SYNC_ALLOWED_NETWORKS" in fail()
 
 
-def test_tls_cannot_be_stripped(manager: RoleClient, crm: CrmDatabase) -> None:
+def test_database_sync_cannot_be_downgraded_from_tls(manager: RoleClient, crm: CrmDatabase) -> None:
     class StripTls(Wire):
         def from_server(self, data: bytes) -> None:
             if crm.engine == "postgresql":
@@ -155,7 +159,9 @@ def test_tls_cannot_be_stripped(manager: RoleClient, crm: CrmDatabase) -> None:
     assert "SSL was required" in detail or "SSL is required" in detail
 
 
-def test_server_cannot_request_a_local_file(manager: RoleClient, crm: CrmDatabase, tmp_path: Path) -> None:
+def test_mysql_server_cannot_request_a_local_file_during_a_sync(
+    manager: RoleClient, crm: CrmDatabase, tmp_path: Path
+) -> None:
     if crm.engine != "mysql":
         pytest.skip("only the MySQL protocol has LOCAL INFILE")
     (secret := tmp_path / "secret").write_text("top secret")
@@ -178,7 +184,9 @@ def test_server_cannot_request_a_local_file(manager: RoleClient, crm: CrmDatabas
     assert ContactImport.objects.get().status == "Failed"
 
 
-def test_changing_the_server_needs_the_password_again(manager: RoleClient, tenant: Tenant) -> None:
+def test_changing_the_server_of_a_sync_requires_entering_the_password_again(
+    manager: RoleClient, tenant: Tenant
+) -> None:
     url = f"/admin/imports/syncs/{SyncFactory.create(tenant=tenant).id}/"
 
     for name, value in {"host": "other.example", "port": "1", "engine": "mysql", "tls_mode": "off"}.items():

@@ -1,4 +1,4 @@
-"""Imports read the files of common programs, and report damaged files by line."""
+"""Contact imports read the files that common programs produce, and report errors with their line numbers."""
 
 import io
 import os
@@ -40,7 +40,7 @@ LAYOUTS: dict[str, tuple[str | bytes, list[int]]] = {
 
 
 @pytest.mark.parametrize("layout", LAYOUTS)
-def test_layout_is_detected_and_skipped_lines_are_reported(tenant: Tenant, layout: str) -> None:
+def test_import_detects_the_file_layout_and_reports_skipped_lines(tenant: Tenant, layout: str) -> None:
     content, skipped_lines = LAYOUTS[layout]
 
     import_text(tenant, content)
@@ -99,9 +99,9 @@ EXPORTS = {
     ",Mobile Phone=,Account=x,E-mail Address=E,E-mail 2 Address=F,Notes=N",
     "Thunderbird": "First Name=G,Last Name=L,Primary Email=E,Secondary Email=F,Work Phone=P,Organization=O,Notes=N",
 }
-"""Sample `header=value` pairs for each program.
+"""A sample contact from each CRM or address book program, as `header=value` pairs.
 
-LETTERS maps each value to its expected field. The value 1 is the contact ID.
+`LETTERS` maps each value to the field that should receive it. The value 1 is the contact ID.
 """
 LETTERS = {
     "email": "E",
@@ -166,7 +166,9 @@ def test_zip_bomb_is_rejected_before_extraction(tenant: Tenant) -> None:
         (b"2,private\xfc", "the row is not in the file's encoding"),
     ],
 )
-def test_unreadable_row_is_reported_by_line_without_its_values(tenant: Tenant, row: bytes, message: str) -> None:
+def test_import_reports_the_line_number_of_an_unreadable_row_but_not_its_values(
+    tenant: Tenant, row: bytes, message: str
+) -> None:
     output = import_text(tenant, 'id,notes\n1,"é\nb"\n\n'.encode() + row)
 
     assert f"Line 5: Unreadable: {message}." in output
@@ -190,7 +192,7 @@ REJECTED: dict[str, str | bytes] = {
 
 
 @pytest.mark.parametrize("message", REJECTED)
-def test_malformed_file_fails_and_changes_nothing(tenant: Tenant, message: str) -> None:
+def test_importing_a_malformed_file_fails_and_changes_nothing(tenant: Tenant, message: str) -> None:
     with pytest.raises(CommandError, match=message):
         import_text(tenant, REJECTED[message])
 
@@ -198,7 +200,7 @@ def test_malformed_file_fails_and_changes_nothing(tenant: Tenant, message: str) 
     assert PRIVATE not in str(ContactImport.objects.values().get(status="Failed"))
 
 
-def test_command_rejects_special_files_and_unknown_tenants(tenant: Tenant, tmp_path: Path) -> None:
+def test_import_command_rejects_special_files_and_unknown_tenants(tenant: Tenant, tmp_path: Path) -> None:
     os.mkfifo(tmp_path / "pipe")
     for name in ("missing.csv", "", "pipe"):
         with pytest.raises(CommandError, match="does not exist or is not a regular file"):

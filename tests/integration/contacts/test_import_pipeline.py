@@ -1,4 +1,7 @@
-"""An import applies exactly its data, atomically, and deletes contacts only when that is safe or confirmed."""
+"""A contact import is atomic and stores exactly the data in the file.
+
+It deletes contacts only if the deletion is safe or a user has confirmed it.
+"""
 
 import io
 import signal
@@ -61,7 +64,10 @@ def confirm_latest() -> None:
 
 
 def import_observed(tenant: Tenant, content: str, observe: Progress) -> ContactImport:
-    """Import a file, calling `observe` on another connection after each batch, before the commit."""
+    """Import a file, and call `observe` after each batch of rows.
+
+    `observe` uses a separate database connection and runs before the import commits.
+    """
 
     def on_progress(rows: int, percent: int) -> None:
         with role("default"):
@@ -71,7 +77,7 @@ def import_observed(tenant: Tenant, content: str, observe: Progress) -> ContactI
         return import_file(tenant.id, io.BytesIO(content.encode()), created_by="user:ann", on_progress=on_progress)
 
 
-def test_merge_leaves_unrelated_data_unchanged(tenant: Tenant) -> None:
+def test_import_in_merge_mode_leaves_unrelated_data_unchanged(tenant: Tenant) -> None:
     ContactFactory.create(tenant=tenant, external_id="1", email="old@example.org", city="Bonn")
     ContactFactory.create(tenant=tenant, external_id="3")
     other = ContactFactory.create(external_id="1", email="other@example.org")
@@ -84,7 +90,7 @@ def test_merge_leaves_unrelated_data_unchanged(tenant: Tenant) -> None:
     assert ContactStore.objects.get(tenant=tenant).imported_at is not None
 
 
-def test_only_changed_rows_are_parsed(tenant: Tenant) -> None:
+def test_import_parses_only_changed_rows(tenant: Tenant) -> None:
     import_text(tenant, make_csv("123"))
     ContactFactory.create(tenant=tenant, external_id="2", email="edited@example.org")
 
@@ -95,7 +101,7 @@ def test_only_changed_rows_are_parsed(tenant: Tenant) -> None:
             assert "0 added, 2 changed, 1 unchanged" in import_text(tenant, make_csv("123"))
 
 
-def test_settings_are_remembered_and_a_change_reparses_rows(tenant: Tenant) -> None:
+def test_import_settings_are_remembered_and_changing_them_reparses_rows(tenant: Tenant) -> None:
     content = "Nr,Born\n1,05.06.2007\n"
     assert "Line 2: Invalid value in: birthday." in import_text(
         tenant, content, "--map=nr=external_id", "--map=Born=birthday"
@@ -109,7 +115,7 @@ def test_settings_are_remembered_and_a_change_reparses_rows(tenant: Tenant) -> N
     assert read_values(tenant, "birthday", normalized=True) == {"1": "2007-06-05", "2": "2007-05-06"}
 
 
-def test_phone_is_parsed_again_when_the_country_changes(tenant: Tenant) -> None:
+def test_phone_number_is_parsed_again_when_the_country_changes(tenant: Tenant) -> None:
     content = "id,phone,country\n1,030 1234567,Germany\n2,(202) 555-0102,\n3,(202) 555-0102,Atlantis\n"
     import_text(tenant, content, "--default-country=US")
     assert read_values(tenant, "phone", normalized=True) == {"1": "+49301234567", "2": "+12025550102", "3": None}
@@ -154,7 +160,7 @@ def test_deleted_contact_leaves_tombstone_and_keeps_its_number_on_reimport(tenan
         ("123456", make_csv("12345") + "6", "unreadable rows", "12345"),
     ],
 )
-def test_risky_deletion_waits_for_confirmation_and_sends_notification(
+def test_import_with_risky_deletions_waits_for_confirmation_and_sends_a_notification(
     tenant: Tenant, before: str, content: str, reason: str, after: str
 ) -> None:
     import_text(tenant, make_csv(before))
@@ -181,7 +187,7 @@ def test_import_that_allows_deletions_supersedes_unconfirmed_import(tenant: Tena
     assert not ContactImport.objects.filter(finished_at=None).exists()
 
 
-def test_stale_preview_is_recomputed_even_if_the_counts_match(tenant: Tenant) -> None:
+def test_stale_import_preview_is_recomputed_even_if_its_counts_are_unchanged(tenant: Tenant) -> None:
     import_text(tenant, make_csv("12"))
     queue(tenant, make_csv("1"), mode="full")
     run_imports()
@@ -211,7 +217,7 @@ def test_missing_mapped_column_fails_the_import(tenant: Tenant) -> None:
     assert "Ignored columns: Other" in import_text(tenant, "id,Other\n1,x\n", "--full", "--map=Opt Out=")
 
 
-def test_check_option_previews_without_saving(tenant: Tenant) -> None:
+def test_import_with_the_check_option_shows_a_preview_without_saving(tenant: Tenant) -> None:
     output = import_text(tenant, "id,Consent\n1,yes\n", "--check", "--add-fields")
 
     assert "Consent -> consent (boolean)\nPreview: 1 added" in output
@@ -219,7 +225,7 @@ def test_check_option_previews_without_saving(tenant: Tenant) -> None:
     assert "consent" not in get_fields(tenant.id)
 
 
-def test_running_import_reports_progress_and_can_be_canceled_before_rows_are_visible(tenant: Tenant) -> None:
+def test_running_import_reports_progress_and_can_be_canceled_before_it_commits(tenant: Tenant) -> None:
     visible = []
 
     def cancel(rows: int, percent: int) -> None:
@@ -234,7 +240,7 @@ def test_running_import_reports_progress_and_can_be_canceled_before_rows_are_vis
     assert (record.status, visible, get_ids(tenant)) == ("Canceled", [""], "")
 
 
-def test_attempt_that_lost_its_lease_cannot_commit(tenant: Tenant) -> None:
+def test_import_that_lost_its_lease_cannot_commit(tenant: Tenant) -> None:
     def take_over(_rows: int, _percent: int) -> None:
         ContactImport.objects.update(attempt_id=tenant.id)
 
@@ -242,7 +248,7 @@ def test_attempt_that_lost_its_lease_cannot_commit(tenant: Tenant) -> None:
     assert get_ids(tenant) == ""
 
 
-def test_import_waits_for_another_writer_beyond_the_lock_timeout(tenant: Tenant) -> None:
+def test_import_keeps_waiting_for_another_writer_after_a_lock_timeout(tenant: Tenant) -> None:
     ContactFactory.create(tenant=tenant, external_id="2")
     checkpoints: list[int] = []
 
@@ -255,7 +261,7 @@ def test_import_waits_for_another_writer_beyond_the_lock_timeout(tenant: Tenant)
     assert (second.result().added, second.result().changed) == (0, 1)
 
 
-def test_erasure_stops_an_import_that_holds_the_lock(tenant: Tenant) -> None:
+def test_erasing_a_contact_stops_an_import_that_holds_the_lock(tenant: Tenant) -> None:
     import_text(tenant, make_csv("12"))
     is_saving = threading.Event()
 
@@ -277,7 +283,9 @@ def test_erasure_stops_an_import_that_holds_the_lock(tenant: Tenant) -> None:
 
 
 @pytest.mark.parametrize("rows", [("old", "new"), ("new", "old")])
-def test_conflicting_duplicate_of_an_unchanged_row_fails_the_import(tenant: Tenant, rows: tuple[str, str]) -> None:
+def test_import_fails_on_conflicting_duplicate_ids_even_if_one_row_is_unchanged(
+    tenant: Tenant, rows: tuple[str, str]
+) -> None:
     import_text(tenant, "id,notes\n1,old\n")
 
     with patch("exports.contacts.pipeline.BATCH_SIZE", 1), pytest.raises(CommandError, match="Line 3 repeats the ID"):
@@ -312,7 +320,7 @@ def test_killed_import_changes_nothing_and_is_retried_before_later_imports(tenan
     assert get_ids(tenant) == "123467"
 
 
-def test_abandoned_and_repeatedly_interrupted_imports_fail_and_lose_their_files(tenant: Tenant) -> None:
+def test_abandoned_or_repeatedly_interrupted_import_fails_and_its_file_is_deleted(tenant: Tenant) -> None:
     queue(tenant, make_csv("1"), status="Waiting", created_at=timezone.now() - timedelta(days=8))
     queue(tenant, make_csv("2"), status="Running", lease_expires_at=timezone.now(), interruptions=2)
 
@@ -322,7 +330,7 @@ def test_abandoned_and_repeatedly_interrupted_imports_fail_and_lose_their_files(
     assert (get_ids(tenant), ContactImportChunk.objects.count()) == ("", 0)
 
 
-def test_stored_file_is_read_across_chunks_and_never_truncated(tenant: Tenant) -> None:
+def test_import_reads_every_chunk_of_a_stored_file_and_fails_if_a_chunk_is_missing(tenant: Tenant) -> None:
     content = "id,notes\n" + "".join(f"{number},{'é' * 200_000}\n" for number in range(6))
     damaged = queue(tenant, content)
     ContactImportChunk.objects.filter(contact_import=damaged, index=2).delete()

@@ -1,4 +1,4 @@
-"""Imported data, as it arrives at a real SFTP server."""
+"""Tests that import contacts, export them, and check the file on a real SFTP server."""
 
 import pytest
 from django.core.management import CommandError
@@ -34,7 +34,9 @@ def export(recipient: Recipient, local_worker: LocalWorker) -> list[str]:
     return recipient.file_path(deliver(recipient, local_worker)).read_text().splitlines()[1:]
 
 
-def test_messy_report_arrives_filtered_and_formatted(partner: PartnerAccount, local_worker: LocalWorker) -> None:
+def test_messy_imported_contacts_reach_the_partner_filtered_and_formatted(
+    partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
     recipient = RecipientFactory.create(
         account=partner,
         contacts=0,
@@ -67,7 +69,9 @@ def test_messy_report_arrives_filtered_and_formatted(partner: PartnerAccount, lo
     assert ["Suppressed" in page for page in (sent, suppressed)] == [False, True]
 
 
-def test_delta_reports_a_contact_that_a_full_import_deleted(partner: PartnerAccount, local_worker: LocalWorker) -> None:
+def test_delta_export_reports_a_contact_that_a_full_import_deleted(
+    partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
     columns = ["external_id", {"header": "change", "format": "change", "value": "new/changed/gone"}]
     recipient = RecipientFactory.create(
         account=partner,
@@ -97,7 +101,7 @@ def test_erasure_deletes_uploaded_files_and_blocks_reimport(partner: PartnerAcco
     assert export(recipient, local_worker) == ["2", "3"]
 
 
-def test_field_added_later_does_not_change_old_disclosure_records(
+def test_adding_a_field_does_not_change_which_fields_earlier_exports_disclosed(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     recipient = RecipientFactory.create(account=partner, contacts=0, terms={"columns": ["external_id"]})

@@ -1,4 +1,4 @@
-"""A contract version becomes active when a second user approves it after a successful connection test."""
+"""A contract version becomes active when a second user approves it. Approval requires a successful connection test."""
 
 from typing import Any
 
@@ -72,7 +72,7 @@ def test_unapproved_version_does_not_affect_exports(destination: Destination) ->
     assert get_applied_version_id(ExportFactory.create(destination=destination)) == second.id
 
 
-def test_first_approval_wakes_waiting_exports(destination: Destination) -> None:
+def test_first_contract_approval_enqueues_waiting_exports(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     transitions.backdate_wake_up(job, seconds=60)
 
@@ -86,7 +86,7 @@ def test_first_approval_wakes_waiting_exports(destination: Destination) -> None:
     assert Destination.objects.get(id=destination.id).wake_requested_at is None
 
 
-def test_authors_of_pending_versions_cannot_approve(destination: Destination) -> None:
+def test_contract_cannot_be_approved_by_the_author_of_any_pending_version(destination: Destination) -> None:
     first = propose(destination, ANN)
     assert confirm(first, ANN) is ApprovalResult.SAME_PERSON
     second = propose(destination, BOB)
@@ -99,7 +99,7 @@ def test_authors_of_pending_versions_cannot_approve(destination: Destination) ->
 
 
 @pytest.mark.parametrize("decide", [confirm, decline])
-def test_author_can_approve_a_later_version_once_their_own_version_is_decided(
+def test_author_can_approve_later_contracts_once_their_own_is_approved_or_declined(
     destination: Destination, decide: Any
 ) -> None:
     decide(propose(destination, ANN), CID)
@@ -131,12 +131,12 @@ def test_approval_requires_successful_connection_test(destination: Destination) 
     assert confirm(version) is ApprovalResult.RECORDED
 
 
-def test_author_can_decline_untested_version(destination: Destination) -> None:
+def test_author_can_decline_untested_contract_version(destination: Destination) -> None:
     assert decline(propose(destination, ANN, is_tested=False), ANN) is ApprovalResult.RECORDED
 
 
 @pytest.mark.parametrize("decide", [confirm, decline])
-def test_superseded_version_cannot_be_approved_or_declined(destination: Destination, decide: Any) -> None:
+def test_superseded_contract_version_cannot_be_approved_or_declined(destination: Destination, decide: Any) -> None:
     first = propose(destination)
     second = propose(destination)
 
@@ -156,7 +156,9 @@ def test_approval_decision_is_final_and_idempotent(destination: Destination, dec
     assert ContractDecision.objects.get().decided_by == BOB
 
 
-def test_draft_after_declined_version_builds_on_active_version(destination: Destination) -> None:
+def test_new_contract_draft_starts_from_the_active_version_after_a_proposal_is_declined(
+    destination: Destination,
+) -> None:
     first = propose(destination)
     confirm(first)
     decline(propose(destination))
@@ -168,7 +170,7 @@ def test_draft_after_declined_version_builds_on_active_version(destination: Dest
     assert propose(destination).version == 3
 
 
-def test_proposal_with_wrong_base_version_is_refused(destination: Destination) -> None:
+def test_contract_proposal_with_wrong_base_version_is_refused(destination: Destination) -> None:
     propose(destination)
 
     for number in (0, 2):
@@ -185,7 +187,7 @@ def test_repeated_proposal_creates_one_version(destination: Destination) -> None
     assert ConnectionTest.objects.count() == 1
 
 
-def test_proposal_cannot_use_credential_of_another_destination(destination: Destination) -> None:
+def test_contract_proposal_cannot_use_credential_of_another_destination(destination: Destination) -> None:
     other = DestinationSecret.objects.create(
         destination=DestinationFactory.create(), ciphertext=b"sealed", created_by=ANN
     )
@@ -194,7 +196,7 @@ def test_proposal_cannot_use_credential_of_another_destination(destination: Dest
         try_to_propose(destination, contract=make_contract(credential_id=other.id))
 
 
-def test_contract_lookup_caches_valid_versions_and_returns_none_for_others(destination: Destination) -> None:
+def test_contract_lookup_caches_valid_versions_and_returns_none_for_invalid_versions(destination: Destination) -> None:
     version = propose(destination)
     outdated = DestinationContract.objects.create(
         destination=destination, version=2, terms={"host": ""}, reason="old", created_by=ANN
@@ -215,7 +217,9 @@ def test_contract_lookup_caches_valid_versions_and_returns_none_for_others(desti
 
 @pytest.mark.parametrize("first", [Approval.CONFIRMED, Approval.DECLINED])
 @pytest.mark.parametrize("second", [confirm, decline])
-def test_second_concurrent_decision_is_refused(destination: Destination, first: Approval, second: Any) -> None:
+def test_second_of_two_concurrent_contract_decisions_is_refused(
+    destination: Destination, first: Approval, second: Any
+) -> None:
     version = propose(destination)
     with session("api") as connection:
         connection.autocommit = False
@@ -233,7 +237,7 @@ def test_second_concurrent_decision_is_refused(destination: Destination, first: 
     assert ContractDecision.objects.get().decided_by == BOB
 
 
-def test_second_concurrent_proposal_is_refused(destination: Destination) -> None:
+def test_second_of_two_concurrent_contract_proposals_is_refused(destination: Destination) -> None:
     with session("api") as connection:
         connection.autocommit = False
         connection.execute("SELECT 1 FROM destinations WHERE id = %s FOR NO KEY UPDATE", [destination.id])
@@ -250,7 +254,7 @@ def test_second_concurrent_proposal_is_refused(destination: Destination) -> None
     assert DestinationContract.objects.get().created_by == ANN
 
 
-def test_approval_lock_does_not_block_export_creation(destination: Destination) -> None:
+def test_lock_held_during_contract_approval_does_not_block_export_creation(destination: Destination) -> None:
     with session("api") as connection:
         connection.autocommit = False
         connection.execute("SELECT 1 FROM destinations WHERE id = %s FOR NO KEY UPDATE", [destination.id])
@@ -273,7 +277,7 @@ def test_database_rejects_self_approval_and_invalid_decisions(destination: Desti
         ContractDecision.objects.create(contract=propose(destination, ANN), **self_approval | overrides)
 
 
-def test_database_rejects_activating_unapproved_or_older_version(destination: Destination) -> None:
+def test_database_rejects_activating_unapproved_or_older_contract_version(destination: Destination) -> None:
     elsewhere = propose(DestinationFactory.create(tenant=destination.tenant))
     confirm(elsewhere)
     first = propose(destination)

@@ -1,4 +1,4 @@
-"""The SQL and Python definitions of a sequential destination agree."""
+"""The SQL and Python code agree on which destinations must receive their files in order."""
 
 from typing import Any
 

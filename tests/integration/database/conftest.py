@@ -45,14 +45,14 @@ def sandbox(_superuser: psycopg.Connection[Any]) -> Iterator[Sandbox]:
 
 @pytest.fixture
 def connect_as(database: str) -> Iterator[Connect]:
-    """Return a function that opens a new connection as the given role."""
+    """Return a function that opens a new database connection as the given role."""
     with ExitStack() as opened:
         yield lambda role: opened.enter_context(_session(role, database))
 
 
 @pytest.fixture(scope="module")  # other modules check for leaked sessions
 def shared_connection(database: str) -> Iterator[Connect]:
-    """Return a function that returns a role's connection, shared by all tests of the module."""
+    """Return a function that provides a database connection for a role. A module's tests share the connections."""
     with ExitStack() as opened:
         sessions = {role: opened.enter_context(_session(role, database)) for role in ALIAS_OF}
         sessions["exports_auditor"].execute("SET default_transaction_read_only = off")
@@ -76,7 +76,7 @@ def _get_credentials(role: str) -> dict[str, Any]:
 
 @pytest.fixture
 def truncate_after(connect_as: Connect) -> Iterator[None]:
-    """Empty the protocol tables after a test that commits."""
+    """Empty the export tables after a test that commits its changes."""
     yield
     connect_as("exports_owner").execute(
         "TRUNCATE export_jobs, deliveries, export_attempt_events, cancellation_requests, outbox, creation_requests"

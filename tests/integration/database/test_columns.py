@@ -1,4 +1,4 @@
-"""The columns of an export that each role may change, in each status and transition."""
+"""Tests which export columns each database role may update, in each status and during each status change."""
 
 import uuid
 from typing import Any
@@ -45,7 +45,10 @@ IMMUTABLE = {
     "overwrite_agreement_ref",
     "created_at",
 }
-"""Only the owner has the UPDATE privilege on these columns. The trigger also rejects changes to them."""
+"""The export columns that never change after creation.
+
+Only the table owner has the UPDATE privilege on them. A trigger also rejects changes by other roles.
+"""
 
 # The results of changing a single column without changing the status. All other such updates are rejected.
 SINGLE_COLUMN_UPDATES: dict[tuple[Status, str, str], str] = {
@@ -64,7 +67,9 @@ def test_sample_values_cover_every_column() -> None:
 
 @pytest.mark.parametrize("status", Status)
 @pytest.mark.parametrize("role", NON_OWNER_ROLES)
-def test_only_listed_columns_can_change_without_transition(sandbox: Sandbox, role: str, status: Status) -> None:
+def test_only_permitted_columns_can_be_updated_without_a_status_change(
+    sandbox: Sandbox, role: str, status: Status
+) -> None:
     sandbox.grant_all()
     row = job(status)
     sandbox.seed(row)
@@ -74,7 +79,7 @@ def test_only_listed_columns_can_change_without_transition(sandbox: Sandbox, rol
 
 
 @pytest.mark.parametrize("transition", STATUS_CHANGES)
-def test_transition_cannot_change_unrelated_columns(sandbox: Sandbox, transition: tuple[Status, Status]) -> None:
+def test_status_change_cannot_update_unrelated_columns(sandbox: Sandbox, transition: tuple[Status, Status]) -> None:
     sandbox.grant_all()
     role = next(iter(TRANSITIONS[transition]))
     row = row_before(*transition)
@@ -109,13 +114,13 @@ TERMS: list[tuple[str, dict[str, Any], str]] = [
 
 
 @pytest.mark.parametrize(("changes", "result"), [case[1:] for case in TERMS], ids=[case[0] for case in TERMS])
-def test_terms_change_must_increment_version(sandbox: Sandbox, changes: Row, result: str) -> None:
+def test_changing_an_exports_terms_must_increment_its_version(sandbox: Sandbox, changes: Row, result: str) -> None:
     row = job(Status.QUEUED)
     sandbox.seed(row)
     assert sandbox.update(Role.API, row, changes) == result
 
 
-def test_terms_of_replacement_cannot_change(sandbox: Sandbox) -> None:
+def test_terms_of_replacement_export_cannot_change(sandbox: Sandbox) -> None:
     original = job(Status.OUTCOME_UNKNOWN)
     row = replacement(original, Status.QUEUED)
     sandbox.seed(original, row)
@@ -133,7 +138,9 @@ SWEEPS: list[tuple[str, dict[str, Any], str]] = [
 
 
 @pytest.mark.parametrize(("changes", "result"), [case[1:] for case in SWEEPS], ids=[case[0] for case in SWEEPS])
-def test_sweep_must_advance_wake_up_time_and_increment_count(sandbox: Sandbox, changes: Row, result: str) -> None:
+def test_re_enqueuing_an_export_must_advance_its_wake_up_time_and_sweep_count(
+    sandbox: Sandbox, changes: Row, result: str
+) -> None:
     row = job(Status.QUEUED, sweep_count=2)
     sandbox.seed(row)
     assert sandbox.update(Role.WORKER, row, changes) == result
@@ -148,7 +155,7 @@ def test_sweep_must_advance_wake_up_time_and_increment_count(sandbox: Sandbox, c
     ],
     ids=["a second stop request", "a stop request withdrawn", "a second cancellation"],
 )
-def test_recorded_request_id_cannot_change(sandbox: Sandbox, row: Row, changes: Row) -> None:
+def test_cancellation_request_id_of_an_export_cannot_change_once_set(sandbox: Sandbox, row: Row, changes: Row) -> None:
     sandbox.seed(row)
     assert sandbox.update(Role.API, row, changes) == FAILED_CONDITION
 

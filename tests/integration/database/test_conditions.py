@@ -1,4 +1,4 @@
-"""The preconditions of each transition, violated one at a time."""
+"""The database rejects an export's status change if any one of its preconditions is violated."""
 
 import uuid
 
@@ -71,7 +71,7 @@ REASONS: dict[tuple[Status, Status], set[FailureReason]] = {
     (Status.OUTCOME_UNKNOWN, Status.FAILED): {FailureReason.NOT_DELIVERED},
     (Status.COMPLETED, Status.FAILED): {FailureReason.NOT_DELIVERED, FailureReason.ORIGINAL_DELIVERED},
 }
-"""The failure reasons that each transition allows for a replacement."""
+"""Maps each status change to the failure reasons that a replacement export may be given."""
 
 
 def _role(source: Status, target: Status) -> Role:
@@ -79,7 +79,7 @@ def _role(source: Status, target: Status) -> Role:
 
 
 @pytest.mark.parametrize(("source", "target", "row_overrides", "update_overrides"), BROKEN)
-def test_transition_is_rejected_if_one_condition_fails(
+def test_status_change_is_rejected_if_any_precondition_fails(
     sandbox: Sandbox, source: Status, target: Status, row_overrides: Row, update_overrides: Row
 ) -> None:
     row = row_before(source, target) | row_overrides
@@ -93,7 +93,7 @@ def test_transition_is_rejected_if_one_condition_fails(
 
 @pytest.mark.parametrize("reason", FailureReason)
 @pytest.mark.parametrize("transition", REASONS)
-def test_transition_accepts_only_its_failure_reasons(
+def test_each_status_change_accepts_only_the_failure_reasons_defined_for_it(
     sandbox: Sandbox, transition: tuple[Status, Status], reason: FailureReason
 ) -> None:
     original = job(Status.OUTCOME_UNKNOWN)
@@ -106,20 +106,20 @@ def test_transition_accepts_only_its_failure_reasons(
 
 
 @pytest.mark.parametrize("transition", REASONS)
-def test_failed_status_requires_failure_reason(sandbox: Sandbox, transition: tuple[Status, Status]) -> None:
+def test_failed_export_must_have_a_failure_reason(sandbox: Sandbox, transition: tuple[Status, Status]) -> None:
     row = row_before(*transition)
     sandbox.seed(row)
     changes = changes_for(*transition) | {"failure_reason": None}
     assert sandbox.update(_role(*transition), row, changes) == CHECK_VIOLATED
 
 
-def test_completed_status_forbids_failure_reason(sandbox: Sandbox) -> None:
+def test_completed_export_cannot_have_a_failure_reason(sandbox: Sandbox) -> None:
     row = job(Status.FAILED)
     sandbox.seed(row)
     assert sandbox.update(Role.RECONCILER, row, {"status": Status.COMPLETED}) == CHECK_VIOLATED
 
 
-def test_expired_attempt_can_fail_as_exhausted(sandbox: Sandbox) -> None:
+def test_export_with_an_expired_lease_can_fail_for_too_many_attempts(sandbox: Sandbox) -> None:
     row = job(Status.RUNNING, lease_expires_at=ago() + EXPIRED)
     sandbox.seed(row)
     changes = changes_for(Status.RUNNING, Status.FAILED) | {"failure_reason": FailureReason.ATTEMPTS_EXHAUSTED}
@@ -127,7 +127,9 @@ def test_expired_attempt_can_fail_as_exhausted(sandbox: Sandbox) -> None:
 
 
 @pytest.mark.parametrize("original_status", Status)
-def test_replacement_is_not_authorized_after_original_completed(sandbox: Sandbox, original_status: Status) -> None:
+def test_replacement_cannot_start_delivery_once_the_original_export_is_completed(
+    sandbox: Sandbox, original_status: Status
+) -> None:
     original = job(original_status)
     row = replacement(original, Status.RUNNING)
     sandbox.seed(original, row)
@@ -136,7 +138,7 @@ def test_replacement_is_not_authorized_after_original_completed(sandbox: Sandbox
     )
 
 
-def test_authorization_time_must_precede_lease_expiry(sandbox: Sandbox) -> None:
+def test_delivery_must_be_authorized_before_the_lease_expires(sandbox: Sandbox) -> None:
     moment = ago(minutes=-10)
     row = job(Status.RUNNING, lease_expires_at=moment)
     sandbox.seed(row)

@@ -1,4 +1,4 @@
-"""The triggers and constraints on creating an export (I10)."""
+"""Tests for the triggers and constraints that check a newly inserted export (invariant I10)."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ NO_SUCH_ORIGINAL = "23503"
 
 
 def insert_job(row: Row) -> list[Any]:
-    """Return the INSERT statements for a job's delivery key and row."""
+    """Return the two INSERT statements that create an export and its delivery key."""
     key = (row["tenant_id"], row["delivery_key"], row["id"])
     columns = {name: value for name, value in row.items() if value is not None}
     names = sql.SQL(", ").join(map(sql.Identifier, columns))
@@ -60,7 +60,7 @@ def test_only_api_role_creates_exports_and_only_as_queued(sandbox: Sandbox, role
 
 
 @pytest.mark.parametrize("column", ATTEMPT_COLUMNS)
-def test_new_export_cannot_have_attempt_columns(sandbox: Sandbox, column: str) -> None:
+def test_new_export_cannot_be_inserted_with_attempt_columns_set(sandbox: Sandbox, column: str) -> None:
     sandbox.grant_all()
     row = job(Status.QUEUED, **{column: ATTEMPT_COLUMNS[column]})
     assert sandbox.attempt(Role.API, *insert_job(row)) == INVALID_CREATION
@@ -73,28 +73,28 @@ def test_api_role_lacks_insert_privilege_on_attempt_columns(sandbox: Sandbox, co
 
 
 @pytest.mark.parametrize("status", Status)
-def test_owner_can_create_export_in_any_status(sandbox: Sandbox, status: Status) -> None:
+def test_table_owner_can_create_export_in_any_status(sandbox: Sandbox, status: Status) -> None:
     assert sandbox.attempt(Role.OWNER, *insert_job(job(status)), check_deferred=True) == OK
 
 
-def test_creation_without_wake_up_fails_at_commit(sandbox: Sandbox) -> None:
+def test_new_export_without_an_outbox_message_fails_at_commit(sandbox: Sandbox) -> None:
     row = job(Status.QUEUED)
     assert sandbox.attempt(Role.API, *insert_job(row), insert_request(row), check_deferred=True) == MISSING_PROOF
 
 
-def test_creation_without_request_fails_at_commit(sandbox: Sandbox) -> None:
+def test_new_export_without_a_request_record_fails_at_commit(sandbox: Sandbox) -> None:
     row = job(Status.QUEUED)
     assert sandbox.attempt(Role.API, *insert_job(row), insert_wake_up(row), check_deferred=True) == MISSING_PROOF
 
 
-def test_creation_with_request_and_wake_up_commits(sandbox: Sandbox) -> None:
+def test_new_export_commits_with_its_request_record_and_outbox_message(sandbox: Sandbox) -> None:
     row = job(Status.QUEUED)
     assert (
         sandbox.attempt(Role.API, *insert_job(row), insert_request(row), insert_wake_up(row), check_deferred=True) == OK
     )
 
 
-def test_two_originals_cannot_share_delivery_key(sandbox: Sandbox) -> None:
+def test_two_original_exports_cannot_share_a_delivery_key(sandbox: Sandbox) -> None:
     first = job(Status.QUEUED)
     sandbox.seed(first)
     second = job(Status.QUEUED, tenant_id=first["tenant_id"], delivery_key=first["delivery_key"])
@@ -102,7 +102,9 @@ def test_two_originals_cannot_share_delivery_key(sandbox: Sandbox) -> None:
 
 
 @pytest.mark.parametrize("changed", ["tenant_id", "delivery_key"])
-def test_replacement_must_have_tenant_and_key_of_original(sandbox: Sandbox, changed: str) -> None:
+def test_replacement_must_have_the_tenant_and_delivery_key_of_the_original_export(
+    sandbox: Sandbox, changed: str
+) -> None:
     original = job(Status.OUTCOME_UNKNOWN)
     other = job(Status.QUEUED)
     sandbox.seed(original, other)

@@ -1,4 +1,7 @@
-"""The event kinds that each role may write, and the history records that each transition requires (I2, I7)."""
+"""Tests for the database checks on an export's history (invariants I2 and I7).
+
+Each role may write only certain kinds of event, and each status change requires matching history rows.
+"""
 
 import uuid
 from typing import Any
@@ -86,7 +89,7 @@ def test_cancellation_requires_matching_request_record(
     assert results == {what: OK if what == "the request" else MISSING_PROOF for what in recorded}
 
 
-def test_rejection_requires_reasons_for_current_version(sandbox: Sandbox) -> None:
+def test_rejecting_an_export_requires_recorded_reasons_for_its_current_version(sandbox: Sandbox) -> None:
     row = job(Status.QUEUED, version=3)
     sandbox.seed(row)
     reasons = "INSERT INTO export_rejections (job_id, version, reasons) VALUES (%s, %s, '[]')"
@@ -96,7 +99,7 @@ def test_rejection_requires_reasons_for_current_version(sandbox: Sandbox) -> Non
     assert sandbox.update(Role.WORKER, row, changes, [(reasons, [row["id"], 3])], check_deferred=True) == OK
 
 
-def test_terms_change_requires_history_record_and_wake_up(sandbox: Sandbox) -> None:
+def test_changing_an_exports_terms_requires_a_history_row_and_an_outbox_message(sandbox: Sandbox) -> None:
     row = job(Status.QUEUED)
     sandbox.seed(row)
     changes = {"version": 2, "destination_id": uuid.uuid4(), "woken_at": ago()}
@@ -108,7 +111,7 @@ def test_terms_change_requires_history_record_and_wake_up(sandbox: Sandbox) -> N
     assert sandbox.update(Role.API, row, changes, [change, insert_wake_up(row)], check_deferred=True) == OK
 
 
-def test_sweep_requires_wake_up_for_same_export(sandbox: Sandbox) -> None:
+def test_re_enqueuing_an_export_requires_an_outbox_message_for_that_export(sandbox: Sandbox) -> None:
     row = job(Status.QUEUED)
     another = job(Status.QUEUED)
     sandbox.seed(row, another)
@@ -117,7 +120,7 @@ def test_sweep_requires_wake_up_for_same_export(sandbox: Sandbox) -> None:
     assert sandbox.update(Role.WORKER, row, changes, [insert_wake_up(row)], check_deferred=True) == OK
 
 
-def test_transition_rejects_event_of_another_attempt_or_job(sandbox: Sandbox) -> None:
+def test_status_change_rejects_an_event_from_another_attempt_or_export(sandbox: Sandbox) -> None:
     row = job(Status.DELIVERING)
     another = job(Status.DELIVERING)
     sandbox.seed(row, another)
@@ -128,7 +131,7 @@ def test_transition_rejects_event_of_another_attempt_or_job(sandbox: Sandbox) ->
 
 
 @pytest.mark.parametrize("kind", ["Finished", "ResolvedByRecovery"])
-def test_recovery_cannot_fail_attempt_that_was_about_to_publish(sandbox: Sandbox, kind: str) -> None:
+def test_recovery_cannot_mark_an_export_as_failed_once_publishing_may_have_begun(sandbox: Sandbox, kind: str) -> None:
     row = job(Status.DELIVERING)
     sandbox.seed(row)
     record = (
@@ -143,7 +146,7 @@ def test_recovery_cannot_fail_attempt_that_was_about_to_publish(sandbox: Sandbox
     assert sandbox.update(Role.WORKER, row, changes, [publishing, end], check_deferred=True) == allowed
 
 
-def test_event_in_savepoint_counts_unless_rolled_back(sandbox: Sandbox) -> None:
+def test_status_change_accepts_an_event_from_a_savepoint_that_was_not_rolled_back(sandbox: Sandbox) -> None:
     row = job(Status.DELIVERING)
     sandbox.seed(row)
     steps: list[Step] = [

@@ -103,7 +103,7 @@ def test_unrelated_role_has_no_table_privileges(sandbox: Sandbox) -> None:
     assert find_columns(sandbox, "SELECT", "INSERT", "UPDATE", roles=[UNRELATED_ROLE]) == {}
 
 
-def test_only_worker_and_acknowledger_can_read_credentials(sandbox: Sandbox) -> None:
+def test_only_the_worker_and_acknowledger_roles_can_read_credentials(sandbox: Sandbox) -> None:
     read = "SELECT ciphertext FROM destination_secrets"
     assert {role for role in ROLES if sandbox.attempt(role, read) != DENIED} == {Role.WORKER, Role.ACKNOWLEDGER}
 
@@ -161,7 +161,7 @@ def test_table_with_wrong_owner_is_reported(sandbox: Sandbox) -> None:
     assert "table tenants belongs to postgres" in find_differences(sandbox.connection)
 
 
-def test_unrelated_table_is_ignored(sandbox: Sandbox) -> None:
+def test_grant_check_ignores_unrelated_tables(sandbox: Sandbox) -> None:
     sandbox.connection.execute("CREATE TABLE crm_people (id int); GRANT SELECT ON crm_people TO exports_worker")
     assert find_differences(sandbox.connection) == []
 

@@ -1,4 +1,7 @@
-"""A transition commits only if the same transaction wrote its event (I2). These tests use real commits."""
+"""An export's status change commits only if the same transaction records the matching event (invariant I2).
+
+These tests use real commits.
+"""
 
 from __future__ import annotations
 
@@ -35,7 +38,7 @@ def mark_completed(session: psycopg.Connection[Any], row: Row) -> None:
     session.execute(*update_job(row, changes_for(Status.DELIVERING, Status.COMPLETED)))
 
 
-def test_transition_rejects_event_from_earlier_transaction(connect_as: Connect) -> None:
+def test_status_change_rejects_event_from_earlier_transaction(connect_as: Connect) -> None:
     row = commit_job(connect_as, job(Status.DELIVERING))
     worker = connect_as(Role.WORKER)
     worker.execute(*insert_event(row, "Finished"))
@@ -45,7 +48,7 @@ def test_transition_rejects_event_from_earlier_transaction(connect_as: Connect) 
     assert get_status(connect_as, row) == Status.DELIVERING
 
 
-def test_transition_rejects_event_from_concurrent_transaction(connect_as: Connect) -> None:
+def test_status_change_rejects_event_from_concurrent_transaction(connect_as: Connect) -> None:
     row = commit_job(connect_as, job(Status.DELIVERING))
     worker = connect_as(Role.WORKER)
     another = connect_as(Role.WORKER)
@@ -61,7 +64,7 @@ def test_transition_rejects_event_from_concurrent_transaction(connect_as: Connec
 
 @pytest.mark.parametrize("isolation", ["READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE"])
 @pytest.mark.parametrize("savepoint", [False, True])
-def test_transition_with_event_commits_at_every_isolation_level(
+def test_status_change_with_its_event_commits_at_every_isolation_level(
     connect_as: Connect,
     isolation: str,
     savepoint: bool,  # noqa: FBT001 - passed by pytest
@@ -77,7 +80,7 @@ def test_transition_with_event_commits_at_every_isolation_level(
     assert get_status(connect_as, row) == Status.COMPLETED
 
 
-def test_cancellation_without_request_is_rolled_back(connect_as: Connect) -> None:
+def test_cancellation_is_rolled_back_unless_its_request_is_recorded(connect_as: Connect) -> None:
     row = commit_job(connect_as, job(Status.QUEUED))
     api = connect_as(Role.API)
     names = {"tenant_id": row["tenant_id"], "job_id": row["id"], "request_id": uuid.uuid4()}
@@ -89,7 +92,7 @@ def test_cancellation_without_request_is_rolled_back(connect_as: Connect) -> Non
     assert get_status(connect_as, row) == Status.QUEUED
 
 
-def test_immediate_constraints_do_not_bypass_event_check(connect_as: Connect) -> None:
+def test_status_change_requires_its_event_even_if_constraints_are_checked_immediately(connect_as: Connect) -> None:
     row = commit_job(connect_as, job(Status.DELIVERING))
     worker = connect_as(Role.WORKER)
     worker.execute("BEGIN")
@@ -100,7 +103,7 @@ def test_immediate_constraints_do_not_bypass_event_check(connect_as: Connect) ->
     worker.execute("ROLLBACK")
 
 
-def test_triggers_apply_to_the_superuser_but_not_to_the_owner(connect_as: Connect, database: str) -> None:
+def test_triggers_apply_to_the_superuser_but_not_to_the_table_owner(connect_as: Connect, database: str) -> None:
     row = commit_job(connect_as, job(Status.DELIVERING))
     with psycopg.connect(database, autocommit=True) as superuser, pytest.raises(psycopg.Error) as refused:
         mark_completed(superuser, row)
@@ -109,7 +112,7 @@ def test_triggers_apply_to_the_superuser_but_not_to_the_owner(connect_as: Connec
     assert get_status(connect_as, row) == Status.COMPLETED
 
 
-def test_each_transition_in_transaction_needs_its_own_event(connect_as: Connect) -> None:
+def test_each_status_change_in_a_transaction_needs_its_own_event(connect_as: Connect) -> None:
     row = commit_job(connect_as, job(Status.RUNNING))
     worker = connect_as(Role.WORKER)
     both = [changes_for(Status.RUNNING, Status.DELIVERING), changes_for(Status.DELIVERING, Status.COMPLETED)]

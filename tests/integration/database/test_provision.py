@@ -22,7 +22,7 @@ from exports.states import Role
 
 DATABASE = "exports"
 MANAGER = "a_manager"
-"""An administrator without superuser rights, as managed PostgreSQL services provide."""
+"""The name of an administrator role that is not a superuser, as on managed PostgreSQL services."""
 
 
 @pytest.fixture(scope="module")
@@ -42,7 +42,7 @@ def server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
 
 @pytest.fixture
 def urls(server: Stack) -> Iterator[ConnectionUrls]:
-    """Yield the URLs for an empty server, and drop the database and roles afterwards."""
+    """Yield the connection URLs of an empty PostgreSQL server, and drop the database and roles afterwards."""
     url = server.postgres.url
     yield ConnectionUrls(url(), {role: url(role, DATABASE) for role in Role})
     with connect(url()) as admin:
@@ -53,7 +53,7 @@ def urls(server: Stack) -> Iterator[ConnectionUrls]:
 
 @pytest.fixture
 def provisioned(urls: ConnectionUrls) -> ConnectionUrls:
-    """Return the URLs for a provisioned server."""
+    """Return the connection URLs of a provisioned PostgreSQL server."""
     provision(urls)
     return urls
 
@@ -84,7 +84,7 @@ def test_provisioning_supports_sql_ascii_server(urls: ConnectionUrls) -> None:
         execute_as_admin(urls, "ALTER ROLE CURRENT_USER RESET client_encoding")
 
 
-def test_first_run_creates_roles_and_database(urls: ConnectionUrls) -> None:
+def test_first_provisioning_creates_roles_and_database(urls: ConnectionUrls) -> None:
     output = provision(urls)
     assert [f"role {role} does not exist" for role in Role] == output[: len(Role)]
     assert f"database {DATABASE} did not exist" in output
@@ -94,12 +94,12 @@ def test_first_run_creates_roles_and_database(urls: ConnectionUrls) -> None:
     assert value(urls.admin_url, f"{owner} WHERE datname = '{DATABASE}'") == "exports_owner UTF8"
 
 
-def test_second_run_changes_nothing(provisioned: ConnectionUrls) -> None:
+def test_provisioning_a_second_time_changes_nothing(provisioned: ConnectionUrls) -> None:
     assert provision(provisioned) == []
     assert check(provisioned) == []
 
 
-def test_only_owner_can_create_tables(provisioned: ConnectionUrls) -> None:
+def test_only_the_owner_role_can_create_tables(provisioned: ConnectionUrls) -> None:
     for role, url in provisioned.role_urls.items():
         with connect(url) as session:
             session.execute("SET default_transaction_read_only = off")
@@ -126,7 +126,7 @@ TIMEOUTS = {
 }
 
 
-def test_sessions_start_with_role_timeouts(provisioned: ConnectionUrls) -> None:
+def test_database_sessions_start_with_the_timeouts_of_their_role(provisioned: ConnectionUrls) -> None:
     for role, url in provisioned.role_urls.items():
         with connect(url) as session:
             query = "SELECT name, setting, unit FROM pg_settings WHERE source = 'user'"
@@ -136,7 +136,7 @@ def test_sessions_start_with_role_timeouts(provisioned: ConnectionUrls) -> None:
         assert all(int(settings[name][0]) > 0 and settings[name][1] == "ms" for name in TIMEOUTS)
 
 
-def test_worker_timeouts_are_shorter_than_renewal_interval() -> None:
+def test_worker_database_timeouts_are_shorter_than_the_lease_renewal_interval() -> None:
     worker = roles.DEFAULTS[Role.WORKER]
     assert (worker["lock_timeout"], worker["statement_timeout"]) == ("5s", "15s")  # renewed every 20 s, lapses at 60 s
 
@@ -161,7 +161,7 @@ WRONG = {
 }
 
 
-def test_misconfigurations_are_reported_and_repaired(provisioned: ConnectionUrls) -> None:
+def test_provisioning_reports_and_repairs_misconfigurations(provisioned: ConnectionUrls) -> None:
     for statement in WRONG:
         execute_as_admin(provisioned, statement)
     for found in (check(provisioned), provision(provisioned)):
@@ -169,7 +169,7 @@ def test_misconfigurations_are_reported_and_repaired(provisioned: ConnectionUrls
     assert check(provisioned) == []
 
 
-def test_membership_granted_by_another_role_is_revoked(provisioned: ConnectionUrls) -> None:
+def test_provisioning_revokes_a_role_membership_granted_by_another_role(provisioned: ConnectionUrls) -> None:
     execute_as_admin(
         provisioned, f"CREATE ROLE {MANAGER} CREATEROLE; GRANT exports_owner TO {MANAGER} WITH ADMIN OPTION"
     )
@@ -188,7 +188,7 @@ def test_dropped_role_is_recreated_with_privileges(provisioned: ConnectionUrls) 
     assert value(provisioned.role_urls[Role.AUDITOR], "SELECT current_user") == Role.AUDITOR
 
 
-def test_changed_password_is_reset_from_url(provisioned: ConnectionUrls) -> None:
+def test_provisioning_restores_a_roles_password_from_its_database_url(provisioned: ConnectionUrls) -> None:
     execute_as_admin(provisioned, "ALTER ROLE exports_api PASSWORD 'another'")
     with pytest.raises(psycopg.OperationalError):
         connect(provisioned.role_urls[Role.API])
@@ -196,7 +196,7 @@ def test_changed_password_is_reset_from_url(provisioned: ConnectionUrls) -> None
     assert value(provisioned.role_urls[Role.API], "SELECT 1") == 1
 
 
-def test_role_without_url_keeps_its_password(provisioned: ConnectionUrls) -> None:
+def test_provisioning_keeps_the_password_of_a_role_that_has_no_configured_url(provisioned: ConnectionUrls) -> None:
     fewer = replace(
         provisioned, role_urls={role: url for role, url in provisioned.role_urls.items() if role is not Role.RECONCILER}
     )
@@ -204,13 +204,13 @@ def test_role_without_url_keeps_its_password(provisioned: ConnectionUrls) -> Non
     assert value(provisioned.role_urls[Role.RECONCILER], "SELECT 1") == 1
 
 
-def test_existing_database_is_transferred_to_owner(urls: ConnectionUrls) -> None:
+def test_provisioning_transfers_an_existing_database_to_the_owner_role(urls: ConnectionUrls) -> None:
     execute_as_admin(urls, f"CREATE DATABASE {DATABASE}")
     assert f"database {DATABASE} belonged to postgres" in provision(urls)
     assert check(urls) == []
 
 
-def test_legacy_public_schema_is_transferred_to_owner(provisioned: ConnectionUrls) -> None:
+def test_legacy_public_schema_is_transferred_to_the_owner_role(provisioned: ConnectionUrls) -> None:
     execute_as_admin(
         provisioned, "ALTER SCHEMA public OWNER TO postgres; GRANT CREATE ON SCHEMA public TO PUBLIC", DATABASE
     )
@@ -241,7 +241,9 @@ def as_manager(urls: ConnectionUrls, attributes: str) -> ConnectionUrls:
 
 
 @pytest.mark.parametrize(("attribute", "missing"), [("CREATEDB", "CREATEROLE"), ("CREATEROLE", "CREATEDB")])
-def test_missing_privilege_fails_before_any_change(urls: ConnectionUrls, attribute: str, missing: str) -> None:
+def test_provisioning_fails_before_any_change_if_a_privilege_is_missing(
+    urls: ConnectionUrls, attribute: str, missing: str
+) -> None:
     with pytest.raises(ProvisioningError, match=f"lacks {missing}"):
         provision(as_manager(urls, attribute))
     assert value(urls.admin_url, "SELECT to_regrole('exports_owner')") is None
@@ -318,7 +320,9 @@ def test_url_with_wrong_role_name_is_rejected(urls: ConnectionUrls) -> None:
 
 
 @pytest.mark.parametrize("missing", [{"admin_url": ""}, {"role_urls": {}}], ids=["administrator", "owner"])
-def test_missing_url_error_names_required_settings(urls: ConnectionUrls, missing: dict[str, Any]) -> None:
+def test_error_for_a_missing_database_url_lists_the_required_settings(
+    urls: ConnectionUrls, missing: dict[str, Any]
+) -> None:
     with pytest.raises(ProvisioningError, match="ADMIN_DATABASE_URL and MIGRATION_DATABASE_URL"):
         replace(urls, **missing)
 

@@ -1,6 +1,6 @@
-"""The privileges and cached plans of the protocol statements.
+"""Tests for the privileges and cached query plans of the SQL statements that change exports.
 
-Their behavior is tested in tests/integration/interleavings.
+The behavior of the statements is tested in tests/integration/interleavings.
 """
 
 import re
@@ -24,14 +24,15 @@ PERMITTED_TO_OTHERS = {
     ("complete_acknowledged", Role.WORKER),
     ("complete_acknowledged", Role.RECONCILER),
 }
-"""The (statement, role) pairs that the grants allow but the statement headers do not list.
+"""The (SQL statement, database role) pairs that are permitted but not intended.
 
+The role's privileges allow the statement, although the statement's header comment does not list the role.
 The triggers still apply to these pairs.
 """
 
 
 def is_permitted(shared_connection: Connect, name: str, role: Role) -> bool:
-    """Prepare a statement as a role, and return whether the role has the privileges to execute it."""
+    """Prepare an SQL statement as a database role, and return whether the role may execute the statement."""
     names = sorted(STATEMENTS[name].parameters)
     text = re.sub(r"%\((\w+)\)s", lambda match: f"${names.index(match[1]) + 1}", STATEMENTS[name].text)
     nulls = f"({', '.join(['NULL'] * len(names))})" if names else ""
@@ -44,7 +45,7 @@ def is_permitted(shared_connection: Connect, name: str, role: Role) -> bool:
 
 
 @pytest.mark.parametrize("name", sorted(STATEMENTS))
-def test_statement_is_permitted_to_roles_in_its_header(shared_connection: Connect, name: str) -> None:
+def test_sql_statement_can_be_run_by_the_roles_listed_in_its_header(shared_connection: Connect, name: str) -> None:
     permitted = {role for role in Role if role is not Role.OWNER and is_permitted(shared_connection, name, role)}
     assert permitted == {role for role in Role if role in STATEMENTS[name].roles or (name, role) in PERMITTED_TO_OTHERS}
 
@@ -69,7 +70,9 @@ LOCKS_AND_CTES = re.compile(r"LockRows|CTE \w+$")
 
 
 @pytest.mark.parametrize("statement", EVALUATED_UNDER_LOCK)
-def test_generic_and_custom_plans_lock_in_same_order(shared_connection: Connect, statement: str) -> None:
+def test_generic_and_custom_query_plans_take_locks_in_the_same_order(
+    shared_connection: Connect, statement: str
+) -> None:
     session = shared_connection(EVALUATED_UNDER_LOCK[statement])
     types = dict(re.findall(r"%\((\w+)\)s::(\w+(?:\[\])?)", STATEMENTS[statement].text))
     text = re.sub(r"%\((\w+)\)s", lambda match: f"${list(types).index(match[1]) + 1}", STATEMENTS[statement].text)

@@ -1,4 +1,4 @@
-"""The transition trigger, tested with every pair of statuses and every role."""
+"""Tests for the trigger that restricts export status changes, with every pair of statuses and every database role."""
 
 from typing import Any
 
@@ -64,7 +64,7 @@ def test_trigger_allows_exactly_the_declared_transitions(sandbox: Sandbox, role:
 
 
 WRITERS = {Role.API, Role.WORKER, Role.RECONCILER, Role.ACKNOWLEDGER}
-"""The roles that have the UPDATE privilege on the status column."""
+"""The database roles that may update an export's status column."""
 
 
 @pytest.mark.parametrize("source", Status)
@@ -78,7 +78,7 @@ def test_undeclared_transitions_fail_with_production_grants(sandbox: Sandbox, ro
 
 
 @pytest.mark.parametrize("source", Status)
-def test_owner_can_make_any_transition(sandbox: Sandbox, source: Status) -> None:
+def test_table_owner_can_make_any_status_change(sandbox: Sandbox, source: Status) -> None:
     for target in Status:
         row = row_before(source, target)
         sandbox.seed(row)
@@ -86,7 +86,9 @@ def test_owner_can_make_any_transition(sandbox: Sandbox, source: Status) -> None
 
 
 @pytest.mark.parametrize(("transition", "kind"), EVENT_CASES)
-def test_transition_commits_only_with_its_event(sandbox: Sandbox, transition: tuple[Status, Status], kind: str) -> None:
+def test_status_change_commits_only_if_its_event_is_recorded(
+    sandbox: Sandbox, transition: tuple[Status, Status], kind: str
+) -> None:
     row = row_before(*transition)
     changes = changes_for(*transition)
     sandbox.seed(row)
@@ -100,7 +102,7 @@ def test_transition_commits_only_with_its_event(sandbox: Sandbox, transition: tu
 
 
 @pytest.mark.parametrize("transition", REQUIRED_EVENTS)
-def test_transition_rejects_event_of_wrong_kind(sandbox: Sandbox, transition: tuple[Status, Status]) -> None:
+def test_status_change_rejects_event_of_wrong_kind(sandbox: Sandbox, transition: tuple[Status, Status]) -> None:
     row = row_before(*transition)
     changes = changes_for(*transition)
     sandbox.seed(row)

@@ -1,4 +1,4 @@
-"""Opening a session: host keys, authentication methods, timeouts and error messages."""
+"""Tests for opening an SFTP session: host keys, authentication methods, timeouts and error messages."""
 
 import getpass
 import socket
@@ -178,7 +178,10 @@ class StalledServer(paramiko.ServerInterface):
 
 @contextmanager
 def run_stuck_server(at: str) -> Iterator[dict[str, Any]]:
-    """Run a server that stalls at the step `at`, and yield its port and host keys as contract terms."""
+    """Run an SSH server that stops responding at the step named by `at`.
+
+    Yield the contract terms for connecting to the server: its port and host keys.
+    """
     key = paramiko.ECDSAKey.generate()
     interface = StalledServer(at)
     transports: list[paramiko.Transport] = []
@@ -202,7 +205,7 @@ def test_stalled_session_setup_times_out(partner: TestPartner, at: str) -> None:
         assert get_connect_error(partner, timeout_seconds=1, **server).kind is ConnectFailure.NO_RESPONSE
 
 
-def test_stop_signal_aborts_connecting(partner: TestPartner) -> None:
+def test_stop_signal_aborts_a_connection_attempt(partner: TestPartner) -> None:
     stop = StopSignal()
     threading.Timer(0.2, stop.set, (StopReason.STOP_REQUESTED,)).start()
     with run_stuck_server("authentication") as server, pytest.raises(ConnectError, match="did not respond"):
@@ -229,7 +232,7 @@ class InteractiveServer(PasswordServer):
 
 
 def test_password_is_sent_by_keyboard_interactive_authentication(tmp_path: Path) -> None:
-    """AsyncSSH disconnects on a second service request, as servers written in Go do."""
+    """Like SSH servers written in Go, AsyncSSH disconnects if the authentication service is requested twice."""
     key = make_key()
     with run_asyncssh(InteractiveServer, server_host_keys=[key], sftp_factory=True) as port:
         contract = make_contract(port, "anybody", public_line(key), tmp_path)
@@ -269,7 +272,7 @@ class TwoMethodServer(paramiko.ServerInterface):
 def test_key_and_password_are_sent_in_the_order_the_server_requires(
     methods: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """The server ends the connection at a second service request."""
+    """The test server disconnects if the client requests the SSH authentication service a second time."""
     server: Any = paramiko.auth_handler.AuthHandler
     accept = server._parse_service_request
     handlers = list[Any]()
@@ -309,7 +312,7 @@ def test_supported_key_types_authenticate(shared_directory: Path, algorithm: str
         connections.connect(partner.contract, Secret(private_key=pem, passphrase="open sesame")).close()
 
 
-def test_certificate_authenticates_only_with_its_key(shared_directory: Path) -> None:
+def test_ssh_certificate_authenticates_only_with_its_key(shared_directory: Path) -> None:
     directory = shared_directory / "certificates"
     directory.mkdir()
     authority = make_key()
@@ -341,7 +344,7 @@ def test_incompatible_server_error_names_the_missing_feature(shared_directory: P
         assert message in str(get_connect_error(partner))
 
 
-def test_keys_in_the_home_directory_are_not_offered(
+def test_ssh_keys_in_the_home_directory_are_not_offered_to_the_server(
     shared_directory: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     (tmp_path / ".ssh").mkdir()

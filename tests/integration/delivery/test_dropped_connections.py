@@ -1,4 +1,4 @@
-"""Deliveries to a server that drops the connection at random, before or after processing a request."""
+"""Tests for deliveries to an SFTP server that disconnects at random, before or after it processes a request."""
 
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
@@ -16,7 +16,10 @@ from tests.support.sftp.partner import Export, TestPartner
 
 @pytest.fixture(autouse=True)
 def _shorten_waits(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Shorten all waits a hundredfold. This server never continues a rename after dropping the connection."""
+    """Shorten the delivery's retry delays and rename timeout.
+
+    This is safe because the test server never completes a rename after dropping the connection.
+    """
     monkeypatch.setattr(
         delivery_connection, "BACKOFF_SECONDS", tuple(each / 100 for each in delivery_connection.BACKOFF_SECONDS)
     )
@@ -25,7 +28,7 @@ def _shorten_waits(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def deliver_many(partner: TestPartner, count: int) -> dict[str, Conclusion]:
-    """Deliver `count` files, four at a time, and return the conclusions by final name."""
+    """Deliver `count` files, four at a time, and return each delivery's result keyed by remote file name."""
 
     def deliver(_: int) -> tuple[str, Conclusion]:
         for _try in range(20):  # Retry released attempts, as the queue does.
@@ -39,7 +42,10 @@ def deliver_many(partner: TestPartner, count: int) -> dict[str, Conclusion]:
 
 
 def assert_outcomes_match_server(outcomes: dict[str, Conclusion], arrived: Counter[str]) -> None:
-    """Assert that no file arrived twice, every definite outcome is correct, and at least 99% completed."""
+    """Assert that the deliveries were safe and that at least 99% of them completed.
+
+    No file may arrive twice, and every outcome must be either correct or reported as unknown.
+    """
     certain = {name: each for name, each in outcomes.items() if each is not Conclusion.OUTCOME_UNKNOWN}
     assert certain == {name: Conclusion.COMPLETED if arrived[name] else Conclusion.NOT_DELIVERED for name in certain}
     assert set(arrived.values()) == {1}

@@ -1,4 +1,4 @@
-"""The SFTP client against malformed, oversized and misleading responses."""
+"""Tests how the SFTP client handles malformed, oversized and misleading server responses."""
 
 from collections.abc import Callable, Iterator
 from pathlib import Path
@@ -27,7 +27,10 @@ def make_partner(tmp_path: Path) -> Iterator[MakePartner]:
     "quirk", [Quirk.NONE, Quirk.REORDERS, Quirk.REFUSES_ONE_WRITE, Quirk.QUOTA_STATUS, Quirk.OMITS_TYPE]
 )
 def test_content_arrives_intact_despite_server_quirks(make_partner: MakePartner, quirk: Quirk) -> None:
-    """One refused write among 200 must be detected, although the file's size is correct."""
+    """One of the simulated servers refuses a single write request out of 200.
+
+    The client must detect the refusal, because the uploaded file still has the correct size.
+    """
     export = Export(make_partner(quirk), content=bytes(range(252)) * (MANY_WRITES // 252))
     export.deliver_completely()
     assert (export.partner.root / export.file.name).read_bytes() == export.content
@@ -45,7 +48,7 @@ def test_content_arrives_intact_despite_server_quirks(make_partner: MakePartner,
         (Quirk.HUGE_LIMITS, MAX_WRITE_BYTES),
     ],
 )
-def test_write_size_follows_the_server_limit_up_to_the_maximum(
+def test_sftp_write_size_follows_the_server_limit_up_to_the_maximum(
     make_partner: MakePartner, quirk: Quirk, max_bytes: int
 ) -> None:
     export = Export(make_partner(quirk), content=bytes(range(250)) * 8_000)
@@ -54,7 +57,7 @@ def test_write_size_follows_the_server_limit_up_to_the_maximum(
 
 
 def refuse(partner: TestPartner) -> ServerResponse:
-    """Return the response to a rename onto an existing name."""
+    """Try to rename a file to a name that already exists, and return the SFTP server's response."""
     for name in ("t", NAME):
         (partner.root / name).write_bytes(b"1")
     with partner.session() as session:
@@ -79,7 +82,7 @@ def test_server_message_is_truncated_and_escaped(make_partner: MakePartner, quir
     "quirk",
     [Quirk.WRONG_REQUEST_ID, Quirk.WRONG_PACKET_TYPE, Quirk.ANNOUNCES_GIGABYTES, Quirk.TRUNCATES_ATTRIBUTES],
 )
-def test_malformed_response_breaks_the_session(make_partner: MakePartner, quirk: Quirk) -> None:
+def test_malformed_sftp_response_marks_the_session_as_broken(make_partner: MakePartner, quirk: Quirk) -> None:
     partner = make_partner(quirk)
     (partner.root / NAME).write_bytes(b"there")
     with partner.session() as session:
@@ -89,14 +92,14 @@ def test_malformed_response_breaks_the_session(make_partner: MakePartner, quirk:
         assert session.inspect(NAME).found is Found.NO_RESPONSE
 
 
-def test_oversized_handle_is_rejected(make_partner: MakePartner) -> None:
+def test_oversized_sftp_file_handle_is_rejected(make_partner: MakePartner) -> None:
     with make_partner(Quirk.ENDLESS_HANDLE).session() as session:
         created = session.create("t")
     assert isinstance(created, ServerResponse)
     assert created.reply is Reply.NO_RESPONSE
 
 
-def test_endless_listing_counts_as_no_response(make_partner: MakePartner) -> None:
+def test_endless_directory_listing_is_treated_as_a_missing_response(make_partner: MakePartner) -> None:
     with make_partner(Quirk.ENDLESS_NAMES).with_terms(existence_check=ExistenceCheck.LIST).session() as session:
         assert session.inspect(NAME).found is Found.NO_RESPONSE
 
@@ -108,7 +111,7 @@ def test_listing_skips_names_that_are_not_utf8(make_partner: MakePartner) -> Non
         assert [session.inspect(name).found for name in (NAME, "contacts-y.csv")] == [Found.PRESENT, Found.ABSENT]
 
 
-def test_slow_response_is_aborted_at_the_deadline(make_partner: MakePartner) -> None:
+def test_slow_sftp_response_is_aborted_at_the_deadline(make_partner: MakePartner) -> None:
     partner = make_partner(Quirk.SLOW_RESPONSE)
     (partner.root / NAME).write_bytes(b"there")
     with partner.session() as session:
@@ -120,7 +123,7 @@ def test_slow_response_is_aborted_at_the_deadline(make_partner: MakePartner) -> 
 @pytest.mark.parametrize(
     ("quirk", "kind"), [(Quirk.NO_VERSION, ConnectFailure.NO_RESPONSE), (Quirk.OLD_VERSION, ConnectFailure.SFTP)]
 )
-def test_failed_version_negotiation_raises_connect_error(
+def test_failed_sftp_version_negotiation_raises_connect_error(
     make_partner: MakePartner, quirk: Quirk, kind: ConnectFailure
 ) -> None:
     with pytest.raises(ConnectError) as caught, make_partner(quirk).session():

@@ -1,4 +1,4 @@
-"""Whenever the server fails, a file is published at most once and the recorded outcome is correct."""
+"""A file is published at most once and the recorded outcome is correct, no matter when the SFTP server fails."""
 
 import asyncio
 import itertools
@@ -42,8 +42,11 @@ def partner(tmp_path: Path, behaviour: Behaviour) -> Iterator[TestPartner]:
         yield running
 
 
-def test_frozen_worker_cannot_publish_after_its_replacement(partner: TestPartner) -> None:
-    """The original pauses before its rename while the replacement is delivered and collected."""
+def test_frozen_worker_cannot_publish_its_file_after_the_export_was_replaced(partner: TestPartner) -> None:
+    """The original export pauses just before it renames its file.
+
+    During the pause, a replacement export is delivered and the partner collects that file.
+    """
     original = Export(partner)
     replacement = original.replace()
     temporary: list[str] = []
@@ -61,7 +64,7 @@ def test_frozen_worker_cannot_publish_after_its_replacement(partner: TestPartner
 
 
 @pytest.mark.parametrize(("may_remove", "folder"), [(False, "/"), (True, None)])
-def test_replacement_waits_if_the_earlier_file_cannot_be_removed(
+def test_replacement_waits_if_an_earlier_temporary_file_cannot_be_removed(
     partner: TestPartner,
     *,
     may_remove: bool,
@@ -117,7 +120,10 @@ def test_rename_requires_recorded_publish_intent(partner: TestPartner, behaviour
 
 
 def test_half_completed_rename_is_not_repeated(partner: TestPartner, behaviour: Behaviour) -> None:
-    """The server links the final name, drops the connection, and unlinks the temporary name later."""
+    """The server performs the rename in two steps and drops the connection between them.
+
+    It first creates a hard link with the final file name, and later removes the temporary file.
+    """
 
     async def link_and_disconnect(request: str, files: FlakyFiles) -> None:
         if request != "rename":
@@ -141,7 +147,7 @@ def test_half_completed_rename_is_not_repeated(partner: TestPartner, behaviour: 
 def test_delayed_rename_is_awaited_and_not_repeated(
     partner: TestPartner, behaviour: Behaviour, monkeypatch: pytest.MonkeyPatch, min_wait: float, upload: float
 ) -> None:
-    """The wait is at least the upload time, because some servers rename by copying."""
+    """The worker waits for a rename at least as long as the upload took, because some servers rename by copying."""
     monkeypatch.setattr(final_names, "MIN_RENAME_WAIT_SECONDS", min_wait)
 
     async def delay(request: str, files: FlakyFiles) -> None:
@@ -156,8 +162,10 @@ def test_delayed_rename_is_awaited_and_not_repeated(
     assert behaviour.requests.count("rename") == 1
 
 
-def test_rename_between_two_stats_is_not_mistaken_for_a_lost_file(partner: TestPartner, behaviour: Behaviour) -> None:
-    """The server renames immediately after the stat of the temporary name."""
+def test_rename_between_two_existence_checks_is_not_mistaken_for_a_lost_file(
+    partner: TestPartner, behaviour: Behaviour
+) -> None:
+    """The server completes a delayed rename just after the client has checked that the temporary file exists."""
     stats = itertools.count()
 
     async def drop(request: str, files: FlakyFiles) -> None:
@@ -175,7 +183,7 @@ def test_rename_between_two_stats_is_not_mistaken_for_a_lost_file(partner: TestP
     assert behaviour.requests.count("rename") == 1
 
 
-def test_lost_rename_request_is_repeated_with_a_new_record(partner: TestPartner, behaviour: Behaviour) -> None:
+def test_lost_rename_request_is_retried_and_each_try_is_recorded(partner: TestPartner, behaviour: Behaviour) -> None:
     renames = itertools.count()
 
     async def drop_first(request: str, files: FlakyFiles) -> None:
@@ -190,7 +198,10 @@ def test_lost_rename_request_is_repeated_with_a_new_record(partner: TestPartner,
 
 
 def test_accepted_rename_is_not_repeated_after_a_reconnect(partner: TestPartner, behaviour: Behaviour) -> None:
-    """The connection drops after the response, and the partner collects the file before the next stat."""
+    """The connection drops after the server confirms the rename.
+
+    The partner then collects the file before the worker can check that it exists.
+    """
 
     async def take_and_drop(request: str, files: FlakyFiles) -> None:
         if request == "lstat" and behaviour.published:
@@ -208,7 +219,10 @@ def test_accepted_rename_is_not_repeated_after_a_reconnect(partner: TestPartner,
 def test_accepted_rename_is_not_repeated_if_the_temporary_name_remains(
     partner: TestPartner, behaviour: Behaviour
 ) -> None:
-    """After the partner collects the file, the folder looks as it did before the rename."""
+    """The server keeps the temporary file after the rename.
+
+    Once the partner has collected the published file, the folder therefore looks as if no rename had happened.
+    """
     export = Export(partner)
 
     async def leave_old_name(request: str, _files: FlakyFiles) -> None:
@@ -223,7 +237,7 @@ def test_accepted_rename_is_not_repeated_if_the_temporary_name_remains(
 
 
 @pytest.mark.parametrize("offered", [True, False])
-def test_rename_is_retried_under_immediate_pickup_only_if_it_is_atomic(
+def test_only_atomic_renames_are_retried_if_the_partner_collects_files_immediately(
     partner: TestPartner, behaviour: Behaviour, monkeypatch: pytest.MonkeyPatch, *, offered: bool
 ) -> None:
     if not offered:
@@ -243,7 +257,9 @@ def test_rename_is_retried_under_immediate_pickup_only_if_it_is_atomic(
     assert ("rename" in behaviour.requests) is not offered
 
 
-def test_full_remote_disk_opens_hold_until_delivery_succeeds(partner: TestPartner, behaviour: Behaviour) -> None:
+def test_partner_with_a_full_disk_is_on_hold_until_a_delivery_succeeds(
+    partner: TestPartner, behaviour: Behaviour
+) -> None:
     refusals = itertools.count()
 
     async def refuse_some(request: str, _files: FlakyFiles) -> None:
@@ -273,7 +289,7 @@ def test_partner_is_paused_if_it_collects_temporary_files(partner: TestPartner, 
     assert not behaviour.published
 
 
-def test_server_deleting_a_large_file_on_close_is_treated_as_a_quota_error(
+def test_quota_error_is_assumed_if_the_server_deletes_a_large_file_when_it_is_closed(
     partner: TestPartner, behaviour: Behaviour
 ) -> None:
     """Some servers accept every request of an upload that exceeds the quota, then delete the file."""
@@ -291,7 +307,7 @@ def test_server_deleting_a_large_file_on_close_is_treated_as_a_quota_error(
     assert "Our quota may be exceeded" in export.recorder.holds[0][1]
 
 
-def test_direct_write_creates_no_file_before_publish_intent_is_recorded(
+def test_direct_upload_creates_the_file_only_after_recording_the_intent_to_publish(
     partner: TestPartner, behaviour: Behaviour
 ) -> None:
     opened_before = []
@@ -317,7 +333,9 @@ def test_interrupted_direct_write_is_not_repeated(partner: TestPartner, behaviou
     assert behaviour.requests.count("open") == 1
 
 
-def test_delivery_completes_if_the_server_omits_sizes(partner: TestPartner, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_delivery_completes_if_the_server_omits_file_sizes(
+    partner: TestPartner, monkeypatch: pytest.MonkeyPatch
+) -> None:
     async def lstat(self: FlakyFiles, path: bytes) -> asyncssh.SFTPAttrs:
         found: Any = asyncssh.SFTPServer.lstat(self, path)
         return asyncssh.SFTPAttrs(permissions=found.st_mode)

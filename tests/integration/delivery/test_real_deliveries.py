@@ -14,7 +14,7 @@ from tests.support.sftp.partner import Export, TestPartner
 from tests.support.sftp.servers import require_program, run_openssh, run_proftpd
 
 MAX_REQUESTS = 10
-"""The number of SFTP requests allowed for one delivery without read-back."""
+"""The maximum number of SFTP requests for a delivery that does not read the uploaded file back."""
 OVERWRITE_WITH_MARKER = {
     "file_name": "people.csv",
     "if_name_taken": "overwrite",
@@ -49,14 +49,14 @@ def test_existing_file_is_not_overwritten(partner: TestPartner, *, may_read: boo
     assert not [name for name in partner.names() if name.endswith(".part")]
 
 
-def test_replacement_detects_the_delivered_original(partner: TestPartner) -> None:
+def test_replacement_detects_that_the_original_file_was_delivered(partner: TestPartner) -> None:
     original = Export(partner.with_terms(may_read=True))
     original.deliver_completely()
     assert original.replace().deliver().conclusion is Conclusion.ORIGINAL_DELIVERED
     assert original.delivered == original.content
 
 
-def test_replacement_overwrites_with_an_agreement(partner: TestPartner) -> None:
+def test_replacement_overwrites_the_existing_file_if_the_partner_has_agreed(partner: TestPartner) -> None:
     original = Export(partner.with_terms(may_read=True))
     partner.put(original.file.name, b"damaged")
     replacement = original.replace(may_overwrite=True)
@@ -64,14 +64,14 @@ def test_replacement_overwrites_with_an_agreement(partner: TestPartner) -> None:
     assert original.delivered == replacement.content
 
 
-def test_overwrite_without_read_back_has_unknown_outcome(partner: TestPartner) -> None:
+def test_overwriting_a_file_has_an_unknown_outcome_unless_the_file_is_read_back(partner: TestPartner) -> None:
     original = Export(partner)
     partner.put(original.file.name, b"damaged")
     assert original.replace(may_overwrite=True).deliver().conclusion is Conclusion.OUTCOME_UNKNOWN
 
 
 def test_delivery_stays_within_its_request_budget(shared_directory: Path) -> None:
-    """Counts the numbered requests in OpenSSH's debug log, which excludes the version negotiation."""
+    """The SFTP requests are counted in OpenSSH's debug log. The version negotiation is not counted."""
     log = shared_directory / "requests.log"
     logging = f"ForceCommand /usr/lib/openssh/sftp-server -e -l DEBUG3 2>>{log}"
     with run_openssh(shared_directory / "counting", logging) as partner:
@@ -82,7 +82,7 @@ def test_delivery_stays_within_its_request_budget(shared_directory: Path) -> Non
 
 
 def test_failed_upload_closes_all_handles(shared_directory: Path) -> None:
-    """An open read-back handle would keep the removed file's disk space in use."""
+    """A file handle left open for reading would stop the server from freeing the deleted file's disk space."""
     log = shared_directory / "requests.log"
     logging = f"ForceCommand /usr/lib/openssh/sftp-server -e -l DEBUG3 -P write 2>>{log}"
     with run_openssh(shared_directory / "refusing", logging) as partner:
@@ -93,7 +93,7 @@ def test_failed_upload_closes_all_handles(shared_directory: Path) -> None:
 
 
 def test_file_over_the_proftpd_quota_is_not_delivered(shared_directory: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """ProFTPD accepts every write and the close, then deletes the file."""
+    """ProFTPD reports success for every write and close request, but then deletes a file that exceeds the quota."""
     monkeypatch.setattr(temporary_files, "MAX_VISIBILITY_DELAY_SECONDS", 0.5)
     limits = shared_directory / "limits"
     used = shared_directory / "used"
@@ -114,7 +114,7 @@ def test_file_over_the_proftpd_quota_is_not_delivered(shared_directory: Path, mo
         assert export.file.name not in partner.names()
 
 
-def test_overwrite_replaces_marker_and_leaves_no_trash_folder(partner: TestPartner) -> None:
+def test_overwriting_replaces_the_marker_file_and_leaves_no_trash_folder(partner: TestPartner) -> None:
     partner.put("people.csv.ready", b"old")
 
     Export(partner.with_terms(**OVERWRITE_WITH_MARKER), may_overwrite=True).deliver_completely()
@@ -123,7 +123,7 @@ def test_overwrite_replaces_marker_and_leaves_no_trash_folder(partner: TestPartn
     assert list(partner.root.glob(".trash.*")) == []
 
 
-def test_move_fails_after_another_session_removes_the_trash_folder(partner: TestPartner) -> None:
+def test_moving_a_file_to_the_trash_folder_fails_if_another_session_removed_the_folder(partner: TestPartner) -> None:
     partner.put("later.ready", b"later")
     with partner.session() as frozen, partner.session() as later:
         assert later.remove_trash("missing", "").reply is Reply.ACCEPTED

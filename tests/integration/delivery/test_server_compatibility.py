@@ -62,7 +62,7 @@ def test_existing_file_is_preserved_even_if_the_server_requires_the_truncate_fla
 
 
 @pytest.mark.parametrize("existence_check", ["stat", "list", "not_allowed"])
-def test_reading_back_proves_delivery_if_the_server_hides_files(tmp_path: Path, existence_check: str) -> None:
+def test_reading_the_file_back_proves_delivery_if_the_server_hides_files(tmp_path: Path, existence_check: str) -> None:
     with run_openssh(tmp_path, HIDES_FILES) as partner:
         export = Export(partner.with_terms(may_read=True, existence_check=existence_check))
         assert export.deliver_completely().proof is Proof.CONTENT
@@ -70,7 +70,7 @@ def test_reading_back_proves_delivery_if_the_server_hides_files(tmp_path: Path, 
     assert read_folder(partner) == {export.file.name: export.content}
 
 
-def test_unprovable_delivery_is_refused_before_sending(tmp_path: Path) -> None:
+def test_file_is_not_sent_if_its_delivery_could_not_be_verified(tmp_path: Path) -> None:
     with run_openssh(tmp_path, HIDES_FILES) as partner:
         with pytest.raises(PartnerRefusedError, match="could not be proved"):
             Export(partner).deliver()
@@ -99,7 +99,7 @@ def test_refused_posix_rename_falls_back_to_one_plain_rename(
     assert behaviour.requests.count("rename") == 1
 
 
-def test_unsupported_rename_opens_partner_hold(tmp_path: Path) -> None:
+def test_partner_is_put_on_hold_if_its_server_cannot_rename_files(tmp_path: Path) -> None:
     async def refuse(request: str, _files: FlakyFiles) -> None:
         if "rename" in request:
             raise asyncssh.SFTPOpUnsupported("Not here")
@@ -125,7 +125,7 @@ def test_connection_test_can_avoid_the_delivery_folder(tmp_path: Path) -> None:
     assert (tmp_path / "live").stat().st_mtime_ns == modified_at
 
 
-def test_keyscan_output_and_trailing_slash_are_accepted(openssh: TestPartner) -> None:
+def test_contract_accepts_ssh_keyscan_output_and_a_folder_with_a_trailing_slash(openssh: TestPartner) -> None:
     command = [require_program("ssh-keyscan"), "-t", "ed25519", "-p", str(openssh.contract.port), "127.0.0.1"]
     output = subprocess.check_output(command, stderr=subprocess.STDOUT, text=True, timeout=30)
     assert openssh.with_terms(host_keys=output.splitlines(), folder=f"{openssh.root}/").contract == openssh.contract

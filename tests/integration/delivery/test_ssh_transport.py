@@ -1,4 +1,4 @@
-"""Contract tests for the private paramiko APIs in `exports.compat.ssh_transport`, one for each fix."""
+"""Contract tests for the private paramiko APIs in `exports.compat.ssh_transport`. Each workaround has one test."""
 
 import socket
 from contextlib import closing
@@ -21,7 +21,7 @@ def start_transport(partner: TestPartner) -> Transport:
     return transport
 
 
-def test_service_request_fails_when_the_connection_closes(
+def test_ssh_service_request_fails_when_the_connection_closes(
     openssh: TestPartner, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     with closing(start_transport(openssh)) as transport:
@@ -49,7 +49,7 @@ def test_standard_name_of_curve25519_is_negotiated(tmp_path: Path) -> None:
         assert partner.names() == []
 
 
-def test_server_algorithms_are_kept(openssh: TestPartner) -> None:
+def test_ssh_transport_records_the_algorithms_that_the_server_offers(openssh: TestPartner) -> None:
     with closing(start_transport(openssh)) as transport:
         algorithms = transport.server_algorithms
 
