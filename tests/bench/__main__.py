@@ -23,7 +23,7 @@ INTERRUPTED = 130
 
 
 def main(arguments: Sequence[str]) -> int:
-    """Run the selected parts and return the exit status. A missed target is reported, but is not an error."""
+    """Run the selected benchmarks and return the exit status. A missed target is reported, but is not an error."""
     options = _parse(arguments)
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     try:

@@ -41,7 +41,7 @@ class Sizes:
 
 @dataclass
 class Bench:
-    """The context of a benchmark run. `values` has the environment variables that point to its servers."""
+    """The shared state of a benchmark run. `values` holds the environment variables for connecting to the servers."""
 
     stack: Stack
     values: Mapping[str, str]
@@ -81,7 +81,7 @@ class Bench:
             admin.execute("TRUNCATE tenants CASCADE")
 
     def start_child(self) -> ProcessPoolExecutor:
-        """Return an executor with one new Django process, whose peak memory is independent of this process."""
+        """Return an executor that runs in a new Django process, so that peak memory can be measured separately."""
         return ProcessPoolExecutor(1, get_context("spawn"), set_up_django, (dict(self.values),))
 
     @contextmanager

@@ -1,4 +1,7 @@
-"""Tenants whose contacts are imported from the generated CRM file, and cached between parts and runs."""
+"""Creates benchmark tenants and imports their contacts from a generated CRM file.
+
+The contacts are cached, so that later benchmarks can reuse them.
+"""
 
 from pathlib import Path
 
@@ -32,7 +35,7 @@ def load_contacts(bench: Bench, count: int) -> Tenant:
 
 
 def upload(tenant: Tenant, path: Path) -> None:
-    """Store a file and queue its full import, as the REST API does."""
+    """Store a contact file and queue a full import of that file, as the REST API does."""
     settings = ImportSettings(unknown_columns=UnknownColumns.ADD).as_json()
     record = ContactImport(tenant=tenant, source=ImportSource.API, mode=ImportMode.FULL, settings=settings)
     with path.open("rb") as file:

@@ -44,7 +44,10 @@ POOL_SIZE = 5_000
 
 
 def get_crm_file(directory: Path, count: int, day: int) -> Path:
-    """Return the cached CRM export of a day, writing it if necessary. Consecutive days differ in 1% of their rows."""
+    """Return the sample CRM file for a given day, generating the file unless it is cached.
+
+    The files for consecutive days differ in 1% of their rows.
+    """
     path = directory / f"crm-{count}-{day}.csv"
     if not path.exists():
         draft = path.with_suffix(".part")

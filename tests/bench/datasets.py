@@ -49,7 +49,7 @@ def copy_of(bench: Bench, template: str) -> Iterator[str]:
 
 
 def _copy(superuser_connection: psycopg.Connection, template: str, name: str) -> None:
-    """Copy a database. PostgreSQL requires that the template has no sessions, so they are terminated."""
+    """Copy a database. Sessions on the source database are terminated first, as PostgreSQL requires."""
     connections.close_all()
     superuser_connection.execute(sql.SQL("DROP DATABASE IF EXISTS {} WITH (FORCE)").format(sql.Identifier(name)))
     superuser_connection.execute(

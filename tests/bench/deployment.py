@@ -18,7 +18,7 @@ SLOTS = 4
 """Concurrent exports per worker process, as in the documented deployment."""
 WEB_THREADS = 8
 UNTHROTTLED = {f"EXPORT_API_{kind}S_PER_MINUTE": "1000000" for kind in ("READ", "WRITE", "CANCEL")}
-"""Lifts the per-client rate limits, because one client generates the whole load."""
+"""Settings that lift the API's per-client rate limits, because one client generates the whole benchmark load."""
 
 
 @contextmanager

@@ -1,4 +1,4 @@
-"""The baseline for whole exports: a Celery task that uploads contacts over a persistent connection.
+"""A minimal Celery task that uploads contacts over a persistent connection, for comparison in benchmarks.
 
 The task has no lease, evidence or recovery. It is configured through environment variables.
 """

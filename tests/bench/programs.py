@@ -1,4 +1,4 @@
-"""Runs the external programs that the application is compared with."""
+"""Runs the external programs that the benchmarks compare the application with."""
 
 import os
 import shutil
@@ -10,7 +10,10 @@ from tests.support.dependencies import skip_or_fail
 
 
 def find_postgres_client(name: str) -> str:
-    """Return the path of a PostgreSQL client, preferring the server's own release. Skip the part if it is missing."""
+    """Return the path of a PostgreSQL client program, preferring the version that matches the server.
+
+    Skip the benchmark if the program is missing.
+    """
     directories = (str(find_postgres_programs()), os.environ.get("PATH", os.defpath))
     return shutil.which(name, path=os.pathsep.join(directories)) or skip_or_fail(f"{name} is not installed")
 

@@ -30,7 +30,7 @@ class Figure:
     detail: str = ""
 
     def get_cells(self) -> tuple[str, ...]:
-        """Return the figure's table cells."""
+        """Return the cells of this measurement's row in the benchmark report."""
         value = f"{self.value:,.3g}" if abs(self.value) < 100 else f"{self.value:,.0f}"
         target = verdict = ""
         if self.at_least is not None:
@@ -58,7 +58,7 @@ class PartResult:
     load_after: float = 0.0
 
     def get_rows(self) -> list[tuple[str, ...]]:
-        """Return the part's table rows."""
+        """Return this benchmark's rows for the results table."""
         rows: list[tuple[str, ...]] = [(self.part, *figure.get_cells()) for figure in self.figures]
         if self.skipped or self.failed:
             rows.append((self.part, "skipped" if self.skipped else "FAILED", "", "", "", self.skipped or self.failed))
@@ -75,7 +75,7 @@ def format_table(results: list[PartResult]) -> str:
 
 
 def write_results(file: Path, results: list[PartResult]) -> dict[str, object]:
-    """Write the results to a JSON file, and return the description of the machine that it includes."""
+    """Write the benchmark results and a description of the machine to a JSON file. Return the description."""
     machine = describe_machine()
     taken_at = datetime.now(UTC).isoformat(timespec="seconds")
     report = {"taken_at": taken_at, "machine": machine, "parts": [asdict(each) for each in results]}
@@ -109,7 +109,7 @@ def percentile(values: Sequence[float], percent: float) -> float:
 
 
 def format_rounds(values: Sequence[float]) -> str:
-    """Format the value of each round, so that a reader can see the variance."""
+    """Format the measurement from each benchmark round, so that a reader can see the variance."""
     return "rounds " + ", ".join(f"{value:.2f}" for value in values)
 
 
@@ -121,7 +121,10 @@ def compare(
     at_least: float | None = None,
     at_most: float | None = None,
 ) -> Figure:
-    """Return the median ratio of two durations. Each round is a (numerator, denominator) pair in seconds."""
+    """Return a benchmark figure for the median ratio of two durations.
+
+    Each item of `rounds` is a (numerator, denominator) pair in seconds.
+    """
     ratios = [numerator / denominator for numerator, denominator in rounds]
     durations = " / ".join(f"{median(seconds):.2f} s" for seconds in zip(*rounds, strict=True))
     return Figure(measure, median(ratios), unit, at_least, at_most, f"{durations}; {format_rounds(ratios)}")

@@ -27,7 +27,7 @@ MAX_WAIT_SECONDS = 300
 
 @contextmanager
 def run_partner(parent: Path | None = None) -> Iterator[TestPartner]:
-    """Run an OpenSSH server in a temporary directory under `parent`. Skip the part if OpenSSH is not installed."""
+    """Run an OpenSSH server in a temporary directory under `parent`. Skip the benchmark if OpenSSH is missing."""
     with tempfile.TemporaryDirectory(prefix="bench-partner-", dir=parent) as directory:
         Path(directory).chmod(0o755)
         with run_openssh(Path(directory) / "server") as partner:

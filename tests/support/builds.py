@@ -1,4 +1,4 @@
-"""Runs builds with the worker's role, either directly or in a thread that a test can observe and stop."""
+"""Helpers that build export files under the worker's database role, directly or in a background thread."""
 
 import threading
 import time
@@ -20,7 +20,10 @@ from tests.support.waiting import wait_until
 
 
 def build_file(tenant: Tenant, *, stop: StopSignal | None = None, **changes: Any) -> ExportFile:
-    """Build a file with the worker's role. Keyword arguments that `build` does not accept are contract fields."""
+    """Build an export file under the worker's database role.
+
+    Keyword arguments go to `build` if it accepts them. The remaining arguments set contract fields.
+    """
     build_arguments = {
         name: changes.pop(name)
         for name in ("job_id", "attempt_id", "name", "progress", "conditions", "numbers")
@@ -41,12 +44,12 @@ def build_text(tenant: Tenant, **fields: Any) -> str:
 
 
 def load_large_contacts(tenant: Tenant, count: int = 1_000) -> None:
-    """Store more data than socket buffers hold, so that a RunningBuild streams for about ten seconds."""
+    """Store enough contact data to overflow the socket buffers, so that a `RunningBuild` takes about ten seconds."""
     samples.load(tenant, ((str(number), "x" * 33_000) for number in range(count)))
 
 
 class RunningBuild:
-    """A deliberately slow build in a background thread."""
+    """Builds an export file in a background thread, slowly enough for a test to interrupt it."""
 
     def __init__(self, tenant: Tenant, progress: Callable[[int, int], None] | None = None, **changes: Any) -> None:
         self.attempt_id = uuid.uuid4()

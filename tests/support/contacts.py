@@ -28,14 +28,14 @@ def delete(tenant: Tenant, *external_ids: str) -> None:
 
 @contextmanager
 def builds_blocked() -> Iterator[None]:
-    """Make every build, in any process, wait until the block ends."""
+    """Block the building of export files in all processes until the `with` block exits."""
     with psycopg.connect(**connection.get_connection_params()) as holder:
         holder.execute("LOCK TABLE contacts IN ACCESS EXCLUSIVE MODE")
         yield
 
 
 def read_values(tenant: Tenant, key: str, *, normalized: bool = False) -> dict[str, str | None]:
-    """Return one field's values by external ID."""
+    """Return each contact's value for one field, keyed by the contact's external ID."""
     field = get_fields(tenant.id)[key]
     read = Contact.get_normalized if normalized else Contact.get_original
     return {str(contact): read(contact, field) for contact in Contact.objects.filter(tenant=tenant)}

@@ -32,7 +32,7 @@ def make_contract(**fields: Any) -> Contract:
 
 
 def try_to_propose(destination: Destination, by: str = ANN, **changes: Any) -> DestinationContract | None:
-    """Propose the next version, by default with a new folder. Return None if the proposal is refused."""
+    """Propose a destination's next contract version, by default with a new folder. Return None if it is refused."""
     number = load_versions(destination).latest_number
     values: dict[str, Any] = {"expected_version": number, "reason": "agreed by mail", "proposed_by": by}
     contract = changes.pop("contract", make_contract(folder=f"/in/{number}"))
@@ -40,7 +40,7 @@ def try_to_propose(destination: Destination, by: str = ANN, **changes: Any) -> D
 
 
 def propose(destination: Destination, by: str = ANN, *, is_tested: bool = True, **changes: Any) -> DestinationContract:
-    """Propose the next version and, if `is_tested`, record a successful connection test."""
+    """Propose a destination's next contract version. If `is_tested`, also record a successful connection test."""
     version = try_to_propose(destination, by, **changes)
     assert version is not None
     if is_tested:
@@ -49,7 +49,7 @@ def propose(destination: Destination, by: str = ANN, *, is_tested: bool = True, 
 
 
 def finish_test(version: DestinationContract, problem: str = "") -> None:
-    """Record the result of a version's pending connection test."""
+    """Record the result of the pending connection test for a contract version."""
     tests = ConnectionTest.objects.filter(contract=version, finished_at=None)
     assert tests.update(finished_at=ClockTimestamp(), report={"problem": problem}) == 1
 

@@ -1,4 +1,4 @@
-"""Reconciles, corrects and replaces exports through the real actions, each as a different user."""
+"""Test helpers that reconcile, correct and replace exports. Each kind of decision is made by a different user."""
 
 import uuid
 from dataclasses import replace
@@ -30,7 +30,7 @@ SAFE_ANSWERS = Answers(
 
 
 def proof(job: ExportJob) -> PartnerStatement:
-    """Build a partner statement that confirms the export's size and hash."""
+    """Build a partner's confirmation of the size and hash of the export's file."""
     return PartnerStatement(
         received=True,
         reference="mail of 3 May",
@@ -42,7 +42,10 @@ def proof(job: ExportJob) -> PartnerStatement:
 
 
 def decision(job: ExportJob, status: Status = Status.COMPLETED, **changes: Any) -> Decision:
-    """Build a decision from the export's status and current evidence. `changes` override its fields."""
+    """Build a user's decision about an export's outcome, based on the current status and evidence.
+
+    `changes` overrides fields of the decision.
+    """
     defaults = Decision(
         tenant_id=job.tenant_id,
         job_id=job.id,
@@ -64,23 +67,23 @@ def reconcile(
     justification: str = "the evidence is inconclusive",
     **changes: Any,
 ) -> DecisionResult:
-    """Reconcile an unknown outcome as RECONCILER."""
+    """Reconcile an export's unknown outcome as the user `RECONCILER`."""
     return reconcile_outcome(decision(job, status, **changes), justification)
 
 
 def correct(job: ExportJob, status: Status = Status.FAILED, **changes: Any) -> DecisionResult:
-    """Correct an export's outcome as CORRECTOR."""
+    """Correct an export's outcome as the user `CORRECTOR`."""
     return correct_outcome(decision(job, status, **{"decided_by": CORRECTOR} | changes))
 
 
 def correct_to_delivered(job: ExportJob) -> DecisionResult:
-    """Record the partner's confirmation of receipt, and correct the failed export to Completed."""
+    """Record the partner's confirmation of receipt, and correct the failed export to `Completed`."""
     assert add_evidence(job.tenant_id, job.id, get_attempt_id(job), proof(job))
     return correct(job, Status.COMPLETED)
 
 
 def build_replacement_request(job: ExportJob, **changes: Any) -> ReplacementRequest:
-    """Build a valid replacement request by APPROVER. `changes` override its fields."""
+    """Build a valid request from the user `APPROVER` to replace an export. `changes` overrides the request's fields."""
     defaults = ReplacementRequest(
         tenant_id=job.tenant_id,
         replaced_job_id=job.id,
@@ -93,11 +96,11 @@ def build_replacement_request(job: ExportJob, **changes: Any) -> ReplacementRequ
 
 
 def replacement(job: ExportJob, **changes: Any) -> Replacement:
-    """Request a replacement as APPROVER, and return the result."""
+    """Request a replacement export as the user `APPROVER`, and return the result."""
     return run_as("api", create_replacement, build_replacement_request(job, **changes))
 
 
 def complete_original_of(job: ExportJob) -> None:
-    """Reconcile a replacement's original export as Completed."""
+    """Given a replacement export, reconcile the export that it replaces as `Completed`."""
     assert job.replaces_job_id is not None
     assert reconcile(get_export(job.replaces_job_id)) is DecisionResult.RECORDED

@@ -32,7 +32,7 @@ class Demo:
 
 @contextmanager
 def running_demo() -> Iterator[Demo]:
-    """Start the demo, wait for its sample exports, and remove it afterwards."""
+    """Run the demo during the block, which starts once the sample exports are ready. Remove the demo afterwards."""
     directory = Path(tempfile.mkdtemp(prefix="contact-exports-demo-"))
     command = RunningCommand("manage.py", "demo", directory)
     try:

@@ -1,4 +1,4 @@
-"""Handle programs and privileges that a test needs but the machine lacks."""
+"""Skip or fail a test when the machine lacks a required program or privilege."""
 
 import os
 from typing import NoReturn

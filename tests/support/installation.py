@@ -53,7 +53,7 @@ def run_service(command: list[str], environment: Mapping[str, str], log: Path) -
 
 
 def wait_for(service: Process, condition: Callable[[], object]) -> None:
-    """Poll until the condition holds. Fail with the service's output if it exits or the time runs out."""
+    """Poll until the condition is true. If the service exits or the wait times out, fail with the service's output."""
     deadline = time.monotonic() + TIMEOUT_SECONDS
     while not condition():
         assert service.is_running, service.read_output()
@@ -78,7 +78,10 @@ def seed_partner(environment: Mapping[str, str], partner: PartnerAccount, direct
 
 
 def deliver_export(service: Process, port: int, seeded: Mapping[str, Any], partner: PartnerAccount) -> None:
-    """Create an export as if through the proxy of https://exports.example.org, and check the partner's file."""
+    """Create an export through the API, and check the file that the partner receives.
+
+    The request has the headers that a reverse proxy for https://exports.example.org would add.
+    """
     headers = {
         "Authorization": f"Token {seeded['tokens']['crm']}",
         "Host": "exports.example.org",

@@ -26,7 +26,7 @@ OFFICER = "user:dora"
 
 
 def suppress(tenant: Tenant, kind: RequestKind = RequestKind.OBJECTION, **subject: str) -> PrivacyRequest:
-    """Record a request for an `external_id` or `email`, confirming every match."""
+    """Record a privacy request for an `external_id` or `email`, and confirm all matching contacts."""
     request = PrivacyRequest(tenant=tenant, kind=kind, created_by=OFFICER)
     with role("api"):
         matches = find_matches(tenant.id, Subject(**subject))
@@ -35,12 +35,12 @@ def suppress(tenant: Tenant, kind: RequestKind = RequestKind.OBJECTION, **subjec
 
 
 def erase(tenant: Tenant, **subject: str) -> PrivacyRequest:
-    """Record an erasure for an `external_id` or `email`, confirming every match."""
+    """Record an erasure request for an `external_id` or `email`, and confirm all matching contacts."""
     return suppress(tenant, RequestKind.ERASURE, **subject)
 
 
 def process_requests() -> None:
-    """Run the workers' periodic job as if every unfinished request were due. Errors are raised, not logged."""
+    """Process all unfinished privacy requests now, even if they are not due. Errors are raised instead of logged."""
     PrivacyRequest.objects.exclude(process_at=None).update(process_at=ClockTimestamp())
     with role("worker"), patch.object(processing.logger, "exception", side_effect=RuntimeError):
         processing.run()
@@ -55,7 +55,10 @@ def deliver(recipient: Recipient, local_worker: LocalWorker) -> ExportJob:
 
 
 def collect_notices(recipient: Recipient) -> list[dict[str, Any]]:
-    """Process requests, then remove the notices in the partner's folder /privacy and return their data."""
+    """Process privacy requests, then collect the resulting notices from the partner's /privacy folder.
+
+    The notice files are removed, and their data is returned.
+    """
     folder = recipient.inbox / "privacy"
     folder.mkdir(exist_ok=True)
     process_requests()
@@ -83,7 +86,7 @@ def deliver_unknown(recipient: Recipient, local_worker: LocalWorker) -> ExportJo
 
 
 def pass_retention_period() -> None:
-    """Make all attempts and former identifiers 31 days older, then run the daily retention job."""
+    """Backdate all export attempts and former contact identifiers by 31 days, then run the daily retention job."""
     older = "SET recorded_at = recorded_at - interval '31 days'"
     with connection.cursor() as cursor:
         cursor.execute(

@@ -84,6 +84,6 @@ def evaluate_policy(job: ExportJob) -> Decision:
 
 
 def find_hold(job: ExportJob) -> str | None:
-    """Return the reason why policy holds the export, or None if the export is not held."""
+    """Return the reason why the export policy makes an export wait, or None if there is no such reason."""
     decision = evaluate_policy(job)
     return decision.reason if isinstance(decision, PolicyHold) else None

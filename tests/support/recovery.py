@@ -14,12 +14,12 @@ MAX_ATTEMPTS = 5
 
 
 def recover() -> SimpleNamespace:
-    """Run recovery once, and return its counts as attributes."""
+    """Run the recovery job once, and return an object with one attribute for each of the job's counters."""
     return SimpleNamespace(**run_as("worker", recovery.recover))
 
 
 def requeue(job: ExportJob, attempt_id: UUID | None = None) -> WriteResult:
-    """Run only recovery's requeue statement, by default for the export's current attempt."""
+    """Run the SQL statement that recovery uses to requeue an export. By default, it targets the current attempt."""
     return outcomes.db_manager("worker").requeue(
         job_id=job.id,
         expired_attempt_id=attempt_id or job.attempt_id,  # type: ignore[arg-type] # None matches nothing, as it should

@@ -1,6 +1,7 @@
-"""Simulates a rewind of the test database, and submits its review.
+"""Test helpers that simulate a database rewind and submit the console's review forms.
 
-For real rewinds, see `tests.support.servers.clusters`.
+A rewind is the loss of committed transactions through a restore or failover. For real rewinds, see
+`tests.support.servers.clusters`.
 """
 
 from datetime import timedelta
@@ -19,25 +20,25 @@ CONFIRMATIONS = ("cancellations", "privacy_requests", "imports", "contracts", "a
 
 
 def lose_an_hour() -> None:
-    """Set the database an hour behind the high-water mark, so that the next check detects a rewind."""
+    """Make the database appear to have lost its last hour of commits, so that the next check detects a rewind."""
     run_as("worker", check_for_rewind)
     DatabaseIdentity.objects.update(checked_at=F("checked_at") - timedelta(hours=1))
 
 
 def rewind_database() -> DatabaseRewind:
-    """Simulate the loss of an hour, run the check, and return the detected rewind."""
+    """Simulate a database restore that loses an hour of commits, and return the rewind that the application detects."""
     lose_an_hour()
     run_as("worker", check_for_rewind)
     return DatabaseRewind.objects.get(hold__ended_at=None)
 
 
 def decide(user: RoleClient, choices: dict[UUID | str, str]) -> Any:
-    """Submit the review's decisions form with a choice per export ID, and return the response."""
+    """Submit a decision for each export on the page that reviews a database rewind, and return the response."""
     form = fields_of(user.get(REVIEW_URL), "decide-form")
     return user.post(REVIEW_URL, form | {str(name): choice for name, choice in choices.items()})
 
 
 def finish(user: RoleClient, **overrides: str) -> Any:
-    """Submit the review's final form with every box ticked, and return the response."""
+    """Finish the review of a database rewind by submitting its form with every box ticked. Return the response."""
     form = fields_of(user.get(REVIEW_URL), "finish-form") | dict.fromkeys(CONFIRMATIONS, "on")
     return user.post(REVIEW_URL, form | {"reason": "Failover drill"} | overrides)

@@ -51,7 +51,10 @@ def role(alias: str) -> Iterator[None]:
 
 
 def run_as(alias: str, function: Callable[Params, Result], /, *args: Params.args, **kwargs: Params.kwargs) -> Result:
-    """Call a function under a role. Raise TypeError for a lazy result, whose queries would run as the owner."""
+    """Call a function under a database role.
+
+    Raise TypeError if the result is lazy, because its queries would run later as the table owner.
+    """
     with role(alias):
         result = function(*args, **kwargs)
     if isinstance(result, QuerySet | GeneratorType):
@@ -60,7 +63,7 @@ def run_as(alias: str, function: Callable[Params, Result], /, *args: Params.args
 
 
 def bind_role(alias: str, instance: Instance) -> Instance:
-    """Make every public method of an object run under a role, and return the object."""
+    """Make every public method of an object run under a database role, and return the object."""
     for name, _ in inspect.getmembers(type(instance), inspect.isfunction):
         if not name.startswith("_"):
             setattr(instance, name, partial(run_as, alias, getattr(instance, name)))

@@ -40,7 +40,7 @@ def edge_case_rows(number: int) -> Iterator[Row]:
 
 
 def load(tenant: Tenant, rows: Iterable[Row]) -> None:
-    """Store rows verbatim, without parsing them: each value is also its own normalized form."""
+    """Store contact rows without parsing them. Each value is saved as both the raw and the normalized value."""
     statement = "COPY contacts (tenant_id, external_id, id_hash, originals, normalized) FROM STDIN (FORMAT binary)"
     hasher = get_hasher(tenant.id)
     with connection.cursor() as cursor, cursor.copy(statement) as copy:
@@ -51,14 +51,14 @@ def load(tenant: Tenant, rows: Iterable[Row]) -> None:
 
 
 def csv_cell(value: str, delimiter: str = ",") -> str:
-    """Return one cell as RFC 4180 and PostgreSQL write it."""
+    """Format one CSV cell according to RFC 4180, as PostgreSQL does."""
     if any(mark in value for mark in (delimiter, '"', "\r", "\n")):
         return '"' + value.replace('"', '""') + '"'
     return value
 
 
 def csv_file(rows: Iterable[Row], *, header: Row | None = COLUMNS, delimiter: str = ",", end: str = "\n") -> str:
-    """Return the whole file, computed without the code under test."""
+    """Return the expected content of a CSV file, computed without the code under test."""
     lines = [] if header is None else [delimiter.join(header)]
     lines += [delimiter.join(csv_cell(value, delimiter) for value in row) for row in rows]
     return "".join(line + end for line in lines)

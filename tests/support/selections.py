@@ -1,4 +1,4 @@
-"""A partner on a real SFTP server, for tests of start times and selections."""
+"""A test partner on a real SFTP server, for testing export start times and contact selections."""
 
 import csv
 from typing import Any

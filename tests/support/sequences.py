@@ -1,4 +1,4 @@
-"""Send a series of files to one partner through the real worker, with a chosen outcome for each."""
+"""Test helpers that send a series of files to one partner. The test chooses the outcome of each delivery."""
 
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -19,7 +19,10 @@ from tests.support.worker import LocalWorker, paused_at
 
 
 class Series:
-    """A tenant with two contacts and one destination, whose contract has `terms`."""
+    """A test helper that sends a series of exports to one destination.
+
+    The tenant has two contacts. `terms` sets the fields of the destination's contract.
+    """
 
     def __init__(self, account: PartnerAccount, local_worker: LocalWorker, **terms: Any) -> None:
         self.account = account
@@ -42,7 +45,7 @@ class Series:
         )
 
     def run(self, job: ExportJob | None = None) -> ExportJob:
-        """Process one wake-up of an export, by default a new one, and return its updated row."""
+        """Run the worker on an export, and return the reloaded export. If `job` is omitted, create an export first."""
         job = job or ExportFactory.create(destination=self.recipient.destination)
         assert self.local_worker.run(job)
         return reload(job)
@@ -55,10 +58,7 @@ class Series:
 
     @contextmanager
     def freeze(self, point: str = "delivery.before_publish", job: ExportJob | None = None) -> Iterator[ExportJob]:
-        """Freeze a worker at a failpoint during the block.
-
-        Yield the worker's export, whose outcome is then unknown.
-        """
+        """Pause a worker at a failpoint during the block, and yield its export after marking it `OutcomeUnknown`."""
         job = job or ExportFactory.create(destination=self.recipient.destination)
         with paused_at(point) as pause:
             worker = self.local_worker.start(job)
@@ -83,10 +83,10 @@ class Series:
         return job
 
     def path(self, job: ExportJob, suffix: str = "") -> Path:
-        """Return the path of an export's file at the partner."""
+        """Return the path of an export's file on the partner's server."""
         return self.account.directory / f"{reload(job).expected_file_name}{suffix}"
 
     def poll(self) -> None:
-        """Run the partner poll."""
+        """Poll the partner's SFTP server now, as the periodic job does."""
         Destination.objects.update(polled_at=None)
         run_as("acknowledger", poll_destination, self.recipient.destination.id)

@@ -1,4 +1,4 @@
-"""The application's real processes, started one by one against the test database."""
+"""Starts the application's real processes individually against the test database."""
 
 import os
 import signal
@@ -17,11 +17,11 @@ _SERVICES = {
     "beat": ("worker", (*_CELERY, "beat", "--pidfile="), "beat_started"),
     "dispatcher": ("dispatcher", ("manage.py", "dispatch_outbox"), ""),
 }
-"""For each service: its role, its arguments, and the output that shows it is ready."""
+"""Maps each service name to a database role, command arguments and the log text that signals readiness."""
 
 
 class Services:
-    """Starts processes with the default timings, unless the caller overrides them."""
+    """Starts application processes for a test. Timing settings keep their defaults unless the caller overrides them."""
 
     def __init__(self, broker_url: str, spool: Path) -> None:
         self._broker_url = broker_url

@@ -155,7 +155,10 @@ def about_to_publish(job: ExportJob, before: Found = Found.ABSENT) -> AboutToPub
 
 
 def published(job: ExportJob, reply: Reply = Reply.ACCEPTED, after: StatResult | None = None) -> Published:
-    """Build the evidence that a worker records after the rename. The defaults prove delivery."""
+    """Build the evidence that a worker records after renaming the uploaded file.
+
+    With the default arguments, the evidence proves that the file was delivered.
+    """
     after = after or StatResult(found=Found.PRESENT, size=job.expected_file_bytes, sha256=get_file_hash(job))
     file = PublishedFile(final=str(job.expected_file_name), response=ServerResponse(reply=reply), after=after)
     return Published(files=(file,))

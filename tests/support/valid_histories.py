@@ -1,4 +1,4 @@
-"""Exports with every kind of valid history, written by the real statements under their production roles."""
+"""Helpers that create an export for each kind of valid event history, using the production SQL and database roles."""
 
 from collections.abc import Callable
 
@@ -24,12 +24,12 @@ def running(destination: Destination) -> ExportJob:
 
 
 def delivering(destination: Destination) -> ExportJob:
-    """Create a delivering export."""
+    """Create an export with the status `Delivering`."""
     return ExportFactory.create(destination=destination, delivering=True)
 
 
 def canceled(destination: Destination) -> ExportJob:
-    """Create an export that was canceled while queued, and received a second cancellation request."""
+    """Create a queued export, and request its cancellation twice."""
     job = ExportFactory.create(destination=destination)
     submit(build_cancellation(job))
     submit(build_cancellation(job))
@@ -115,7 +115,7 @@ def unknown(destination: Destination) -> ExportJob:
 
 
 def unknown_by_recovery(destination: Destination) -> ExportJob:
-    """Create an export that recovery marked as OutcomeUnknown because the partner was unreachable."""
+    """Create an export that recovery marked as `OutcomeUnknown` because the partner was unreachable."""
     job = ExportFactory.create(destination=destination, delivering=True)
     append_evidence(job, about_to_publish(job))
     expire_lease(job, seconds=10_000)
@@ -124,7 +124,7 @@ def unknown_by_recovery(destination: Destination) -> ExportJob:
 
 
 def failed_by_recovery(destination: Destination) -> ExportJob:
-    """Create an export that was authorized but never published, and let recovery mark it as Failed."""
+    """Create an export that was authorized but never published, and let recovery mark it as `Failed`."""
     job = ExportFactory.create(destination=destination, delivering=True)
     expire_lease(job)
     recover()
@@ -172,12 +172,12 @@ def reconciled(destination: Destination) -> ExportJob:
 
 
 def corrected_to_completed(destination: Destination) -> ExportJob:
-    """Create an export that was reconciled as not delivered and then corrected to Completed."""
+    """Create an export that was reconciled as not delivered and then corrected to `Completed`."""
     return correct(reconciled(destination), Status.COMPLETED)
 
 
 def corrected_to_failed(destination: Destination) -> ExportJob:
-    """Create a completed export that was corrected to Failed."""
+    """Create a completed export that was corrected to `Failed`."""
     return correct(completed(destination), Status.FAILED)
 
 

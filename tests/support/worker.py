@@ -52,7 +52,7 @@ class LocalWorker:
 
     @property
     def drain(self) -> Drain:
-        """The worker's graceful shutdown controller."""
+        """The object that controls the worker's graceful shutdown."""
         return bind_role("worker", self.worker().drain)
 
     def run(self, job: ExportJob, using: str = "worker") -> bool:

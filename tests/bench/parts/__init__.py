@@ -6,4 +6,4 @@ DEFAULT = ("end_to_end", "latency", "cancel", "imports", "build", "delta", "pack
 The `build` and `delta` parts reuse the contacts created by the `imports` part.
 """
 CONSOLE = "console"
-"""This part runs only if it is named, because it takes longer than all others together."""
+"""The name of the console benchmark. It runs only on request, because it takes longer than all others together."""

@@ -22,7 +22,7 @@ MAX_MEMORY_GROWTH = 1.05
 
 
 def run(bench: Bench) -> Iterator[Figure]:
-    """Measure a build of all 20 fields.
+    """Benchmark building an export file with all 20 contact fields.
 
     Yield figures for its speed, the cost of column formatting, and the growth in peak memory.
     """
@@ -55,7 +55,7 @@ def _time_build(tenant_id: UUID, columns: Sequence[object]) -> float:
 
 
 def _time_psql(bench: Bench, tenant_id: UUID) -> float:
-    """Return the seconds that psql takes to write the same rows to the same disk."""
+    """Return the seconds that psql takes to copy the tenant's contacts to a file, using the export's query."""
     target = bench.directory / "psql.csv"
     query = ContactQuery.load(tenant_id, make_contract(columns=HEADER))
     statement = compose_copy(query.select_ordered(query.cells()), query.contract).as_string().replace("\n", " ")

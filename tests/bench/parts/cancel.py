@@ -16,7 +16,7 @@ EXPORT_RATE = 50
 REQUEST_INTERVAL_SECONDS = 0.1
 REQUESTS_PER_ROUND = 70
 WARM_UP_REQUESTS = 30
-"""Each thread of the web process opens its database connection on its first request."""
+"""The number of warm-up requests. They let each web thread open its database connection before timing starts."""
 WARM_UP_SECONDS = 2
 MAX_RESPONSE_MS = 100
 MAX_STOP_SECONDS = 2
@@ -28,7 +28,7 @@ SECONDS_TO_STOP = """
 
 
 def run(bench: Bench) -> Iterator[Figure]:
-    """Yield the 99th percentiles of the time to stop and of the response time."""
+    """Benchmark how quickly a canceled export stops and how quickly the API responds. Yield the 99th percentiles."""
     with run_partner() as partner, deployment.run_dispatcher(bench), deployment.run_workers(bench, 1):
         destination = create_destination(partner)
         with deployment.run_web(bench, destination.tenant) as api:

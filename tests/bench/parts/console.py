@@ -1,4 +1,4 @@
-"""Response times of all console pages with two million exports."""
+"""Benchmarks the response times of all console pages against a database with two million exports."""
 
 import time
 import uuid
@@ -31,11 +31,11 @@ from tests.support.routing import RoleClient, role, run_as
 
 MAX_P95_MS = 300.0
 MIN_ERROR_STATUS = 400
-"""A page with an error status is requested only once."""
+"""The lowest HTTP error status. The benchmark does not repeat requests to a page that returns an error."""
 SAMPLES = 20
 """The number of requests per page and user."""
 SIZE_FACTOR = 2
-"""The number of exports, as a multiple of `--jobs`."""
+"""The console benchmark multiplies the `--jobs` option by this factor to get its number of exports."""
 TENANTS = 20
 SECONDARY_INDEXES = """
     SELECT 'DROP INDEX ' || indexrelid::regclass, pg_get_indexdef(indexrelid)
@@ -58,7 +58,10 @@ class PageTiming:
 
 
 def run(bench: Bench) -> Iterator[Figure]:
-    """Yield each page's p95 for the slowest user, and the number of queries with a full scan."""
+    """Benchmark the console pages, and count the queries that scan a whole table.
+
+    Each page's figure is the 95th percentile of its response times, for the user with the slowest responses.
+    """
     admin.autodiscover()  # the console is not loaded in a worker process
     jobs = SIZE_FACTOR * bench.sizes.finished_jobs
     template = datasets.get_or_create(bench, f"bench_console_{jobs}", lambda _, owner: fill(owner, jobs))
@@ -79,7 +82,7 @@ def run(bench: Bench) -> Iterator[Figure]:
 
 @contextmanager
 def _redirect_reconciliation(bench: Bench, database: str) -> Iterator[None]:
-    """Point the reconciler's database alias at the benchmark database."""
+    """Point the database alias for reconciliation at the benchmark database."""
     before = connections.databases["reconciliation"]
     connections["reconciliation"].close()
     del connections["reconciliation"]
@@ -93,7 +96,7 @@ def _redirect_reconciliation(bench: Bench, database: str) -> Iterator[None]:
 
 
 def _measure_as_user(alias: str, slug: str | None) -> list[PageTiming]:
-    """Measure every page as a member of the tenant `slug`, or as a superuser if it is None."""
+    """Measure every console page as a member of the tenant `slug`. If `slug` is None, use a superuser."""
     browser = RoleClient(alias)
     with role(alias):
         tenant = Tenant.objects.get(slug=slug or "tenant-1")
@@ -143,7 +146,7 @@ def _summarize(timing: list[tuple[str, PageTiming]]) -> Iterator[Figure]:
 
 
 def fill(owner: psycopg.Connection, jobs: int) -> None:
-    """Fill an empty, migrated database with exports and their events, on a session without triggers."""
+    """Fill an empty, migrated database with exports and events. The connection must have triggers disabled."""
     present = evidence.StatResult(found=evidence.Found.PRESENT, size=100_000, sha256="ab" * 32)
     absent = evidence.StatResult(found=evidence.Found.ABSENT)
     before = evidence.FileToPublish(temporary=".temporary", final="contacts.csv", before=absent)

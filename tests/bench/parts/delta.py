@@ -1,4 +1,7 @@
-"""Compares a delta of 1% of the contacts with a full build, and checks that deltas do not slow down over time."""
+"""Benchmarks delta files, which contain only changed contacts.
+
+Compares a delta of 1% of the contacts with a full file, and checks that successive deltas do not get slower.
+"""
 
 import uuid
 from collections.abc import Iterator
@@ -15,7 +18,10 @@ from tests.support.sftp.partner import TestPartner
 
 DELTAS = 100
 DELTAS_PER_VACUUM = 20
-"""By default, autovacuum runs once a fifth of the rows are dead."""
+"""The number of delta exports between two VACUUM runs.
+
+This imitates autovacuum, which by default runs once a fifth of the rows are dead.
+"""
 MAX_RATIO_TO_FULL = 3.0
 MAX_GROWTH = 1.3
 
@@ -24,7 +30,10 @@ CHANGE_ONE_PERCENT = "UPDATE contacts SET originals[2] = %s WHERE tenant_id = %s
 
 
 def run(bench: Bench) -> Iterator[Figure]:
-    """Yield build times, including baseline compaction. The long series of deltas uses the small data set."""
+    """Benchmark the time to build delta files, including the time to compact their baseline.
+
+    The measurement of many consecutive deltas uses the small data set.
+    """
     with run_partner() as partner, deployment.run_workers(bench, 1), deployment.run_dispatcher(bench):
         count = bench.sizes.small_contacts
         destination = _create_delta_destination(bench, partner, count)
@@ -59,7 +68,7 @@ def _time_delta(bench: Bench, destination: Destination, step: int) -> float:
 
 
 def _time_build(destination: Destination, expected_rows: int) -> float:
-    """Deliver an export, and return the seconds from its claim to its delivery authorization."""
+    """Deliver an export, and return its build time in seconds, measured from claim to delivery authorization."""
     job = deliver(destination)
     assert AuthorizedFile.objects.get(job_id=job.id).rows == expected_rows
     assert job.delivery_authorized_at is not None

@@ -23,11 +23,14 @@ DURATION = """
     SELECT extract(epoch FROM max(e.recorded_at) - least(min(e.recorded_at), min(o.published_at)))::float8
     FROM export_attempt_events e JOIN outbox o USING (job_id)
     WHERE job_id = ANY (%s)"""
-"""The time from the first dispatch to the last event. Process startup is excluded on both sides of the comparison."""
+"""SQL that measures the seconds from the first export's dispatch to the last export event.
+
+Process startup is excluded, as it is for the plain Celery task that the benchmark compares with.
+"""
 
 
 def run(bench: Bench) -> Iterator[Figure]:
-    """Yield the throughput relative to the plain task, and the number of SFTP connections per worker process."""
+    """Benchmark export throughput against a plain Celery task, and count SFTP connections per worker process."""
     tenant = TenantFactory.create(contacts=CONTACTS)
     with run_partner() as partner:
         destination = create_destination(partner, tenant)
@@ -42,7 +45,7 @@ def run(bench: Bench) -> Iterator[Figure]:
 
 
 def _time_exports(bench: Bench, destination: Destination) -> float:
-    """Queue the exports, then start the workers. Return the seconds that they take to deliver all exports."""
+    """Queue the exports, then start the workers. Return the seconds that the workers take to deliver all exports."""
     ids = [job.id for job in ExportFactory.create_batch(JOBS, destination=destination)]
     with deployment.run_workers(bench, PROCESSES), deployment.run_dispatcher(bench):
         wait_for_status(ids, Status.COMPLETED)
@@ -52,7 +55,10 @@ def _time_exports(bench: Bench, destination: Destination) -> float:
 
 
 def _time_plain_tasks(bench: Bench, tenant: Tenant, partner: TestPartner) -> float:
-    """Return the seconds that the plain task takes for the same number of files, processes and threads."""
+    """Return the seconds that a plain Celery task takes to upload the benchmark's files.
+
+    The task uses as many processes and threads as the application does.
+    """
     key = bench.directory / "plain_key"
     key.write_text(partner.secret.private_key)
     key.chmod(0o600)

@@ -1,4 +1,7 @@
-"""Benchmarks for imports (against COPY), the daily job (against a plain script) and contact search."""
+"""Benchmarks for contact imports, the daily import and export, and contact search.
+
+Imports are compared with PostgreSQL's COPY. The daily import and export is compared with a plain script.
+"""
 
 import hashlib
 import time
@@ -29,7 +32,7 @@ MAX_PAGE_MS = 300
 
 
 def run(bench: Bench) -> Iterator[Figure]:
-    """Yield the figures of a first import, of the following daily imports, and of the contact pages."""
+    """Benchmark the first contact import, the subsequent daily imports and the console's contact pages."""
     count = bench.sizes.contacts
     small_count = bench.sizes.small_contacts
     bench.delete_tenants()
@@ -59,7 +62,7 @@ def _measure_first_import(bench: Bench, tenant: Tenant, worker: Executor) -> Fig
 
 
 def _measure_daily_job(bench: Bench, tenant: Tenant, worker: Executor) -> Iterator[Figure]:
-    """Compare the daily import and export with a plain script.
+    """Benchmark a daily import and export against a plain script that delivers the same data.
 
     The rounds alternate between two CRM files. The plain script runs only once because it is slow.
     """

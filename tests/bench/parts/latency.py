@@ -21,7 +21,7 @@ MAX_BUSY_P99_MS = 60
 
 
 def run(bench: Bench) -> Iterator[Figure]:
-    """Yield latency percentiles, measured with the database's clock."""
+    """Yield percentiles of the time from an export's creation to its claim, measured with the database's clock."""
     seconds = SECONDS_PER_ROUND * bench.rounds
     with run_partner() as partner, deployment.run_dispatcher(bench), deployment.run_workers(bench):
         destination = create_destination(partner)

@@ -1,4 +1,4 @@
-"""Compares streaming compression and encryption of a large file with `gzip | gpg`."""
+"""Benchmarks the application against `gzip | gpg` at compressing and encrypting a large file."""
 
 import random
 import subprocess
@@ -18,7 +18,7 @@ MAX_MEMORY_GROWTH_MIB = 20
 
 
 def run(bench: Bench) -> Iterator[Figure]:
-    """Yield the speed relative to `gzip | gpg`, and the growth of this process's memory."""
+    """Benchmark compression and encryption against `gzip | gpg`, and measure the growth in memory use."""
     rows = _make_rows()
     blocks = [rows[index : index + BLOCK_BYTES] for index in range(0, len(rows), BLOCK_BYTES)]
     repetitions = max(1, bench.sizes.megabytes * 2**20 // len(rows))

@@ -21,7 +21,10 @@ MIN_SPEED_OF_SFTP = 1.0
 
 
 def run(bench: Bench) -> Iterator[Figure]:
-    """Yield the upload speed relative to `sftp` with its default cipher, and with the application's cipher."""
+    """Benchmark upload speed against OpenSSH's `sftp` client.
+
+    The `sftp` client is measured both with its default cipher and with the cipher that the application uses.
+    """
     default_rounds = []
     gcm_rounds = []
     with run_partner(MEMORY if MEMORY.is_dir() else None) as partner:

@@ -13,7 +13,7 @@ EXPORTS = "exports"
 
 @dataclass(frozen=True)
 class StoredWakeUp:
-    """A wake-up as stored in the broker."""
+    """A message in the broker that prompts a worker to process an export."""
 
     message_id: UUID
     job_id: UUID

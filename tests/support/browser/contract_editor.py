@@ -19,10 +19,11 @@ def set_up_partner(
     conditions: Sequence[tuple[str, str, str]] = (),
     on_step: Callable[[str], object] = lambda _: None,
 ) -> None:
-    """Add a partner and submit its contract, starting on any console page and ending on the version's page.
+    """Add a partner and submit its contract in the browser.
 
-    `columns` are field labels, and `conditions` are (field label, comparison, value). `on_step` is called with the name
-    of each step once it is filled in.
+    The browser may start on any console page, and ends on the page of the new contract version. `columns` lists field
+    labels, and `conditions` lists (field label, comparison, value) tuples. After each step of the form is filled in,
+    `on_step` is called with the step's name.
     """
 
     def finish(step: str, button: str = "Continue") -> None:

@@ -13,7 +13,7 @@ MAX_BYTES: Final = 200_000
 
 
 def take_pictures(page: Page) -> None:
-    """Save the overview, the export list and an export's page. `page` shows the overview."""
+    """Save screenshots of the overview, the export list and one export. `page` must start on the overview."""
 
     def save(name: str) -> None:
         page.wait_for_load_state("networkidle")
@@ -29,7 +29,7 @@ def take_pictures(page: Page) -> None:
 
 
 def main() -> None:
-    """Regenerate all pictures."""
+    """Regenerate the README's screenshots."""
     chromium = find_chromium()
     if chromium is None:
         raise SystemExit("Install Chromium first.")

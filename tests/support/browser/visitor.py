@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from playwright.sync_api import BrowserContext, ConsoleMessage, Page
 
 AXE = Path(axe_playwright_python.__file__).with_name("axe.min.js")
-"""The bundled axe script, so that tests need no network access."""
+"""The bundled script of the axe accessibility checker. Bundling lets the tests run offline."""
 RULES = {
     "light": {
         "type": "tag",
@@ -24,7 +24,7 @@ RULES = {
     },
     "dark": {"type": "rule", "values": ["color-contrast", "link-in-text-block"]},
 }
-"""All rules run in light mode, and the color rules also in dark mode."""
+"""The axe accessibility rules for each color scheme. Dark mode repeats only the rules about color."""
 Scheme = Literal["dark", "light"]
 SCHEMES: tuple[Scheme, ...] = ("dark", "light")
 RUN_AXE = """
@@ -86,7 +86,10 @@ class Visitor:
         return self.page
 
     def check_accessibility(self, name: str, scheme: Scheme = "light") -> None:
-        """Switch to a color scheme, run axe, and add its findings to `violations` with `name` as their prefix."""
+        """Check the page's accessibility with axe in the given color scheme.
+
+        Each finding is prefixed with `name` and added to `violations`.
+        """
         if not self.has_scripts:
             return
         self.page.wait_for_load_state()

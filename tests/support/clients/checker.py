@@ -1,4 +1,4 @@
-"""Check the responses that clients received against each other, the database and the delivered files.
+"""Check that the clients' HTTP responses agree with each other, with the database and with the delivered files.
 
 Each response implies a set of states that the export could have had during the request. Consecutive responses
 must be reachable in that order, ending with the export's final state in the database.
@@ -19,15 +19,18 @@ REFUSED = "Refused"
 CREATED = "Created"
 CHANGED = "Changed"
 READ = "Read"
-"""The possible results of a request, in addition to the cancellation outcomes."""
+"""Result codes for a test client's HTTP requests. Cancellations also use the `CancellationOutcome` values."""
 MISSING = "Missing"
 STOPPING = "Stopping"
-"""Pseudo-states: the export does not exist, or is Running with a stop request."""
+"""Two export states that have no `Status` value: nonexistent, and running with a pending stop request."""
 EXISTS = frozenset({*Status, STOPPING})
 
 
 def _find_reachable(*, may_claim: bool) -> dict[str, set[str]]:
-    """Map each state to the states reachable from it, including itself, without reconciliation or correction."""
+    """Map each export state to all the states that can follow it, including the state itself.
+
+    Transitions made by reconciliation or correction are excluded.
+    """
     moves = {(Status.RUNNING, STOPPING), (STOPPING, Status.STOPPED), (STOPPING, Status.FAILED)}
     moves |= {(old or MISSING, new) for (old, new), roles in TRANSITIONS.items() if roles & {Role.API, Role.WORKER}}
     moves -= set() if may_claim else {(Status.QUEUED, Status.RUNNING)}
@@ -40,7 +43,7 @@ def _find_reachable(*, may_claim: bool) -> dict[str, set[str]]:
 
 REACHABLE = _find_reachable(may_claim=True)
 REACHABLE_IN_ATTEMPT = _find_reachable(may_claim=False)
-"""Maps each state to the states that an export can reach without a new attempt."""
+"""Maps each export state to the states that can follow it without a new attempt."""
 
 AFTER_CANCEL: Mapping[str, frozenset[str]] = {
     CancellationOutcome.CANCELED_WHILE_QUEUED: frozenset({Status.CANCELED}),
@@ -50,12 +53,12 @@ AFTER_CANCEL: Mapping[str, frozenset[str]] = {
     CancellationOutcome.ALREADY_ENDED: frozenset({Status.REJECTED, Status.STOPPED, Status.FAILED}),
     CancellationOutcome.TOO_LATE: frozenset({Status.DELIVERING, Status.COMPLETED, Status.OUTCOME_UNKNOWN}),
 }
-"""The export states that each cancellation outcome implies."""
+"""Maps each cancellation outcome to the states that the export can be in when that outcome is reported."""
 
 
 @dataclass(frozen=True, slots=True)
 class Observation:
-    """Partial knowledge of an export's state at one moment. Unknown fields are None."""
+    """An export's state as a test observed it at one moment. Fields that were not observed are None."""
 
     states: frozenset[str] = EXISTS | {MISSING}
     attempts: int | None = None
@@ -69,7 +72,7 @@ class Observation:
         return cls(frozenset({state}), row["attempt_count"], row["version"], str(row["destination_id"]))
 
     def may_become(self, later: Observation) -> bool:
-        """Return whether the observation `later` can follow or equal this observation."""
+        """Return whether an export in this observed state can be in the state `later` afterwards."""
         for old, new in ((self.attempts, later.attempts), (self.version, later.version)):
             if old is not None and new is not None and new < old:
                 return False
@@ -118,7 +121,7 @@ class Row:
 
 @dataclass(frozen=True, slots=True)
 class Snapshot:
-    """The final state of the system.
+    """The state of the database and the delivered files at the end of a test.
 
     `exports` is keyed by export ID. `requests` maps request IDs to their result and time. `files` maps each
     destination and delivery key to a file hash.
@@ -130,7 +133,7 @@ class Snapshot:
 
 
 def find_contradictions(responses: Iterable[Response], snapshot: Snapshot) -> list[str]:
-    """Return a message for each response that contradicts another response or the final state."""
+    """Return a message for each HTTP response that contradicts another response or the final database state."""
     by_job: dict[str, list[Response]] = defaultdict(list)
     for response in responses:
         by_job[response.job].append(response)
@@ -143,7 +146,7 @@ def find_contradictions(responses: Iterable[Response], snapshot: Snapshot) -> li
 
 
 def _compare_responses(job: str, tries: list[Response], snapshot: Snapshot) -> Iterator[str]:
-    """Yield the contradictions among one export's responses and database records."""
+    """Yield a message for each contradiction among the HTTP responses and database records for one export."""
     # A retry's response can describe any moment since the first attempt was sent.
     first_sent_at = {
         each.request: each.sent_at for each in sorted(tries, key=lambda each: -each.sent_at) if each.request

@@ -37,13 +37,13 @@ CRASH_POINTS = {
     "beat": (),
     "dispatcher": ("dispatch.",),
 }
-"""For each process, the prefixes of the failpoints at which the process may crash."""
+"""Maps each process to the failpoints at which a test may crash it. Failpoints are given as name prefixes."""
 MAX_FREEZE_SECONDS = 6.0
-"""Longer than both the lease and the client timeout."""
+"""The longest time for which a test suspends a process. It exceeds both the lease and the client timeout."""
 
 
 class Deployment:
-    """Runs one process of each type. All network traffic passes through `relays`."""
+    """A test deployment with one application process of each type. All network traffic passes through `relays`."""
 
     def __init__(self, launcher: Launcher, relays: dict[str, Relay], directory: Path, seed: int) -> None:
         self.relays = relays
@@ -58,7 +58,10 @@ class Deployment:
         self.restart_processes()
 
     def restart_processes(self) -> bool:
-        """Start each process that is not running, with a random failpoint armed. Always return True."""
+        """Start each process that is not running, and set it to crash at a random failpoint.
+
+        Always return True, so that the call can be part of a wait condition.
+        """
         for name, prefixes in CRASH_POINTS.items():
             if name not in self.processes or not self.processes[name].is_running:
                 variables = {"FAKETIME_TIMESTAMP_FILE": str(self._directory / f"{name}.clock")}

@@ -29,7 +29,7 @@ from tests.support.clients.checker import (
 TIMEOUT_SECONDS = 5.0
 
 RETRY_DELAYS = (0.0, 0.2, 0.4, 0.8, 1.6, 3.2)
-"""The delay before each attempt. The total is long enough for a crashed web process to restart."""
+"""The delay before each attempt at an HTTP request. Together, the delays allow a crashed web process to restart."""
 ParsedResponse = tuple[str, Observation]
 NOT_FOUND: ParsedResponse = REFUSED, Observation(frozenset({MISSING}))
 
@@ -71,7 +71,7 @@ class Endpoint:
 
 
 Client = Callable[[Operation], ParsedResponse]
-"""Sends one request and returns the parsed response, or raises NoResponseError."""
+"""The type of a function that sends one HTTP request and returns the parsed response or raises `NoResponseError`."""
 
 
 def send_with_retries(client: Client, operation: Operation, history: list[Response]) -> None:
@@ -94,7 +94,7 @@ QUESTIONS = {
     "was_tried": "reconciliation_was_tried",
     "deduplicates": "partner_deduplicates",
 }
-"""Maps the console's field names for the replacement questions to the API's field names."""
+"""Maps the field names of the console's replacement form to the corresponding API field names."""
 
 
 def call_api(endpoint: Endpoint, operation: Operation) -> ParsedResponse:

@@ -18,19 +18,25 @@ from tests.support.clients.deployment import Deployment
 from tests.support.clients.http import Client, Operation, send_with_retries
 
 CONCURRENCY = 5
-"""Enough clients for the web process's four threads. More would only queue, and time out on a busy machine."""
+"""The number of concurrent test clients, chosen to keep the four web threads busy.
+
+Additional clients would only queue, and would time out on a busy machine.
+"""
 EXPORTS_PER_FAULT = 8
-"""The average number of exports per fault."""
+"""The average number of exports that the test creates for each injected fault."""
 PROBABILITIES = {"read": 0.7, "cancel": 0.4, "edit": 0.3, "replace": 0.2}
-"""The probability of each operation per export. A second occurrence is half as likely."""
+"""The probability that a test client performs each operation on an export. A repeat is half as likely."""
 Step = tuple[int, Operation | None]
-"""A client index and an operation. An operation of None injects a fault."""
+"""One step of a test workload, as (client index, operation). If the operation is None, the step injects a fault."""
 API = 0
 CONSOLE = 1
 
 
 def make_plan(seed: int, count: int, destinations: Sequence[str]) -> list[Step]:
-    """Return the ordered steps for `count` exports. The same seed and destinations give the same plan."""
+    """Return a random sequence of client operations and faults for `count` exports.
+
+    The same seed and destinations give the same sequence.
+    """
     rng = random.Random(seed)  # noqa: S311 - not used for security
     plan: list[tuple[float, Step]] = []
     for number in range(count):
@@ -59,7 +65,7 @@ def make_plan(seed: int, count: int, destinations: Sequence[str]) -> list[Step]:
 
 
 def run_plan(plan: Sequence[Step], clients: Sequence[Client], deployment: Deployment) -> list[Response]:
-    """Run the plan with concurrent clients, and return all responses."""
+    """Run the planned operations with concurrent HTTP clients, and return all responses."""
     steps = iter(plan)
     lock = Lock()
     responses = list[Response]()

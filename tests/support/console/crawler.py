@@ -49,7 +49,7 @@ EXPORT_PAGES = {
     "receipt": Status.COMPLETED,
     "contacts": Status.COMPLETED,
 }
-"""Maps each subpage of an export to an export status in which the page is available."""
+"""Maps each of an export's console pages to an export status in which that page is available."""
 RECORD_PAGES = {
     "destination": (
         "contract",
@@ -92,7 +92,10 @@ MODEL_PAGES = (
 
 @dataclass(frozen=True, slots=True)
 class Page:
-    """A console page. If `form` is set, posting it to `path` redirects to the page."""
+    """A console page for tests to visit.
+
+    If `form` is set, the page is reached by posting that data to `path` and following the redirect.
+    """
 
     name: str
     path: str
@@ -160,7 +163,7 @@ def _exports(tenant: Tenant) -> Iterator[tuple[str, str]]:
 
 
 def _records(tenant: Tenant) -> Iterator[tuple[str, str]]:
-    """Yield each model's list, and the pages of one of its records."""
+    """Yield the name and URL of each model's admin pages, using one sample record for the detail pages."""
     keys = _keys(tenant)
     for model in filter(admin.site.is_registered, apps.get_models()):
         app = model._meta.app_label
@@ -246,7 +249,7 @@ def _others(tenant: Tenant) -> Iterator[tuple[str, str]]:
 
 
 def resolve_url(browser: RoleClient, page: Page) -> str:
-    """Return a page's URL, first submitting its form if it has one."""
+    """Return a console page's URL. If the page is reached through a form, submit that form first."""
     if page.form is None:
         return page.path
     sent = browser.post(page.path, page.form)

@@ -43,7 +43,10 @@ class PageData:
         self.caller = CallerFactory.create(tenants=[self.tenant])
 
     def grow(self, count: int) -> None:
-        """Add `count` records of each kind, and `count` events to the newest finished exports."""
+        """Add more test data to the console's list and detail pages.
+
+        Adds `count` partners and `count` sets of exports. The newest finished exports also get more events.
+        """
         for number in range(count):
             self._add_partner()
             self._add_exports(number)

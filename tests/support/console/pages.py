@@ -26,7 +26,7 @@ REPLACEMENT_ANSWERS = {
     "deduplicates": "yes",
     "deduplicates_source": "contract, section 4",
 }
-"""Replacement form data that indicates no risk of a duplicate."""
+"""Data for the form that replaces an export. The answers indicate no risk of a duplicate delivery."""
 
 
 def signed_in(user: Any) -> RoleClient:
@@ -118,7 +118,7 @@ def _parse_form(response: Any, form_id: str) -> _FormParser:
 
 
 def fields_of(response: Any, form_id: str = "action-form") -> dict[str, str]:
-    """Return the data that a page's form would submit unchanged."""
+    """Return the data that a page's form would submit if the user changed nothing."""
     values = _parse_form(response, form_id).values
     values.pop("csrfmiddlewaretoken", None)
     return values
@@ -160,5 +160,5 @@ def run_bulk_actions() -> None:
 
 
 def list_roles(*in_ci: str) -> list[Any]:
-    """Return every role as a pytest parameter. Roles other than `in_ci` run only in the soak suite."""
+    """Return every console role as a pytest parameter. Roles not listed in `in_ci` are marked as soak tests."""
     return [name if name in in_ci else pytest.param(name, marks=pytest.mark.soak) for name in GROUPS]

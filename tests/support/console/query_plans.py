@@ -40,7 +40,7 @@ GROWS_WITH_EXPORTS = frozenset(
 
 EXPLAINABLE = ("SELECT", "WITH", "INSERT", "UPDATE", "DELETE", "(")
 BLOCKING_NODES = frozenset({"Sort", "Aggregate", "Hash", "Materialize", "SetOp", "Unique", "WindowAgg"})
-"""Plan nodes that consume all their input, so that a LIMIT above them does not bound a scan."""
+"""The query plan nodes that read all of their input. A LIMIT above such a node does not shorten the scan below."""
 FULL_SCAN_SETTINGS = ("enable_seqscan", "enable_hashjoin", "enable_mergejoin")
 FULL_INDEXES = "SELECT indexrelid::regclass::text FROM pg_index WHERE indpred IS NULL"
 

@@ -25,7 +25,7 @@ def capture_statements(alias: str) -> Iterator[list[str]]:
 
 @contextmanager
 def capture_round_trips() -> Iterator[list[str]]:
-    """Collect the connection's role name each time psycopg waits for the server in this thread."""
+    """Record this thread's database round trips. Each entry is the name of the connection's database role."""
     roles: list[str] = []
     wait = psycopg.Connection.wait
     thread = threading.current_thread()

@@ -12,7 +12,7 @@ from tests.support.database.initial_states import Row, insert
 
 Step = str | tuple[Any, Any]
 Connect = Callable[[str], psycopg.Connection[Any]]
-"""Returns a connection that is authenticated as the given role."""
+"""The type of a function that returns a database connection for a given role."""
 OK = "ok"
 DENIED = "42501"
 INVALID_CREATION = "XJ001"
@@ -26,7 +26,7 @@ CHECK_VIOLATED = "23514"
 UNRELATED_ROLE = "unrelated_role"
 SUPERUSER = "postgres"
 NON_OWNER_ROLES = (*(role.value for role in Role if role is not Role.OWNER), UNRELATED_ROLE, SUPERUSER)
-"""Every application role except the owner, plus an unrelated role and the superuser."""
+"""The database roles to test: the application's non-owner roles, an unrelated role and the superuser."""
 _GUARDED_TABLES = sql.SQL("export_jobs, deliveries, export_attempt_events, cancellation_requests, outbox")
 
 
@@ -40,7 +40,7 @@ class Sandbox:
         self.connection.execute(sql.SQL("SET LOCAL ROLE {}").format(sql.Identifier(role)))
 
     def seed(self, *rows: Row) -> None:
-        """Insert jobs as the owner, and run their deferred checks before the role changes."""
+        """Insert export rows as the table owner, and check deferred constraints before the test switches roles."""
         self.set_role(Role.OWNER)
         for row in rows:
             insert(self.connection, row)
@@ -90,14 +90,14 @@ class Sandbox:
 
 
 def update_job(row: Row, changes: Mapping[str, Any]) -> tuple[Any, list[Any]]:
-    """Return the UPDATE of one job and its parameters."""
+    """Return the SQL and parameters of an UPDATE of one export."""
     assignments = sql.SQL(", ").join(sql.SQL("{} = %s").format(sql.Identifier(name)) for name in changes)
     statement = sql.SQL("UPDATE export_jobs SET {} WHERE id = %s").format(assignments)
     return statement, [*changes.values(), row["id"]]
 
 
 def insert_event(row: Row, kind: str) -> tuple[str, list[Any]]:
-    """Return the INSERT of an event for the job's current attempt, and its parameters."""
+    """Return the SQL and parameters that insert an event for the export's current attempt."""
     statement = (
         "INSERT INTO export_attempt_events (job_id, attempt_id, kind, recorded_at)"
         " VALUES (%s, %s, %s, clock_timestamp())"
@@ -115,6 +115,6 @@ def get_sqlstate(session: psycopg.Connection[Any], statement: Any) -> str:
 
 
 def insert_wake_up(row: Row) -> tuple[str, list[Any]]:
-    """Return the INSERT of a wake-up for the job, and its parameters."""
+    """Return the SQL and parameters that insert an outbox message for the export."""
     statement = "INSERT INTO outbox (message_id, kind, job_id, created_at) VALUES (%s, 'ExportReady', %s, now())"
     return statement, [uuid.uuid4(), row["id"]]

@@ -104,7 +104,7 @@ def insert(connection: psycopg.Connection[Any], row: Row) -> None:
 
 
 def past_events(row: Row) -> list[str]:
-    """Return the kinds of the events that a job in this state must have."""
+    """Return the kinds of event that must already exist for an export in the given state."""
     claimed = ["Claimed"] if row["attempt_id"] else []
     return claimed + (["DeliveryAuthorized"] if row.get("delivery_authorized_at") else [])
 
@@ -114,7 +114,7 @@ FAILED = {"failure_reason": FailureReason.NOT_DELIVERED}
 
 
 def row_before(source: Status, target: Status) -> Row:
-    """Return a job that meets the preconditions of the given transition."""
+    """Return an export row that meets the preconditions of the given status transition."""
     values: dict[str, Any] = {}
     if (source, target) == (Status.RUNNING, Status.QUEUED):
         values["lease_expires_at"] = ago() + EXPIRED
@@ -124,7 +124,7 @@ def row_before(source: Status, target: Status) -> Row:
 
 
 def changes_for(source: Status, target: Status) -> dict[str, Any]:
-    """Return the column changes of a valid update for the given transition."""
+    """Return the column values that an UPDATE must set to make the given status transition."""
     changes: dict[str, Any] = {"status": target}
     match source, target:
         case Status.QUEUED, Status.RUNNING:

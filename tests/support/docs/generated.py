@@ -28,7 +28,7 @@ def _format_table(header: Iterable[str], rows: Iterable[Iterable[str]]) -> str:
 
 
 def render_verdicts() -> str:
-    """Return the table of proof rules and their verdicts."""
+    """Return the documentation table of the rules that decide whether a file was delivered."""
     rows = [(row.name, row.verdict) for row in RULES] + [("anything else", UNPROVEN)]
     return _format_table(("Rule", "Verdict", "Reason"), ((name, each.conclusion, each.reason) for name, each in rows))
 
@@ -38,13 +38,13 @@ def _join_sorted(values: Iterable[object]) -> str:
 
 
 def render_transitions() -> str:
-    """Return the table of status transitions and the database roles that may perform them."""
+    """Return the documentation table of status transitions and the database roles that may perform them."""
     rows = ((str(before or "(new)"), str(after), _join_sorted(roles)) for (before, after), roles in TRANSITIONS.items())
     return _format_table(("From", "To", "Database roles"), rows)
 
 
 def render_role_defaults() -> str:
-    """Return the table of session defaults for each database role."""
+    """Return the documentation table of session defaults for each database role."""
     names = sorted({name for defaults in DEFAULTS.values() for name in defaults})
     rows = ((f"`{role}`", *(defaults.get(name, "") for name in names)) for role, defaults in DEFAULTS.items())
     return _format_table(("Role", *(f"`{name}`" for name in names)), rows)
@@ -61,7 +61,7 @@ def _read_field_docstrings(cls: type) -> dict[str, str]:
 
 
 def render_settings() -> str:
-    """Return the table of environment variables. Raise KeyError for a setting without a docstring."""
+    """Return the documentation table of environment variables. Raise KeyError for a setting without a docstring."""
     docstrings = _read_field_docstrings(Environment) | _read_field_docstrings(ExportSettings)
     rows = []
     for variable, name in VARIABLES.items():
@@ -72,7 +72,7 @@ def render_settings() -> str:
 
 
 def render_processes() -> str:
-    """Return the table of processes."""
+    """Return the documentation table that lists the application's processes."""
     rows = (
         (f"`{name}`", process.purpose, _join_sorted(f"`exports_{role}`" for role in process.roles))
         for name, process in PROCESSES.items()
@@ -81,7 +81,7 @@ def render_processes() -> str:
 
 
 def render_metrics() -> str:
-    """Return the table of per-process metrics."""
+    """Return the documentation table of per-process metrics."""
     rows = []
     for metric in vars(metrics).values():
         if isinstance(metric, MetricWrapperBase):
@@ -100,11 +100,11 @@ TABLES: dict[str, Callable[[], str]] = {
     "transitions": render_transitions,
     "role defaults": render_role_defaults,
 }
-"""The function that renders each table, by the name in its markers."""
+"""Maps the name of each generated documentation table to the function that renders it."""
 
 
 def update_tables(text: str) -> str:
-    """Return a page's text with its generated tables brought up to date."""
+    """Return the text of a documentation page after regenerating its tables."""
     for name, render in TABLES.items():
         if match := re.search(rf"<!-- begin {name} -->(.*?)<!-- end {name} -->", text, re.DOTALL):
             # Without the blank lines, MkDocs would treat the markers as part of the table.

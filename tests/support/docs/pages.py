@@ -16,7 +16,7 @@ def find_code_blocks(page: Path, language: str) -> list[str]:
 
 
 def get_example(page_name: str, text: str, language: str = "python") -> str:
-    """Return the only code block on a page that contains `text`."""
+    """Return the code block that contains `text` on a documentation page. Exactly one block must match."""
     (example,) = [body for body in find_code_blocks(DOCS / page_name, language) if text in body]
     return example
 
@@ -27,5 +27,5 @@ def find_inline_code(page: Path) -> list[str]:
 
 
 def find_commands(page: Path) -> set[str]:
-    """Return the management commands that a page mentions, each with its arguments."""
+    """Return the management commands that a documentation page mentions, with their arguments."""
     return {command.strip() for command in re.findall(r"manage\.py ([^`\n#)]+)", page.read_text())}

@@ -19,7 +19,10 @@ from tests.support.routing import RoleClient
 
 
 def unique_name(prefix: str) -> factory.LazyFunction:
-    """Declare a name with a random suffix. Unlike a sequence, the name is also unique across processes."""
+    """Return a factory declaration for a name with a random suffix.
+
+    Unlike `factory.Sequence`, the suffix keeps names unique across processes.
+    """
     return factory.LazyFunction(lambda: f"{prefix}-{secrets.token_hex(4)}")
 
 

@@ -50,7 +50,7 @@ class ContactFactory(DjangoModelFactory[Contact]):
 
 
 class ImportFactory(DjangoModelFactory[ContactImport]):
-    """An import that waits for confirmation. It has no file, so it cannot run."""
+    """Creates a contact import that is waiting for confirmation. The import has no file, so it cannot run."""
 
     class Meta:
         model = ContactImport
@@ -63,7 +63,7 @@ class ImportFactory(DjangoModelFactory[ContactImport]):
 
 
 class SyncFactory(DjangoModelFactory[DatabaseSync]):
-    """A sync whose server does not exist."""
+    """Creates a contact sync that points to a nonexistent database server."""
 
     class Meta:
         model = DatabaseSync

@@ -31,7 +31,7 @@ ENCRYPTION_TERMS = (
     if os.environ.get("EXPORT_TEST_ENCRYPTED")
     else {}
 )
-"""Set EXPORT_TEST_ENCRYPTED=1 to run the fault tests with encrypted files."""
+"""Contract terms that enable PGP encryption in the fault tests. Empty unless EXPORT_TEST_ENCRYPTED is set."""
 
 
 class DestinationFactory(DjangoModelFactory[Destination]):
@@ -114,7 +114,7 @@ def _store_password(destination: Destination, password: str | None) -> uuid.UUID
 
 
 class ScheduleFactory(DjangoModelFactory[Schedule]):
-    """Creates a yearly schedule that is due and still within its catch-up window."""
+    """Creates a yearly export schedule whose run is due and is not yet too late to start."""
 
     class Meta:
         model = Schedule

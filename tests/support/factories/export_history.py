@@ -32,7 +32,10 @@ CLAIMS: LiteralString = """
 
 
 def fill_jobs(owner: psycopg.Connection, *, finished: int, stale: int, expired: int) -> None:
-    """Insert completed, long-queued and lease-expired exports. The connection must have triggers disabled."""
+    """Insert completed exports, exports that have been queued for a long time, and exports with expired leases.
+
+    The connection must have triggers disabled.
+    """
     owner.execute("INSERT INTO tenants (id, slug, name, is_active) VALUES (%s, 'history', 'History', true)", [TENANT])
     owner.execute(
         "INSERT INTO destinations (id, tenant_id, name, is_enabled) VALUES (%s, %s, 'partner', true)",

@@ -13,7 +13,10 @@ from tests.support.routing import run_as
 
 
 class SubscriptionFactory(DjangoModelFactory[Subscription]):
-    """Creates a webhook for all of a tenant's future events. With `by_email=True`, subscribes a viewer instead."""
+    """Creates a webhook subscription to all of a tenant's future events.
+
+    With `by_email=True`, creates an email subscription for a user with the viewer role instead.
+    """
 
     class Meta:
         model = Subscription

@@ -29,7 +29,7 @@ FILE = ExportFile(Path("/nowhere"), rows=1, bytes=10, sha256=b"\1" * 32)
 
 @dataclass(frozen=True)
 class WriteContext:
-    """An export that is ready for a write, and the attempt that performs the write."""
+    """The test data for one of the worker's database writes: a prepared export and the attempt that writes to it."""
 
     recipient: Recipient
     job: ExportJob
@@ -46,7 +46,7 @@ class WriteContext:
 
 @dataclass(frozen=True)
 class AttemptWrite:
-    """One database write of a worker, and its expected results.
+    """A test case that describes one of the worker's database writes and the results to expect.
 
     Attributes:
         applied: The result if the statement committed.
@@ -69,7 +69,7 @@ class AttemptWrite:
     event: str | None
 
     def prepare(self, recipient: Recipient, using: str) -> WriteContext:
-        """Create an export that is ready for this write. The write will use the database alias `using`."""
+        """Create an export in the state that this database write requires. The write will use the alias `using`."""
         job = self.arrange(recipient)
         attempt_id = reload(job).attempt_id or uuid.uuid4()
         writes = bind_role(
@@ -78,7 +78,7 @@ class AttemptWrite:
         return WriteContext(recipient, job, writes)
 
     def retries(self) -> bool:
-        """Return whether the write retries automatically after a lost request."""
+        """Return whether the worker automatically retries this database write if the request is lost."""
         return bool(self.after_lost_request == self.applied)
 
 

@@ -56,7 +56,7 @@ def advance(scenario: Scenario, job_id: uuid.UUID) -> None:
 
 
 def retries_after_crash(scenario: Scenario) -> bool:
-    """Return whether the scenario's caller repeats its action after a crash."""
+    """Return whether the scenario simulates a client that retries its request after a crash."""
     return scenario.role in {"api", "acknowledger"}
 
 

@@ -42,7 +42,10 @@ def _imports_failpoint(tree: ast.Module) -> bool:
 
 
 def _names(argument: ast.expr, tree: ast.Module) -> Iterator[str]:
-    """Yield the failpoint names for a call argument, which is a literal or an f-string with one parameter."""
+    """Yield the failpoint names that an argument in the source code can evaluate to.
+
+    The argument must be a string literal or an f-string with one parameter.
+    """
     if isinstance(argument, ast.Constant):
         yield str(argument.value)
         return

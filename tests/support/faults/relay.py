@@ -41,15 +41,15 @@ class Link:
         self.client = client
         self.server = server
         self.muted = threading.Event()
-        """While set, traffic in both directions is discarded."""
+        """While this flag is set, the relay discards the connection's traffic in both directions."""
 
     def to_client(self, data: bytes) -> None:
-        """Send data to the client unless the link is muted."""
+        """Send data to the client, unless the relay is discarding this connection's traffic."""
         if not self.muted.is_set():
             self.client.sendall(data)
 
     def to_server(self, data: bytes) -> None:
-        """Send data to the server unless the link is muted."""
+        """Send data to the server, unless the relay is discarding this connection's traffic."""
         if not self.muted.is_set():
             self.server.sendall(data)
 
@@ -64,7 +64,7 @@ class Link:
 
 
 class Wire:
-    """Forwards traffic unchanged. Subclasses parse a protocol to inject faults."""
+    """The relay's default traffic handler, which forwards data unchanged. Subclasses inject faults."""
 
     def __init__(self, link: Link) -> None:
         self.link = link
@@ -164,7 +164,10 @@ class Relay:
 
 
 def _pump(source: socket.socket, handle: Callable[[bytes], None], other: socket.socket, link: Link) -> None:
-    """Forward data until the source closes, then propagate the close unless the link is muted."""
+    """Forward data from one socket to the other until the source closes.
+
+    The close is forwarded too, unless the relay is discarding this connection's traffic.
+    """
     with suppress(OSError):
         while data := source.recv(BUFFER_SIZE):
             handle(data)

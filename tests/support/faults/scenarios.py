@@ -41,7 +41,7 @@ DELIVERED = frozenset({Status.COMPLETED})
 
 @dataclass(frozen=True)
 class Scenario:
-    """An action to crash, with its setup and acceptable results.
+    """A crash test scenario: the action to interrupt, the data to set up and the acceptable results.
 
     Attributes:
         role: The database role of the process that performs the action.
@@ -62,7 +62,7 @@ class Scenario:
     max_attempts: int = 5
 
     def create_recipient(self, account: PartnerAccount) -> Recipient:
-        """Create a recipient with this scenario's contract terms."""
+        """Create a test destination on an SFTP server, using this crash scenario's contract terms."""
         return RecipientFactory.create(account=account, terms=self.contract or {})
 
     def get_settings(self) -> ExportSettings:
@@ -101,7 +101,10 @@ def _wake_and_stop(job_id: uuid.UUID, using: str) -> None:
 
 
 def _request_stop(job_id: uuid.UUID, using: str) -> None:
-    """Record a stop request on a separate connection, since a worker process has no alias for the API role."""
+    """Record a request to stop a running export.
+
+    A separate connection is needed, because a worker process has no database alias for the API role.
+    """
     job = ExportJob.objects.using(using).get(id=job_id)
     request = {"tenant_id": job.tenant_id, "job_id": job_id, "request_id": uuid.uuid4()}
     details = {
@@ -229,9 +232,9 @@ AFTER_AUTHORIZATION = (*(f"delivery.{name}" for name in DELIVERY_STEPS), *_befor
 STOPPED = frozenset({Status.STOPPED})
 FAILED = frozenset({Status.FAILED})
 DELIVERY_OUTCOMES = frozenset({Status.COMPLETED, Status.OUTCOME_UNKNOWN, Status.FAILED})
-"""The final statuses allowed after a crash.
+"""The final statuses that an export may have after a crash.
 
-Failed is included because a worker can die between delivery authorization and publishing.
+`Failed` is included because a worker can die between delivery authorization and publishing.
 """
 
 SCENARIOS = (
@@ -324,4 +327,4 @@ POINTS_WITHOUT_SCENARIO = frozenset(
         "bulk.item.after",
     )
 )
-"""Failpoints in console actions and notifications, which no scenario covers."""
+"""The failpoints that have no crash scenario. They belong to console actions and notifications."""

@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
 CANCEL_EVERY = 3
-"""Every third export is cancelled, regardless of its status."""
+"""The simulated web process requests the cancellation of every nth export, regardless of its status."""
 
 
 def run_web(ids: list[uuid.UUID], destination_ids: list[uuid.UUID]) -> None:
@@ -74,7 +74,7 @@ SENDER_PREFIXES = ("feed.", "notification.")
 
 @cache
 def list_failpoints(role: Callable[..., None]) -> list[str]:
-    """Return the failpoints that one of this module's process functions can reach."""
+    """Return the failpoints that a simulated web, worker or notification process can reach."""
     if role is run_worker:
         others = (*WEB_PREFIXES, *SENDER_PREFIXES, "dispatch.", "sweep.", "bulk.")
         return sorted(point for point in all_points() if not point.startswith(others))

@@ -51,13 +51,13 @@ def _no_op() -> None:
 
 @dataclass
 class InjectedFault:
-    """A fault that triggers once, on the nth matching statement."""
+    """A network fault that the proxy injects once, on the nth matching SQL statement."""
 
     matches: Callable[[str], bool]
     fault: Fault
     countdown: int = 1
     then: Callable[[], None] = _no_op
-    """Called when the fault triggers, before the client notices."""
+    """A callback that runs when the proxy injects the fault, before the database client notices."""
     triggered: threading.Event = field(default_factory=threading.Event)
     released: threading.Event = field(default_factory=threading.Event)
 
@@ -97,7 +97,7 @@ class WireProxy(Relay):
         self.statements: list[str] = []
         """Every statement that reached the server, in order, as text."""
         self.watch: Callable[[str], None] = self.statements.append
-        """Called with each statement that is forwarded to the server."""
+        """A callback that receives each SQL statement that the proxy forwards to PostgreSQL."""
 
     def inject(
         self,
@@ -126,7 +126,7 @@ class WireProxy(Relay):
         return sum(map(statement(name), list(self.statements)))
 
     def find(self, text: str) -> InjectedFault | None:
-        """Count a statement against the pending faults, and return the fault that is now due, if any."""
+        """Count an SQL statement toward each pending fault that matches it. Return the fault to inject now, if any."""
         with self._faults_lock:
             for injected in [each for each in self._faults if each.matches(text)]:
                 injected.countdown -= 1
@@ -163,7 +163,7 @@ class _PostgresWire(Wire):
                 self._request(message)
 
     def _startup(self) -> bool:
-        """Consume one startup message. Return False if the message is incomplete."""
+        """Consume one startup message of the PostgreSQL protocol. Return False if the message is incomplete."""
         if len(self._client_buffer) < 8:
             return False
         length, code = struct.unpack("!II", self._client_buffer[:8])

@@ -1,4 +1,4 @@
-"""Generate the valid and invalid actions for an initial state."""
+"""Generate the valid and invalid transactions that the interleaving tests run against an initial database state."""
 
 from collections.abc import Iterator
 from dataclasses import replace
@@ -24,7 +24,10 @@ _FOREIGN = "another tenant's "
 
 
 def actions_on(setup: Setup) -> list[Action]:
-    """Return all actions for an initial state, in a fixed order and with unique names."""
+    """Return all transactions to test against an initial database state.
+
+    Their order is fixed and their names unique.
+    """
     found = [action for history in setup.histories for action in _job_actions(setup, history)]
     names = [action.name for action in found]
     assert len(set(names)) == len(names), "two actions have one name"
@@ -114,7 +117,7 @@ def _attempt_actions(prefix: str, call: Call, evidence: int, *, is_edge: bool) -
 
 
 def _invalid_actions(call: Call) -> Iterator[Action]:
-    """Yield calls with invalid arguments, which the statements must refuse."""
+    """Yield test transactions whose arguments are invalid, so that the SQL statements must refuse them."""
     stopped = replace(call, to=Status.STOPPED)
     for program in ("finish_delivery", "resolve", "reconcile"):
         yield Action(f"{program} as Stopped", program, stopped, is_edge=True)
@@ -155,7 +158,7 @@ def _wrong_corrections(job: Job, call: Call) -> Iterator[Action]:
 
 
 def _sweeper_actions(setup: Setup, job: Job, call: Call) -> Iterator[Action]:
-    """Yield a sweep action if `job` is the export that the sweeper would select."""
+    """Yield a transaction that runs the `sweep` statement, provided that the sweeper would select `job`."""
     due = [each for each in setup.jobs.values() if each.woken is Woken.LONG_AGO] or [setup.subject.job]
     if job == due[0]:
         yield Action("sweep", "sweep", call)

@@ -19,18 +19,27 @@ from tests.support.interleavings.rules import APPLIED, MISSING, REFUSED, SEEN, T
 from tests.support.interleavings.sessions import Result, Session
 
 SWEEP_AFTER_SECONDS = 1800
-"""The sweep threshold. Exports in the initial states were woken either a minute or three hours ago."""
+"""The time after which the sweeper wakes a queued export again.
+
+Exports in the test data were last woken either a minute or three hours ago.
+"""
 
 
 LAST_TENANT = UUID(int=2**128 - 1)
-"""The highest UUID, which makes the dispatcher wrap around to the seeded wake-ups."""
+"""The highest possible tenant ID.
+
+A dispatcher that resumes after this ID wraps around to the first tenant, and so finds the test's outbox messages.
+"""
 WOKEN_BEFORE = "woken before the moment given"
-"""A placeholder that `compose` replaces with the time 30 seconds ago."""
+"""A placeholder for an SQL parameter. `compose()` replaces it with a timestamp 30 seconds in the past."""
 
 
 @cache
 def parameters(call: Call, index: int) -> dict[str, Any]:
-    """Return values for the parameters of all statements. `index` makes worker names unique per session."""
+    """Return a value for every parameter that the SQL statements use.
+
+    `index` gives each session its own worker name.
+    """
     return _identities(call) | _actors(call, index) | _values(call) | _texts(call) | _found(call)
 
 
@@ -128,7 +137,7 @@ UNIQUE_VIOLATION = "23505"
 
 @dataclass(frozen=True, slots=True)
 class StatementCall:
-    """A statement and its arguments. `text` is set only for reads that are not in the registry."""
+    """An SQL statement's name and arguments. `text` holds the SQL of a read query that has no registered name."""
 
     statement: str
     call: Call
@@ -147,7 +156,7 @@ ProgramFactory = Callable[["Call"], Program]
 
 
 def single(statement: str) -> ProgramFactory:
-    """Return a program that consists of a single statement."""
+    """Return a generator function for a transaction that runs a single SQL statement."""
 
     def program(call: Call) -> Program:
         yield StatementCall(statement, call)
@@ -177,7 +186,7 @@ _CHANGES = {
 
 
 def dispatch(call: Call) -> Program:
-    """Yield the statements that the dispatcher runs before and after publishing."""
+    """Yield the SQL statements that the dispatcher runs before and after it publishes a message to the broker."""
     taken = yield StatementCall("take_outbox", call)
     if (str(uid(call.message)),) in {row[:1] for row in taken.rows}:
         yield StatementCall("mark_published", call)
@@ -187,11 +196,11 @@ PROGRAMS: dict[str, tuple[Role, ProgramFactory, tuple[str, ...]]] = {
     "cancel": (Role.API, cancel, ("lock_for_cancellation", "cancel_queued", "request_stop", "record_cancellation")),
     "dispatch": (Role.DISPATCHER, dispatch, ("take_outbox", "mark_published")),
 }
-"""Maps each multi-statement transaction to its role, generator and possible statements."""
+"""Maps each multi-statement transaction to its database role, its generator function and its SQL statement names."""
 
 
 def statements_of(program: str) -> tuple[str, ...]:
-    """Return the names of the statements that a program can run."""
+    """Return the names of the SQL statements that the named transaction can run."""
     return PROGRAMS[program][2] if program in PROGRAMS else (program,)
 
 
@@ -242,7 +251,7 @@ _RESULT_CODES: dict[str, Callable[[Rows, Call], str]] = {
 
 
 _COMPOSED: dict[tuple[str, Call, int], str] = {}
-"""A cache of composed statements, which repeat across many schedules."""
+"""A cache of SQL statements with their parameters inlined. Many interleavings run the same statements."""
 
 
 def compose(session: Session, text: str, call: Call, index: int) -> str:
@@ -255,13 +264,16 @@ def compose(session: Session, text: str, call: Call, index: int) -> str:
 
 @dataclass(frozen=True, slots=True)
 class Action:
-    """A named transaction: a program and its arguments."""
+    """A named database transaction for an interleaving test, defined by the SQL to run and its arguments."""
 
     name: str
     program: str
     call: Call
     is_edge: bool = False
-    """Whether this is an edge case, such as a wrong tenant or a stale attempt. Edge cases are not run in pairs."""
+    """Whether this transaction tests an edge case, such as a wrong tenant or a stale attempt.
+
+    Edge cases are left out of the generated pairs of concurrent transactions.
+    """
 
     @property
     def role(self) -> Role:
@@ -270,17 +282,17 @@ class Action:
 
     @property
     def statements(self) -> tuple[str, ...]:
-        """The names of the statements that the action can run."""
+        """The names of the SQL statements that this transaction can run."""
         return statements_of(self.program)
 
     def begin(self) -> Program:
-        """Start the action's program and return its generator."""
+        """Return a new generator that yields this transaction's SQL statements."""
         return (PROGRAMS[self.program][1] if self.program in PROGRAMS else single(self.program))(self.call)
 
 
 @dataclass
 class Actor:
-    """A database session that runs one action within a schedule."""
+    """One participant in an interleaving test, which runs a transaction on its own database session."""
 
     name: str
     index: int
@@ -303,7 +315,7 @@ class Actor:
         return f"{self.name} {self.codes} {self.is_blocked} {self.ended}"
 
     def send(self) -> None:
-        """Send the next statement, preceded by BEGIN if it is the first."""
+        """Send the transaction's next SQL statement. The first statement is preceded by BEGIN."""
         assert self.step is not None
         text = self.step.text or self.texts.get(self.step.statement) or STATEMENTS[self.step.statement].text
         statement = compose(self.session, text, self.step.call, self.index)
@@ -311,7 +323,7 @@ class Actor:
         self.began = self.is_blocked = True
 
     def receive(self, result: Result) -> str:
-        """Process the running statement's response, advance the program, and return the result code."""
+        """Pass the database's response to the transaction's generator, and return the statement's result code."""
         assert self.step is not None
         self.is_blocked = False
         code = self.step.code(result)

@@ -20,7 +20,7 @@ STEP_TIMEOUT_SECONDS = 10.0
 """The time within which a statement must return or block."""
 
 MAX_TRIES = 30
-"""How often a schedule is retried when its short lease expires too early on a busy machine."""
+"""The maximum number of tries for one interleaving. On a busy machine, a short lease can expire too early."""
 
 MAX_REPLAYS = 3
 
@@ -32,17 +32,17 @@ ROLLBACK = "rollback"
 
 @dataclass(frozen=True)
 class Interleaving:
-    """A scenario: an initial state and the actions that run concurrently on it."""
+    """A concurrency test scenario, consisting of an initial database state and the transactions to run."""
 
     setup: Setup
     actions: tuple[Action, ...]
     texts: Mapping[str, str] = field(default_factory=dict)
-    """Replacement SQL by statement name, for mutants and negative controls."""
+    """SQL to run in place of the named statements. Tests use this to verify that broken SQL is detected."""
     role: Role | None = None
-    """The role for all sessions, or None to use each action's production role."""
+    """The database role for all sessions. If None, each transaction uses the role that it has in production."""
     with_rollbacks: bool = True
     expires: bool = False
-    """Whether short leases expire while a session is blocked on a lock."""
+    """Whether the scenario lets an export's lease expire while a session is waiting for a lock."""
 
     def __str__(self) -> str:
         return f"{self.setup.name}: {' x '.join(action.name for action in self.actions)}"
@@ -50,22 +50,22 @@ class Interleaving:
 
 @dataclass
 class ScheduleOutcome:
-    """The trace of one schedule, and its deviations from the model."""
+    """The result of one interleaving: the steps that ran, and any differences from the model's predictions."""
 
     scenario: Interleaving
     trace: list[str] = field(default_factory=list)
     choices: Choices = field(default_factory=list)
-    """The chosen option and the number of options at each step."""
+    """For each step of the run, the option that was chosen and the number of options that were available."""
     differences: list[str] = field(default_factory=list)
-    """The results, lock waits and rows that differ from the model."""
+    """The statement results, lock waits and rows for which the database differed from the model's prediction."""
     violations: list[str] = field(default_factory=list)
-    """The audit violations in the resulting rows."""
+    """The invariant violations that the audit found in the database after the run."""
     was_too_slow: bool = False
-    """Whether the lease expired before any session was blocked, which makes the run inconclusive."""
+    """Whether the test run is inconclusive because the lease expired before any session had to wait for a lock."""
 
     @property
     def is_as_expected(self) -> bool:
-        """Whether the schedule matched the model and violated no invariant."""
+        """Whether the database behaved as the model predicted and all invariants held."""
         return not self.differences and not self.violations
 
     def __str__(self) -> str:
@@ -73,11 +73,11 @@ class ScheduleOutcome:
 
 
 class WakeOrderError(Exception):
-    """PostgreSQL woke blocked sessions in a different order, so the schedule cannot be replayed."""
+    """An interleaving cannot be replayed, because PostgreSQL woke the blocked sessions in a different order."""
 
 
 class ScheduleRun:
-    """Runs one schedule against both the database and the model."""
+    """Runs concurrent transactions in one particular order, against both the database and the in-memory model."""
 
     def __init__(self, harness: Harness, scenario: Interleaving, choices: Choices, known: set[str]) -> None:
         self._bench = harness
@@ -95,7 +95,7 @@ class ScheduleRun:
         return Actor("ABCD"[index], index, action, session, scenario.texts)
 
     def play(self) -> ScheduleOutcome:
-        """Run the schedule and verify the resulting rows."""
+        """Run the concurrent transactions in the chosen order, and verify the resulting rows."""
         self._bench.load(self.outcome.scenario.setup)
         while any(not actor.ended for actor in self._actors):
             options = self._options()
@@ -159,7 +159,7 @@ class ScheduleRun:
         actor.ended = True
 
     def _wait_for_statements(self, *, until_response: bool = False) -> None:
-        """Wait until each running statement has returned or is blocked, and compare that with the model."""
+        """Wait until each running SQL statement has returned or is blocked, and check the model's prediction."""
         deadline = time.monotonic() + STEP_TIMEOUT_SECONDS
         while pending := [actor for actor in self._actors if actor.is_blocked]:
             assert time.monotonic() < deadline, f"{self.outcome}: no progress"
@@ -209,7 +209,7 @@ class ScheduleRun:
         self._advance(actor)
 
     def _advance(self, actor: Actor) -> None:
-        """Run the steps whose order cannot affect the result.
+        """Run the transaction steps that give the same result in any order.
 
         These steps are plain reads, and the end of a failed or empty transaction.
         """
@@ -237,7 +237,10 @@ class ScheduleRun:
 
 
 def expect_all(harness: Harness, scenario: Interleaving, kind: str) -> None:
-    """Assert that every schedule of a scenario matches the model. `kind` labels the counters in the test summary."""
+    """Assert that a scenario's transactions behave as the model predicts in every order.
+
+    `kind` labels the counters in the test summary.
+    """
     for outcome in explore(harness, scenario):
         harness.counters[f"{kind}: schedules"] += 1
         harness.counters[f"{kind}: schedules with a lock wait"] += any("waits" in step for step in outcome.trace)
@@ -246,7 +249,7 @@ def expect_all(harness: Harness, scenario: Interleaving, kind: str) -> None:
 
 
 def explore(harness: Harness, scenario: Interleaving) -> Iterator[ScheduleOutcome]:
-    """Run every distinct schedule of a scenario and yield the outcomes."""
+    """Run a scenario's concurrent transactions in every distinct order, and yield the outcome of each run."""
     choices: Choices = []
     known: set[str] = set()
     while True:
@@ -262,7 +265,10 @@ def explore(harness: Harness, scenario: Interleaving) -> Iterator[ScheduleOutcom
 
 
 def _play(harness: Harness, scenario: Interleaving, choices: Choices, known: set[str]) -> ScheduleOutcome | None:
-    """Run one schedule. Return None if the order in which sessions wake cannot be reproduced."""
+    """Run the concurrent transactions in one particular order.
+
+    Return None if PostgreSQL wakes the blocked sessions in an order that differs from the earlier run.
+    """
     other_orders = 0
     for _ in range(MAX_TRIES):
         tried = set(known)

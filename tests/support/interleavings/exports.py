@@ -1,6 +1,6 @@
 """An in-memory model of an export and its history.
 
-IDs are derived from names, so that every schedule starts from identical rows.
+IDs are derived from names, so that every test run starts from identical rows.
 """
 
 from dataclasses import dataclass, replace
@@ -14,21 +14,21 @@ from exports.states import EventKind, FailureReason, Status
 ORIGINAL = "original"
 REPLACEMENT = "replacement"
 SIBLING = "sibling"
-"""Another original at the same destination."""
+"""The name of a second, independent export to the same destination."""
 SUCCESSOR = "successor"
-"""The replacement that a schedule itself creates."""
+"""The name of a replacement export that is created during an interleaving test."""
 
 OURS = "ours"
 THEIRS = "theirs"
 MAX_ATTEMPTS = 2
-"""A low attempt limit, so that short histories can reach it."""
+"""The attempt limit in interleaving tests. It is low so that an export can reach it in a few steps."""
 
 ANNA = "user:anna"
 BERT = "user:bert"
-"""Anna reconciles the outcomes in the initial states. Bert is a second user."""
+"""Two test users. Reconciliations in the initial test data are attributed to `ANNA`."""
 
 ABOUT_TO_PUBLISH = '{"v":1,"kind":"about_to_publish"}'
-"""The evidence record of the intent to publish."""
+"""The JSON evidence that a worker records just before it publishes a file."""
 
 FREES_THE_SLOT = frozenset({Status.CANCELED, Status.REJECTED, Status.STOPPED, Status.FAILED})
 _NAMES = UUID("6f1d3d0c-3c50-4cf5-9d0e-0d8d5d0f4b11")
@@ -42,11 +42,11 @@ def uid(name: str) -> UUID:
 
 _CREATED = (SUCCESSOR, f"{SUCCESSOR} too", "new export", "other new export")
 NAMES = {str(uid(name)): name for name in (ORIGINAL, REPLACEMENT, SIBLING, *_CREATED)}
-"""The names of the exports that schedules use or create, by ID."""
+"""Maps the UUID of each export in the interleaving tests to a readable name."""
 
 
 def message_of(job_name: str, number: int) -> str:
-    """Return the name of one of a job's wake-ups."""
+    """Return the name that identifies one of an export's outbox messages in the model."""
     return f"{job_name} wake-up {number}"
 
 
@@ -66,11 +66,11 @@ class Lease(Enum):
 
 
 HOLD = "hold"
-"""The key of the hold in the model's rows."""
+"""The dictionary key under which the in-memory model stores its `Hold` value."""
 
 
 class Hold(Enum):
-    """The hold in an initial state.
+    """The kinds of hold that an interleaving test can start with. A hold is a recorded reason why exports wait.
 
     Each value is (cause, destination, tenant, export version), optionally followed by (ended, duration, export name).
     """
@@ -91,7 +91,7 @@ class Hold(Enum):
 
 
 class Woken(Enum):
-    """When a queued export was last woken."""
+    """The time of a queued export's last wake-up message. Each value is an SQL expression."""
 
     JUST_NOW = "clock_timestamp()"
     LATELY = "date_trunc('second', clock_timestamp()) - interval '1 minute'"
@@ -101,7 +101,7 @@ class Woken(Enum):
 
 @dataclass(frozen=True, slots=True)
 class Job:
-    """The columns of an export that the statements' guards depend on."""
+    """An in-memory export row, limited to the columns that appear in the SQL statements' conditions."""
 
     name: str = ORIGINAL
     status: Status = Status.QUEUED
@@ -122,17 +122,20 @@ class Job:
 
     @property
     def counted_attempts(self) -> int:
-        """The number of attempts that count toward the limit, which excludes attempts that released their lease."""
+        """The number of attempts that count toward the attempt limit.
+
+        An attempt that released its lease does not count.
+        """
         return self.claims - self.released - (self.lease is Lease.RELEASED)
 
     @property
     def is_exhausted(self) -> bool:
-        """Whether there are no attempts left."""
+        """Whether the export has used all of its attempts."""
         return self.claims >= 10 * MAX_ATTEMPTS or self.counted_attempts >= MAX_ATTEMPTS
 
     @property
     def blocks_replacement(self) -> bool:
-        """Whether this export is an active replacement. An original can have only one at a time."""
+        """Whether this export is an active replacement. An export can have only one active replacement."""
         free = self.status in FREES_THE_SLOT and self.reason is not FailureReason.ORIGINAL_DELIVERED
         return self.original is not None and not free
 
@@ -150,7 +153,7 @@ class Event:
 
 @dataclass(frozen=True, slots=True)
 class History:
-    """An immutable export with its events. Each method returns a copy with one more step applied."""
+    """An immutable model of an export and its events. Each transition method returns an updated copy."""
 
     job: Job = Job()
     events: tuple[Event, ...] = ()
@@ -166,16 +169,16 @@ class History:
         return self._with(Event(self.job.attempt, kind, ANNA, detail), **changes)
 
     def changed(self, **changes: object) -> Self:
-        """Return a copy with changed job columns and no new event."""
+        """Return a copy of this export history with the given columns changed. No event is added."""
         return replace(self, job=replace(self.job, **changes))  # type: ignore[arg-type]
 
     def edited(self) -> Self:
-        """Return a copy in which the export was moved to another destination."""
+        """Return a copy of this export history in which the export was moved to another destination."""
         changed = self.changed(version=self.job.version + 1, destination="second")
         return replace(changed, edits=self.edits + 1)
 
     def claimed(self) -> Self:
-        """Return a copy in which a new attempt has claimed the export."""
+        """Return a copy of this export history in which a new attempt has claimed the export."""
         attempt = f"{self.job.name}.{self.job.claims + 1}"
         event = Event(attempt, EventKind.CLAIMED, version=self.job.version)
         return self._with(
@@ -183,67 +186,67 @@ class History:
         )
 
     def expired(self) -> Self:
-        """Return a copy in which the lease has expired."""
+        """Return a copy of this export history in which the lease has expired."""
         return self.changed(lease=Lease.EXPIRED)
 
     def requeued(self, *, released: bool = False) -> Self:
-        """Return a copy in which recovery has requeued the export."""
+        """Return a copy of this export history in which recovery has requeued the export."""
         detail = "returned" if released else None
         done = self._ends(EventKind.REQUEUED_BY_RECOVERY, detail, released=self.job.released + released)
         return done.changed(status=Status.QUEUED, attempt=None, lease=Lease.NONE)
 
     def stop_requested(self) -> Self:
-        """Return a copy in which the running export has a stop request."""
+        """Return a copy of this export history in which the running export has a stop request."""
         return replace(self.changed(stop=True), requests=(*self.requests, ("StopRequested", "Running")))
 
     def canceled(self) -> Self:
-        """Return a copy in which the queued export was canceled."""
+        """Return a copy of this export history in which the queued export was canceled."""
         canceled = self.changed(status=Status.CANCELED)
         return replace(canceled, requests=(*self.requests, ("CanceledWhileQueued", "Queued")))
 
     def rejected(self) -> Self:
-        """Return a copy in which the policy rejected the export."""
+        """Return a copy of this export history in which the policy rejected the export."""
         return self.changed(status=Status.REJECTED)
 
     def authorized(self) -> Self:
-        """Return a copy in which delivery was authorized and one evidence record exists."""
+        """Return a copy of this export history in which delivery was authorized and one evidence record exists."""
         return self._ends(EventKind.DELIVERY_AUTHORIZED, status=Status.DELIVERING, authorized=True).observed("worker-0")
 
     def failed(self, reason: FailureReason) -> Self:
-        """Return a copy in which the attempt failed before delivery authorization."""
+        """Return a copy of this export history in which the attempt failed before delivery authorization."""
         return self._ends(EventKind.FAILED, status=Status.FAILED, reason=reason, lease=Lease.NONE)
 
     def stopped(self) -> Self:
-        """Return a copy in which the worker stopped the export on request."""
+        """Return a copy of this export history in which the worker stopped the export on request."""
         return self._ends(EventKind.STOPPED, status=Status.STOPPED, lease=Lease.NONE)
 
     def exhausted(self) -> Self:
-        """Return a copy in which the export failed because it had no attempts left."""
+        """Return a copy of this export history in which the export failed because it had no attempts left."""
         reason = FailureReason.ATTEMPTS_EXHAUSTED
         return self._ends(EventKind.ATTEMPTS_EXHAUSTED, status=Status.FAILED, reason=reason, lease=Lease.NONE)
 
     def finished(self, to: Status, reason: FailureReason | None = None) -> Self:
-        """Return a copy in which the worker recorded the delivery's outcome."""
+        """Return a copy of this export history in which the worker recorded the delivery's outcome."""
         return self._ends(EventKind.FINISHED, f"{to}: seen", status=to, reason=reason, lease=Lease.NONE)
 
     def resolved(self, to: Status) -> Self:
-        """Return a copy in which recovery recorded the delivery's outcome."""
+        """Return a copy of this export history in which recovery recorded the delivery's outcome."""
         return self._ends(EventKind.RESOLVED_BY_RECOVERY, f"{to}: seen", status=to, lease=Lease.NONE)
 
     def reconciled(self, to: Status, reason: FailureReason | None = None) -> Self:
-        """Return a copy in which the user ANNA reconciled the unknown outcome."""
+        """Return a copy of this export history in which the user `ANNA` reconciled the unknown outcome."""
         return self._ends(EventKind.RECONCILED, f"{to}: seen", status=to, reason=reason, reconciled_by=ANNA)
 
     def corrected(self, to: Status, reason: FailureReason | None = None) -> Self:
-        """Return a copy in which the user ANNA corrected the outcome."""
+        """Return a copy of this export history in which the user `ANNA` corrected the outcome."""
         detail = f"{self.job.status} to {to}: seen"
         return self._ends(EventKind.CORRECTED, detail, status=to, reason=reason, corrected=True)
 
     def about_to_publish(self) -> Self:
-        """Return a copy in which the attempt recorded its intent to publish."""
+        """Return a copy of this export history in which the attempt recorded its intent to publish."""
         return self.observed("worker-0", ABOUT_TO_PUBLISH)
 
     def observed(self, by: str, detail: str = "seen") -> Self:
-        """Return a copy with one more evidence record for the current attempt."""
+        """Return a copy of this export history with one more evidence record for the current attempt."""
         assert self.job.attempt is not None
         return self._with(Event(self.job.attempt, EventKind.DELIVERY_EVIDENCE, by, detail))

@@ -12,7 +12,7 @@ from tests.support.plugins.summary import SUMMARY_COUNTS
 
 @pytest.fixture(scope="module")
 def harness(request: pytest.FixtureRequest, django_db_blocker: DjangoDbBlocker) -> Iterator[Harness]:
-    """Provide the connections that run schedules, and add their counters to the test summary afterwards."""
+    """Provide the database sessions for interleaving tests. Afterwards, add the run counts to the test summary."""
     request.getfixturevalue("django_db_setup")
     with django_db_blocker.unblock(), closing(Harness()) as harness:
         harness.prepare()

@@ -18,7 +18,7 @@ from tests.support.interleavings.setups import Setup
 
 Facts = dict[str, Any]
 _VACUUM_EVERY = 1500
-"""The number of schedules between two VACUUM runs."""
+"""The number of interleavings to test between two VACUUM runs."""
 _EXPIRES_AT = (
     "SELECT max(lease_expires_at) FROM export_jobs WHERE lease_expires_at < clock_timestamp() + interval '1 minute'"
 )
@@ -69,12 +69,12 @@ class Harness:
         self._schedule_count = 0
         self._audited: set[Hashable] = set()
         self._loaded: Setup | None = None
-        """The most recently loaded setup, provided that its bystander exports are unchanged."""
+        """The most recently loaded initial state, or None if the next run must reload all test data."""
         self._bystanders: Any = None
         self._expires_at = ""
 
     def prepare(self) -> None:
-        """Create the tenants, destinations and prepared queries that all schedules share."""
+        """Create the tenants, destinations and prepared queries that all interleaving tests share."""
         self.owner.execute(SCHEMA + _PREPARE)
 
     def _connect(self, role: Role) -> Session:
@@ -82,7 +82,7 @@ class Harness:
         return Session({name: parameters[name] for name in ("host", "port", "dbname", "user", "password")})
 
     def session(self, index: int, role: Role) -> Session:
-        """Return the cached session for an actor index and a role."""
+        """Return the cached database session for one of the concurrent transactions, under the given database role."""
         if (index, role) not in self._sessions:
             self._sessions[index, role] = self._connect(role)
         return self._sessions[index, role]
@@ -127,9 +127,9 @@ class Harness:
         return result
 
     def inspect(self, ending: Hashable) -> tuple[dict[str, Facts], list[str]]:
-        """Return the state of each export by name, and any audit violations.
+        """Return each export's database state, keyed by export name, and any invariant violations.
 
-        The audit runs once per distinct `ending`, because schedules with the same ending leave the same rows.
+        The audit is skipped if it has already passed for the same `ending`, because such runs leave identical rows.
         """
         self._schedule_count += 1
         if self._schedule_count % _VACUUM_EVERY == 0:
@@ -154,7 +154,10 @@ class Harness:
 
     @staticmethod
     def facts(rows: Mapping[str, Any]) -> dict[str, Facts]:
-        """Convert the model's exports to the format read from the database, omitting leases about to expire."""
+        """Convert the modeled exports to dictionaries that can be compared with the database rows.
+
+        A lease that is about to expire is left out of the comparison.
+        """
         jobs = [row for row in rows.values() if isinstance(row, Job)]
         return {
             job.name: {
@@ -177,7 +180,7 @@ class Harness:
         }
 
     def reset(self) -> None:
-        """Close all actor sessions, and force a full reload before the next schedule."""
+        """Close the sessions of the concurrent transactions, and make the next run reload all test data."""
         self._loaded = None
         for session in self._sessions.values():
             session.close()

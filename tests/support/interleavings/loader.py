@@ -1,7 +1,8 @@
-"""Generate the SQL that loads an initial state.
+"""Generate the SQL that loads the initial database state of an interleaving test.
 
-Each state includes two bystander exports that no action targets: one in the same state as the subject, and one with an
-unknown outcome. A statement that lacks its ID condition changes a bystander, which fails the schedule.
+Each state includes two bystander exports, which no transaction should change. One has the same state as the export
+under test, and the other has an unknown outcome. A statement that fails to filter by ID changes a bystander, and so
+fails the test.
 """
 
 from collections.abc import Iterable
@@ -26,7 +27,7 @@ _OWNER_OF = {
     "export_jobs": "id",
     "deliveries": "original_job_id",
 }
-"""The tables that schedules write to, each with the column that references the export."""
+"""Maps each table that the interleaving tests write to the name of its export ID column."""
 
 SCHEMA = f"""
 CREATE SCHEMA interleavings;
@@ -38,7 +39,7 @@ INSERT INTO destinations (id, tenant_id, name, is_enabled) VALUES {
     )
 };
 """
-"""Creates the shared tenants and destinations, and a schema for the loader functions."""
+"""SQL that creates the shared test tenants and destinations, and a schema for the data-loading functions."""
 
 CLEAR = "".join(f"DELETE FROM {table};" for table in ("holds", *_OWNER_OF))
 UNDO = f"""
@@ -59,14 +60,15 @@ def key_of(name: str) -> str:
 
 
 def request_of(job: Job, outcome: str) -> str:
-    """Return the name of a cancellation request in an initial state."""
+    """Return the name that identifies a cancellation request in the initial test data."""
     return f"{job.name} {outcome}"
 
 
 def script(setup: Setup, function: str) -> str:
-    """Return the CREATE FUNCTION statement for a function that resets the database to `setup`.
+    """Return SQL that creates a database function for loading the initial state `setup`.
 
-    A function is used so that the server caches its plans. It reloads the bystanders only if its argument is true.
+    Using a function lets PostgreSQL cache the query plans. The function reloads the unrelated (bystander) exports only
+    if its `full_reload` argument is true.
     """
     bystanders = "".join(_inserts(_bystanders(setup)))
     relatives = "".join(_inserts(list(setup.histories)))
@@ -197,7 +199,10 @@ def _text(value: str | None) -> str:
 
 
 def _moment(job: Job, number: int, kind: str) -> str:
-    """Return an event's timestamp as SQL. Originals come first, then their corrections, then replacements."""
+    """Return an SQL expression for the timestamp of an event in the test data.
+
+    The events of original exports are the oldest, followed by corrections and then by the events of replacements.
+    """
     hours = {"Corrected": 36}.get(kind, 72) if job.original is None else 24
     return f"date_trunc('day', clock_timestamp()) - interval '{hours} hours' + interval '{number} seconds'"
 

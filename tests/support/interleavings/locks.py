@@ -47,7 +47,7 @@ class Transactions:
         return f"{self.committed} {self.open}"
 
     def start(self, name: str, step: StatementCall) -> None:
-        """Record the snapshot and the required locks of a statement that is starting."""
+        """Record which rows a starting SQL statement can see and which locks the statement needs."""
         mine = self.open[name]
         mine.snapshot = self.committed
         mine.required_locks = MODELS[step.statement].required_locks(self._view(name), step.call)
@@ -72,7 +72,7 @@ class Transactions:
         return set()
 
     def complete(self, name: str, step: StatementCall) -> str:
-        """Apply an unblocked statement to the model and return its expected result code."""
+        """Apply an SQL statement to the model once it has all its locks, and return the expected result code."""
         mine = self.open[name]
         view = self._view(name)
         code, changes = MODELS[step.statement].apply(view, step.call)
@@ -92,7 +92,7 @@ class Transactions:
             self.committed = self.committed | changes
 
     def expire(self) -> None:
-        """Mark the short leases as expired."""
+        """Mark the model's short-lived export leases as expired."""
         expiring = {
             name: replace(row, lease=Lease.EXPIRED)
             for name, row in self.committed.items()

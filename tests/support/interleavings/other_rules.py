@@ -1,4 +1,4 @@
-"""Models of the statements that do not fit the single-row `Rule`."""
+"""Models of the SQL statements that are too complex for `Rule`, which describes an update of a single row."""
 
 from collections.abc import Callable
 from dataclasses import dataclass, replace
@@ -25,17 +25,20 @@ from tests.support.interleavings.rules import (
 
 
 def slot_of(original: str | None) -> str:
-    """Return the lock name of an original's entry in uq_export_jobs_one_replacement."""
+    """Return the model's lock name for an original export's entry in the index `uq_export_jobs_one_replacement`."""
     return f"the slot of {original}"
 
 
 class Correct(Rule):
-    """Models correct.sql, including the unique indexes on corrections and on active replacements."""
+    """Predicts the locks and result of correct.sql.
+
+    The model includes the unique indexes on corrections and on active replacements.
+    """
 
     def required_locks(self, view: View, call: Call) -> list[Lock]:
-        """Lock the job.
+        """Return the locks that a correction needs, starting with the export's row.
 
-        If a replacement is corrected to Completed, also lock its entry in the unique index on replacements.
+        Correcting a replacement to `Completed` also locks an entry in the unique index on replacements.
         """
         job = view.job(call.target)
         locks = super().required_locks(view, call)
@@ -45,24 +48,27 @@ class Correct(Rule):
         )
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
-        """Apply the correction. A second correction is a unique violation."""
+        """Apply a correction to the modeled export, or report a unique violation if it was already corrected."""
         code, changes = super().apply(view, call)
         return (TAKEN, {}) if code == APPLIED and view.job(call.target).corrected else (code, changes)
 
 
 @dataclass(frozen=True)
 class Claim:
-    """Models claim.sql with a concurrency limit of one."""
+    """Predicts the locks and result of claim.sql for a destination that allows one running export at a time."""
 
     role: Role = Role.WORKER
 
     def required_locks(self, view: View, call: Call) -> list[Lock]:
-        """Take the destination's advisory lock, then lock the job unless the destination is full."""
+        """Return the locks that a claim needs: the destination's advisory lock, then the export's row lock.
+
+        The row lock may be skipped if the destination has reached its concurrency limit.
+        """
         row = [replace(lock, is_certain=not _is_full(view, call)) for lock in RULES["claim"].required_locks(view, call)]
         return [Lock(f"gate of {call.destination}", Mode.CHANGE), *row]
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
-        """Return Claimed, Lost or Full, with the changed rows."""
+        """Return the predicted result of the claim (`Claimed`, `Lost` or `Full`) and the changed rows."""
         if _is_full(view, call):
             return "Full", {}
         code, changes = RULES["claim"].apply(view, call)
@@ -77,17 +83,17 @@ def _is_full(view: View, call: Call) -> bool:
 
 @dataclass(frozen=True)
 class Authorize:
-    """Models authorize_delivery.sql."""
+    """Predicts the locks and result of the statement in authorize_delivery.sql."""
 
     role: Role = Role.WORKER
 
     def required_locks(self, view: View, call: Call) -> list[Lock]:
-        """Lock the job, then its original if the job is a replacement."""
+        """Return a lock on the export. For a replacement, also return a lock on the original export."""
         original = view.job(call.target).original
         return [Lock(call.target, Mode.CHANGE), *([Lock(original, Mode.SHARE)] if original else [])]
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
-        """Return the authorization result, with the changed rows."""
+        """Return the predicted result of the delivery authorization, and the changed rows."""
         job = view.job(call.target)
         result = self._evaluate(job, view, call)
         authorized = replace(job, status=Status.DELIVERING, authorized=True)
@@ -107,16 +113,16 @@ class Authorize:
 
 @dataclass(frozen=True)
 class AppendEvidence:
-    """Models append_evidence.sql, which does not require ownership of the job."""
+    """Predicts the locks and result of append_evidence.sql. The attempt does not need to own the export."""
 
     role: Role = Role.WORKER
 
     def required_locks(self, view: View, call: Call) -> list[Lock]:
-        """Take the foreign key's lock on the job."""
+        """Return the lock that the foreign key check takes on the export's row."""
         return [Lock(call.target, Mode.KEY_SHARE)] if self._is_known(view, call) else []
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
-        """Add an evidence record if the attempt belongs to the job."""
+        """Add an evidence record to the model if the attempt belongs to the export."""
         return (APPLIED, evidence_by(call)) if self._is_known(view, call) else (REFUSED, {})
 
     def _is_known(self, view: View, call: Call) -> bool:
@@ -126,16 +132,19 @@ class AppendEvidence:
 
 @dataclass(frozen=True)
 class RecordPublishing:
-    """Models record_publishing.sql."""
+    """Predicts the locks and result of the statement in record_publishing.sql."""
 
     role: Role = Role.WORKER
 
     def required_locks(self, _: View, call: Call) -> list[Lock]:
-        """Lock the job in any status."""
+        """Return a lock on the export's row, regardless of the export's status."""
         return [Lock(call.target, Mode.CHANGE)]
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
-        """Record the intent to publish if the attempt owns the job and the deadline has not passed."""
+        """Record in the model that an attempt is about to publish its file.
+
+        The attempt must still own the export, and the publishing deadline must not have passed.
+        """
         job = view.job(call.target)
         if job.attempt != call.attempt or job.status is not Status.DELIVERING:
             return PublishingRecord.NOT_OWNER.value, {}
@@ -145,22 +154,22 @@ class RecordPublishing:
 
 
 def evidence_by(call: Call) -> Change:
-    """Return the model row for the evidence that a call appends."""
+    """Return the model row for the evidence record that an SQL statement inserts."""
     return {f"evidence of {call.attempt}: {call.evidence}": True}
 
 
 @dataclass(frozen=True)
 class LockForCancellation:
-    """Models lock_for_cancellation.sql."""
+    """Predicts the locks and result of the statement in lock_for_cancellation.sql."""
 
     role: Role = Role.API
 
     def required_locks(self, _: View, call: Call) -> list[Lock]:
-        """Lock the job if it belongs to the caller's tenant."""
+        """Return a lock on the export's row if the export belongs to the caller's tenant."""
         return [Lock(call.target, Mode.CHANGE)] if call.tenant == OURS else []
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
-        """Return the job's status and keep the job locked."""
+        """Return the modeled export's status, and keep its row locked."""
         job = view.job(call.target)
         if call.tenant != OURS:
             return MISSING, {}
@@ -169,12 +178,12 @@ class LockForCancellation:
 
 @dataclass(frozen=True)
 class RecordCancellation:
-    """Models record_cancellation.sql."""
+    """Predicts the locks and result of the statement in record_cancellation.sql."""
 
     role: Role = Role.API
 
     def required_locks(self, _: View, call: Call) -> list[Lock]:
-        """Lock the unique index entry of the request ID."""
+        """Return a lock on the unique index entry for the cancellation request's ID."""
         return [Lock(f"request {call.request}", Mode.INSERT)]
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
@@ -185,12 +194,12 @@ class RecordCancellation:
 
 @dataclass(frozen=True)
 class CreateExport:
-    """Models create_export.sql."""
+    """Predicts the locks and result of the statement in create_export.sql."""
 
     role: Role = Role.API
 
     def required_locks(self, _: View, call: Call) -> list[Lock]:
-        """Lock the unique index entries of the export ID and the delivery key."""
+        """Return locks on the unique index entries for the export ID and the delivery key."""
         return [Lock(f"id {call.new}", Mode.INSERT), Lock(f"key {call.key}", Mode.INSERT)]
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
@@ -201,18 +210,21 @@ class CreateExport:
 
 @dataclass(frozen=True)
 class CreateReplacement:
-    """Models create_replacement.sql."""
+    """Predicts the locks and result of the statement in create_replacement.sql."""
 
     role: Role = Role.API
 
     def required_locks(self, view: View, call: Call) -> list[Lock]:
-        """Lock a replaceable original, then its entry in the replacement index."""
+        """Return locks on the original export and on its entry in the unique index on replacements.
+
+        Return an empty list if the export cannot be replaced.
+        """
         if not self._may_be_replaced(view, call):
             return []
         return [Lock(call.target, Mode.CHANGE), Lock(slot_of(call.target), Mode.INSERT)]
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
-        """Insert a replacement, unless the original is not replaceable or already has one."""
+        """Add a replacement export to the model if the original export is replaceable and has no active replacement."""
         if not self._may_be_replaced(view, call):
             return REFUSED, {}
         if slot_holder(view, call.target) is not None:
@@ -242,16 +254,16 @@ _INAPPLICABLE_HOLDS = frozenset(
 
 @dataclass(frozen=True)
 class Sweep:
-    """Models sweep.sql."""
+    """Predicts the locks and result of the statement in sweep.sql."""
 
     role: Role = Role.WORKER
 
     def required_locks(self, _: View, __: Call) -> list[Lock]:
-        """Return no locks, because the statement never blocks."""
+        """Return an empty list, because this SQL statement never waits for a lock."""
         return []
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
-        """Wake the export if it is overdue, has no hold and is not locked."""
+        """Wake the modeled export if it has been queued for too long. Skip an export that is on hold or locked."""
         job = view.job(call.target)
         due = job.status is Status.QUEUED and job.woken is Woken.LONG_AGO and view.rows[HOLD] in _INAPPLICABLE_HOLDS
         if not due or job.name in view.held:
@@ -261,16 +273,19 @@ class Sweep:
 
 @dataclass(frozen=True)
 class WakeWaiting:
-    """Models wake_waiting.sql."""
+    """Predicts the locks and result of the statement in wake_waiting.sql."""
 
     role: Role = Role.WORKER
 
     def required_locks(self, _: View, __: Call) -> list[Lock]:
-        """Return no locks, because the statement never blocks."""
+        """Return an empty list, because this SQL statement never waits for a lock."""
         return []
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
-        """Wake the export if it is queued, has no hold other than Full, and is not locked."""
+        """Wake the modeled export if it is queued and unlocked.
+
+        Any applicable hold except `Full` prevents the wake-up.
+        """
         job = view.job(call.target)
         waits = job.status is Status.QUEUED and job.woken is not Woken.JUST_NOW and job.destination == call.destination
         free = view.rows[HOLD] in _INAPPLICABLE_HOLDS | {Hold.FULL}
@@ -281,63 +296,63 @@ class WakeWaiting:
 
 @dataclass(frozen=True)
 class OpenHold:
-    """Models open_hold.sql."""
+    """Predicts the locks and result of the statement in open_hold.sql."""
 
     role: Role = Role.WORKER
 
     def required_locks(self, _: View, call: Call) -> list[Lock]:
-        """Lock the unique index entry of the destination's hold."""
+        """Return a lock on the unique index entry for the destination's hold."""
         return [Lock(f"hold of {call.destination}", Mode.INSERT)]
 
     def apply(self, _: View, call: Call) -> tuple[str, Change]:
-        """Open or extend the hold."""
+        """Record in the model that the destination is on hold."""
         return APPLIED, {f"hold of {call.destination}": True}
 
 
 @dataclass(frozen=True)
 class TakeOutbox:
-    """Models take_outbox.sql."""
+    """Predicts the locks and result of the statement in take_outbox.sql."""
 
     role: Role = Role.DISPATCHER
 
     def required_locks(self, _: View, __: Call) -> list[Lock]:
-        """Return no locks, because the statement never blocks."""
+        """Return an empty list, because this SQL statement never waits for a lock."""
         return []
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
-        """Lock the wake-up, unless it is published or already locked."""
+        """Lock the modeled outbox message, unless the message is already published or locked."""
         free = not view.rows[call.message] and call.message not in view.held
         return (APPLIED, {call.message: False}) if free else (REFUSED, {})
 
 
 @dataclass(frozen=True)
 class MarkPublished:
-    """Models mark_published.sql."""
+    """Predicts the locks and result of the statement in mark_published.sql."""
 
     role: Role = Role.DISPATCHER
 
     def required_locks(self, _: View, call: Call) -> list[Lock]:
-        """Return the lock on the wake-up, which the transaction already holds."""
+        """Return the lock on the outbox message. The dispatcher's transaction already holds this lock."""
         return [Lock(call.message, Mode.CHANGE)]
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
-        """Mark the wake-up as published, unless it already is."""
+        """Mark the modeled outbox message as published if it is still unpublished."""
         return (REFUSED, {}) if view.rows[call.message] else (APPLIED, {call.message: True})
 
 
 @dataclass(frozen=True)
 class Read:
-    """Models a plain read within a transaction."""
+    """Predicts the result of a read-only query within a transaction."""
 
     finds: Callable[[View, Call], bool]
     role: Role = Role.WORKER
 
     def required_locks(self, _: View, __: Call) -> list[Lock]:
-        """Return no locks, because the statement never blocks."""
+        """Return an empty list, because this SQL statement never waits for a lock."""
         return []
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
-        """Return whether the read finds a row."""
+        """Return the predicted result of the query: `SEEN` if it finds a row, otherwise `MISSING`."""
         return (SEEN if self.finds(view, call) else MISSING), {}
 
 
@@ -346,7 +361,7 @@ def _request_exists(view: View, call: Call) -> bool:
 
 
 READS: dict[str, StatementModel] = {"look up the request": Read(_request_exists)}
-"""The models of plain reads, which are not in the statement registry."""
+"""Models of the read-only queries that the interleaving tests run in addition to the registered SQL statements."""
 
 _corrections = RULES["correct"]
 MODELS: dict[str, StatementModel] = {
@@ -367,4 +382,4 @@ MODELS: dict[str, StatementModel] = {
     "mark_published": MarkPublished(),
     **READS,
 }
-"""The model of every registered statement and plain read, by name."""
+"""Maps the name of each SQL statement or read query to the Python model that predicts its behaviour."""

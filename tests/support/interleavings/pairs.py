@@ -1,4 +1,4 @@
-"""Generate all pairs of conflicting actions from the model."""
+"""Generate a concurrency test scenario for each pair of transactions that can conflict."""
 
 from collections.abc import Callable, Hashable, Iterator, Mapping
 from dataclasses import replace
@@ -22,13 +22,13 @@ _OTHER_RESOURCES: dict[str, Callable[[Call], set[str]]] = {
     "create_export": lambda call: {f"id {call.new}", f"key {call.key}"},
     **dict.fromkeys(READS, lambda _: set()),
 }
-"""The resources used by statements that do not target an existing export."""
+"""For each SQL statement that targets no existing export, a function that names the rows and keys it may lock."""
 _DECIDES = {"cancel": ("cancel_queued", "request_stop")}
-"""The statements of a program that change an export."""
+"""Maps a multi-statement transaction to those of its SQL statements that change an export."""
 _NON_BLOCKING = "append_evidence"
-"""This program never blocks another, so its pairs are explored without rollbacks."""
+"""The name of a transaction that never blocks other transactions. Its scenarios therefore omit rollbacks."""
 _MAY_BE_REPEATED = frozenset({"cancel", "create_export"})
-"""Programs that a client repeats with the same ID after a lost response."""
+"""The transactions that a client retries with the same ID after a lost response."""
 
 
 @cache
@@ -44,7 +44,7 @@ def all_pairs() -> list[Interleaving]:
 
 
 def _find_conflicts(setup: Setup, rows: Rows) -> Iterator[tuple[Action, Action]]:
-    """Yield the pairs in which one action's change blocks, affects or enables the other action."""
+    """Yield the pairs of transactions in which one transaction blocks, affects or enables the other."""
     actions = [action for action in actions_on(setup) if not action.is_edge]
     after = {action.name: _apply(rows, action) for action in actions}
     touched = {action.name: _touches(setup.jobs, action) for action in actions}
@@ -91,7 +91,7 @@ def _waits(rows: Rows, action: Action) -> bool:
 
 
 def _apply(rows: Rows, action: Action) -> Rows:
-    """Return the model's rows after an action."""
+    """Return the in-memory model's rows after applying a transaction."""
     for statement in _decisive(action):
         changes = MODELS[statement].apply(View(rows), action.call)[1]
         rows = {**rows, **changes} if changes else rows

@@ -8,7 +8,10 @@ from tests.support.interleavings.rules import Call, Rule, View, evidence_of, pub
 
 
 def _allowed(role: Role, *origins: Status, to: frozenset[Status] | None = None) -> frozenset[tuple[Status, Status]]:
-    """Return the transitions that a role may make from the given statuses, optionally limited to targets in `to`."""
+    """Return the status transitions that a database role may make from the given statuses.
+
+    If `to` is given, return only the transitions that lead to those statuses.
+    """
     transitions = [
         transition for transition, roles in TRANSITIONS.items() if role in roles and transition[0] in origins
     ]

@@ -1,7 +1,7 @@
-"""The building blocks of the statement model.
+"""Base classes for the Python models that predict how the SQL statements behave.
 
-The model specifies each statement's transitions, conditions and locks independently of its SQL. The interleaving tests
-compare the real statements with it.
+Each model specifies a statement's transitions, conditions and locks independently of the SQL. The interleaving tests
+compare the real statements with these models.
 """
 
 from collections.abc import Callable, Mapping
@@ -21,7 +21,7 @@ MISSING = "Missing"
 
 
 class Mode(Enum):
-    """A lock mode."""
+    """The mode in which a modeled transaction holds or requests a database lock."""
 
     KEY_SHARE = "FOR KEY SHARE"
     SHARE = "FOR SHARE"
@@ -45,12 +45,12 @@ class Lock:
     resource: str
     mode: Mode
     is_certain: bool = True
-    """False if the query plan determines whether the lock is taken."""
+    """Whether the SQL statement always takes this lock. False means that it depends on the query plan."""
 
 
 @dataclass(frozen=True, slots=True)
 class Call:
-    """The arguments of a statement, with names in place of IDs."""
+    """The arguments of a modeled SQL statement. Rows are identified by readable names instead of UUIDs."""
 
     target: str
     attempt: str = ""
@@ -66,10 +66,13 @@ class Call:
     key: str = "key"
     message: str = ""
     anyone: bool = False
-    """Whether wake_waiting targets any export of the destination instead of `target`."""
+    """Whether the `wake_waiting` statement may wake any export of the destination, rather than only `target`."""
     evidence: str = "seen"
     deadline_seconds: float = 1e9
-    """The publishing deadline. The default is large because initial states were authorized days ago."""
+    """The time allowed between delivery authorization and publishing the file.
+
+    The default is large because the exports in the test data were authorized days ago.
+    """
     evidence_count: int = 0
     """The number of evidence records that the caller evaluated."""
     allow_same_person: bool = False
@@ -79,7 +82,7 @@ class Call:
 
 @dataclass(frozen=True, slots=True)
 class View:
-    """The rows visible to a statement, and the names of those that other transactions have locked."""
+    """The model rows that an SQL statement can see, and the names of the rows locked by other transactions."""
 
     rows: Mapping[str, Any]
     held: frozenset[str] = frozenset()
@@ -91,18 +94,18 @@ class View:
 
 
 Change = dict[str, Any]
-"""The rows that a statement changed or locked, by name."""
+"""The model rows that an SQL statement changed or locked, keyed by row name."""
 
 
 class StatementModel(Protocol):
-    """The interface of a statement's model."""
+    """The interface of a Python model that predicts an SQL statement's locks and result."""
 
     @property
     def role(self) -> Role:
         """The database role that runs the statement."""
 
     def required_locks(self, view: View, call: Call) -> list[Lock]:
-        """Return the locks that the statement requests, in order, given the rows at its start."""
+        """Return the locks that the SQL statement requests, in order, based on the rows visible when it starts."""
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
         """Return the statement's result code, and the rows that it changes or locks."""
@@ -110,16 +113,19 @@ class StatementModel(Protocol):
 
 @dataclass(frozen=True)
 class Rule:
-    """The model of a statement that conditionally updates one export."""
+    """Predicts the locks and result of an SQL statement that conditionally updates one export."""
 
     role: Role
     transitions: frozenset[tuple[Status, Status]]
     conditions: tuple[Callable[[Job, Call, View], bool], ...] = ()
     sets: Callable[[Job, Call], Job] = lambda job, _: job
     caller_chooses_status: bool = False
-    """Whether the caller chooses the target status."""
+    """Whether the export's new status is a parameter of the SQL statement."""
     locked_conditions: tuple[Callable[[Job, Call, View], bool], ...] | None = None
-    """The conditions checked after locking the row by ID. None if the statement locks only rows that it changes."""
+    """The conditions that the SQL statement checks after it has locked the row by ID.
+
+    None means that the statement locks a row only when changing it.
+    """
 
     def target(self, job: Job, call: Call) -> Status | None:
         """Return the job's status after the statement, or None if no transition applies."""
@@ -131,17 +137,17 @@ class Rule:
         return found.pop() if len(found) == 1 else None
 
     def allows(self, job: Job, call: Call, view: View) -> bool:
-        """Return whether all of the statement's conditions hold."""
+        """Return whether the export meets all of the SQL statement's conditions."""
         return self.matches(job, call, view) and all(
             condition(job, call, view) for condition in self.locked_conditions or ()
         )
 
     def matches(self, job: Job, call: Call, view: View) -> bool:
-        """Return whether the conditions that are checked before locking hold."""
+        """Return whether the export meets the conditions that the SQL statement checks before locking the row."""
         return self.target(job, call) is not None and all(condition(job, call, view) for condition in self.conditions)
 
     def required_locks(self, view: View, call: Call) -> list[Lock]:
-        """Return the locks that the statement requests, given the rows at its start."""
+        """Return the locks that the SQL statement requests, in order, based on the rows visible when it starts."""
         is_match = self.matches(view.job(call.target), call, view)
         is_theirs = call.tenant != OURS  # another tenant's row is never locked
         locks_by_id = self.locked_conditions is not None and not is_theirs
@@ -161,12 +167,12 @@ class Rule:
 
 
 def evidence_of(view: View, attempt: str) -> int:
-    """Return how many pieces of evidence an attempt has."""
+    """Return the number of evidence records for an export attempt."""
     return sum(name.startswith(f"evidence of {attempt}:") for name in view.rows)
 
 
 def publishing_of(attempt: str) -> str:
-    """Return the model's row name for an attempt's intent to publish."""
+    """Return the name of the model row which records that an attempt is about to publish its file."""
     return f"publishing of {attempt}"
 
 

@@ -74,7 +74,7 @@ class Session:
         return result.rows
 
     def waits(self, pids: Iterable[int]) -> dict[int, set[int]]:
-        """Return the blocking PIDs of each given session."""
+        """For each given database session, return the PIDs of the sessions that block it."""
         values = ", ".join(f"({pid}, pg_blocking_pids({pid}))" for pid in pids)
         return {
             int(pid or 0): {int(blocker) for blocker in (blockers or "").strip("{}").split(",") if blocker}
@@ -82,7 +82,7 @@ class Session:
         }
 
     def fileno(self) -> int:
-        """Return the socket, for select."""
+        """Return the connection's file descriptor, so that the session can be passed to `select()`."""
         return self._libpq.socket
 
     def close(self) -> None:

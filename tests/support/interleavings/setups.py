@@ -23,27 +23,27 @@ from tests.support.interleavings.rules import publishing_of
 
 @dataclass(frozen=True, slots=True)
 class Setup:
-    """An initial state: an original export, and optionally a second export and a hold."""
+    """The initial database state of an interleaving test: one export, and optionally a second export and a hold."""
 
     name: str
     original: History
     other: History | None = None
-    """A replacement of the original, or another export to the same destination."""
+    """An optional second export, which either replaces the first export or shares its destination."""
     hold: Hold = Hold.NONE
 
     @property
     def subject(self) -> History:
-        """The export under test: the second export if there is one, otherwise the original."""
+        """The export under test. This is the setup's second export if it has two, and otherwise its only export."""
         return self.other or self.original
 
     @property
     def jobs(self) -> dict[str, Job]:
-        """Every export by its name."""
+        """The exports in this initial database state, keyed by name."""
         return {history.job.name: history.job for history in self.histories}
 
     @property
     def rows(self) -> dict[str, object]:
-        """The model's initial rows, by name."""
+        """The in-memory model's rows at the start of the test, keyed by row name."""
         evidence = (
             f"evidence of {event.attempt}: {number}"
             for history in self.histories
@@ -61,12 +61,12 @@ class Setup:
 
     @property
     def histories(self) -> tuple[History, ...]:
-        """The histories of all exports in this state, starting with the original."""
+        """The histories of all exports in this initial database state, starting with the original export."""
         return (self.original,) if self.other is None else (self.original, self.other)
 
 
 def _after_many(history: History, attempts: int) -> History:
-    """Return a history with the given number of released attempts, followed by a running attempt."""
+    """Return an export history in which `attempts` attempts released their lease and one more attempt is running."""
     for _ in range(attempts):
         history = history.claimed().requeued(released=True)
     return history.claimed()
@@ -194,7 +194,7 @@ SETUPS = {
         *_REPLACEMENTS,
     )
 }
-"""Every starting state by its name."""
+"""All initial database states for the interleaving tests, keyed by name."""
 
 EXPIRING = {
     "running": Setup("running, about to expire", RUNNING.changed(lease=Lease.EXPIRING)),
@@ -202,4 +202,4 @@ EXPIRING = {
         "replacement running, about to expire", UNKNOWN, _REPLACEMENT_RUNNING.changed(lease=Lease.EXPIRING)
     ),
 }
-"""Initial states whose lease expires during the schedule."""
+"""The initial database states in which an export's lease expires while the test is running."""

@@ -61,7 +61,7 @@ def deployed(network: Network, broker_url: str, directory: Path) -> Iterator[Dep
 
 
 class Launcher:
-    """Starts individual processes. A machine's environment variables override the defaults."""
+    """Starts application processes on simulated machines. A machine's environment variables override the defaults."""
 
     def __init__(self, network: Network, broker_url: str, directory: Path) -> None:
         self._network = network

@@ -1,4 +1,7 @@
-"""Mutants that the interleavings cannot detect, because the guard is redundant or is tested elsewhere."""
+"""SQL mutants that the interleaving tests are not expected to detect.
+
+Each mutant removes a guard that is either redundant or covered by another test.
+"""
 
 _ONE_ATTEMPT = "attempt IDs are unique, so the condition on the attempt already identifies the export"
 _LOCKED = "the condition was already checked under the row lock"
@@ -68,4 +71,4 @@ EQUIVALENT = {
     for statement, reasons in _REASONS.items()
     for guard, reason in reasons.items()
 }
-"""The reason why each mutant is exempt, by mutant name."""
+"""Maps the name of each exempt SQL mutant to the reason why the interleaving tests need not detect it."""

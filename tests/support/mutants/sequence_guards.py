@@ -1,6 +1,6 @@
-"""Checks for the SQL guards on contracts and reserved names, which the interleaving model omits.
+"""Checks of the SQL conditions that protect contracts and reserved file names.
 
-Each check returns whether the database behaved correctly.
+The interleaving tests do not cover these conditions. Each check returns whether the database behaved correctly.
 """
 
 import uuid
@@ -110,7 +110,7 @@ STATEMENT_GUARDS: dict[str, Callable[[], bool]] = {
     "authorize_delivery without n.job_id = authorized.id": authorization_consumes_only_its_name,
     "authorize_delivery without n.name = %(final_name)s::text": authorization_consumes_only_its_name,
 }
-"""Maps each statement mutant to the check that must detect it."""
+"""Maps each deliberately broken SQL statement to the check that must detect the defect."""
 
 FUNCTION_GUARDS: list[tuple[str, str, str, Callable[[], bool]]] = [
     ("exports_running_in_sequence", "'Delivering'", "'Running'", sequential_attempt_runs_alone),

@@ -1,4 +1,4 @@
-"""Generate mutants of an SQL statement, each without one condition, lock or INSERT."""
+"""Generate mutants of an SQL statement. Each mutant omits one condition, lock or INSERT."""
 
 import re
 from collections import Counter
@@ -32,7 +32,7 @@ _LAST_RECORD = re.compile(r"INSERT INTO (\w+) \([^)]*\)\nSELECT .*\sFROM (\w+)\s
 
 @dataclass(frozen=True, slots=True)
 class Mutant:
-    """A statement with one part left out."""
+    """An SQL statement with one condition, lock or INSERT removed, used to verify that the tests detect the defect."""
 
     statement: str
     without: str
@@ -51,7 +51,10 @@ class _Token:
 
 
 def make_mutants(statement: str, text: str) -> list[Mutant]:
-    """Return one mutant for each guard in a statement. Repeated guards get a number in their name."""
+    """Return the mutants of an SQL statement, each with one guard removed.
+
+    If the same guard occurs several times, the names of its mutants are numbered.
+    """
     found = []
     occurrences = Counter[str]()
     for without, mutated in (*_without_conditions(text), *_without_locks(text), *_without_records(text)):
@@ -62,7 +65,7 @@ def make_mutants(statement: str, text: str) -> list[Mutant]:
 
 
 def _without_conditions(text: str) -> Iterator[tuple[str, str]]:
-    """Yield (removed text, mutated SQL) for each AND operand, OR operand and CASE branch."""
+    """Yield (removed text, mutated SQL) pairs. Each omits one AND operand, OR operand or CASE branch."""
     tokens = _read_tokens(text)
     for index, (before, token) in enumerate(pairwise(tokens), 1):
         opens_group = token.text == "(" and before.text in {"WHERE", "AND", "OR"} and tokens[index + 1].text != "SELECT"
@@ -95,7 +98,7 @@ def _read_tokens(text: str) -> list[_Token]:
 
 
 def _read_condition(tokens: list[_Token], depth: int) -> tuple[list[_Token], str]:
-    """Return the tokens of the next condition, and the token that ends it."""
+    """Return the tokens of the next SQL condition, and the token that ends the condition."""
     for index, token in enumerate(tokens):
         is_distinct_from = token.text == "FROM" and index > 0 and tokens[index - 1].text == "DISTINCT"
         ends = token.depth < depth or (token.depth == depth and token.text in {*_ENDS, ","})
@@ -114,7 +117,7 @@ def _without_locks(text: str) -> Iterator[tuple[str, str]]:
 
 
 def _without_records(text: str) -> Iterator[tuple[str, str]]:
-    """Yield (description, mutated SQL) for each INSERT of an event, wake-up or history record."""
+    """Yield (description, mutated SQL) pairs. Each omits one INSERT of an event, outbox message or history record."""
     for record in _RECORD.finditer(text):
         if len(re.findall(rf"\b{record[1]}\b", text)) == 1:  # nothing reads from it
             end = next(token.end for token in _read_tokens(text) if token.start > record.end() and token.depth == 0)

@@ -1,4 +1,4 @@
-"""Runs the oracle's operations through the product's own actions, worker and database roles."""
+"""Runs the randomized test's operations against the real application, using its worker and database roles."""
 
 import contextlib
 import csv
@@ -75,7 +75,7 @@ class Outcome(Enum):
     REJECTED = auto()
     FAILED = auto()
     LOST_BY_PARTNER = auto()
-    """The server accepts the file, but the partner never processes it. This needs a correction."""
+    """The SFTP server accepts the file, but the partner never processes it. The export's status must be corrected."""
 
     @property
     def arrives(self) -> bool:
@@ -84,7 +84,7 @@ class Outcome(Enum):
 
     @property
     def status(self) -> str:
-        """The status that the product must record once the file has been uploaded."""
+        """The export status that the application must record once the file has been uploaded."""
         return "OutcomeUnknown" if self in (Outcome.UNKNOWN_ARRIVED, Outcome.UNKNOWN_LOST) else "Completed"
 
 
@@ -97,7 +97,7 @@ INTERRUPTED_AT = {
 
 @dataclass(frozen=True)
 class Servers:
-    """The worker and the two SFTP accounts that all oracle runs share."""
+    """The worker and the two SFTP accounts that all runs of the randomized test share."""
 
     worker: LocalWorker
     accounts: tuple[PartnerAccount, ...]
@@ -105,7 +105,7 @@ class Servers:
 
 @dataclass
 class Result:
-    """The record of an export, and the file that was seen on the partner's server."""
+    """The result of a test export: the data that the application recorded and the file on the partner's server."""
 
     delivery_key: str
     status: str = ""
@@ -116,7 +116,10 @@ class Result:
 
 
 class Product:
-    """The system under test, for one tenant. Partners are addressed by index, and people by contact ID."""
+    """Drives the real application for one tenant in a randomized test.
+
+    Methods identify a partner by its index and a person by their contact ID.
+    """
 
     def __init__(self, servers: Servers) -> None:
         self.servers = servers
@@ -147,7 +150,7 @@ class Product:
             delete_contacts(self.tenant.id, [self.numbers[person]])
 
     def search(self, text: str) -> set[str]:
-        """Return the contacts that a privacy request for an ID or address would list."""
+        """Search by contact ID or email address as a privacy request does, and return the matching contacts."""
         found = set()
         with role("api"), contextlib.suppress(SubjectError):
             found = {each.contact.id for each in find_matches(self.tenant.id, _make_subject(text))}
@@ -162,7 +165,7 @@ class Product:
         return request.id
 
     def lift(self, request_id: UUID) -> None:
-        """Lift a request's suppression."""
+        """Lift the suppression that a privacy request created, so that the person can be exported again."""
         with role("api"):
             requests.lift_request(PrivacyRequest.objects.get(id=request_id), USER, "Consented again")
 
@@ -172,7 +175,7 @@ class Product:
             privacy.process_requests()
 
     def collect_notices(self, index: int) -> list[bytes]:
-        """Remove and return the notices on a partner's server."""
+        """Remove the privacy notices from a partner's server, and return them."""
         paths = sorted((self._get_inbox(index).parent / "notices").iterdir())
         contents = [path.read_bytes() for path in paths]
         for path in paths:
@@ -180,12 +183,12 @@ class Product:
         return contents
 
     def has_notice(self, job_id: UUID, person: str) -> bool:
-        """Return whether a person's privacy notices cover an export. Unsent notices are included."""
+        """Return whether any privacy notice about a person refers to the given export. Unsent notices count too."""
         notices = PrivacyNotice.objects.filter(request__contact_ids__contains=[self.numbers[person]])
         return notices.filter(export_ids__contains=[job_id]).exists()
 
     def get_disclosures(self) -> dict[int, dict[tuple[str, UUID], list[str]]]:
-        """Return the columns that each partner may have received, by person and export."""
+        """Return the columns that were recorded as disclosed to each partner, keyed by contact and export."""
         people = {number: person for person, number in self.numbers.items()}
         records: dict[int, dict[tuple[str, UUID], list[str]]] = defaultdict(dict)
         with role("api"):
@@ -237,7 +240,7 @@ class Product:
         }
 
     def create_export(self, index: int, only: set[str] | None = None) -> UUID:
-        """Create an export, optionally narrowed to some people, and return its ID."""
+        """Create an export, optionally limited to the given contacts, and return its ID."""
         selection = build_selection(self.tenant.id, uuid.uuid4(), (), only).selection if only else None
         self.destinations[index].refresh_from_db()
         created = run_as("api", create_export, self.destinations[index], USER, selection=selection)
@@ -245,12 +248,15 @@ class Product:
         return created.job.id
 
     def create_replacement(self, job_id: UUID) -> UUID | None:
-        """Create a replacement and return its ID, or None if the product refuses."""
+        """Create a replacement export and return its ID, or None if the application refuses."""
         created = decisions.replacement(get_export(job_id))
         return created.job.id if isinstance(created, Created) else None
 
     def run_export(self, index: int, job_id: UUID, outcome: Outcome) -> Result:
-        """Run an export to its end, releasing any safety check, and collect the file from the partner's server."""
+        """Run an export until it ends, and collect its file from the partner's server.
+
+        If a safety check puts the export on hold, the hold is released.
+        """
         job = get_export(job_id)
         inbox = self._get_inbox(index)
         result = Result(job.delivery_key)
@@ -285,7 +291,7 @@ class Product:
         return result
 
     def _reject(self, index: int, name: str, content: bytes) -> None:
-        """Write the partner's rejection file, and run a partner poll to collect it."""
+        """Put a rejection file on the partner's server, and make the application poll that server."""
         rejection = self._get_inbox(index) / f"{name}.rejected"
         rejection.write_bytes(content)
         Destination.objects.update(polled_at=None)
@@ -299,7 +305,7 @@ class Product:
         return status
 
     def correct(self, job_id: UUID, *, is_delivered: bool) -> str:
-        """Request a correction, and return the export's status.
+        """Request a correction of an export's outcome, and return the export's resulting status.
 
         The application may refuse in only two cases. Either the correction would result in a second delivered
         replacement, or another file has the same name and content, so the partner cannot identify the delivery.
@@ -331,7 +337,7 @@ def _make_subject(text: str) -> Subject:
 
 
 def _describe_file(terms: Terms) -> dict[str, Any]:
-    """Translate the model's terms into contract fields."""
+    """Convert the reference model's `Terms` to fields of the application's `Contract`."""
     columns = COLUMNS | {"brand": {"format": "constant", "value": terms.brand}}
     operator = "is_not" if terms.country.startswith("not ") else "is"
     condition = {"field": "country", "operator": operator, "values": [terms.country.removeprefix("not ")]}

@@ -1,9 +1,10 @@
-"""The oracle: applies each operation to the product and to a model, then checks I8 and I11-I14.
+"""A randomized test that applies each operation to both the application and a reference model.
 
-A feature that affects what partners receive adds a method to `Oracle` and an entry to `Oracle._list_operations`.
+After each operation, the test checks invariants I8 and I11 to I14. To cover a new feature that affects what partners
+receive, add a method to `Oracle` and an entry to `Oracle._list_operations`.
 
-Each history draws its own subset of operations and outcomes (swarm testing), because some operations mask the faults
-of others: a resend, for example, repairs a wrong baseline.
+Each run uses a random subset of the operations and outcomes (swarm testing), because one operation can hide a bug in
+another. For example, resending all contacts repairs a wrong delta baseline.
 """
 
 from collections import Counter
@@ -37,7 +38,10 @@ Operation = Callable[[], None]
 
 STEPS_PER_HISTORY = 50
 MAX_REQUESTS = 2
-"""The limit on active privacy requests. Without it, most files would be empty."""
+"""The maximum number of active privacy requests in a randomized test.
+
+Without a limit, so many contacts would be suppressed that most files would be empty.
+"""
 TERMS: dict[str, tuple[Any, ...]] = {
     "is_delta": (True, True, False),
     "key": ("email", "hash", "id"),
@@ -56,17 +60,24 @@ TERMS: dict[str, tuple[Any, ...]] = {
     "quotes_all": (False, True),
     "packaging": ("none",) * 7 + ("gzip", "zip", "pgp"),
 }
-"""The values of each contract term. A repeated value is drawn more often."""
+"""The values that the randomized test can choose for each contract term. Repeating a value makes it more likely."""
 BASELINE_TERMS = ("key", "account", "folder")
-"""The contract terms with the greatest effect on a delta baseline.
+"""The contract terms that most affect how delta files are computed.
 
 Half of all contract changes modify one of these terms.
 """
 FIELDS = {"email": list(EMAILS), "phone": list(PHONES), "country": list(COUNTRIES), "notes": list(NOTES)}
 FAULTS = (Outcome.UNKNOWN_ARRIVED, Outcome.UNKNOWN_LOST, Outcome.FAILED, Outcome.LOST_BY_PARTNER)
-"""The outcomes that a history can disable. Rejections are enabled by the contract instead."""
+"""The faulty delivery outcomes that each test run enables or disables at random.
+
+`REJECTED` is not listed, because the contract determines whether a partner can reject files.
+"""
 PARTNER_INDEXES = (0, 0, 0, 0, 1)
-"""Most faults need several operations on one partner. The second partner checks the isolation between partners."""
+"""The partner indexes that the randomized test chooses from.
+
+The first partner is favoured, because most bugs appear only after several operations on the same partner. The second
+partner verifies that partners do not affect each other.
+"""
 
 people = st.sampled_from(IDS)
 values = st.fixed_dictionaries({key: st.sampled_from(choices) for key, choices in FIELDS.items()})
@@ -74,7 +85,7 @@ all_terms = st.builds(Terms, **{name: st.sampled_from(choices) for name, choices
 
 
 class Oracle(RuleBasedStateMachine):
-    """One history of a tenant with two partners.
+    """A Hypothesis state machine that applies random operations to a tenant with two partners.
 
     A single rule chooses the operation, because Hypothesis cannot weight rules.
     """
@@ -94,7 +105,10 @@ class Oracle(RuleBasedStateMachine):
 
     @initialize(data=st.data())
     def start(self, data: st.DataObject) -> None:
-        """Choose the history's outcomes and operations, import contacts and approve two contracts."""
+        """Set up a randomized test run.
+
+        Choose which outcomes and operations are enabled, import contacts, and approve a contract for both partners.
+        """
         self.data = data
         faults = [each for each in FAULTS if self._flip(f"allow {each.name}")]
         assume(faults)  # This also skips the minimal example, which Hypothesis tries first with every seed.
@@ -109,14 +123,17 @@ class Oracle(RuleBasedStateMachine):
 
     @rule()
     def step(self) -> None:
-        """Apply one of the possible operations, then check the product's records."""
+        """Apply a random operation, then check the application's privacy notices and disclosure records."""
         name = self._choose("operation", [each.__name__ for each in self._list_operations()])
         getattr(self, name)()
         self._check_records()
         self.counts.update(["steps", name])
 
     def _list_operations(self) -> list[Operation]:
-        """Return the operations that are enabled and possible, each repeated according to its weight."""
+        """Return the operations that the randomized test can choose next.
+
+        An operation with a higher weight appears more often in the list.
+        """
         contacts = self.company.contacts
         terms = self.partners[0].terms
         misrecorded = self._find_exports(lambda export: export.is_misrecorded)
@@ -152,12 +169,12 @@ class Oracle(RuleBasedStateMachine):
     # Contacts
 
     def import_contacts(self) -> None:
-        """Import a file, which may have duplicate and placeholder addresses."""
+        """Import a random contact file, which may contain duplicate email addresses and placeholders such as "n/a"."""
         rows = self.data.draw(st.dictionaries(people, values, min_size=2), "rows")
         self._import(rows, is_full=self._flip("full import"))
 
     def swap_addresses(self) -> None:
-        """Give two contacts each other's address."""
+        """Swap the email addresses of two contacts."""
         contacts = self.company.contacts
         first, second, *_ = self.data.draw(st.permutations(sorted(contacts)), "contacts")
         pairs = (first, second), (second, first)
@@ -181,9 +198,9 @@ class Oracle(RuleBasedStateMachine):
     # Privacy requests
 
     def suppress(self) -> None:
-        """Search for a person, and record an objection or erasure.
+        """Search for a person, and record a privacy request (an objection or an erasure).
 
-        The request covers the matching contacts, but sometimes leaves one out.
+        The request covers the matching contacts. At random, one of those contacts is left out.
         """
         text = self._choose("search", [*IDS, *list(EMAILS)[:4]])
         found = self.product.search(text)
@@ -203,7 +220,7 @@ class Oracle(RuleBasedStateMachine):
                     export.only = export.only - confirmed
 
     def lift(self) -> None:
-        """Lift the oldest suppression."""
+        """Lift the oldest privacy suppression, so that the person can be exported again."""
         self.product.lift(self.request_ids[self.company.requests.pop(0)])
 
     def run_retention(self) -> None:
@@ -216,7 +233,7 @@ class Oracle(RuleBasedStateMachine):
     # Contracts and exports
 
     def change_contract(self) -> None:
-        """Approve a contract in which up to three terms differ."""
+        """Change up to three random terms of a partner's contract, and approve the new version."""
         index = self._choose("partner", PARTNER_INDEXES)
         old = self.partners[index].terms
         changes = {}
@@ -233,24 +250,24 @@ class Oracle(RuleBasedStateMachine):
         self.product.resend_all(0)
 
     def export(self) -> None:
-        """Run an export of the contract's whole selection."""
+        """Run an export of all the contacts that a partner's contract selects."""
         index = self._choose("partner", PARTNER_INDEXES)
         self._run(index, self.product.create_export(index))
 
     def export_narrowed(self) -> None:
-        """Run an export for a list of IDs."""
+        """Run an export that is limited to a list of contact IDs."""
         only = self.data.draw(st.sets(st.sampled_from(sorted(self.company.contacts)), min_size=1), "IDs")
         self._run(0, self.product.create_export(0, only), only)
 
     def replace_export(self) -> None:
-        """Request a replacement, and run it unless the product refuses."""
+        """Request a replacement export, and run it if the application accepts the request."""
         index, export = self._choose("export", self._find_exports(lambda export: export.is_replaceable))
         if job_id := self.product.create_replacement(export.id):
             self._run(index, job_id, export.only)
             self.counts["replacements"] += 1
 
     def reconcile(self) -> None:
-        """Reconcile an unknown outcome, correctly or incorrectly."""
+        """Reconcile an export whose outcome is unknown. The simulated user sometimes chooses the wrong outcome."""
         _, export = self._choose("export", self._find_exports(lambda export: export.is_unknown))
         export.status = self.product.reconcile(export.id, is_delivered=self._flip("delivered"))
 
@@ -261,7 +278,10 @@ class Oracle(RuleBasedStateMachine):
         export.is_corrected = True
 
     def _find_exports(self, condition: Callable[[Export], bool]) -> list[tuple[int, Export]]:
-        """Return the unexpired exports that meet a condition, each with its partner's index."""
+        """Return the exports that meet a condition and are within their retention period.
+
+        Each export is paired with the index of its partner.
+        """
         return [
             (index, export)
             for index, partner in enumerate(self.partners)
@@ -302,7 +322,7 @@ class Oracle(RuleBasedStateMachine):
     # After every step
 
     def _check_records(self) -> None:
-        """Process privacy requests, then compare notices and disclosure records with what was sent."""
+        """Process privacy requests, then check the privacy notices and disclosure records against the sent files."""
         if self.request_ids:
             self.product.process_requests()
         disclosures = self.product.get_disclosures()
@@ -334,7 +354,7 @@ class Oracle(RuleBasedStateMachine):
 
 
 def run_oracle(servers: Servers, *, steps: int, first_seed: int, shrinks: bool = False) -> Counter[str]:
-    """Run at least `steps` steps and return how often each operation took effect.
+    """Run at least `steps` random operations, and return how often each operation took effect.
 
     Each history has its own seed, counting up from `first_seed`, so that a failing history can be repeated alone.
     With several examples per seed, Hypothesis would spend most of its time on near-copies of one history.

@@ -1,13 +1,16 @@
-"""The oracle's model of a company's contacts, and of the rows that a contract allows. Imports no product code."""
+"""A reference model of a company's contacts, and of the rows that a contract allows in a file.
+
+The model imports no application code.
+"""
 
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from hashlib import sha256
 
 Values = dict[str, str]
-"""A contact's values by field key, as the CRM spells them."""
+"""A contact's raw CRM values, keyed by field."""
 Row = dict[str, str]
-"""A line of a file: cells by column header."""
+"""One row of an exported file, as a mapping from column header to cell value."""
 
 IDS = tuple(f"crm-{letter}" for letter in "abcdef")
 # Each table maps a spelling to its normalized value, which is empty if the spelling is empty or invalid.
@@ -30,12 +33,12 @@ IDENTIFIERS = ("id", "email", "hash", "phone")
 
 @dataclass(frozen=True)
 class Terms:
-    """The model's contract terms. `key` and `has_removals` apply to deltas only."""
+    """A simplified partner contract for the reference model. `key` and `has_removals` apply only to delta files."""
 
     key: str = "id"
     other_columns: tuple[str, ...] = ("email", "notes")
     brand: str = "acme"
-    """The text of a constant column."""
+    """The constant value of the `brand` column in every exported row."""
     country: str = ""
     """The country filter, such as "DE" or "not DE". Empty if there is no filter."""
     is_delta: bool = False
@@ -53,29 +56,29 @@ class Terms:
 
     @property
     def columns(self) -> list[str]:
-        """The headers, in file order."""
+        """The column headers of the exported file, in order."""
         marker = ["change"] if self.is_delta and self.has_removals else []
         return list(dict.fromkeys([self.key, *self.other_columns, "brand", *marker]))
 
     @property
     def has_unique_names(self) -> bool:
-        """Whether a file name identifies one delivery."""
+        """Whether the contract's file name pattern gives every delivery a different name."""
         return "{key}" in self.file_name or "{n" in self.file_name
 
     @property
     def may_reject(self) -> bool:
-        """Whether the partner can reject a file, which requires unique file names."""
+        """Whether the partner can reject a file. Rejections are possible only if file names are unique."""
         return self.reports_rejections and self.has_unique_names
 
     def matches(self, values: Values) -> bool:
-        """Apply the filter, which fails closed for empty and invalid values."""
+        """Return whether a contact passes the country filter. If a filter is set, an empty or invalid country fails."""
         country = COUNTRIES[values["country"]]
         if self.country.startswith("not "):
             return country not in ("", self.country.removeprefix("not "))
         return self.country in ("", country)
 
     def write_row(self, person: str, values: Values) -> Row:
-        """Return a contact's row, without the change marker."""
+        """Return the row that an exported file should contain for a contact, without the `change` column."""
         address = EMAILS[values["email"]]
         cells = {
             "id": person,
@@ -98,17 +101,17 @@ class Request:
 
 
 class Company:
-    """The contacts and privacy requests of one tenant."""
+    """An in-memory model of one tenant's contacts and privacy requests."""
 
     def __init__(self) -> None:
         self.contacts: dict[str, Values] = {}
         self.known_addresses: dict[str, set[str]] = {}
-        """Current and former addresses of everyone who was ever imported, in order of first import."""
+        """Maps each contact ever imported to its current and former email addresses, in order of first import."""
         self.requests: list[Request] = []
         self.ever_erased: set[str] = set()
 
     def import_contacts(self, rows: Mapping[str, Values], *, is_full: bool) -> None:
-        """Apply an import, which skips erased people."""
+        """Import contacts into the reference model, skipping people whose data was erased."""
         erasures = [each for each in self.requests if each.is_erasure]
         for person, values in sorted(rows.items()):
             address = EMAILS[values["email"]]
@@ -120,21 +123,24 @@ class Company:
             self.delete(self.contacts.keys() - rows.keys())
 
     def delete(self, people: Iterable[str]) -> None:
-        """Delete the contacts that exist."""
+        """Delete the given contacts from the reference model, ignoring unknown IDs."""
         for person in people:
             self.contacts.pop(person, None)
 
     def get_addresses(self, people: Iterable[str]) -> set[str]:
-        """Return the valid addresses that these contacts have now."""
+        """Return the current, valid email addresses of the given contacts."""
         return {EMAILS[self.contacts[person]["email"]] for person in people if person in self.contacts} - {""}
 
     def search(self, text: str) -> set[str]:
-        """Return the contacts that match an ID or email address, including by shared or former addresses."""
+        """Return the contacts that match a contact ID or email address. Shared and former addresses also match."""
         addresses = {EMAILS[text]} if text in EMAILS else self.get_addresses([text])
         return {person for person, known in self.known_addresses.items() if person == text or known & addresses}
 
     def suppress(self, text: str, confirmed: set[str], *, is_erasure: bool) -> Request:
-        """Record a request for an ID or address and for the confirmed contacts."""
+        """Record a privacy request in the reference model.
+
+        The request covers the contact ID or email address in `text`, and the contacts in `confirmed`.
+        """
         addresses = (self.get_addresses(confirmed) | {EMAILS.get(text, "")}) - {""}
         request = Request(confirmed | ({text} & set(IDS)), addresses, is_erasure)
         self.requests.append(request)
@@ -151,7 +157,10 @@ class Company:
         )
 
     def select(self, terms: Terms) -> dict[str, Row]:
-        """Return the rows that a partner should hold, by person. A delta has one row for each non-empty key."""
+        """Return the rows that a partner should have, keyed by contact ID.
+
+        For delta files, rows with an empty or repeated key are left out.
+        """
         rows: dict[str, Row] = {}
         for person in self.known_addresses:
             if person in self.contacts and terms.matches(self.contacts[person]) and not self.is_suppressed(person):
@@ -161,5 +170,5 @@ class Company:
         return rows
 
     def count_matching(self, terms: Terms) -> int:
-        """Count the selected contacts, including those that a delta leaves out."""
+        """Count the contacts that the contract selects, even if a delta file would omit them."""
         return sum(terms.matches(values) and not self.is_suppressed(who) for who, values in self.contacts.items())

@@ -1,4 +1,7 @@
-"""The oracle's model partner, which reads only file names and bytes. Imports no product code."""
+"""A simulated partner for randomized tests.
+
+The partner sees only the names and contents of files. This module imports no application code.
+"""
 
 import csv
 import gzip
@@ -26,18 +29,18 @@ class Export:
     terms: Terms = field(repr=False)
     status: str
     rows: dict[str, Row] = field(default_factory=dict)
-    """The data rows that left the company, by person."""
+    """The data rows of the sent file, keyed by contact ID."""
     removed: set[str] = field(default_factory=set)
-    """The keys of the removal rows."""
+    """The keys of the contacts that the delta file marks as removed."""
     only: set[str] | None = None
-    """The ID list of a narrowed export."""
+    """The contact IDs that the export is limited to, or None if the export has no such limit."""
     has_arrived: bool = False
     is_corrected: bool = False
     is_expired: bool = False
 
     @property
     def keys(self) -> set[str]:
-        """The keys of all data rows and removal rows."""
+        """The key column's values in the exported file, including the keys of removed contacts."""
         return self.removed | {row[self.terms.key] for row in self.rows.values()}
 
     @property
@@ -47,12 +50,12 @@ class Export:
 
     @property
     def is_unknown(self) -> bool:
-        """Whether the export can be reconciled."""
+        """Whether the export's status is `OutcomeUnknown`."""
         return self.status == "OutcomeUnknown"
 
     @property
     def is_replaceable(self) -> bool:
-        """Whether the export is a candidate for replacement."""
+        """Whether the test may try to replace the export, which is true for every status except `Completed`."""
         return self.status != "Completed"
 
     @property
@@ -62,7 +65,7 @@ class Export:
 
     @property
     def is_correctable(self) -> bool:
-        """Whether the status is wrong and no correction has been attempted."""
+        """Whether the export's recorded status is wrong and the test has not yet tried to correct it."""
         return self.is_misrecorded and not self.is_corrected
 
 
@@ -80,7 +83,7 @@ def unpack(content: bytes, packaging: str) -> bytes:
 
 
 def parse(content: bytes, terms: Terms) -> list[Row]:
-    """Read a file in the agreed format."""
+    """Parse an exported file into rows, using the format that the contract specifies."""
     text = unpack(content, terms.packaging).decode(terms.encoding)
     lines = list(csv.reader(io.StringIO(text, newline=""), delimiter=terms.delimiter, strict=True))
     if terms.has_header:
@@ -104,22 +107,26 @@ class Partner:
         The dictionary is keyed by the delta key, or by person if the partner receives full files.
         """
         self.notified: set[tuple[str, str]] = set()
-        """Header and value of every identifier in a notice."""
+        """The contact identifiers that the partner has received in privacy notices, as (column header, value) pairs."""
         self.excused: set[str] = set()
-        """Erased people who may remain on the partner's list.
+        """The IDs of erased contacts that are allowed to remain on the partner's list.
 
-        Their keys were deleted when no removal row was due, so only a privacy notice can remove them.
+        The application deleted their keys at a time when it owed the partner no removal row. Only a privacy notice can
+        now remove these contacts from the list.
         """
         self._delivery_keys: dict[str, str] = {}
 
     def change_terms(self, terms: Terms, *, is_new_list: bool) -> None:
-        """Agree on new terms. Switching to deltas, or to another key, always starts a new list."""
+        """Give the simulated partner new contract terms.
+
+        The partner's contact list is cleared when the contract switches to delta files or changes their key column.
+        """
         if terms.is_delta and (is_new_list or not self.terms.is_delta or terms.key != self.terms.key):
             self.held = {}
         self.terms = terms
 
     def check_name(self, export: Export, name: str) -> bool:
-        """Check a received file's name (I8), and return whether the file is a duplicate."""
+        """Check a received file's name against invariant I8, and return whether the file is a duplicate."""
         names = {known for known, key in self._delivery_keys.items() if key == export.delivery_key}
         assert names <= {name}, f"I8: {names} was delivered again as {name}"
         is_repeat = any(each.has_arrived and each.delivery_key == export.delivery_key for each in self.exports)
@@ -130,7 +137,10 @@ class Partner:
         return is_repeat
 
     def check_content(self, content: bytes, selection: dict[str, Row]) -> tuple[dict[str, Row], set[str]]:
-        """Check that a sent file has only allowed data (I11). Return its rows by person, and its removed keys."""
+        """Check that a sent file contains only approved data (invariant I11).
+
+        Return the file's data rows, keyed by contact ID, and the keys that the file marks as removed.
+        """
         rows: dict[str, Row] = {}
         removed: set[str] = set()
         for row in parse(content, self.terms):
@@ -148,7 +158,10 @@ class Partner:
         return rows, removed
 
     def apply(self, export: Export) -> None:
-        """Replace the list with a full file, or update it with a delta or a narrowed file."""
+        """Update the simulated partner's contact list from a received file.
+
+        A full file replaces the list. A delta, or a file limited to certain contacts, is merged into the list.
+        """
         if not self.terms.is_delta and export.only is None:
             self.held = {}
         self.held = {key: entry for key, entry in self.held.items() if key not in export.removed}
@@ -156,7 +169,7 @@ class Partner:
             self.held[row[self.terms.key] if self.terms.is_delta else person] = person, row
 
     def check_convergence(self, selection: dict[str, Row]) -> None:
-        """Check that the partner's list matches the selected contacts after an accepted file (I12)."""
+        """Check that the partner has the selected contacts after accepting a file (invariant I12)."""
         if not self.terms.is_delta:
             assert self.held.keys() >= selection.keys(), f"I12: the partner lacks some of {selection}"
             return
@@ -171,7 +184,7 @@ class Partner:
             assert not stale, f"I12: the partner still holds {stale}"
 
     def read_notice(self, content: bytes, requesters: set[str]) -> None:
-        """Check the content of a privacy notice (I11).
+        """Check the content of a privacy notice against invariant I11.
 
         The notice may name only people who made a request. It may contain only values that the partner has already
         received.
@@ -189,7 +202,10 @@ class Partner:
             self.notified |= cells.items()
 
     def check_disclosures(self, records: dict[tuple[str, UUID], list[str]]) -> None:
-        """Check that the disclosure records match the sent files (I14). Only expired records may be missing."""
+        """Check that the application's records of who was exported match the sent files (invariant I14).
+
+        A record may be missing only if its retention period has ended.
+        """
         sent = {(who, each.id): each for each in self.exports if each.counts_as_received for who in each.rows}
         assert records.keys() <= sent.keys(), f"I14: recorded but never sent: {records.keys() - sent.keys()}"
         for entry, export in sent.items():
@@ -201,5 +217,5 @@ class Partner:
             assert not forgotten, f"I14: no record shows that the partner holds {forgotten}"
 
     def _was_sent(self, cells: Row) -> set[str]:
-        """Return the people whose row in an earlier file had all of these cells."""
+        """Return the IDs of the contacts for which the partner was sent a row with all the given values."""
         return {who for each in self.exports for who, row in each.rows.items() if cells.items() <= row.items()}

@@ -1,4 +1,4 @@
-"""Fixtures that are available to every test. Only the fixtures that a test requests need servers."""
+"""Fixtures that are available to every test. A test needs servers only if it requests a fixture that uses them."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ if TYPE_CHECKING:
     from config.dev.stack import Stack
 
 Count = Callable[[str], None]
-"""Increments the named counter in the test run's summary."""
+"""The type of a function that increments a named counter in the test run's summary."""
 
 LOSSY = "lossy"
 """The database alias that connects as exports_worker through the fault proxy."""
@@ -65,7 +65,7 @@ def proxy(stack: Stack) -> Iterator[WireProxy]:
 
 @pytest.fixture(autouse=True)
 def _check_for_leaked_sessions(request: pytest.FixtureRequest) -> Iterator[None]:
-    """Fail a test that runs a worker if the test leaves a database session open."""
+    """After a test that runs a worker, fail if any database session was left open."""
     opens_sessions = {"local_worker", "lossy", "empty_broker"}.intersection(request.fixturenames)
     if not opens_sessions or request.node.get_closest_marker("django_db") is None:
         yield
@@ -111,7 +111,10 @@ def audited(transactional_db: None) -> Iterator[None]:  # noqa: ARG001 - must ru
 
 @pytest.fixture
 def short_timeouts(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
-    """Reduce the statement and response timeouts of the `lossy` alias to under a second."""
+    """Reduce the timeouts of the `lossy` database connection to under a second.
+
+    Both the statement timeout and the response timeout are reduced.
+    """
     monkeypatch.setattr(sessions, "RESPONSE_MARGIN_SECONDS", 0.1)
     options = dict(connections.databases[LOSSY]["OPTIONS"])
     connections.databases[LOSSY]["OPTIONS"] |= {"options": "-c statement_timeout=300ms"}

@@ -32,7 +32,7 @@ _WATCHED = pytest.StashKey[int]()
 
 
 def find_violations(events: Iterable[Event]) -> list[str]:
-    """Return a message for each violation in a sequence of file operations."""
+    """Return a message for each unsafe operation in an SFTP server's log, such as writing a delivered file twice."""
     by_path: dict[str, list[Event]] = defaultdict(list)
     for event in events:
         if FINAL_NAME.fullmatch(Path(event.path).name):
@@ -41,7 +41,7 @@ def find_violations(events: Iterable[Event]) -> list[str]:
 
 
 def _check_file(events: list[Event]) -> Iterator[str]:
-    """Yield the violations among the operations on one delivered file. Explicit overwrites are allowed."""
+    """Yield a message for each unsafe SFTP operation on one delivered file. Explicit overwrites are allowed."""
     if sum(event.operation in CREATING_OPERATIONS for event in events) > 1:
         yield f"was written more than once: {', '.join(event.operation for event in events)}"
     for event in events:

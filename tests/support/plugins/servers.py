@@ -78,7 +78,10 @@ def start_servers(config: pytest.Config) -> None:
 
 
 def remove_abandoned_stacks() -> None:
-    """Stop and delete the stacks of killed test runs. Active runs are protected by their locks."""
+    """Stop and delete the embedded servers that killed test runs left behind.
+
+    A test run that is still active holds a lock, so its servers are skipped.
+    """
     for directory in Path(tempfile.gettempdir()).glob(f"{_PREFIX}*"):
         with contextlib.suppress(DevstackError, OSError):
             # A directory without logs may belong to a run that is about to take its lock.
@@ -93,7 +96,7 @@ def _interrupt(*_: Any) -> None:
 
 @pytest.fixture(scope="session")
 def stack(request: pytest.FixtureRequest) -> Stack:
-    """Return the servers of this process."""
+    """Return the embedded servers that this pytest process started."""
     return request.config.stash[STACK]
 
 

@@ -11,7 +11,10 @@ from typing import Any
 import pytest
 
 SUMMARY_COUNTS = pytest.StashKey[list[dict[str, int]]]()
-"""To report counters, append a dictionary to `config.stash.setdefault(SUMMARY_COUNTS, [])`."""
+"""The pytest stash key for the counters that are printed after a test run.
+
+To report counters, append a dictionary to `config.stash.setdefault(SUMMARY_COUNTS, [])`.
+"""
 
 
 @pytest.hookimpl(tryfirst=True)

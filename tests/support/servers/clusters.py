@@ -33,7 +33,7 @@ def run_program(name: str, *arguments: str | Path) -> None:
 
 
 class Server:
-    """One PostgreSQL server, whose data directory the caller fills before `start`."""
+    """A PostgreSQL server for tests. The caller must fill the data directory before calling `start()`."""
 
     def __init__(self, admin_url: str) -> None:
         self.directory = StackDirectory(Path(tempfile.mkdtemp(prefix="contact-exports-drill-")))
@@ -65,7 +65,7 @@ class Server:
         self.stop()
 
     def query(self, statement: str) -> Any:
-        """Run a statement as the superuser; return its first value, if it has one."""
+        """Run SQL as the superuser, and return the first value of the result, if any."""
         with psycopg.connect(self.conninfo, autocommit=True) as connection:
             cursor = connection.execute(statement.encode())
             row = cursor.fetchone() if cursor.description else None
@@ -77,7 +77,7 @@ class Server:
 
 
 class Cluster:
-    """A primary server with an address that survives failover, like a managed service's DNS name."""
+    """A primary PostgreSQL server whose address stays the same after a failover, as with a managed database."""
 
     def __init__(self, stack: Stack, cleanup: ExitStack) -> None:
         self._admin_url = stack.postgres.url()
@@ -104,7 +104,7 @@ class Cluster:
         return copy
 
     def switch_to(self, server: Server) -> None:
-        """Point the address at `server` and break all connections."""
+        """Simulate a failover by redirecting the cluster's address to `server` and breaking all connections."""
         self.primary = server
         self.address.redirect(server.postgres.port)
         self.address.cut()

@@ -21,7 +21,10 @@ from tests.support.sftp.servers import require_program
 
 @dataclass(frozen=True)
 class CrmDatabase:
-    """A server with the database `crm`. Its user has write access, so tests can verify that syncs are read-only."""
+    """A test database server that hosts the database `crm`.
+
+    The database user has write access, so that tests can verify that contact syncs are read-only.
+    """
 
     engine: str
     port: int
@@ -86,7 +89,7 @@ def run_mariadb() -> Iterator[CrmDatabase]:
 
 @contextmanager
 def _make_directory() -> Iterator[tuple[StackDirectory, Path, Path]]:
-    """Yield a directory for a server, with a certificate for 127.0.0.1 and its key."""
+    """Yield a directory for a database server, containing a TLS certificate and private key for 127.0.0.1."""
     directory = StackDirectory(Path(tempfile.mkdtemp(prefix="contact-exports-crm-")))
     try:
         directory.path.chmod(0o711)

@@ -41,7 +41,7 @@ def pgbouncer(directory: Path, port: int, role_urls: list[str], mode: str) -> It
 
 
 def through_pooler(port: int, url: str) -> str:
-    """Return a database URL with its port replaced by the pooler's."""
+    """Return a database URL with its port replaced by PgBouncer's port."""
     parts = urlsplit(url)
     return urlunsplit(parts._replace(netloc=parts.netloc.replace(f":{parts.port}", f":{port}")))
 

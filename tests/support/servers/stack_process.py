@@ -63,7 +63,7 @@ class RunningCommand:
 
 @contextlib.contextmanager
 def serving(directory: Path, account: dict[str, Any] | None = None) -> Iterator[RunningCommand]:
-    """Run the servers of a directory until the block ends."""
+    """Run the embedded servers in a child process during the block. Their state is stored in `directory`."""
     run = RunningCommand(*SERVERS, directory, account=account)
     try:
         run.read_until("ready")
@@ -85,13 +85,13 @@ def find_processes(directory: Path) -> list[psutil.Process]:
 
 
 def get_database_url(directory: Path) -> str:
-    """Return the superuser's connection URL for a stack directory."""
+    """Return the superuser's URL for the embedded PostgreSQL server in the given directory."""
     kept = json.loads((directory / "passwords-and-ports.json").read_text())
     return f"postgresql://postgres:{kept['postgres']}@127.0.0.1:{kept['postgres port']}/postgres"
 
 
 def _get_account_prefix(account: dict[str, Any] | None) -> list[str]:
-    """Return a command prefix that switches to `account`.
+    """Return a command prefix that runs a program as the operating system user `account`.
 
     If Python is installed in a private directory, the account also gets the capability to read all files.
     """
@@ -105,7 +105,7 @@ def _get_account_prefix(account: dict[str, Any] | None) -> list[str]:
 
 
 def main() -> None:
-    """Start the servers, print `ready` and serve until a signal."""
+    """Start the embedded servers, print `ready`, and keep running until the process receives a signal."""
     handle_stop_signals()
     try:
         with Stack(Path(sys.argv[1])) as stack:

@@ -25,7 +25,7 @@ def make_certificate(directory: Path) -> Path:
 
 @contextmanager
 def terminate_tls(certificate: Path, upstream_port: int) -> Iterator[tuple[int, bytearray]]:
-    """Forward TLS connections to a plain server. Yield the TLS port and all the plaintext that clients have sent."""
+    """Run a TLS proxy in front of an unencrypted server. Yield the proxy's port and the plaintext sent by clients."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     context.load_cert_chain(certificate)
     received = bytearray()

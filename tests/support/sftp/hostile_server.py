@@ -1,4 +1,7 @@
-"""A hand-written SFTP server that can send malformed responses. The client's user name selects the quirk."""
+"""A hand-written SFTP server that can send malformed responses.
+
+The user name that a client authenticates with selects how the server misbehaves.
+"""
 
 import asyncio
 import os
@@ -36,11 +39,11 @@ EXTENDED = 200
 EXTENDED_REPLY = 201
 LIMITS = b"limits@openssh.com"
 MAX_WRITE_FILE = "longest-write"
-"""The file in which the server stores the size of a session's largest write."""
+"""The file in which the test SFTP server records the size of the largest write request in a session."""
 
 
 class Quirk(StrEnum):
-    """A way in which the hostile server misbehaves."""
+    """A way in which the deliberately faulty SFTP server misbehaves."""
 
     NONE = auto()
     REORDERS = auto()
@@ -76,7 +79,7 @@ STATED_LIMITS = {
     Quirk.HUGE_LIMITS: (2**63, 2**63, 2**63, 0),
     Quirk.REFUSES_LIMITS: (),
 }
-"""The announced limits for the packet size, read size, write size and number of open handles."""
+"""The limits that the test SFTP server announces: packet size, read size, write size and open handles."""
 
 
 def text(raw: bytes) -> bytes:
@@ -84,7 +87,7 @@ def text(raw: bytes) -> bytes:
 
 
 class _Fields:
-    """Reads the fields of a request."""
+    """Reads the fields of an SFTP request packet."""
 
     def __init__(self, data: bytes) -> None:
         self._data = data
@@ -107,7 +110,7 @@ class _Fields:
 
 
 class _Session(asyncssh.SSHServerSession[bytes]):
-    """One client's session."""
+    """One client's session on the deliberately faulty SFTP server."""
 
     def __init__(self, root: Path) -> None:
         self._root = root
@@ -176,7 +179,7 @@ class _Session(asyncssh.SSHServerSession[bytes]):
         await self._send(bytes([VERSION]) + struct.pack(">I", version) + extensions, hold=False)
 
     def _build_response(self, kind: int, number: int, response: bytes) -> bytes:
-        """Insert the request ID into a response, applying the quirks that corrupt the header."""
+        """Build an SFTP response with the request's ID. Corrupt the header if the selected `Quirk` requires it."""
         if kind == LSTAT and self._quirk is Quirk.WRONG_REQUEST_ID:
             number += 1_000
         if kind == LSTAT and self._quirk is Quirk.WRONG_PACKET_TYPE:
@@ -184,7 +187,7 @@ class _Session(asyncssh.SSHServerSession[bytes]):
         return response[:1] + struct.pack(">I", number) + response[1:]
 
     async def _send(self, packet: bytes, *, hold: bool) -> None:
-        """Send a packet. With REORDERS, write responses are batched and sent in reverse order."""
+        """Send an SFTP packet. With the `REORDERS` quirk, responses to writes are batched and sent in reverse order."""
         framed = struct.pack(">I", len(packet)) + packet
         if self._quirk is Quirk.ANNOUNCES_GIGABYTES and packet[0] == ATTRS:
             framed = struct.pack(">I", 0x7FFFFFFF) + packet
@@ -315,7 +318,7 @@ class _Session(asyncssh.SSHServerSession[bytes]):
 
 @contextmanager
 def run_hostile_server(root: Path) -> Iterator[Callable[[Quirk], TestPartner]]:
-    """Run the hostile server, and yield a function that returns a partner with a given quirk."""
+    """Run a deliberately faulty SFTP server, and yield a function that creates a test partner for a given `Quirk`."""
     key = make_key()
 
     class Server(PasswordServer):

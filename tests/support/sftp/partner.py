@@ -37,7 +37,7 @@ class TestPartner:
     secret: Secret
 
     def with_terms(self, **changes: Any) -> "TestPartner":
-        """Return the same partner under a changed contract."""
+        """Return a copy of this test partner with the given contract terms changed."""
         return replace(self, contract=Contract.model_validate(self.contract.model_dump() | changes))
 
     @contextmanager
@@ -69,7 +69,7 @@ class TestPartner:
 
 @dataclass(frozen=True)
 class _WithSecret(connections.Partner):
-    """A partner that connects with a given credential and does not pool sessions."""
+    """A test partner whose SFTP sessions use a given credential and are not pooled."""
 
     secret: Secret = field(default_factory=Secret)
 
@@ -82,7 +82,7 @@ class _WithSecret(connections.Partner):
 
 @dataclass
 class MemoryRecorder:
-    """An in-memory `DeliveryRecorder`. `may_publish` decides the result of each `announce` call."""
+    """An in-memory `DeliveryRecorder` for tests. `announce()` returns the result of the `may_publish` callback."""
 
     evidence: list[Evidence] = field(default_factory=list)
     holds: list[tuple[HoldCause, str]] = field(default_factory=list)
@@ -100,7 +100,7 @@ class MemoryRecorder:
         return allowed
 
     def confirm_ownership(self) -> bool:
-        """Report that no takeover has happened."""
+        """Return True, meaning that the attempt still owns the export."""
         return True
 
     def hold(self, cause: HoldCause, message: str) -> None:
@@ -116,7 +116,10 @@ class MemoryRecorder:
 
 @dataclass
 class Export:
-    """One attempt to deliver `content`. The delivery key is random unless the export is a replacement."""
+    """A test export that makes one attempt to deliver `content` over SFTP.
+
+    The delivery key is random unless the export is a replacement.
+    """
 
     partner: TestPartner
     content: bytes = field(default_factory=lambda: os.urandom(100_000))
@@ -134,7 +137,7 @@ class Export:
 
     @property
     def delivered(self) -> bytes | None:
-        """The content of the remote file under the final name."""
+        """The content of the delivered file on the SFTP server."""
         return self.partner.read(self.file.name)
 
     def replace(self, content: bytes | None = None, **changes: Any) -> "Export":
@@ -142,7 +145,7 @@ class Export:
         return Export(self.partner, content or os.urandom(100_000), self.key, original=self, **changes)
 
     def plan(self) -> PartnerDelivery:
-        """Create the delivery, as a worker does after the build."""
+        """Create the object that delivers the file, as a worker does after building the file."""
         contract = self.partner.contract
         case = Case(
             contract=contract,
@@ -168,13 +171,13 @@ class Export:
             delivery.close()
 
     def deliver_completely(self) -> Verdict:
-        """Run the delivery and assert that its verdict is Completed."""
+        """Run the delivery and assert that its verdict is `Completed`."""
         verdict = self.deliver()
         assert verdict.conclusion is Conclusion.COMPLETED, (verdict, self.recorder)
         return verdict
 
     def deliver_until_held(self) -> Verdict:
-        """Run the delivery until it opens a hold, and return its verdict.
+        """Run the delivery until it records a hold (a reason to wait), and return the delivery's verdict.
 
         The delivery is then shut down, so that it does not retry until its deadline.
         """

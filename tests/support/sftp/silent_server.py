@@ -8,7 +8,7 @@ from typing import Self
 
 
 class SilentPartner:
-    """A loopback listener that keeps connections open without responding, or closes them at once if `hangs_up`."""
+    """A TCP server that accepts connections but never responds. With `hangs_up`, it closes each connection at once."""
 
     def __init__(self, *, hangs_up: bool = False) -> None:
         self._hangs_up = hangs_up
