@@ -9,7 +9,7 @@ ROLES_WITHOUT_CONSOLE = frozenset({"owner", "worker", "acknowledger", "dispatche
 
 
 class ConsoleAdminConfig(SimpleAdminConfig):
-    """Django's admin with this project's site; its pages are loaded only where they can be served."""
+    """The app configuration for the project's admin site. Only processes that serve admin pages load them."""
 
     default_site = "exports.admin.site.ConsoleSite"
 
@@ -27,12 +27,12 @@ class ConsoleAdminConfig(SimpleAdminConfig):
 
 
 class ConfigConfig(AppConfig):
-    """Settings, startup checks and the commands that launch an installation."""
+    """The app configuration for `config`, which contains the settings, startup checks and launch commands."""
 
     name = "config"
     default = True
 
     def ready(self) -> None:
-        """Make this project's Celery application the current one in every process that may publish."""
+        """Set this project's Celery application as the current application, so that the process can send tasks."""
         if apps.is_installed("exports"):
             from config import celery  # noqa: F401, PLC0415 - for its side effect, once the apps are loaded

@@ -31,7 +31,10 @@ MAX_QUEUE_LENGTH = 100
 QUEUES = {"worker": ("exports", "maintenance"), "acknowledger": ("acknowledgments",), "api": ("bulk", "imports")}
 """The default queues of a worker, by database role."""
 TASK_MODULES = {"worker": "exports.tasks", "acknowledger": "reconciliation.tasks"}
-"""The module with the non-periodic tasks of each role. Autodiscovery would import all of them in every process."""
+"""Maps each database role to the module that defines its non-periodic Celery tasks.
+
+Celery's autodiscovery is not used, because it would import every module in every process.
+"""
 
 MAX_CLOCK_SKEW_SECONDS = 900.0
 """The allowed difference between the clocks of beat and a worker. It is added to each periodic task's expiry time."""

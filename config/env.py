@@ -50,7 +50,10 @@ def read_variable(name: str) -> str:
 
 
 class _VariableSource(PydanticBaseSettingsSource):
-    """Environment variables with support for NAME_FILE and comma-separated tuples. Empty means unset."""
+    """A settings source for environment variables that supports NAME_FILE and comma-separated tuples.
+
+    An empty variable counts as unset.
+    """
 
     def get_field_value(self, field: FieldInfo, field_name: str) -> tuple[str, str, bool]:
         name = field.alias or field_name
@@ -105,7 +108,7 @@ class Environment(_Settings):
     oidc_client_secret: str = ""
     """OpenID Connect client secret."""
     oidc_name: str = "company account"
-    """Name of the provider on the sign-in page."""
+    """Name of the OpenID Connect provider, as shown on the sign-in page."""
     log_json: bool | None = None
     """Log JSON lines. By default, true unless standard error is a terminal."""
 
@@ -114,7 +117,7 @@ class Environment(_Settings):
     allowed_hosts: tuple[str, ...] = ()
     """Host names to accept in addition to that of `PUBLIC_URL`."""
     csrf_trusted_origins: tuple[str, ...] = ()
-    """Origins to trust in addition to `PUBLIC_URL`."""
+    """Origins that the CSRF check trusts in addition to `PUBLIC_URL`."""
     debug: bool = False
     """Django's debug mode. Accepted only on loopback."""
 
@@ -123,21 +126,21 @@ class Environment(_Settings):
     admin_database_url: str = ""
     """Overrides `DATABASE_URL` for creating roles and the database."""
     migration_database_url: str = ""
-    """Overrides the derived URL of `exports_owner`."""
+    """Connection URL for the database role `exports_owner`. Overrides the derived URL."""
     api_database_url: str = ""
-    """Overrides the derived URL of `exports_api`."""
+    """Connection URL for the database role `exports_api`. Overrides the derived URL."""
     reconciliation_database_url: str = ""
-    """Overrides the derived URL of `exports_reconciler`."""
+    """Connection URL for the database role `exports_reconciler`. Overrides the derived URL."""
     worker_database_url: str = ""
-    """Overrides the derived URL of `exports_worker`."""
+    """Connection URL for the database role `exports_worker`. Overrides the derived URL."""
     dispatcher_database_url: str = ""
-    """Overrides the derived URL of `exports_dispatcher`."""
+    """Connection URL for the database role `exports_dispatcher`. Overrides the derived URL."""
     acknowledger_database_url: str = ""
-    """Overrides the derived URL of `exports_acknowledger`."""
+    """Connection URL for the database role `exports_acknowledger`. Overrides the derived URL."""
     auditor_database_url: str = ""
-    """Overrides the derived URL of `exports_auditor`."""
+    """Connection URL for the database role `exports_auditor`. Overrides the derived URL."""
     retention_database_url: str = ""
-    """Overrides the derived URL of `exports_retention`."""
+    """Connection URL for the database role `exports_retention`. Overrides the derived URL."""
 
     @field_validator("database_url", "admin_database_url", *map(str.lower, URL_VARIABLE.values()))
     @classmethod
@@ -166,7 +169,7 @@ class Environment(_Settings):
         return self
 
     def derive_secret(self, purpose: str) -> str:
-        """Return a 256-bit key in URL-safe Base64, or an empty string without MASTER_SECRET.
+        """Derive a 256-bit key from MASTER_SECRET, in URL-safe Base64. Return "" if MASTER_SECRET is not set.
 
         A derived key reveals neither the master secret nor any other key. Changing a `purpose` changes the key of
         every existing installation.

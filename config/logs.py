@@ -1,4 +1,7 @@
-"""Logging configuration: JSON lines, or readable text on a terminal. Every record includes the context's IDs."""
+"""Logging configuration: JSON lines, or readable text on a terminal.
+
+Every log record includes the IDs that are bound to the current logging context.
+"""
 
 from __future__ import annotations
 
@@ -16,7 +19,7 @@ SHARED_PROCESSORS: list[Any] = [
     structlog.stdlib.ExtraAdder(),
     structlog.processors.TimeStamper(fmt="iso", utc=True),
 ]
-"""The processors applied to every record, including those from libraries."""
+"""The structlog processors that are applied to every log record, including records from libraries."""
 
 LIBRARY_LOG_LEVELS = dict.fromkeys(("paramiko", "celery.app.trace", "celery.worker.strategy", "celery.beat"), "WARNING")
 """Libraries whose INFO messages are redundant or irrelevant to operators."""
@@ -60,7 +63,7 @@ def logging_config(*, as_json: bool | None) -> dict[str, Any]:
 
 
 def _redact_links(_logger: Any, _method: str, line: str) -> str:
-    """Remove the tokens of setup, invitation and password reset links from a rendered line."""
+    """Redact the secret tokens in setup, invitation and password reset links from a log line."""
     return re.sub(r"(/account/link/\w+/)[\w:%/-]+", r"\1[redacted]", line)
 
 

@@ -27,9 +27,9 @@ from exports.periodic import stop_on_signal
 logger = logging.getLogger(__name__)
 
 POLL_SECONDS = 2.0
-"""The interval between checks for exited children, which also limits the rate of a crash loop."""
+"""The interval between checks for exited child processes. It also limits how fast a crashing child restarts."""
 EXIT_SECONDS = 20.0
-"""The time a child gets to exit after the drain timeout."""
+"""The extra time that a child process has to exit after the graceful shutdown timeout has passed."""
 PR_SET_DUMPABLE = 4
 PR_SET_NAME = 15
 

@@ -18,15 +18,15 @@ EXIT_MISCONFIGURED = 3
 
 @dataclass(frozen=True)
 class ProcessType:
-    """A long-running process."""
+    """The definition of one kind of long-running process: its command, database roles and secrets."""
 
     purpose: str
     arguments: str
     """A Python module and its arguments; `{bind}` stands for the web server's address."""
     roles: tuple[str, ...]
-    """The database roles whose credentials the process receives. The first is its EXPORT_ROLE."""
+    """The database roles whose credentials the process receives. EXPORT_ROLE is set to the first role."""
     secrets: tuple[str, ...]
-    """The other secret variables that the process receives."""
+    """The secret environment variables that the process receives in addition to its database credentials."""
 
     def get_arguments(self, bind: str) -> list[str]:
         """Return the module name followed by its arguments."""
@@ -126,11 +126,10 @@ def resolve_variables() -> dict[str, str]:
 
 
 def select_settings(name: str, variables: Mapping[str, str]) -> dict[str, str]:
-    """Return the settings of one process: all that are not secret, and only its own secrets.
+    """Return the settings for one process: all non-secret settings, plus the secrets that the process needs.
 
     Raises:
         ImproperlyConfigured: `variables` lacks the credentials of the process's database role.
-
     """
     process = PROCESSES[name]
     urls = [URL_VARIABLE[role] for role in process.roles]

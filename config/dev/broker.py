@@ -18,7 +18,7 @@ appendfsync everysec
 maxmemory-policy noeviction
 """
 _ARCHITECTURE_ALIASES = {("linux", "amd64"): "x86_64", ("linux", "arm64"): "aarch64", ("darwin", "aarch64"): "arm64"}
-"""Maps (system, architecture) to the wheel's name for that architecture, where the two differ."""
+"""Maps (system, architecture) to the architecture name in the Valkey wheel, if the wheel uses a different name."""
 
 
 def find_valkey_server() -> Path:

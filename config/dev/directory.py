@@ -1,4 +1,4 @@
-"""The directory that stores a stack's data, passwords, ports and process records."""
+"""The directory that stores the embedded servers' data, passwords, ports and process records."""
 
 import contextlib
 import fcntl
@@ -72,7 +72,9 @@ def listen_on_free_port(ports: Iterable[int]) -> socket.socket:
 
 
 class StackDirectory:
-    """An exclusively locked stack directory. Opening it stops any processes left by an earlier run.
+    """The embedded servers' data directory, locked for exclusive use.
+
+    Opening the directory stops any processes left by an earlier run.
 
     Raises:
         DevstackError: Another process holds the lock.

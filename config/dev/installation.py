@@ -1,4 +1,4 @@
-"""`make run`: a persistent installation with production settings, on the embedded servers."""
+"""Implements `make run`, which starts a persistent installation with production settings on the embedded servers."""
 
 import os
 import secrets

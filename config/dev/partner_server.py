@@ -28,17 +28,17 @@ class FileOperation(StrEnum):
 
     CREATED = "created"
     OPENED = "opened"
-    """Opened for writing without the exclusive flag."""
+    """The file was opened for writing without the exclusive flag."""
     LINKED = "linked"
     RENAMED = "renamed"
     REPLACED = "replaced"
-    """Renamed with posix-rename, which may overwrite the target."""
+    """The file was renamed with posix-rename, which may overwrite the target."""
     REMOVED = "removed"
 
 
 @dataclass(frozen=True)
 class Event:
-    """A journal entry.
+    """An entry in the embedded SFTP server's log of file operations.
 
     `existed` means that the path was already in use, and `half_written` that the file was still open for writing.
     """
@@ -76,7 +76,7 @@ class JournalingSFTPServer(asyncssh.SFTPServer):
         return super().close(file_obj)
 
     def exit(self) -> None:
-        """End the connection, which closes its files."""
+        """End the SFTP session and stop tracking its open files."""
         self._open_for_writing.subtract(self._written.values())
         self._written.clear()
         super().exit()

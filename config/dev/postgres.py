@@ -25,7 +25,7 @@ ADMIN = "postgres"
 """The superuser, used only for provisioning and by tests."""
 
 NON_DURABLE_OPTIONS = ("fsync=off", "synchronous_commit=off", "full_page_writes=off", "autovacuum=off")
-"""Faster settings for disposable data, which an operating system crash may corrupt."""
+"""PostgreSQL settings that trade durability for speed. An operating system crash may corrupt the data."""
 
 _PROBE_TIMEOUT_SECONDS = 20
 
@@ -131,7 +131,7 @@ class Postgres:
                 os.chown(root, account["user"], account["group"])
 
     def _find_runnable_programs(self, root: Path, account: dict[str, Any]) -> Path:
-        """Return the wheel's executables, or a copy if the server's account cannot access the originals."""
+        """Return the path of the PostgreSQL executables, copying them if the server's account cannot access them."""
         programs = find_postgres_programs()
         if can_run([programs / "postgres", "--version"], account):
             return programs

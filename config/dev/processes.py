@@ -96,7 +96,7 @@ class Process:
 
 @dataclass
 class Processes:
-    """The processes of a stack directory. The caller must hold the directory's lock."""
+    """Manages the child processes of a development stack. The caller must hold the lock on the stack's directory."""
 
     directory: Path
     _started: dict[str, Process] = field(default_factory=dict)

@@ -106,7 +106,10 @@ class Stack:
         return environment
 
     def serve(self) -> NoReturn:
-        """Block until a stop signal raises ShutdownRequestedError, or a process exit raises DevstackError."""
+        """Block until shutdown.
+
+        Raise ShutdownRequestedError on a stop signal, or DevstackError if a child process exits.
+        """
         while True:
             wait_until(lambda: False, _POLL_SECONDS)
             self.processes.raise_if_exited()

@@ -1,4 +1,4 @@
-"""Development settings: allow plain HTTP and partners on loopback."""
+"""Development settings, which allow plain HTTP and partner servers on loopback addresses."""
 
 from dataclasses import replace
 

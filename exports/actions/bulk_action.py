@@ -1,4 +1,4 @@
-"""Bulk actions, which run in the background under the console's database role (I9).
+"""Bulk actions, which run in the background under the console's database role (invariant I9).
 
 Each export is processed in its own transaction and has its own outcome. An item runs again if a worker dies before
 saving its outcome, so every handler is idempotent.
@@ -31,9 +31,9 @@ logger = logging.getLogger(__name__)
 MAX_EXPORTS = 5_000
 """The maximum number of exports in one bulk action."""
 BUSY = "Busy"
-"""The outcome of an item whose export was locked for too long. The item can be retried."""
+"""The outcome of a bulk action item whose export was locked for too long. The item can be retried."""
 ERROR = "Error"
-"""The outcome of an item that raised an exception; it can be tried again."""
+"""The outcome of a bulk action item that raised an exception. The item can be retried."""
 DISMISSED = "Dismissed"
 NOTHING_TO_DO = "NothingToDo"
 REPLACED = "Replaced"
@@ -42,11 +42,11 @@ NOT_REPLACEABLE = "NotReplaceable"
 _ANSWERS: TypeAdapter[Answers | None] = TypeAdapter(Answers | None)
 BATCH_SIZE = 200
 MAX_BATCH_SECONDS = 5.0
-"""The time after which a batch ends and releases its lease."""
+"""The time after which a worker ends the current batch and releases its lease on the bulk action."""
 LEASE = timedelta(seconds=30)
 """The duration of a worker's lease on a bulk action. It must exceed MAX_BATCH_SECONDS plus the lock timeout."""
 MAX_RUN_SECONDS = 20.0
-"""The time limit of one task. The next task starts within a second."""
+"""The time limit of one task that processes bulk actions. The next task starts within a second."""
 
 
 def _cancel(item: BulkActionItem) -> str:
@@ -96,18 +96,18 @@ HANDLERS: dict[str, Callable[[BulkActionItem], str]] = {
     "dismiss": _dismiss,
     "replace": _replace,
 }
-"""The function that processes one item, for each kind of bulk action. The reconciliation app registers its own."""
+"""Maps each kind of bulk action to the function that processes one item. The reconciliation app adds more entries."""
 
 
 def _derive_request_id(action: BulkAction, job_id: UUID) -> UUID:
-    """Return an item's idempotency key, which is the same on every retry."""
+    """Return the idempotency key of a bulk action item. The key is the same on every retry."""
     return derive_id(action.id, str(job_id))
 
 
 _INSERT_ITEMS = """
     INSERT INTO bulk_action_items (action_id, job_id, proposal)
     SELECT %(action_id)s::uuid, unnest(%(job_ids)s::uuid[]), '{}'"""
-"""Inserts a bulk action's items in raw SQL, to avoid building thousands of model instances while the user waits."""
+"""The SQL that inserts a bulk action's items. The ORM would build thousands of instances while the user waits."""
 
 
 def plan(
@@ -129,7 +129,7 @@ def plan(
 
 
 def confirm(action: BulkAction, reason: str, proposal: dict[str, Any] | None = None) -> None:
-    """Queue a planned action. `proposal` holds handler input that applies to every item. Idempotent."""
+    """Confirm and queue a bulk action. `proposal` is input for the handler, shared by all items. Idempotent."""
     unconfirmed = BulkAction.objects.filter(id=action.id, confirmed_at=None)
     with transaction.atomic():
         if unconfirmed.update(confirmed_at=ClockTimestamp(), reason=reason) and proposal:
@@ -137,7 +137,7 @@ def confirm(action: BulkAction, reason: str, proposal: dict[str, Any] | None = N
 
 
 def retry_busy(action: BulkAction) -> None:
-    """Requeue the items that were busy or raised an exception."""
+    """Requeue the items of a bulk action whose outcome was `BUSY` or `ERROR`."""
     if action.items.filter(outcome__in=(BUSY, ERROR)).update(outcome=None):
         BulkAction.objects.filter(id=action.id).update(finished_at=None)
 
@@ -148,7 +148,7 @@ def run() -> None:
 
 
 def run_batch() -> bool:
-    """Process one batch of the oldest confirmed action. Return False if no action is available."""
+    """Process one batch of the oldest confirmed bulk action. Return False if no bulk action is available."""
     pending = BulkAction.objects.filter(confirmed_at__isnull=False, finished_at=None)
     action = lease_next(pending.order_by("confirmed_at"), LEASE)
     if action is None:
@@ -167,7 +167,10 @@ def run_batch() -> bool:
 
 
 def _run_item(item: BulkActionItem) -> str:
-    """Return the item's outcome. An exception fails only this item, so that it cannot block later items or actions."""
+    """Process one item of a bulk action and return its outcome.
+
+    An exception is logged and returned as `ERROR`, so that it cannot block later items.
+    """
     try:
         return HANDLERS[item.action.kind](item)
     except Exception:

@@ -1,6 +1,6 @@
 """Contract changes: one user proposes a version, its connection is tested, and a second user approves it.
 
-Every version is kept permanently (I7). The database ensures that only an approved version can be active.
+Every version is kept permanently (invariant I7). The database ensures that only an approved version can be active.
 """
 
 from enum import Enum, auto
@@ -20,7 +20,10 @@ from exports.states import Approval, BaselineChoice, HoldCause
 
 
 def store_credential(destination: Destination, secret: Secret, created_by: str) -> DestinationSecret:
-    """Encrypt and store a credential for a future version. Raise InvalidCredentialError for an unusable private key."""
+    """Encrypt and store an SFTP credential for use in a future contract version.
+
+    Raise InvalidCredentialError if the private key is unusable.
+    """
     return DestinationSecret.objects.create(
         destination=destination,
         ciphertext=encrypt(secret, get_settings().credential_keys),
@@ -64,7 +67,10 @@ def propose_contract(
 
 
 def request_connection_test(version: DestinationContract, requested_by: str) -> bool:
-    """Request a test unless one is already open. Return False if the version may not be tested."""
+    """Request a connection test of a contract version, unless a test is already pending.
+
+    Return False if testing this version is not allowed.
+    """
     with transaction.atomic():
         if not _lock_versions(version.destination).may_test(version):
             return False
@@ -84,7 +90,7 @@ class ApprovalResult(Enum):
     SAME_PERSON = auto()
     """The approver wrote this version, or wrote an earlier unapproved version on which this version is based."""
     BASELINE_NOT_CHOSEN = auto()
-    """The change affects the delta baseline, and the approver confirmed none of the valid choices."""
+    """The contract change affects delta files, but the approver did not choose a valid option for the baseline."""
     NOT_TESTED = auto()
     """The version has no successful connection test."""
 
@@ -148,7 +154,10 @@ def decide_contract(
 
 
 def list_baseline_choices(versions: Versions) -> tuple[BaselineChoice, ...]:
-    """Return the baseline options for approving the latest version. Empty if the change does not affect deltas."""
+    """Return the approver's options for the delta baseline when approving the latest contract version.
+
+    There are no options if the change does not affect delta files.
+    """
     old, new = _load_change(versions)
     if new is None or versions.active is None:
         return ()
@@ -157,7 +166,7 @@ def list_baseline_choices(versions: Versions) -> tuple[BaselineChoice, ...]:
 
 
 def _load_change(versions: Versions) -> tuple[Contract | None, Contract | None]:
-    """Return the terms of the active version and of the latest one."""
+    """Return the terms of the active contract version and the terms of the latest version."""
     old = find_contract(versions.active.id) if versions.active else None
     return old, find_contract(versions.all[0].id)
 
@@ -178,7 +187,10 @@ def _lock_versions(destination: Destination) -> Versions:
 
 
 def _activate(confirmed: ContractDecision, *, is_first: bool) -> None:
-    """Activate an approved version for all later attempts, and wake the exports that were waiting for it."""
+    """Activate an approved contract version, and wake the exports that were waiting for it.
+
+    All later attempts use this version.
+    """
     destination = confirmed.contract.destination
     if is_first:
         request_wake_ups(destination.id)

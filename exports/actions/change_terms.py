@@ -1,4 +1,4 @@
-"""Change the destination of a queued export (I1, I5).
+"""Change the destination of a queued export (invariants I1, I5).
 
 One statement updates the export, increments its version, adds an outbox message and records the change. A worker that
 evaluated the old terms fails its claim, and the new message causes the new terms to be evaluated.
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 logger = logging.getLogger(__name__)
 
 RETRY_AFTER_SECONDS = 1
-"""The suggested retry delay. Row locks normally last milliseconds."""
+"""The delay that clients are advised to wait before retrying. Row locks normally last only milliseconds."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -39,14 +39,14 @@ class TermsEdit:
 
 @dataclass(frozen=True, slots=True)
 class Changed:
-    """The destination was changed. `version` is the export's new version."""
+    """Returned when the export's destination was changed. `version` is the export's new version."""
 
     version: int
 
 
 @dataclass(frozen=True, slots=True)
 class NotChanged:
-    """The edit was rejected. `job` is the export's current state.
+    """Returned when a change of destination is rejected. `job` is the export's current state.
 
     The export is no longer queued, has a different version, is a replacement, or cannot use the destination.
     """
@@ -56,12 +56,12 @@ class NotChanged:
 
 @dataclass(frozen=True, slots=True)
 class NoSuchExport:
-    """The export does not exist or belongs to another tenant."""
+    """Returned when the export does not exist or belongs to another tenant."""
 
 
 @dataclass(frozen=True, slots=True)
 class TermsBusy:
-    """The edit could not be confirmed. Retry with the same expected version."""
+    """Returned when a change of destination could not be confirmed. Retry with the same expected version."""
 
     retry_after_seconds: int = RETRY_AFTER_SECONDS
 

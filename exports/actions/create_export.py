@@ -40,26 +40,29 @@ RETRY_TIMEOUT_SECONDS = 2.0
 
 @dataclass(frozen=True, slots=True)
 class Created:
-    """This call created the export."""
+    """Returned when the request created a new export."""
 
     job: ExportJob
 
 
 @dataclass(frozen=True, slots=True)
 class Repeated:
-    """An idempotent replay. `job` is the current state of the export that the request created earlier."""
+    """Returned when a request to create an export is repeated. `job` is the existing export in its current state."""
 
     job: ExportJob
 
 
 @dataclass(frozen=True, slots=True)
 class IdReused:
-    """The ID was used by another actor or tenant, or with other terms. Nothing was written."""
+    """Returned when the export ID was already used by another actor or tenant, or with other parameters.
+
+    Nothing was written.
+    """
 
 
 @dataclass(frozen=True, slots=True)
 class ResultUnknown:
-    """The export may or may not have been created. Retrying with `job_id` is safe."""
+    """Returned when the database did not confirm whether the export was created. Retrying with `job_id` is safe."""
 
     job_id: UUID
 
@@ -69,7 +72,7 @@ Creation = Created | Repeated | IdReused | ResultUnknown
 
 @dataclass(frozen=True, slots=True)
 class _Request:
-    """The terms of a requested export."""
+    """The parameters of a request to create an export."""
 
     job_id: UUID
     tenant_id: UUID
@@ -129,7 +132,7 @@ def create_export(
 
 
 def get_cancellation_window(destination: Destination, *, from_console: bool = False) -> int:
-    """Return the number of seconds that a new export waits so that it can be canceled.
+    """Return the delay in seconds before a new export starts, which gives users time to cancel it.
 
     If the destination has no active contract, return the default.
     """
@@ -167,7 +170,7 @@ def _write(request: _Request) -> Creation:
 
 
 def _reread(request: _Request) -> Creation:
-    """Determine the result of the write after its response was lost."""
+    """Determine whether the export was created, after the database's response to the insert was lost."""
     found = _check_replay(request)
     if isinstance(found, Repeated):
         recorded = CreationRequest.objects.get(job_id=request.job_id)
@@ -177,7 +180,7 @@ def _reread(request: _Request) -> Creation:
 
 
 def _check_replay(request: _Request) -> Creation:
-    """Distinguish an idempotent replay from an ID conflict.
+    """Determine whether an existing export with this ID came from the same request or from a conflicting request.
 
     The comparison uses the creation request, because the export's terms may have been edited since.
     """

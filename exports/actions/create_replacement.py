@@ -1,7 +1,8 @@
-"""Replacements: new exports that reuse the delivery key of a failed or unknown original (I8).
+"""Creates a replacement for an export that failed or whose outcome is unknown.
 
-A replacement is always a named user's decision, and never changes the original. The statement checks the original's
-status under its row lock. The approver supplies the facts that the records cannot show, which are saved in the reason.
+A replacement is a new export that reuses the original's delivery key (invariant I8). A named user must approve it, and
+the original never changes. The SQL statement checks the original's status under a row lock. The approver supplies any
+facts that the records cannot show, and these facts are saved with the reason.
 """
 
 from __future__ import annotations
@@ -32,13 +33,16 @@ if TYPE_CHECKING:
 logger = logging.getLogger(__name__)
 
 RETRY_TIMEOUT_SECONDS = 5.0
-"""How long transient database errors are retried. A correction locks the original only for milliseconds."""
+"""How long transient database errors are retried.
+
+Correcting the original export's outcome locks its row for only milliseconds.
+"""
 ONE_REPLACEMENT_CONSTRAINT = "uq_export_jobs_one_replacement"
 
 
 @dataclass(frozen=True, slots=True)
 class Answer:
-    """An approver's yes or no, and the source of that information."""
+    """An approver's answer to a yes-or-no question about a replacement export, and the source of that answer."""
 
     yes: bool
     source: str
@@ -66,16 +70,19 @@ class ReplacementRequest:
     decided_by: str
     reason: str
     answers: Answers | None
-    """The approver's answers about the risk of a duplicate. May be None only if the records prove nothing was sent."""
+    """The approver's answers about the risk of a duplicate delivery.
+
+    They are required unless the records prove that nothing was sent.
+    """
     overwrite_agreement_ref: str | None = None
     job_id: UUID | None = None
     from_console: bool = False
-    """Whether the partner's cancellation window for the console applies."""
+    """Whether the request came from the console. If so, the partner's cancellation window delays the export."""
 
 
 @dataclass(frozen=True, slots=True)
 class NotReplaceable:
-    """The original's current status or failure reason does not allow a replacement."""
+    """Returned when the original export cannot be replaced because of its status or failure reason."""
 
     status: Status
     failure_reason: FailureReason | None
@@ -83,33 +90,36 @@ class NotReplaceable:
 
 @dataclass(frozen=True, slots=True)
 class ReplacementRefused:
-    """The destination's contract rules out a replacement; `reason` is a message for the user."""
+    """Returned when the destination's contract does not allow a replacement. `reason` is a message for the user."""
 
     reason: str
 
 
 @dataclass(frozen=True, slots=True)
 class ReplacementExists:
-    """Another replacement is in progress, was delivered, or found the original's file."""
+    """Returned when the export already has a replacement that rules out another.
+
+    That replacement is in progress, was delivered, or found the original export's file on the server.
+    """
 
     job_id: UUID | None
 
 
 @dataclass(frozen=True, slots=True)
 class JustificationRequired:
-    """The replacement risks a duplicate delivery, so the approver must justify it."""
+    """Returned when a replacement risks a duplicate delivery and the approver has given no justification."""
 
     objections: tuple[str, ...]
 
 
 @dataclass(frozen=True, slots=True)
 class NoSuchAgreement:
-    """The destination has no overwrite agreement with the given reference."""
+    """Returned when a replacement request cites an overwrite agreement that the destination does not have."""
 
 
 @dataclass(frozen=True, slots=True)
 class OriginalNotFound:
-    """This tenant has no such export."""
+    """Returned when the export to be replaced does not exist in this tenant."""
 
 
 Replacement = (
@@ -147,7 +157,10 @@ def create_replacement(request: ReplacementRequest) -> Replacement:
 
 
 def find_original(tenant_id: UUID, job_id: UUID) -> ExportJob | None:
-    """Return the original of a replacement, or else the export itself. Return None if the tenant has no such export."""
+    """Return the export that the given export replaces, or the given export if it is not a replacement.
+
+    Return None if the tenant has no such export.
+    """
     jobs = ExportJob.objects.filter(tenant_id=tenant_id)
     job: ExportJob | None = jobs.filter(id=job_id).first()
     if job is None or job.replaces_job_id is None:
@@ -179,14 +192,17 @@ def list_objections(original: ExportJob, answers: Answers) -> tuple[str, ...]:
 
 @dataclass(frozen=True, slots=True)
 class _PlannedReplacement:
-    """A replacement request with its resolved original and the new export's ID."""
+    """A replacement request, together with the export to replace and the ID of the new export."""
 
     request: ReplacementRequest
     original: ExportJob
     job_id: UUID
 
     def find_replay(self) -> Replacement | None:
-        """Return Repeated or IdReused if the ID is taken, otherwise None. A replay is not validated again."""
+        """Return `Repeated` or `IdReused` if an export with the requested ID exists, otherwise None.
+
+        A repeated request is not validated again.
+        """
         if self.request.job_id is None or not ExportJob.objects.filter(id=self.job_id).exists():
             return None
         return self._check_replay()
@@ -233,7 +249,7 @@ class _PlannedReplacement:
         return Created(ExportJob.objects.get(id=self.job_id))
 
     def reread(self) -> Replacement:
-        """Determine the result of the write after its response was lost."""
+        """Determine whether the replacement was created, after the database's response to the insert was lost."""
         return self._check_replay() if ExportJob.objects.filter(id=self.job_id).exists() else ResultUnknown(self.job_id)
 
     def _handle_conflict(self, error: IntegrityError) -> Replacement:
@@ -244,7 +260,10 @@ class _PlannedReplacement:
         return ReplacementExists(self._find_existing_replacement())
 
     def _find_existing_replacement(self) -> UUID | None:
-        """Return the ID of the conflicting replacement, or None if it has since ended without a delivery."""
+        """Return the ID of the replacement export that conflicts with this request.
+
+        Return None if that export has since ended without delivering a file.
+        """
         others = ExportJob.objects.filter(tenant_id=self.original.tenant_id, replaces_job_id=self.original.id)
         unsent = (Status.CANCELED, Status.REJECTED, Status.STOPPED, Status.FAILED)
         blocking = others.exclude(status__in=unsent) | others.filter(failure_reason=FailureReason.ORIGINAL_DELIVERED)
@@ -259,7 +278,7 @@ class _PlannedReplacement:
         )
 
     def _check_replay(self) -> Replacement:
-        """Distinguish an idempotent replay from an ID conflict."""
+        """Determine whether the export with this ID came from the same request or from a conflicting request."""
         recorded = CreationRequest.objects.filter(
             job_id=self.job_id,
             tenant_id=self.original.tenant_id,
@@ -270,7 +289,7 @@ class _PlannedReplacement:
 
 
 def _format_reason(request: ReplacementRequest) -> str:
-    """Return the reason to store, followed by each answer and its source."""
+    """Format the reason for a replacement, appending each of the approver's answers and its source."""
     answers = request.answers
     if answers is None:
         return f"{request.reason.strip()}\nThe records prove that nothing was sent."

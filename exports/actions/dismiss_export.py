@@ -14,7 +14,9 @@ Completed is included because later evidence may contradict the delivery.
 
 
 def dismiss_export(job_id: UUID, *, recorded_by: str, reason: str, undo: bool = False) -> bool:
-    """Record a dismissal, or with `undo` its reversal. The caller must check the permission and the tenant.
+    """Dismiss an export from the "Needs attention" list, or restore it if `undo` is true.
+
+    The caller must check the user's permission and access to the tenant.
 
     Concurrent calls may write duplicate records, which is harmless.
 
@@ -29,6 +31,6 @@ def dismiss_export(job_id: UUID, *, recorded_by: str, reason: str, undo: bool = 
 
 
 def is_dismissed(job_id: UUID) -> bool:
-    """Return whether an export is currently dismissed."""
+    """Return whether an export is currently dismissed from the "Needs attention" list."""
     latest = Dismissal.objects.filter(job_id=job_id).order_by("-id").first()
     return latest is not None and not latest.is_undone

@@ -1,4 +1,4 @@
-"""Manual holds: pause a destination or tenant, freeze all exports, or end a hold (I5).
+"""Manual holds: pause a destination or tenant, freeze all exports, or end a hold (invariant I5).
 
 Waiting exports are woken within seconds after their hold ends.
 """
@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 
 MANUALLY_ENDED_CAUSES = frozenset({HoldCause.PAUSED, HoldCause.FROZEN, HoldCause.GUARD, HoldCause.UNREACHABLE})
-"""The causes of holds that users can end. Capacity holds are excluded, because they would reopen immediately."""
+"""The kinds of hold that users can end. Capacity holds are excluded, because they would reopen immediately."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -36,25 +36,25 @@ class PauseRequest:
 
     @property
     def cause(self) -> HoldCause:
-        """FROZEN for a global hold, otherwise PAUSED."""
+        """The hold's cause: `FROZEN` if the hold applies to all exports, otherwise `PAUSED`."""
         is_global = self.tenant_id is None and self.destination_id is None
         return HoldCause.FROZEN if is_global else HoldCause.PAUSED
 
 
 @dataclass(frozen=True, slots=True)
 class HoldOpened:
-    """The hold is recorded. If the request was a replay, the hold may already have ended."""
+    """Returned when the hold has been saved. If the request was a retry, the hold may already have ended."""
 
     hold: Hold
 
 
 @dataclass(frozen=True, slots=True)
 class IdReused:
-    """The ID belongs to a different hold. Nothing was written."""
+    """Returned when the requested ID already belongs to a different hold. Nothing was written."""
 
 
 def open_hold(pause: PauseRequest) -> HoldOpened | IdReused:
-    """Open a manual hold. The caller must check the permission and the tenant.
+    """Pause exports by creating a hold. The caller must check the user's permission and access to the tenant.
 
     Database errors are raised. Retrying with the same ID creates at most one hold.
     """
@@ -76,25 +76,25 @@ class EndHoldRequest:
 
 @dataclass(frozen=True, slots=True)
 class HoldEnded:
-    """This request ended the hold. Its exports are woken within seconds."""
+    """Returned when the request ended the hold. The held exports are woken within seconds."""
 
     hold: Hold
 
 
 @dataclass(frozen=True, slots=True)
 class AlreadyEnded:
-    """The hold had already been ended by another request."""
+    """Returned when another request has already ended the hold."""
 
     hold: Hold
 
 
 @dataclass(frozen=True, slots=True)
 class NotEndable:
-    """The hold does not exist, or cannot be ended manually. Nothing was written."""
+    """Returned when the hold does not exist or cannot be ended manually. Nothing was written."""
 
 
 def end_hold(request: EndHoldRequest) -> HoldEnded | AlreadyEnded | NotEndable:
-    """End a hold. Idempotent. The caller must check the permission and the tenant."""
+    """End a hold on exports. Idempotent. The caller must check the user's permission and access to the tenant."""
     holds = Hold.objects.filter(id=request.hold_id, cause__in=MANUALLY_ENDED_CAUSES)
     values = {"ended_by": request.ended_by, "ended_reason": request.reason}
     holds.filter(ended_at=None).update(ended_at=ClockTimestamp(), **values)
@@ -107,7 +107,7 @@ def end_hold(request: EndHoldRequest) -> HoldEnded | AlreadyEnded | NotEndable:
 
 
 def send_now(job: ExportJob, requested_by: str) -> bool:
-    """Let a queued export start before its start time. Other holds still apply.
+    """Let a delayed export start now instead of at its planned time. Other holds on the export still apply.
 
     Return whether the export was waiting for its start time.
     """
@@ -118,5 +118,5 @@ def send_now(job: ExportJob, requested_by: str) -> bool:
 
 
 def has_skipped_delay(job: ExportJob, requested_by: str) -> bool:
-    """Return whether an earlier `send_now()` by this actor ended the export's wait."""
+    """Return whether this actor has already skipped the export's start delay with `send_now()`."""
     return Hold.objects.filter(job_id=job.id, cause=HoldCause.DELAYED, ended_by=requested_by).exists()

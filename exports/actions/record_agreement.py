@@ -1,4 +1,4 @@
-"""Record a partner's consent to overwriting a file (I8)."""
+"""Record a partner's consent to overwriting a file (invariant I8)."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Agreement:
-    """A partner's consent to an overwrite. Replacements refer to it by `ref`.
+    """A partner's consent to overwriting a file. Replacement exports refer to the agreement by `ref`.
 
     `agreed_by` is the person at the partner, and `recorded_by` is the console user.
     """
@@ -34,18 +34,21 @@ class Agreement:
 
 @dataclass(frozen=True, slots=True)
 class AgreementRecorded:
-    """The agreement was saved by this call or an identical earlier call."""
+    """Returned when the overwrite agreement was saved, either by this call or by an identical earlier call."""
 
     ref: str
 
 
 @dataclass(frozen=True, slots=True)
 class RefTaken:
-    """The reference belongs to a different agreement. Nothing was written."""
+    """Returned when the reference already belongs to a different overwrite agreement. Nothing was written."""
 
 
 def record_agreement(agreement: Agreement) -> AgreementRecorded | RefTaken:
-    """Save an agreement. Idempotent. The caller must check the permission and the destination's tenant."""
+    """Save a partner's consent to overwriting a file. Idempotent.
+
+    The caller must check the user's permission and access to the destination's tenant.
+    """
     try:
         with transaction.atomic(durable=True):
             OverwriteAgreement.objects.create(**asdict(agreement))

@@ -1,4 +1,4 @@
-"""Cancellation requests, which are decided under the export's row lock and recorded with their outcome (I9).
+"""Cancellation requests, which are decided under the export's row lock and recorded with their outcome (invariant I9).
 
 The lock blocks workers, so the transaction is short: a locking read, a lookup, at most one update, and one insert.
 """
@@ -28,7 +28,7 @@ logger = logging.getLogger(__name__)
 access_log = logging.getLogger("exports.access")
 
 RETRY_AFTER_SECONDS = 1
-"""The suggested retry delay. Row locks normally last milliseconds."""
+"""The delay that clients are advised to wait before retrying. Row locks normally last only milliseconds."""
 
 
 class ChangedUnderLockError(ExportError):
@@ -48,7 +48,7 @@ class CancellationInput:
 
 @dataclass(frozen=True, slots=True)
 class Recorded:
-    """The request and its outcome are recorded. `repeated` is true for an idempotent replay."""
+    """Returned when a cancellation request and its outcome are saved. `repeated` is true for an idempotent replay."""
 
     request: CancellationRequest
     repeated: bool
@@ -56,14 +56,14 @@ class Recorded:
 
 @dataclass(frozen=True, slots=True)
 class NotFound:
-    """The export does not exist or belongs to another tenant. Nothing was recorded."""
+    """Returned when the export does not exist or belongs to another tenant. Nothing was recorded."""
 
     request_id: UUID
 
 
 @dataclass(frozen=True, slots=True)
 class RequestIdReused:
-    """The request ID was used for another export or by another actor. Nothing was changed."""
+    """Returned when the request ID was already used for another export or by another actor. Nothing was changed."""
 
     request_id: UUID
 
@@ -72,14 +72,14 @@ class BusyCause(StrEnum):
     """The reason why a cancellation request has no confirmed outcome."""
 
     REFUSED = "Refused"
-    """The transaction was rolled back."""
+    """The cancellation request's transaction was rolled back."""
     UNKNOWN = "Unknown"
-    """The response was lost and no record could be read. The request may have been applied."""
+    """The database's response was lost, and no record of the request could be read. It may still have been applied."""
 
 
 @dataclass(frozen=True, slots=True)
 class Busy:
-    """No outcome could be confirmed. Retry with the same request ID."""
+    """Returned when the outcome of a cancellation request could not be confirmed. Retry with the same request ID."""
 
     request_id: UUID
     cause: BusyCause

@@ -1,4 +1,7 @@
-"""Records the decisions of a rewind review, and ends the freeze. The caller checks the user's permission."""
+"""Records the review decisions after a database restore or failover, and unfreezes exports.
+
+The caller must check the user's permission.
+"""
 
 from collections.abc import Iterable, Iterator
 
@@ -22,7 +25,10 @@ class ReviewError(ExportError):
 
 
 def send_item(rewind: DatabaseRewind, item: ReviewItem, actor: str) -> None:
-    """Allow an export or a missed run to be sent when the freeze ends. Idempotent."""
+    """Approve an export or a missed scheduled run during the review of a database restore or failover.
+
+    The item is sent once exports are unfrozen. Idempotent.
+    """
     if item.schedule is not None:
         _record_missed_run(item.schedule, item, RunOutcome.STARTED)
     else:
@@ -30,7 +36,7 @@ def send_item(rewind: DatabaseRewind, item: ReviewItem, actor: str) -> None:
 
 
 def drop_item(rewind: DatabaseRewind, item: ReviewItem, actor: str) -> None:
-    """Record that a reviewed item must not be sent. Idempotent.
+    """Record the decision not to send an item that was reviewed after a database restore or failover. Idempotent.
 
     An export is canceled. A scheduled run is recorded as missed.
 
@@ -60,7 +66,7 @@ def _record_missed_run(schedule: Schedule, item: ReviewItem, outcome: RunOutcome
 
 
 def find_blockers(review: Review) -> Iterator[str]:
-    """Yield a sentence for each reason why the freeze cannot end yet."""
+    """Yield a message for each reason why exports must stay frozen after a database restore or failover."""
     # Checked before the exports are read, so that a replacement created meanwhile is among them.
     if BulkAction.objects.filter(confirmed_at__lte=review.rewind.detected_at, finished_at=None).exists():
         yield _("Wait for the bulk action that was in progress.")
@@ -76,7 +82,9 @@ def find_blockers(review: Review) -> Iterator[str]:
 def finish_review(
     rewind: DatabaseRewind, next_numbers: Iterable[tuple[NumberSequence, int]], actor: str, reason: str
 ) -> None:
-    """Advance the sequences, empty the delta baselines and end the freeze, in one transaction.
+    """Finish the review that follows a database restore or failover.
+
+    One transaction advances the file sequence numbers, empties the delta baselines and unfreezes exports.
 
     Raises:
         ReviewError: The review is incomplete, already finished, or superseded by another rewind.

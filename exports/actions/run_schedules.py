@@ -1,4 +1,4 @@
-"""Start scheduled exports, at most once per run, even with concurrent workers."""
+"""Starts scheduled exports. Each due time creates at most one export, even with concurrent workers."""
 
 import logging
 import time
@@ -16,11 +16,11 @@ from exports.states import TERMINAL, derive_delivery_key
 logger = logging.getLogger(__name__)
 
 MAX_RUN_SECONDS = 20.0
-"""The time limit of one task. The next task continues with any remaining runs."""
+"""The time limit of one task that processes schedules. Remaining schedules are left to the next task."""
 
 
 def run() -> None:
-    """Process all due runs. A schedule that raises an error is retried later and does not block the others."""
+    """Process all schedules that are due. A schedule that raises an error is retried later and blocks no others."""
     deadline = time.monotonic() + MAX_RUN_SECONDS
     due = Schedule.objects.filter(next_run_at__lte=ClockTimestamp()).order_by("next_run_at")
     for schedule_id in list(due.values_list("id", flat=True)):
@@ -63,7 +63,7 @@ def run_next(schedule_id: UUID) -> bool:
 
 
 def decide(*, is_late: bool, is_blocked: bool, waits: bool) -> RunOutcome | None:
-    """Return the outcome of a due run, or None if the run should wait.
+    """Decide whether a scheduled run is started, missed or skipped. Return None if the run should wait.
 
     Args:
         is_late: The maximum delay has passed, or the following run is also due.
@@ -81,7 +81,10 @@ def _is_previous_unfinished(schedule: Schedule) -> bool:
 
 
 def record_run(schedule: Schedule, due_at: datetime, outcome: RunOutcome) -> None:
-    """Record a run, and create its export if the outcome is Started. The caller holds the schedule's row lock."""
+    """Record a scheduled run, and create an export if the outcome is `Started`.
+
+    The caller must hold the schedule's row lock.
+    """
     job_id = None
     if outcome is RunOutcome.STARTED:
         job_id = schedule.export_id(due_at)

@@ -65,7 +65,7 @@ class Access:
 
     @classmethod
     def of_user(cls, user: User) -> Self:
-        """Return a user's current access."""
+        """Return a user's current roles and tenants."""
         return cls(list(user.groups.all()), list(Tenant.objects.filter(memberships__user=user)), user.is_superuser)
 
     @classmethod
@@ -74,7 +74,7 @@ class Access:
         return cls(list(invitation.roles.all()), list(invitation.tenants.all()), invitation.is_owner)
 
     def includes(self, other: Self) -> bool:
-        """Return whether this access includes all the roles, tenants and ownership of `other`."""
+        """Return whether this `Access` grants everything that `other` grants: roles, tenants and owner status."""
         return (
             set(other.roles) <= set(self.roles)
             and set(other.tenants) <= set(self.tenants)
@@ -142,7 +142,7 @@ def complete_setup(token: str, user: User, tenant: Tenant) -> None:
 
 
 def audit_tenant(user: User, action: str, tenant: Tenant) -> None:
-    """Record a tenant's current settings, including whether it allows self-approval."""
+    """Write an audit log entry that states whether a tenant is active and whether it allows self-approval."""
     state = "Active" if tenant.is_active else "Inactive"
     detail = f"{state}. Self-approval is {'on' if tenant.allows_self_approval else 'off'}."
     AuditEntry.objects.record(actor_name(user), action, tenant, detail=detail, tenant_id=tenant.id)
@@ -170,7 +170,7 @@ def invite(inviter: User, email: str, access: Access) -> Invitation:
 
 
 def make_invitation_token(invitation: Invitation, *, is_emailed: bool) -> str:
-    """Return the secret part of an invitation link. It is signed, so the database alone does not reveal it."""
+    """Return the token for an invitation link. The token is signed, so it cannot be derived from the database alone."""
     return signing.Signer(salt=_INVITATION_SALT).sign_object([str(invitation.id), is_emailed])
 
 
@@ -193,10 +193,11 @@ def read_invitation_token(token: str) -> InvitationLink:
 
 
 def accept_invitation(token: str, user: User) -> None:
-    """Save a new user with the invitation's access, or raise InvalidLinkError.
+    """Create the invited user with the invitation's roles and tenants, or raise InvalidLinkError.
 
-    The inviter can open a copied link themselves. Such an account therefore gets no email address: it must not block
-    other invitations to that address, or be matched by single sign-on.
+    If the link was copied instead of emailed, the inviter could have opened it. Unless the inviter is an owner, the
+    account then gets no email address. This keeps the account from blocking other invitations to that address, and from
+    being matched by single sign-on.
     """
     with lock_team():
         link = read_invitation_token(token)
@@ -230,7 +231,7 @@ def revoke_invitation(user: User, invitation: Invitation) -> None:
 
 
 def change_access(user: User, member: User, access: Access, *, is_active: bool) -> None:
-    """Replace a member's access, effective from their next request.
+    """Replace a member's roles and tenants. The change applies from the member's next HTTP request.
 
     Users cannot deactivate themselves or give up ownership, so an active owner always remains.
 
@@ -271,7 +272,7 @@ def remove_from_tenants(user: User, member: User, tenants: Collection[Tenant]) -
 
 @contextmanager
 def lock_team() -> Iterator[None]:
-    """Open a transaction that is serialized with all other changes to users. The role's lock timeout applies."""
+    """Open a transaction and take the lock that serializes changes to users. The database's lock timeout applies."""
     with transaction.atomic():
         execute("SELECT pg_advisory_xact_lock(hashtextextended('exports.team', 0))")
         yield
@@ -287,7 +288,7 @@ def _save_user(user: User, access: Access) -> None:
 
 
 def _audit(user: User, action: str, subject: User | Invitation, access: Access, note: str = "") -> None:
-    """Record the action once per tenant, so that no tenant's audit log names another tenant."""
+    """Write a separate audit entry for each tenant, so that a tenant's audit log never reveals other tenants."""
     roles = [*(["Owner"] if access.is_owner else []), *(role.name for role in access.roles)]
     detail = f"Roles: {', '.join(roles) or 'none'}. {note}".strip()
     for tenant_id in [tenant.id for tenant in access.tenants] or (None,):

@@ -1,4 +1,4 @@
-"""The periodic jobs that run imports. The table is the queue, so a lost broker message loses no import."""
+"""The periodic jobs that run imports. Imports are queued in the database, so they survive a lost broker message."""
 
 import uuid
 from datetime import timedelta
@@ -18,7 +18,7 @@ from exports.models.imports import PAUSED_STATUSES
 
 MAX_INTERRUPTIONS: Final = 2
 MAX_PAUSE: Final = timedelta(days=7)
-"""How long an uploaded file is kept for a user who has not confirmed it."""
+"""How long an uploaded file is kept while the import waits for a user's confirmation."""
 
 
 def run_queued_imports() -> None:
@@ -28,7 +28,7 @@ def run_queued_imports() -> None:
 
 
 def schedule_imports() -> None:
-    """Queue the syncs that are due, recover interrupted imports, and expire abandoned imports."""
+    """Queue the database syncs that are due, recover interrupted imports, and expire abandoned imports."""
     _recover_interrupted()
     abandoned = ContactImport.objects.filter(status__in=PAUSED_STATUSES, created_at__lt=ClockTimestamp() - MAX_PAUSE)
     finish_imports(abandoned, ImportStatus.FAILED, detail=f"The import was not confirmed within {MAX_PAUSE.days} days.")

@@ -1,4 +1,4 @@
-"""Renames, converts and deletes fields. None of this is allowed once a contract uses the field (I11).
+"""Renames, converts and deletes fields. None of this is allowed once a contract uses the field (invariant I11).
 
 A conversion or deletion rewrites stored values, so it runs as an import that reads the field's current values.
 """
@@ -68,19 +68,19 @@ def rename_field(field: ContactField, key: str) -> None:
 def request_conversion(
     field: ContactField, field_type: FieldType, settings: ImportSettings, created_by: str
 ) -> ContactImport:
-    """Queue the preview of a type change. `settings` has the conventions for parsing the stored values."""
+    """Queue an import that previews a change of a field's type. `settings` specifies how to parse the stored values."""
     settings = settings.replace(field_types={field.key: field_type})
     return _queue_preview(field, f"Change {field.label} to {field_type}", settings, created_by)
 
 
 def request_deletion(field: ContactField, created_by: str) -> ContactImport:
-    """Queue the preview of deleting a field and its values. Raise ContactDataError if the field is in use."""
+    """Queue an import that previews the deletion of a field. Raise ContactDataError if the field is in use."""
     _require_unused(field)
     return _queue_preview(field, f"Delete the field {field.label}", ImportSettings(deletes_field=True), created_by)
 
 
 def read_field(tenant_id: UUID, settings: ImportSettings) -> Table:
-    """Return a field's stored values as the input table for converting or deleting the field.
+    """Return a field's stored values as a `Table`, which the import pipeline reads to convert or delete the field.
 
     The table has a row for each contact that has a value. For a deletion, the value cells are empty.
     """
@@ -137,7 +137,7 @@ def _find_suppressed(tenant_id: UUID) -> set[int]:
 
 
 def _update_conditions(field: ContactField, changes: dict[str, Any]) -> None:
-    """Apply `changes` to every condition on a field in selections and contract drafts."""
+    """Apply `changes` to every filter condition that uses a field, both in selections and in contract drafts."""
 
     def update(conditions: list[dict[str, Any]]) -> list[dict[str, Any]]:
         return [each | changes if each.get("field") == field.key else each for each in conditions]
@@ -164,7 +164,10 @@ def _queue_preview(field: ContactField, name: str, settings: ImportSettings, cre
 
 
 def _remap_columns(field: ContactField, key: str) -> None:
-    """Point the remembered mappings of a field to a new key. An empty key makes later imports ignore the column."""
+    """Replace a field's key in the column mappings saved by earlier imports.
+
+    If the new key is empty, later imports ignore the column.
+    """
     imports = ContactImport.objects.filter(tenant_id=field.tenant_id, settings__has_key="columns")
     for record in imports.exclude(source=ImportSource.FIELD).only("settings"):
         columns = record.settings["columns"]

@@ -60,17 +60,23 @@ def add_field(tenant_id: UUID, key: str, label: str, field_type: FieldType) -> C
 
 
 def original_sql(field: ContactField, table: str = "contact") -> sql.Composable:
-    """Return the expression for a field's imported text, NULL if empty. `table` is the alias of `contacts`."""
+    """Return the SQL expression for a field's value as imported, which is NULL if the value is empty.
+
+    `table` is the query's alias for the `contacts` table.
+    """
     return _element_sql("originals", field, table)
 
 
 def normalized_sql(field: ContactField, table: str = "contact") -> sql.Composable:
-    """Return the expression for a field's normalized text, NULL if empty or invalid. The external ID keeps its case."""
+    """Return the SQL expression for a field's normalized value, which is NULL if the value is empty or invalid.
+
+    The external ID is not converted to lower case.
+    """
     return _element_sql("normalized", field, table)
 
 
 def is_invalid_sql(field: ContactField, table: str = "contact") -> sql.Composable:
-    """Return the condition that a field has a value that could not be parsed."""
+    """Return an SQL condition that is true if a field's value could not be parsed."""
     return sql.SQL("({} IS NULL AND {} IS NOT NULL)").format(normalized_sql(field, table), original_sql(field, table))
 
 

@@ -28,7 +28,7 @@ class Hasher:
 
 
 def get_store(tenant_id: UUID) -> ContactStore:
-    """Return a tenant's store, creating it with a random hash key on first use."""
+    """Return a tenant's `ContactStore`, creating it with a random hashing key on first use."""
     store, _ = ContactStore.objects.get_or_create(tenant_id=tenant_id, defaults={"ciphertext": _new_key})
     return store
 

@@ -14,7 +14,7 @@ PARSE_SETTINGS: Final = ("date_order", "default_country", "decimal_separator")
 
 
 class UnknownColumns(StrEnum):
-    """The policy for columns that match no field."""
+    """How an import treats columns that match no contact field."""
 
     IGNORE = "ignore"
     ADD = "add"
@@ -36,11 +36,11 @@ class ImportSettings(BaseModel):
 
     id_column: str | None = None
     columns: dict[str, str] = {}
-    """Field keys by header. An empty key ignores the column."""
+    """Maps each column header to a field key. A column that maps to an empty key is ignored."""
     field_types: dict[str, FieldType] = {}
     """The types of the fields that the import adds or converts, by key."""
     deletes_field: bool = False
-    """Whether the import clears its only mapped field and then deletes that field."""
+    """Whether the purpose of this import is to delete a field. The import clears the field's values first."""
     unknown_columns: UnknownColumns = UnknownColumns.IGNORE
 
     date_order: DateOrder | None = None
@@ -57,7 +57,7 @@ class ImportSettings(BaseModel):
         return self.model_validate(self.model_dump() | changes)
 
     def as_json(self) -> dict[str, Any]:
-        """Return the settings as they are stored."""
+        """Return the import settings in the JSON form that is stored in the database."""
         return self.model_dump(mode="json", exclude_defaults=True)
 
 

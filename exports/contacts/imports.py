@@ -1,6 +1,7 @@
-"""Runs an import in one transaction, which also records its completion. An interrupted import changes nothing.
+"""Runs a contact import in one transaction, so that an interrupted import changes nothing.
 
-A preview is the same run, rolled back, so it cannot differ from what the import would do.
+The same transaction marks the import as completed. A preview runs the same code and then rolls back, so it shows
+exactly what the import would do.
 """
 
 import logging
@@ -103,7 +104,10 @@ def check_file(
 
 
 def run_import(record: ContactImport, file: IO[bytes] | None = None, on_progress: Progress | None = None) -> None:
-    """Run a claimed import and record its result. Pass `file` unless the data is stored or comes from a sync."""
+    """Run an import that this process has claimed, and record the result.
+
+    `file` is required unless the data is already stored or comes from a database sync.
+    """
     with ImportLease(record, on_progress) as lease, ExitStack() as files:
         try:
             if record.size is not None:
@@ -157,7 +161,7 @@ def _open_mapped(record: ContactImport, file: IO[bytes]) -> tuple[Table, ImportS
 
 @contextmanager
 def _import_transaction(tenant_id: UUID, checkpoint: Progress) -> Iterator[None]:
-    """Open a transaction that holds the tenant's field lock."""
+    """Open a transaction and lock the tenant's field definitions."""
     get_store(tenant_id)  # created outside the transaction, because other writers would wait for an uncommitted row
     with transaction.atomic():
         wait_for_lock(lock_fields, tenant_id, MAX_LOCK_WAIT_SECONDS, lambda: checkpoint(0, 0))
@@ -166,7 +170,7 @@ def _import_transaction(tenant_id: UUID, checkpoint: Progress) -> Iterator[None]
 
 
 def _apply(record: ContactImport, table: Table, settings: ImportSettings, checkpoint: Progress) -> dict[str, Any]:
-    """Change the fields and contacts, and return the result as attributes of ContactImport."""
+    """Apply an import to the fields and contacts. Return the results as field values for `ContactImport`."""
     tenant_id = record.tenant_id
     if record.source == ImportSource.FIELD:
         # The table is read from the store, so a write during the scan would be lost.
@@ -248,7 +252,7 @@ def _complete(record: ContactImport, lease: ImportLease, result: dict[str, Any])
 
 
 def _pause(record: ContactImport, file: IO[bytes] | None, table: Table, lease: ImportLease, **values: Any) -> None:
-    """Wait for a user's input, keeping the file so that any worker can continue."""
+    """Pause an import for user input. The file is stored in the database, so that any worker can resume the import."""
     with transaction.atomic():
         if file is not None and record.size is None:
             values["size"] = store_upload(record.id, file)

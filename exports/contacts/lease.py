@@ -16,7 +16,7 @@ from exports.models.base import ClockTimestamp
 RENEW_SECONDS: Final = 1.0
 
 Progress = Callable[[int, int], None]
-"""Receives the number of rows and the percentage read so far."""
+"""A callback that receives an import's progress: the number of rows and the percentage read so far."""
 
 
 class ImportStoppedError(ExportError):
@@ -29,7 +29,9 @@ def lease_expiry() -> CombinedExpression:
 
 
 class ImportLease:
-    """Renews the lease from a thread with its own connection, outside the import's uncommitted transaction.
+    """A worker's lease on a running import.
+
+    A thread renews the lease on a separate database connection, because the import's own transaction is uncommitted.
 
     Attributes:
         owned: Selects the import only while this attempt owns it. Every status change is fenced by this condition.

@@ -1,4 +1,6 @@
-"""The state changes of an import outside its run. Each is a conditional update, so a race has one winner.
+"""Changes the status of imports, for example to queue, confirm or cancel them.
+
+Each change is a conditional update, so only one of two competing changes succeeds.
 
 Mapping -> Queued -> Running -> Completed or Failed. A run can also pause in Mapping or Waiting until a user queues the
 import again. Any unfinished import can become Canceled.
@@ -26,7 +28,10 @@ def submit_import(record: ContactImport, file: IO[bytes]) -> None:
 
 
 def start_sync(sync: DatabaseSync, created_by: str, *, needs_review: bool = False) -> ContactImport:
-    """Queue a run of a sync, or return the run in progress. A user maps the columns of a sync's first run."""
+    """Queue an import for a database sync, or return the import that is already in progress.
+
+    A sync's first import waits for a user to map the columns.
+    """
     with transaction.atomic():
         DatabaseSync.objects.select_for_update(no_key=True).get(id=sync.id)
         unfinished = sync.imports.filter(finished_at=None)
@@ -51,7 +56,7 @@ def start_sync(sync: DatabaseSync, created_by: str, *, needs_review: bool = Fals
 
 
 def request_preview(record: ContactImport, settings: ImportSettings) -> bool:
-    """Queue a paused import for a preview with a new mapping. Return False if it is no longer paused."""
+    """Save a paused import's new column mapping and queue a preview. Return False if the import is no longer paused."""
     paused = ContactImport.objects.filter(id=record.id, status__in=PAUSED_STATUSES)
     return _queue(paused, settings=settings.as_json(), needs_review=True, preview_digest="", confirmed_by="")
 
@@ -79,7 +84,7 @@ def cancel_import(record: ContactImport, canceled_by: str) -> bool:
 
 
 def dismiss_import(record: ContactImport, dismissed_by: str) -> bool:
-    """Remove a failed import from the overview. Return False if it is not listed there as failed."""
+    """Hide a failed import from the overview page. Return False if the import has not failed or is already hidden."""
     failed = ContactImport.objects.filter(id=record.id, status=ImportStatus.FAILED, is_dismissed=False)
     with transaction.atomic():
         if is_dismissed := bool(failed.update(is_dismissed=True)):
@@ -94,7 +99,10 @@ def fail_open_imports(tenant_id: UUID, reason: str) -> None:
 
 
 def finish_imports(imports: QuerySet[ContactImport], status: ImportStatus, **values: Any) -> bool:
-    """End the unfinished imports among `imports` and delete their data. Return whether there were any."""
+    """Give the unfinished imports in `imports` a final status, and delete their uploaded data.
+
+    Return whether any import was updated.
+    """
     with transaction.atomic():
         ids = list(imports.filter(finished_at=None).select_for_update(no_key=True).values_list("id", flat=True))
         ContactImport.objects.filter(id__in=ids).update(

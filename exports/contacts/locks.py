@@ -27,7 +27,7 @@ def lock_store(tenant_id: UUID) -> None:
 def wait_for_lock(
     lock: Callable[[UUID], None], tenant_id: UUID, seconds: float, on_retry: Callable[[], None] = lambda: None
 ) -> None:
-    """Take a lock, waiting for longer than the database role's lock timeout allows.
+    """Acquire a lock, retrying after each PostgreSQL lock timeout for up to `seconds`.
 
     Args:
         lock: `lock_fields` or `lock_store`.

@@ -20,9 +20,9 @@ from exports.states import FieldType
 
 REMEMBERED_IMPORTS: Final = 50
 MIN_TYPE_SHARE: Final = 0.8
-"""The share of a column's sample values that must parse as a type for that type to be suggested."""
+"""The minimum fraction of a column's sample values that must be valid for a field type to be suggested."""
 FALLBACK_TYPES: Final = (FieldType.EMAIL, FieldType.PHONE)
-"""The field types that several columns can map to. The first non-empty column supplies the value."""
+"""The field types for which several imported columns can fill one field. The first non-empty value is used."""
 
 _HEADER_HINTS: Final = {
     FieldType.PHONE: re.compile(r"phone|mobil|^tel|fax"),
@@ -118,7 +118,10 @@ def suggest_types(header: Sequence[str], sample: Sequence[Sequence[str]]) -> dic
 
 
 def suggest_date_order(sample: Sequence[Sequence[str]]) -> DateOrder:
-    """Return the only order that parses all dates in the sample, or year first if they are ambiguous or mixed."""
+    """Infer the order of day, month and year from sample dates.
+
+    Default to year first if they are ambiguous or mixed.
+    """
     values = {value for row in sample for value in row if value}
     day_first = {value for value in values if normalize_date(value, DateOrder.DMY)}
     month_first = {value for value in values if normalize_date(value, DateOrder.MDY)}
@@ -210,7 +213,7 @@ def _find_column(name: str, header: Sequence[str], columns: Mapping[str, str] | 
 def match_headers(
     header: Sequence[str], fields: Mapping[str, ContactField], mapped: Mapping[str, str]
 ) -> dict[str, str]:
-    """Match the remaining columns and fields, first by key or label and then by alias."""
+    """Match unmapped columns to unused contact fields, first by field key or label and then by alias."""
     columns = dict(mapped)
     for key, field in fields.items():
         names = [name for name in header if simplify(name) in {simplify(key), simplify(field.label)}]

@@ -64,7 +64,7 @@ class DateOrder(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class ParseOptions:
-    """The conventions of a data source. `default_country` (ISO alpha-2) applies to national phone numbers."""
+    """Options for parsing imported values. `default_country` (ISO alpha-2) applies to national phone numbers."""
 
     date_order: DateOrder = DateOrder.YMD
     default_country: str = ""
@@ -96,7 +96,7 @@ def get_parser(field_type: str, options: ParseOptions) -> Parser:
 
 
 def normalize_text(text: str) -> str:
-    """Return text as filters compare it: trimmed, in lower case and in Unicode form NFC."""
+    """Normalize text for comparison in filters: trim it, lowercase it and convert it to Unicode NFC."""
     return unicodedata.normalize("NFC", text.strip().lower())
 
 
@@ -186,7 +186,7 @@ def _english_countries() -> dict[str, str]:
 
 @cache
 def _translated_countries() -> dict[str, str]:
-    """Map translated names to codes, except names that mean different countries in different languages."""
+    """Map translated country names to ISO codes. Names that are ambiguous across languages are omitted."""
     names = _list_country_names()
     codes = defaultdict(set)
     for language in _COUNTRY_LANGUAGES:

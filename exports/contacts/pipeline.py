@@ -1,4 +1,4 @@
-"""Applies a table to a tenant's contacts in two steps: a scan that writes nothing, then the writes.
+"""Imports rows into a tenant's contacts in two steps: first find the changed rows, then save them.
 
 Each contact stores a hash of the row that it was imported from. The scan discards the rows with an unchanged hash and
 spools the others to a temporary file. A daily import therefore costs little more than reading the file, and locks the
@@ -34,7 +34,7 @@ MAX_LISTED_PROBLEMS: Final = 100
 MAX_BATCH_BYTES: Final = 4 * 1024 * 1024
 
 _SCAN_PERCENT: Final = 50
-"""The share of the progress bar that the scan fills."""
+"""The percentage of an import's progress bar that is allotted to scanning the file."""
 _VALUE_SEPARATOR: Final = " ::: "  # Google Contacts puts several addresses or numbers in one cell
 _CELL_SEPARATOR: Final = UNREADABLE  # no storable value contains this character
 _FIND: Final = """
@@ -56,7 +56,7 @@ The data is the ID cell and the mapped cells, joined into one byte string.
 
 @dataclass(slots=True)
 class Report:
-    """The counts and problems of an import (I13).
+    """The counts and problems of an import (invariant I13).
 
     The keys of `counts` are listed in COUNTS. Problems refer to line numbers and never quote values.
     """
@@ -84,14 +84,16 @@ class Report:
         self.add_problem("unreadable", line, f"Unreadable: {reason}.")
 
     def get_digest(self, settings: ImportSettings) -> str:
-        """Return a digest of the settings, the counts and the identity of the deleted contacts."""
+        """Return a digest that covers the import's settings, its counts and which contacts it deletes."""
         digest = self.deleted_hash.copy()
         digest.update(json.dumps([settings.as_json(), [self.counts[name] for name in COUNTS]], sort_keys=True).encode())
         return digest.hexdigest()
 
 
 class Pipeline:
-    """Imports one table. Call `scan` under the field lock, then `apply` inside `changing_contacts`.
+    """Imports the rows of one `Table` as contacts.
+
+    Call `scan` while holding the field lock, then call `apply` inside `changing_contacts`.
 
     Other writers can change a contact between the two steps. The import overwrites such a change only if the scan
     found that contact's row changed, invalid or missing.
@@ -140,7 +142,7 @@ class Pipeline:
         self._row_hash = blake2b(salt=blake2b(configuration.encode(), digest_size=16).digest(), digest_size=16)
 
     def scan(self, spool: IO[bytes]) -> None:
-        """Read the table, and write the rows that differ from the store to `spool`, a private temporary file.
+        """Read the import's rows, and write the new and changed rows to `spool`, a private temporary file.
 
         Raises:
             ContactDataError: The file is malformed, or two different rows have the same ID.
@@ -167,7 +169,7 @@ class Pipeline:
         pickle.dump(pending, spool)
 
     def apply(self, spool: IO[bytes]) -> Report:
-        """Save the rows that `scan` wrote to `spool`, and delete the contacts that a full import lacks.
+        """Save the rows that `scan` wrote to `spool`. A full import also deletes the contacts missing from its data.
 
         Raises:
             ContactDataError: Two different rows have the same ID.
@@ -211,7 +213,7 @@ class Pipeline:
         yield batch
 
     def _read_id(self, line: int, cells: list[str]) -> str | None:
-        """Return a row's external ID, or report why it has none."""
+        """Return a row's external ID. If the row has no usable ID, record the problem in the import report."""
         width = len(self._table.header)
         if len(cells) == width:
             text = cells[self._id_index]
@@ -232,7 +234,7 @@ class Pipeline:
         self._report.skip(line, "duplicate of an earlier row")
 
     def _remove_unchanged(self, batch: _Batch) -> None:
-        """Count the rows that need no parsing, and remove them from the batch."""
+        """Remove the rows that are unchanged since the last import from the batch, and count them in the report."""
         found = self._query(_FIND, ids=json.dumps(list(batch)))
         numbers = BitMap64([row[1] for row in found])
         repeated = set(numbers & self._scanned)
@@ -275,7 +277,10 @@ class Pipeline:
                 self._report.add_problem("invalid", line, f"Invalid value in: {', '.join(saved.invalid)}.")
 
     def _decode_cells(self, line: int, data: bytes) -> list[str] | None:
-        """Return a row's mapped cells, or report why the row is unreadable."""
+        """Return the cells of a row's mapped columns.
+
+        If the row is unreadable, record the problem in the import report.
+        """
         try:
             _, *cells = data.decode().split(_CELL_SEPARATOR)
         except UnicodeDecodeError:

@@ -28,13 +28,13 @@ Row = tuple[int, list[str]]
 MAX_LINE_LENGTH: Final = 1024 * 1024
 MAX_COLUMNS: Final = 1_000
 MAX_XLSX_MEMORY_BYTES: Final = 50 * 1024 * 1024
-"""The limit for the parts of a workbook that cannot be streamed, mainly its table of strings."""
+"""The size limit for the parts of an XLSX workbook that must be loaded into memory, mainly its string table."""
 SAMPLE_ROWS: Final = 100
 
 ABSENT: Final = "\uffff"
-"""The cell for a key that a JSON object omits. Unicode reserves this code point for internal use."""
+"""A sentinel cell value for a key that is missing from a JSON object. Unicode reserves it for internal use."""
 UNREADABLE: Final = "\0"
-"""The cell for a value that cannot be stored as text. A row that contains it is not imported."""
+"""A sentinel for a cell whose value cannot be stored as text. A row with such a cell is not imported."""
 
 _BYTE_ORDER_MARKS: Final = {codecs.BOM_UTF8: "utf-8-sig", codecs.BOM_UTF16_LE: "utf-16", codecs.BOM_UTF16_BE: "utf-16"}
 _COMMON_UTF_8: Final = re.compile(rb"[\xc2-\xc5\xce-\xd1\xd7-\xd9][\x80-\xbf]|[\xe0-\xf0][\x80-\xbf]{2}")
@@ -45,7 +45,7 @@ warnings.filterwarnings("ignore", category=UserWarning, module="openpyxl")
 
 
 def to_text(value: object) -> str:
-    """Return a typed value from a workbook, a database or JSON as text that the normalizers accept."""
+    """Convert a value from a workbook, a database or JSON to text that the normalization functions can parse."""
     match value:
         case str():
             return value
@@ -126,7 +126,7 @@ def _read_lines(file: IO[bytes], encoding: str) -> Iterator[str]:
 
 
 def read_json_lines(file: IO[bytes]) -> Iterator[Row]:
-    """Yield the keys of all objects as a header on line 0, then one row for each object."""
+    """Yield the rows of a JSON Lines file. The first row, numbered 0, is a header made of all the objects' keys."""
     keys: dict[str, object] = {}
     for _, record in _read_objects(file):
         keys |= record
@@ -140,7 +140,7 @@ def read_json_lines(file: IO[bytes]) -> Iterator[Row]:
 
 
 def _read_objects(file: IO[bytes]) -> Iterator[tuple[int, dict[str, object]]]:
-    """Yield each line's number and object. The object is empty if the line is malformed."""
+    """Yield the line number and JSON object of each line. A malformed line yields an empty object."""
     for number, line in enumerate(_read_lines(file, "utf-8-sig"), start=1):
         if line.isspace():
             continue

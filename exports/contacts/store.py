@@ -1,4 +1,4 @@
-"""Writes contacts. Every front end goes through `ContactWriter`, so a stored value is always parsed the same way."""
+"""Writes contacts. All writes go through `ContactWriter`, so values are parsed the same way whatever their source."""
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager
@@ -30,7 +30,10 @@ from exports.sql import Row, execute
 from exports.states import FieldType
 
 BATCH_SIZE: Final = 2_000
-"""Contacts per statement: enough to amortize round trips, and far below the statement timeout."""
+"""The number of contacts per SQL statement.
+
+A batch saves round trips but finishes well within the statement timeout.
+"""
 MAX_ID_LENGTH: Final = 255
 MAX_CACHED_VALUES: Final = 1_024
 
@@ -91,7 +94,7 @@ class Change(NamedTuple):
 
 @dataclass(slots=True)
 class Saved:
-    """The result of one `Change`: its outcome, the contact's number, and the keys of the contact's invalid values."""
+    """The result of saving one contact: the outcome, the contact's number, and the fields with invalid values."""
 
     outcome: Outcome
     number: int | None
@@ -138,11 +141,10 @@ class ContactWriter:
         self._searchable = [index for index, each in fields.items() if is_searchable(each)]
 
     def save(self, changes: Sequence[Change]) -> list[Saved]:
-        """Apply a batch of changes with distinct IDs, and return their results in the same order.
+        """Save a batch of contact changes and return the results in the same order. The external IDs must be distinct.
 
         Raises:
             ContactDataError: A change names an unknown field.
-
         """
         hashes = [self._hasher.hash_id(change.external_id) for change in changes]
         known = {id_hash: _Stored(*rest) for id_hash, *rest in self._execute(_SELECT, hashes=hashes)}
@@ -175,7 +177,7 @@ class ContactWriter:
         return [row for row in rows if results[row["external_id"]].outcome is not Outcome.ERASED]
 
     def _prepare(self, change: Change, id_hash: bytes, stored: _Stored) -> tuple[Saved, _ContactRow]:
-        """Return the result of a change, and the row to write."""
+        """Compute the result of changing one contact, and the database row to write."""
         originals, normalized = self._parse(change.values, stored)
         if not stored.is_live:
             outcome = Outcome.ADDED

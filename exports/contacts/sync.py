@@ -31,7 +31,7 @@ from exports.network import AddressError, resolve
 
 CONNECT_TIMEOUT_SECONDS: Final = 10
 READ_TIMEOUT_SECONDS: Final = 600
-"""The longest wait for the next rows. A query that sorts may take minutes to return the first."""
+"""How long a database sync waits for more rows. A query that sorts may take minutes to return its first row."""
 FETCH_ROWS: Final = 2_000
 
 _Batches = Generator[Sequence[Sequence[object]], None, None]

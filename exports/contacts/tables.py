@@ -33,7 +33,10 @@ _SENTENCE: Final = re.compile(r": |\S \S+ \S|©")
 
 @dataclass(slots=True)
 class Table:
-    """Rows of text under unique headers. `rows` can be read once, and also yields the rows in `sample`."""
+    """The data to import: unique column headers and rows of text.
+
+    `rows` is a single-use iterator over all rows, including those in `sample`.
+    """
 
     header: list[str]
     rows: Iterator[Row]

@@ -13,7 +13,10 @@ Line = Annotated[str, Field(max_length=200), AfterValidator(checks.check_line)]
 
 
 class ContractPart(BaseModel):
-    """An immutable, hashable model. The docstring under each field is its help text in the console."""
+    """The immutable, hashable Pydantic base model for the parts of a contract.
+
+    The console shows each field's docstring as help text.
+    """
 
     model_config = ConfigDict(frozen=True, extra="forbid", use_attribute_docstrings=True)
 

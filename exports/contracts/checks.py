@@ -99,14 +99,14 @@ def check_time_zone(value: str) -> str:
 
 
 def check_temporary_name(value: str) -> str:
-    """Require a pattern that contains {name} once, with a prefix or suffix."""
+    """Validate the pattern for temporary file names. It must contain {name} once, plus a prefix or suffix."""
     if value == "{name}":
         raise ValueError("A temporary name must differ from the final name.")
     return _check_pattern(value, "{name}")
 
 
 def check_acknowledgment_name(value: str) -> str:
-    """Require a path whose last segment contains {name} or {stem} once, or an empty string."""
+    """Validate an optional acknowledgment file path. Its last segment must contain {name} or {stem} once."""
     if value:
         folder, _, name = value.rpartition("/")
         check_folder(folder)
@@ -115,7 +115,7 @@ def check_acknowledgment_name(value: str) -> str:
 
 
 def _check_pattern(value: str, placeholder: str) -> str:
-    """Require a name with one `placeholder` and otherwise only portable characters."""
+    """Validate that a name pattern contains `placeholder` once, and that all other characters are portable."""
     rest = value.replace(placeholder, "x", 1) if placeholder else value
     if placeholder not in value:
         raise ValueError(f"The name must contain {placeholder}.")

@@ -35,7 +35,7 @@ class Step(_FrozenModel):
 
 
 class Findings(_FrozenModel):
-    """The server's observed capabilities. Attribute names match the contract's fields."""
+    """The SFTP server capabilities that a connection test observed. Attributes are named after contract fields."""
 
     publishing: Publishing = Publishing.RENAME
     immediate_pickup: bool = False
@@ -62,7 +62,7 @@ class ConnectionReport(_FrozenModel):
     problem: str = ""
 
     def suggest_changes(self, contract: Contract) -> dict[str, Any]:
-        """Return the suggested value for each contract field that conflicts with the findings."""
+        """Return a suggested value for each contract field that conflicts with the connection test's findings."""
         found = dict(self.findings) if self.findings else {}
         if not found.get("immediate_pickup"):
             found.pop("immediate_pickup", None)  # The partner's importer may ignore test files.

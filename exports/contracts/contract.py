@@ -33,15 +33,18 @@ class ResponseFile:
 
     @property
     def path(self) -> str:
-        """The folder and name, joined."""
+        """The file's remote path, consisting of its folder and name."""
         return posixpath.join(self.folder, self.name)
 
 
 class Contract(DeliveryTerms, FileTerms, SelectionTerms, ConnectionTerms):
-    """The four groups of terms as one flat model, with the rules that span groups."""
+    """A partner's complete contract: the connection, selection, file and delivery terms in one flat model.
+
+    This model adds the validation rules that involve more than one group of terms.
+    """
 
     def find_conflicts(self) -> Iterator[tuple[str, str]]:
-        """Yield the conflicts within each group, then those between groups."""
+        """Yield the conflicts within each group of contract terms, then the conflicts between groups."""
         yield from super().find_conflicts()
         yield from self._find_name_conflicts()
         written = "".join(column.value + (column.title if self.header else "") for column in self.columns)
@@ -86,12 +89,12 @@ class Contract(DeliveryTerms, FileTerms, SelectionTerms, ConnectionTerms):
 
     @property
     def has_reusable_name(self) -> bool:
-        """Whether different delivery keys can get the same file name."""
+        """Whether the name pattern can give unrelated exports the same file name."""
         return not name_patterns.is_unique(self.file_name)
 
     @property
     def waits_for_collection(self) -> bool:
-        """Whether an export is held while the previous file occupies its name."""
+        """Whether an export must wait until the partner has collected the previous file of the same name."""
         return self.has_reusable_name and not self.overwrites
 
     @property
@@ -106,12 +109,12 @@ class Contract(DeliveryTerms, FileTerms, SelectionTerms, ConnectionTerms):
 
     @property
     def account(self) -> Account:
-        """The host, port and user. A path means the same file only within one account."""
+        """The SFTP account's host, port and user. Remote paths are comparable only within the same account."""
         return self.host.lower(), self.port, self.user
 
     @property
     def location(self) -> str:
-        """The user, host and folder: the scope within which file names must be unique."""
+        """The remote location as `user@host:folder`. File names must be unique within a location."""
         return f"{self.user}@{self.host.lower()}:{self.folder}"
 
     def final_name(self, delivery_key: str, file_time: datetime | None = None, number: int = 1) -> str:

@@ -26,7 +26,7 @@ def expand_name(pattern: str, data_name: str) -> str:
 
 
 class Publishing(StrEnum):
-    """How a file gets its final name."""
+    """How an uploaded file gets its final name on the partner's server."""
 
     RENAME = "rename"
     DIRECT = "direct"
@@ -57,7 +57,7 @@ class AcknowledgedBy(StrEnum):
 
 
 class IfNameTaken(StrEnum):
-    """What to do when the previous file is still present under a reusable name."""
+    """What to do if the partner's server still has the previous file under the same name."""
 
     WAIT = "wait"
     OVERWRITE = "overwrite"
@@ -75,7 +75,7 @@ class ControlFile(ContractPart):
 
     @property
     def pattern(self) -> str:
-        """The file's name in terms of the data file's {name} or {stem}."""
+        """The control file's name pattern, in which {name} or {stem} refers to the data file."""
         return ("{stem}" if self.replaces_extension else "{name}") + self.suffix
 
     def get_name(self, data_name: str) -> str:
@@ -145,7 +145,7 @@ class DeliveryTerms(Terms):
 
     @property
     def can_fence(self) -> bool:
-        """Whether an interrupted attempt can be stopped from publishing, by removing its temporary files."""
+        """Whether removing an interrupted attempt's temporary files prevents that attempt from publishing its file."""
         return self.may_remove and self.publishing is Publishing.RENAME
 
     @property

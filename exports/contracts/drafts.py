@@ -62,7 +62,10 @@ class Draft:
         return hashlib.sha256(content.encode()).hexdigest()
 
     def save(self, terms: Mapping[str, Any]) -> None:
-        """Store the terms that differ from the base version. A missing term is reset to its default."""
+        """Save the draft, storing only the terms that differ from the contract version it is based on.
+
+        An omitted term is reset to its default.
+        """
         values = {name: _normalize(name, terms.get(name, default)) for name, default in DEFAULTS.items()}
         changes = {name: value for name, value in values.items() if value != self._base[name]}
         if "credential_id" in changes:
@@ -78,7 +81,10 @@ class Draft:
 
 
 def find_problems(terms: Mapping[str, Any]) -> list[tuple[str, str]]:
-    """Return (term name, message) for each validation error. Rules that span groups apply once all groups are valid."""
+    """Return (term name, message) for each validation error in the draft contract.
+
+    Rules that involve several groups of terms are checked only after every group is valid on its own.
+    """
     return _validate(GROUPS, terms) or _validate([Contract], terms)
 
 
@@ -102,7 +108,10 @@ def _validate(groups: Iterable[type[Terms]], terms: Mapping[str, Any]) -> list[t
 
 
 def _normalize(name: str, value: Any) -> Any:
-    """Return a valid value in its stored form, so that "22" is not a change from 22. Invalid values are kept."""
+    """Convert a draft value to its stored type, so that "22" and 22 compare equal.
+
+    Return an invalid value unchanged.
+    """
     with suppress(ValidationError):
         return to_jsonable_python(_get_adapter(name).validate_python(value))
     return value

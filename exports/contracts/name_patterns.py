@@ -1,7 +1,7 @@
 """File name patterns, such as `contacts_{yyyy}{mm}{dd}_{nnn}.csv`.
 
-A pattern with the delivery key or a sequence number is *unique*: no two delivery keys get the same name (I8). Any other
-pattern is *reusable*.
+A pattern with the delivery key or a sequence number is *unique*: no two delivery keys get the same name (invariant I8).
+Any other pattern is *reusable*.
 """
 
 import re
@@ -16,7 +16,7 @@ _TIME_FORMATS: Final = {"yyyy": "%Y", "yy": "%y", "mm": "%m", "dd": "%d", "hh": 
 
 @dataclass(frozen=True, slots=True)
 class ParsedName:
-    """The values in a file name. An attribute is None if the pattern does not contain it."""
+    """The placeholder values parsed from a file name. An attribute is None if the pattern lacks that placeholder."""
 
     key: str | None
     day: date | None

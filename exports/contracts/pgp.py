@@ -72,7 +72,7 @@ class _Component:
 
 @lru_cache(maxsize=256)
 def read_keys(text: str) -> tuple[RecipientKey, ...]:
-    """Return the keys in ASCII-armored text, or raise ValueError with the reason why one is unusable."""
+    """Parse PGP keys from ASCII-armored text. Raise ValueError with an explanation if a key is unusable."""
     if not text.strip():
         return ()
     try:
@@ -141,7 +141,7 @@ def check_keys(text: str) -> str:
 
 
 def find_usable_keys(text: str) -> list[RecipientKey]:
-    """Return the keys that have not expired."""
+    """Return the PGP keys that have not expired."""
     return [key for key in read_keys(text) if key.expires_at > datetime.now(UTC)]
 
 
@@ -154,7 +154,7 @@ def describe_keys(text: str) -> Iterator[str]:
 
 
 def find_expiry(text: str) -> datetime | None:
-    """Return when the last key expires, or None if that is more than EXPIRY_WARNING_PERIOD away."""
+    """Return when the last PGP key expires, or None if that is more than EXPIRY_WARNING_PERIOD away."""
     last = max((key.expires_at for key in read_keys(text)), default=_NEVER)
     return last if last < datetime.now(UTC) + EXPIRY_WARNING_PERIOD else None
 

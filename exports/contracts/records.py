@@ -8,14 +8,14 @@ _PLACEHOLDER: Final = re.compile(r"\{(?:(?P<part>yyyy|yy|mm|dd|name|tab)|rows(?:
 
 
 def check_record(template: str) -> str:
-    """Return the template. Raise ValueError if it has an unknown placeholder."""
+    """Validate and return a header or trailer template. Raise ValueError if it has an unknown placeholder."""
     if {"{", "}"} & set(_PLACEHOLDER.sub("", template)):
         raise ValueError("Use only {yyyy}, {yy}, {mm}, {dd}, {name}, {tab}, {rows}, or {rows:9} for nine digits.")
     return template
 
 
 def render_record(template: str, name: str, day: date, rows: int) -> str:
-    """Fill in a template with a file's name, its date and its number of data rows."""
+    """Fill in a header or trailer template with the file's name, date and number of data rows."""
     parts = {"yyyy": f"{day:%Y}", "yy": f"{day:%y}", "mm": f"{day:%m}", "dd": f"{day:%d}", "name": name, "tab": "\t"}
 
     def substitute(match: re.Match[str]) -> str:

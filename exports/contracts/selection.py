@@ -1,4 +1,4 @@
-"""Contract terms that define which contacts and fields a partner receives (I11).
+"""Contract terms that define which contacts and fields a partner receives (invariant I11).
 
 These models validate structure only. `exports.files` validates them against a tenant's fields and their types.
 """
@@ -32,7 +32,7 @@ class Operator(StrEnum):
 
 
 class Condition(ContractPart):
-    """A test that exported contacts must pass.
+    """A filter condition that a contact must match to be exported.
 
     Conditions fail closed: an invalid value never matches, and an empty value matches only the `empty` operator or a
     condition with `include_empty`.
@@ -49,7 +49,7 @@ class Condition(ContractPart):
 
     @model_validator(mode="after")
     def check_values(self) -> Self:
-        """Require the number of values that the operator takes."""
+        """Validate that the condition has the right number of values for its operator."""
         if self.operator in (Operator.EMPTY, Operator.NOT_EMPTY):
             if self.values or self.include_empty:
                 raise ValueError("This comparison takes no value and cannot be combined with “or empty”.")
@@ -80,7 +80,7 @@ class ColumnFormat(StrEnum):
 
 
 class Column(ContractPart):
-    """One column of the file. A field key alone is accepted as shorthand."""
+    """One column of the export file. A plain field key is shorthand for a column with default settings."""
 
     field: Line = ""
     """The key of a contact field, or `external_id`. Empty for a constant or a change marker."""
@@ -103,7 +103,7 @@ class Column(ContractPart):
 
     @property
     def words(self) -> list[str]:
-        """The words of a boolean column (true, false) or a change marker (added, changed, removed)."""
+        """The column's labels: (true, false) for a boolean, or (added, changed, removed) for a change marker."""
         return self.value.split("/")
 
     @model_validator(mode="before")
@@ -114,7 +114,7 @@ class Column(ContractPart):
 
     @model_validator(mode="after")
     def check_field(self) -> Self:
-        """Require a field for contact data, and a header for other columns."""
+        """Validate that a column with contact data names a field, and that any other column has a header."""
         if self.has_contact_data and not self.field:
             raise ValueError("Choose a field.")
         if not self.has_contact_data and (self.field or not self.header):
@@ -123,7 +123,7 @@ class Column(ContractPart):
 
     @model_validator(mode="after")
     def check_value(self) -> Self:
-        """Require a suitable `value` if the column's format uses one, and reject a `value` otherwise."""
+        """Validate `value` against the column's format. Some formats require a value, and the others forbid it."""
         match self.format, self.words:
             case ColumnFormat.BOOLEAN, [true, false] if true != false:
                 pass

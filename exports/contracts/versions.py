@@ -46,7 +46,7 @@ class Versions:
 
     @property
     def proposed(self) -> DestinationContract | None:
-        """The version that awaits approval, if any."""
+        """The contract version that awaits approval, if any."""
         return self.latest if self.latest and self._is_undecided(self.latest) else None
 
     @property
@@ -56,12 +56,15 @@ class Versions:
 
     @property
     def authors(self) -> tuple[str, ...]:
-        """The authors of the proposed version and of the undecided versions that it builds on, newest first."""
+        """The authors of the proposed contract version, newest first.
+
+        This includes the authors of earlier undecided versions on which the proposal is based.
+        """
         return tuple(dict.fromkeys(version.created_by for version in takewhile(self._is_undecided, self.all)))
 
     @property
     def approved(self) -> list[DestinationContract]:
-        """The versions that are or were in force, the latest first."""
+        """The current and former active contract versions, newest first."""
         return [
             version
             for version in self.all
@@ -83,7 +86,10 @@ class Versions:
         return not (is_same_account and set(terms["host_keys"]) <= set(trusted["host_keys"]))
 
     def may_test(self, version: DestinationContract) -> bool:
-        """Return whether a connection test may authenticate with this version's credential at its server."""
+        """Return whether a connection test is allowed for a contract version.
+
+        The version must be active or proposed, and must not send a stored credential to a different server or account.
+        """
         return version in (self.active, self.proposed) and not self.redirects_credential(version.terms)
 
     def _is_undecided(self, version: DestinationContract) -> bool:

@@ -1,4 +1,4 @@
-"""Updates a destination's delta baseline (I12).
+"""Updates a destination's delta baseline (invariant I12).
 
 The baseline is the set of contact keys that the partner has, according to the files sent so far. These functions only
 flag files, so they are fast for any size of list. The next build or retention run deletes rows.
@@ -14,7 +14,10 @@ from exports.states import BaselineChoice
 
 
 def list_choices(old: Contract | None, new: Contract) -> tuple[BaselineChoice, ...]:
-    """Return the baseline options that the approver of a contract change must choose from, if any."""
+    """Return the options for handling the delta baseline after a contract change.
+
+    The approver must choose among them.
+    """
     if old is None or not new.only_changes:
         return ()
     if not _has_same_key(old, new):
@@ -30,7 +33,7 @@ def apply_contract_change(
     """Update the delta baseline after a contract change.
 
     Call this in the transaction that activates `new`. Keys from the old key column are never sent in a new key column
-    (I11).
+    (invariant I11).
     """
     if old is None or not _has_same_key(old, new) or choice is BaselineChoice.NEW_LIST:
         reset_baseline(destination_id)
@@ -47,7 +50,7 @@ def resend_all(destination_id: UUID) -> None:
 
 
 def reset_baseline(destination_id: UUID) -> None:
-    """Empty the baseline: the next delta adds every selected contact and removes none."""
+    """Empty the delta baseline, so that the next delta file adds every selected contact and removes none."""
     _flag_files(destination_id, is_discarded=True)
 
 

@@ -41,11 +41,11 @@ from exports.files.spool import ExportFile, create_file, file_name
 from exports.stop_signal import StopSignal
 
 BLOCK_BYTES: Final = 32 * 1024
-"""The size of a block. It fits in the CPU cache while it is hashed and written, and larger blocks are slower."""
+"""The size of the blocks in which a file is hashed and written. Larger blocks overflow the CPU cache and are slower."""
 STOP_POLL_MS: Final = 50
-"""How often a build that is waiting for the server checks its stop signal."""
+"""How often a file build checks for a stop signal while waiting for PostgreSQL."""
 CANCEL_SECONDS: Final = 1.0
-"""Timeout of a cancel request. A server on the same network responds within milliseconds."""
+"""The timeout for cancelling a PostgreSQL query. A server on the same network responds within milliseconds."""
 
 SETTINGS: Final = {
     # The role's timeout suits single writes. A build reads millions of rows, but its snapshot also delays vacuum.
@@ -68,7 +68,7 @@ _FAILURES: Final = {
     "42501": "The worker's database role may not read the contacts. Run provision_roles.",
     "53100": "The disk of the database is full.",
 }
-"""Messages for permanent failures, by SQLSTATE."""
+"""Error messages for permanent database failures during a file build, by SQLSTATE."""
 _INTERRUPTIONS: Final = {
     "": "The database could not be reached, or the connection was lost.",
     "08": "The connection to the database was lost.",
@@ -77,7 +77,7 @@ _INTERRUPTIONS: Final = {
     "55": "The contacts stayed locked by another session for too long.",
     "57": "The database was shut down, or ended the build's session.",
 }
-"""Messages for transient failures, by SQLSTATE class. The next attempt may succeed."""
+"""Error messages for transient database failures during a file build, by SQLSTATE class."""
 _DISK_FAILURES: Final = {
     errno.ENOSPC: "The disk of the spool directory is full.",
     errno.EDQUOT: "The disk quota of the spool directory is used up.",
@@ -167,7 +167,7 @@ def _get_contract_fields(tenant_id: UUID, contract: Contract) -> Fields:
 
 
 def _compose_build(query: ContactQuery, job_id: UUID, attempt_id: UUID) -> str:
-    """Return the statements of a build, which are sent in one round trip."""
+    """Return the SQL statements that build an export file. They are sent to PostgreSQL in one round trip."""
     contract = query.contract
     settings = SETTINGS | {"application_name": f"contact-exports build {attempt_id}"}
     preparation = comparison = sql.Composed([])
@@ -264,7 +264,7 @@ class _CopyReader:
         yield end_file(self._contract, self._name, self._day, self.rows)
 
     def _read_result(self, server: PGconn) -> ExecStatus | None:
-        """Wait for the next statement's result and return its status, or None after the last statement."""
+        """Wait for the result of the next SQL statement and return its status. Return None if no statements remain."""
         while server.is_busy():
             self._wait(server)
         result = server.get_result()
@@ -292,7 +292,7 @@ class _CopyReader:
         return lines, False
 
     def _finish_lines(self, lines: list[memoryview]) -> bytes:
-        r"""Record and remove each line's contact number, and apply the contract's line ending.
+        r"""Convert COPY output to file content: move each line's contact number to `contacts`, and set the line ending.
 
         The number is the first cell: \x and 16 hexadecimal digits, in quotes if the contract quotes all cells.
         """
@@ -324,7 +324,7 @@ class _QueryError(Exception):
 
 
 def _translate_error(error: Exception, contract: Contract, row: int) -> ExportError:
-    """Return the build error for an exception, without its original message, which may quote a contact."""
+    """Convert an exception to a build error. The original message is dropped, because it may contain contact data."""
     if isinstance(error, _QueryError) and error.sqlstate == _UNTRANSLATABLE_CHARACTER:
         character = _find_character(error.message)
         return ExportBuildError(f"Row {row} contains {character}, which {contract.encoding} cannot represent.")

@@ -58,7 +58,10 @@ _LINE_BREAK_REPLACEMENTS: Final = {LineBreaks.SPACE: " ", LineBreaks.COMMA: ", "
 
 
 def get_column_field(column: Column, fields: Fields) -> ContactField:
-    """Return the field of a data column. Raise SelectionError if it is unknown or its type lacks the format."""
+    """Return the contact field that a column exports.
+
+    Raise SelectionError if the field is unknown or its type does not support the column's format.
+    """
     field = get_field(column.field, fields)
     if column.format not in FORMATS[field.type]:
         raise SelectionError(f"{field.label} has the type {field.type} and cannot be written as {column.format}.")

@@ -1,4 +1,4 @@
-"""Translate typed conditions to SQL over the contact store (I11).
+"""Translate typed conditions to SQL over the contact store (invariant I11).
 
 Comparisons use the normalized value, which is NULL for empty and invalid values, so they fail closed.
 """

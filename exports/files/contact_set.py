@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from typing import Final
 
 PART_SIZE: Final = 1 << 16
-"""How many contact numbers one part covers."""
+"""How many contact numbers one part of the bitmap covers."""
 
 
 class ContactSet:
@@ -38,7 +38,7 @@ class ContactSet:
             bits[(number & 0xFFFF) >> 3] |= 1 << (number & 7)
 
     def _fill(self, part: int, first: int, count: int) -> None:
-        """Set `count` consecutive bits of a part, starting at bit `first`."""
+        """Set `count` consecutive bits in one part of the bitmap, starting at bit `first`."""
         bits = self._get_part(part)
         begin = first // 8
         end = (first + count + 7) // 8

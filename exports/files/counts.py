@@ -1,4 +1,4 @@
-"""Counts of the rows and values that a build selected, left out and blanked (I13)."""
+"""Statistics of an export file: selected contacts, excluded contacts and invalid values (invariant I13)."""
 
 from datetime import datetime
 
@@ -6,33 +6,45 @@ from pydantic import BaseModel, ConfigDict
 
 
 class BuildCounts(BaseModel):
-    """Statistics of one build, all taken from the same snapshot as its rows. They contain no personal data."""
+    """Statistics of one export file, taken from the same database snapshot as its rows.
+
+    They contain no personal data.
+    """
 
     model_config = ConfigDict(frozen=True, extra="forbid")
 
     selected: int = 0
-    """Contacts that match all conditions and are not suppressed. A delta contains only those that changed."""
+    """The number of unsuppressed contacts that match all conditions.
+
+    A delta file includes only the changed contacts.
+    """
     before_narrowing: int | None = None
-    """The number of contacts selected by the contract alone. None if the export has no selection of its own."""
+    """The number of contacts that the contract selects before the export's own filters apply.
+
+    None if the export has no selection of its own.
+    """
     suppressed: int = 0
-    """Contacts that match all conditions but are suppressed."""
+    """The number of contacts that match the filters but are suppressed by a privacy request."""
     unmatched_invalid: int = 0
-    """Contacts that were left out only because a condition tests one of their invalid values."""
+    """The number of contacts that were excluded only because they have an invalid value in a filtered field."""
     invalid: dict[str, int] = {}
-    """Invalid values of the selected contacts in the file's columns, by field key."""
+    """The number of invalid values in each exported field, counting only the selected contacts."""
     blanked: dict[str, int] = {}
-    """The number of invalid values that formatted or hashed columns write as empty cells, by field key."""
+    """The number of invalid values that were exported as empty cells, by field key.
+
+    This happens in formatted and hashed columns.
+    """
     imported_at: datetime | None = None
     """The time of the tenant's last successful import."""
 
     baseline: int = 0
-    """For a delta, the number of keys that the partner had before this file."""
+    """For a delta file, the number of contact keys in the partner's list before this file."""
     removed: int = 0
-    """For a delta, the number of removal rows."""
+    """For a delta file, the number of rows that remove a contact from the partner's list."""
     empty_keys: int = 0
-    """Deltas: contacts that were left out because their key is empty."""
+    """The number of contacts left out of a delta file because their key column is empty."""
     duplicate_keys: int = 0
-    """Deltas: contacts that were left out because an older contact has the same key."""
+    """The number of contacts left out of a delta file because an older contact has the same key."""
 
     @property
     def contract_size(self) -> int:

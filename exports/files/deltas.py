@@ -1,4 +1,4 @@
-"""Compose the SQL that builds a delta: the rows that bring the partner's list up to date (I12).
+"""Compose the SQL that builds a delta: the rows that bring the partner's list up to date (invariant I12).
 
 Deltas compare row hashes, not timestamps, so a change that commits late is never missed. Contacts are matched with the
 baseline by their key exactly as it is written, because that is all the partner sees.
@@ -14,7 +14,10 @@ from exports.files.columns import compose_cell, compose_constant
 from exports.files.source import ContactQuery
 
 REMOVAL_NUMBER: Final = b"0" * 16
-"""The placeholder contact number of a removal row, in hexadecimal. Disclosure records omit this number."""
+"""The hexadecimal placeholder that is used as the contact number when a delta row removes a contact.
+
+The placeholder is left out of the record of exported contacts.
+"""
 
 SETTINGS: Final = {
     # Both sides are sorted for a merge join, which needs no row estimates and spills to disk gracefully.
@@ -82,12 +85,14 @@ ORDER BY r.position""")
 
 
 def compose_preparation(job_id: UUID, attempt_id: UUID, settings: sql.Composable) -> sql.Composed:
-    """Return the transactions that precede the build: register the file and compact the baseline."""
+    """Return the SQL that runs before a delta file is built. It registers the file and compacts the baseline."""
     return _PREPARE.format(job_id=job_id, attempt_id=attempt_id, settings=settings)
 
 
 def compose_comparison(query: ContactQuery, attempt_id: UUID) -> sql.Composed:
-    """Return the statement that stores the delta's keys in `delta_rows` and returns its counts as `statistics`.
+    """Return the SQL that compares the current contacts with the partner's baseline.
+
+    The statement stores the delta's keys in `delta_rows` and returns counts in the column `statistics`.
 
     Contacts with an empty key are left out. Of those that share a key, the one with the lowest number is sent.
     """

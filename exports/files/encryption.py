@@ -55,7 +55,7 @@ def encrypt(target: IO[bytes], contract: Contract) -> Iterator[IO[bytes]]:
 
 @contextmanager
 def _prepare_gnupg(keys: Sequence[RecipientKey], signing_key: str) -> Iterator[list[str]]:
-    """Yield a gpg command that uses a temporary keyring. The agent exits when that keyring is deleted."""
+    """Yield a gpg command line that uses a temporary keyring. gpg-agent exits when the keyring is deleted."""
     program = shutil.which("gpg")
     if program is None:
         raise ExportBuildError("The partner's PGP key is a legacy key. Install GnuPG (gpg) on the workers.")

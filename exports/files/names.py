@@ -1,7 +1,8 @@
-"""Choose file names and allocate their sequence numbers (I8).
+"""Chooses remote file names and allocates their sequence numbers (invariant I8).
 
-A name follows the current contract until its delivery key is first authorized, and is read from that export afterwards.
-Allocation takes no locks, so a frozen worker blocks no other: the unique indexes of `file_names` decide races.
+A name is generated from the current contract until an export is authorized for delivery. Later exports with the same
+delivery key reuse that export's name. Allocation takes no locks, so a frozen worker cannot block other workers. The
+unique indexes of `file_names` resolve races.
 """
 
 from datetime import date, datetime, time
@@ -52,7 +53,7 @@ def find_file_time(job: ExportJob, contract: Contract) -> datetime:
 
 
 def reserve_name(job: ExportJob, attempt_id: UUID, contract: Contract, file_time: datetime) -> str:
-    """Return the final name for a Running attempt, reserving it if necessary. Safe to repeat.
+    """Return the remote file name for a running attempt, reserving the name if necessary. Idempotent.
 
     Raises:
         BuildStoppedError: The attempt no longer owns the export.
@@ -91,10 +92,10 @@ def reserve_name(job: ExportJob, attempt_id: UUID, contract: Contract, file_time
 
 
 def next_sequence_number(destination_id: UUID, contract: Contract, day: date) -> int:
-    """Return the next sequence number, which follows the highest number reserved or used so far.
+    """Return the next sequence number for a file name. It follows the highest number reserved or used so far.
 
-    The sequence belongs to the destination, whatever its contract, and is shared with destinations that write the same
-    pattern to the same location. It restarts each `day` only if the pattern contains a full date.
+    A destination's sequence continues across contract versions. Destinations share a sequence if they use the same name
+    pattern and remote location. If the pattern contains a full date, the sequence restarts each `day`.
     """
     shared = Q(location=contract.location, pattern=contract.file_name)
     names = FileName.objects.filter(Q(destination_id=destination_id) | shared)
@@ -104,7 +105,7 @@ def next_sequence_number(destination_id: UUID, contract: Contract, day: date) ->
 
 
 def advance_sequence(destination_id: UUID, contract: Contract, day: date, next_number: int) -> None:
-    """Advance a destination's sequence to at least `next_number`, for example after a database restore.
+    """Advance the sequence number of a destination's file names to at least `next_number`, as after a database restore.
 
     The sequence never moves backward.
     """

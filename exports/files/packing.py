@@ -13,7 +13,7 @@ from exports.errors import ExportBuildError
 from exports.files.encryption import encrypt
 
 COMPRESSION_LEVEL: Final = 4
-"""Nearly twice as fast as the default level 6, at the cost of 10% larger files."""
+"""The compression level. It is nearly twice as fast as the default level 6, and makes files 10% larger."""
 MAX_ZIP_BYTES: Final = 2**31 - 1
 
 _ZIP_TOO_LARGE: Final = "The file exceeds the 2 GiB limit of a zip archive. Choose gzip compression in the contract."

@@ -1,4 +1,4 @@
-"""The first lines of a file, written by the same SQL as a build."""
+"""Previews the first lines of an export file, using the same SQL as a real export."""
 
 from dataclasses import dataclass
 from datetime import datetime
@@ -17,7 +17,7 @@ from exports.states import FieldType
 
 MAX_ROWS: Final = 3
 EXAMPLE_KEY: Final = "…"
-"""Stands in for the delivery key, which differs for each export."""
+"""A placeholder delivery key for previews. The real key differs for each export."""
 
 _SAMPLE_VALUES: Final = {
     "email": "zoe@example.org",
@@ -39,20 +39,19 @@ class Preview:
     text: str
     count: int | None
     is_sample: bool
-    """The text shows a fictitious contact instead of real ones."""
+    """Whether the preview shows a fictitious contact instead of real contacts."""
     unmatched_invalid: int | None
-    """Contacts that are left out only because a condition tests one of their invalid values."""
+    """The number of contacts that are excluded only because they have an invalid value in a filtered field."""
 
 
 def preview_file(query: ContactQuery, *, show_contacts: bool, show_count: bool = True) -> Preview:
-    """Preview a file before compression and encryption. A delta is shown as its first file.
+    """Preview an export file before compression and encryption. For a delta contract, preview the initial file.
 
     Without `show_contacts`, or if no contact matches, the preview contains one fictitious contact. Without
     `show_count`, no contacts are read, and a header or trailer shows a count of zero.
 
     Raises:
         SelectionError: The selection does not fit the tenant's fields.
-
     """
     # The preview is displayed as text, so a character outside the contract's encoding must not break it.
     contract = query.contract.model_copy(update={"encoding": Encoding.UTF_8})

@@ -1,4 +1,4 @@
-"""Safety checks that run between the build and delivery authorization.
+"""Safety checks that run after a file is built and before its delivery is authorized.
 
 If a check fails, the export is held until a user releases it.
 """
@@ -14,7 +14,7 @@ from exports.contracts.selection import SelectionTerms
 from exports.files.counts import BuildCounts
 
 TOLERANCE_PERCENT: Final = 10
-"""How much a finding's value may change after a user has accepted it.
+"""How much the value measured by a failed safety check may change before a user must accept it again.
 
 A released export is built again, and its contacts may have changed in the meantime.
 """
@@ -22,7 +22,10 @@ MAX_SIZE_FACTOR: Final = 2
 
 
 class Check(StrEnum):
-    """The safety checks. Each comment gives the meaning of a finding's `value` and `reference`."""
+    """The safety checks that run before a file is sent.
+
+    The comment beside a member describes `Finding.value` and `Finding.reference` for that check.
+    """
 
     NO_CONTACTS = "no_contacts"
     TOO_MANY_CONTACTS = "too_many_contacts"  # rows in the file; the contract's limit
@@ -34,7 +37,7 @@ class Check(StrEnum):
 
 
 class Finding(BaseModel):
-    """A failed safety check with its numbers, as stored on the hold."""
+    """A failed safety check and the values that it measured. Findings are stored on the export's `Hold`."""
 
     model_config = ConfigDict(frozen=True)
 
@@ -44,7 +47,7 @@ class Finding(BaseModel):
     field: str = ""
 
     def covers(self, other: Self) -> bool:
-        """Return whether a user's acceptance of this finding also applies to `other`, a later build's finding."""
+        """Return whether accepting this failed safety check also accepts `other`, a failure from a later build."""
         if (self.check, self.field) != (other.check, other.field):
             return False
         if self.check is Check.INVALID_VALUES:
@@ -52,7 +55,7 @@ class Finding(BaseModel):
         return 100 * abs(other.value - self.value) <= TOLERANCE_PERCENT * self.value
 
     def describe(self) -> str:
-        """Return a sentence for operators."""
+        """Describe the failed safety check in one sentence for operators."""
         value = f"{self.value:,}"
         reference = f"{self.reference:,}"
         match self.check:
@@ -77,7 +80,7 @@ class Finding(BaseModel):
 def run_checks(
     terms: SelectionTerms, counts: BuildCounts, *, rows: int, previous_size: int | None, now: datetime
 ) -> Iterator[Finding]:
-    """Yield the findings for one build.
+    """Run the safety checks on a built file, and yield a `Finding` for each failure.
 
     Args:
         terms: The contract's thresholds.
@@ -85,7 +88,6 @@ def run_checks(
         rows: The number of rows in the file. A delta without changes has none, which is not a finding.
         previous_size: The size of the contract's selection at the last delivery, or None before the first.
         now: The current time.
-
     """
     if counts.selected == 0 and not terms.send_empty:
         yield Finding(check=Check.NO_CONTACTS)

@@ -1,4 +1,4 @@
-"""Create, validate and apply one-off selections."""
+"""Creates, validates and applies one-off selections, which narrow the contacts in an export."""
 
 import json
 import uuid
@@ -26,7 +26,7 @@ ERASED: Final = "A condition of the selection named an erased person or a delete
 
 
 class BuiltSelection(NamedTuple):
-    """An unsaved selection, and the listed IDs that match no contact."""
+    """An unsaved `Selection`, together with the requested IDs that match no contact."""
 
     selection: Selection
     unknown_ids: list[str]
@@ -35,7 +35,7 @@ class BuiltSelection(NamedTuple):
 def build_selection(
     tenant_id: UUID, request_id: UUID, conditions: Sequence[Condition], external_ids: Collection[str] | None
 ) -> BuiltSelection:
-    """Resolve a list of IDs to the tenant's current contacts.
+    """Build an unsaved `Selection`, resolving any external IDs to the tenant's current contacts.
 
     Args:
         tenant_id: The tenant whose contacts are selected.

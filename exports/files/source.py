@@ -1,4 +1,4 @@
-"""Queries for the contacts that a contract selects (I11), and for those it leaves out (I13).
+"""SQL queries for the contacts that a contract selects or excludes (invariants I11, I13).
 
 COPY takes no parameters, so values are composed as literals. Execute these queries without parameters.
 """
@@ -19,7 +19,7 @@ from exports.sql import execute
 from exports.states import FieldType
 
 SUPPRESSED: Final = sql.SQL("SELECT exports_suppressed_contacts({tenant})")
-"""Selects the numbers of a tenant's suppressed contacts."""
+"""The SQL query for the internal IDs of a tenant's suppressed contacts."""
 
 # Indexes find the suppressed contacts and those with invalid values, so this does not scan the store a second time.
 _STATISTICS: Final = sql.SQL("""
@@ -61,11 +61,11 @@ class ContactQuery:
         conditions: Sequence[Condition] = (),
         numbers: Sequence[int] | None = None,
     ) -> Self:
-        """Return the query with the tenant's current fields."""
+        """Create a `ContactQuery`, loading the tenant's current fields from the database."""
         return cls(tenant_id, contract, get_fields(tenant_id), conditions, numbers)
 
     def cells(self) -> sql.Composed:
-        """Return the select list `cell_0, cell_1, ...`: each column's text exactly as it is written."""
+        """Return the SQL select list `cell_0, cell_1, ...`, with one expression for each column of the file."""
         return sql.SQL(", ").join(
             sql.SQL("{} AS {}").format(
                 compose_cell(column, self.fields, self.contract), sql.Identifier(f"cell_{index}")
@@ -74,12 +74,12 @@ class ContactQuery:
         )
 
     def select(self, expressions: sql.Composable) -> sql.Composed:
-        """Return an unordered SELECT of the expressions over the selected contacts, which have the alias `contact`."""
+        """Return an unordered SELECT that evaluates the expressions for each selected contact (alias `contact`)."""
         query = sql.SQL("SELECT {} FROM contacts contact WHERE {} AND {} AND contact.id NOT IN ({})")
         return query.format(expressions, self._in_scope(), self._matches(), SUPPRESSED.format(tenant=self.tenant_id))
 
     def select_ordered(self, expressions: sql.Composable) -> sql.Composed:
-        """Return `select()` in file order. A fixed order makes the same contacts produce the same bytes."""
+        """Return the query from `select()` in a fixed order, so that the same contacts produce an identical file."""
         return sql.SQL("{} ORDER BY contact.external_id").format(self.select(expressions))
 
     def validate(self) -> None:
@@ -92,7 +92,7 @@ class ContactQuery:
         return int(count)
 
     def count_unmatched_invalid(self) -> int:
-        """Count the contacts that are left out only because a condition tests one of their invalid values."""
+        """Count the contacts that are excluded only because they have an invalid value in a filtered field."""
         # PostgreSQL does not compute the subquery's unused columns.
         query = sql.SQL("SELECT unmatched_invalid FROM ({}) counts").format(self.statistics(count_selected=False))
         ((count,),) = execute(query.as_string(), prepare=False)

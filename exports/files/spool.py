@@ -59,7 +59,10 @@ class ExportFile:
         return os.fdopen(os.open(self.path, os.O_RDONLY | os.O_NOFOLLOW | os.O_CLOEXEC), "rb")
 
     def delete(self) -> None:
-        """Delete the file if it exists. A failure is logged, and the periodic cleanup retries."""
+        """Delete the local file if it exists.
+
+        If that fails, log the error and leave the file to the periodic cleanup.
+        """
         try:
             self.path.unlink(missing_ok=True)
         except OSError as error:
@@ -137,7 +140,7 @@ def remove_file(name: str, directory: int) -> bool:
 
 
 def file_name(job_id: UUID, attempt_id: UUID) -> str:
-    """Return the name of an attempt's spool file, which contains only IDs."""
+    """Return the name of an attempt's local spool file. The name consists of the export ID and the attempt ID."""
     return f"{job_id}.{attempt_id}.part"
 
 

@@ -1,4 +1,4 @@
-"""Create the triggers and functions that enforce the protocol in the database (I2, I5, I10).
+"""Create the triggers and functions that enforce the protocol in the database (invariants I2, I5, I10).
 
 Each kind of violation has its own SQLSTATE:
 

@@ -14,7 +14,9 @@ class AuditEntryManager(models.Manager["AuditEntry"]):
     def record(
         self, actor: str, action: str, target: models.Model, detail: str = "", *, tenant_id: UUID | None = None
     ) -> "AuditEntry":
-        """Append an entry. Entries are permanent: `str(target)` and `detail` must hold no contact data or secret.
+        """Append an entry to the audit log.
+
+        Entries are permanent, so `str(target)` and `detail` must not contain contact data or secrets.
 
         Args:
             actor: `user:<username>` or `client:<name>`.
@@ -23,7 +25,6 @@ class AuditEntryManager(models.Manager["AuditEntry"]):
             detail: What changed, or the reason given.
             tenant_id: Defaults to the target's tenant. An entry without a tenant is shown in the audit log only to
                 users who have access to every tenant.
-
         """
         own_tenant_id = target.pk if isinstance(target, Tenant) else getattr(target, "tenant_id", None)
         return self.create(
@@ -36,7 +37,7 @@ class AuditEntryManager(models.Manager["AuditEntry"]):
         )
 
     def about(self, target: models.Model) -> models.QuerySet["AuditEntry"]:
-        """Return the entries about one object, newest first."""
+        """Return the audit log entries about one object, newest first."""
         return self.filter(target_key=_get_key(target)).order_by("-id")
 
 

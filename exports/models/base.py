@@ -17,7 +17,7 @@ class ClockTimestamp(Func):
 
 
 class EvidenceJSON(Func):
-    """Parses the `detail` of an evidence event for JSON lookups. Invalid JSON becomes an empty object."""
+    """A database function that parses an evidence event's `detail` as JSON. Invalid JSON becomes an empty object."""
 
     function = "exports_evidence"
     arity = 1
@@ -25,20 +25,21 @@ class EvidenceJSON(Func):
 
 
 class StatementOwned(models.Model):
-    """Base class for tables that only the protocol statements may write (I1, I2).
+    """Base class for models that only the export protocol's SQL statements may write (invariants I1, I2).
 
-    Grants and triggers enforce the protocol (I7, I10). This class only makes an accidental `save()` fail clearly.
+    Grants and triggers enforce the protocol (invariants I7, I10). This class only makes an accidental `save()` fail
+    clearly.
     """
 
     class Meta:
         abstract = True
 
     def save(self, *_: Any, **__: Any) -> NoReturn:
-        """Raise DirectWriteError, because only protocol statements may write this table."""
+        """Raise DirectWriteError, because only the export protocol's SQL statements may write to this table."""
         raise DirectWriteError
 
     def delete(self, *_: Any, **__: Any) -> NoReturn:
-        """Raise DirectWriteError, because only protocol statements may write this table."""
+        """Raise DirectWriteError, because only the export protocol's SQL statements may write to this table."""
         raise DirectWriteError
 
 

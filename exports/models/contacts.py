@@ -39,7 +39,7 @@ class ContactStore(models.Model):
     Rotating CREDENTIAL_KEYS only re-encrypts this key, so existing hashes stay valid.
     """
     revision = models.BigIntegerField(db_default=0)
-    """Increases with every change to the contacts, and identifies the snapshot that a file was built from."""
+    """A counter that increases whenever contacts change. It identifies the snapshot that a file was built from."""
     imported_at = models.DateTimeField(null=True)
     """When the last import completed."""
 
@@ -59,7 +59,10 @@ class ContactField(models.Model):
     label = models.CharField(max_length=100)
     type = models.CharField(max_length=10, choices=[(each.value, each.value) for each in FieldType])
     position = models.SmallIntegerField()
-    """The one-based index of the field's values in a contact's arrays. It never changes."""
+    """The one-based index of this field in the arrays `Contact.originals` and `Contact.normalized`.
+
+    It never changes.
+    """
 
     class Meta:
         db_table = "contact_fields"
@@ -95,8 +98,8 @@ class LiveContactManager(models.Manager["Contact"]):
 class Contact(models.Model):
     """A contact, or the tombstone of a deleted contact.
 
-    `id` is the contact's number. It is never reused and survives deletion and re-import (I14). A tombstone has no
-    external ID and no values, only `id_hash` and `known_email_hashes`.
+    `id` is the contact's number. It is never reused and survives deletion and re-import (invariant I14). A tombstone
+    has no external ID and no values, only `id_hash` and `known_email_hashes`.
 
     `originals` and `normalized` are indexed by `ContactField.position`, and may end before the last field. An empty
     value is NULL in both arrays. An invalid value is NULL only in `normalized`.
@@ -109,12 +112,12 @@ class Contact(models.Model):
     normalized = ArrayField(models.TextField(null=True), db_default=[])
     has_invalid = models.BooleanField(db_default=False)
     email_hashes = ArrayField(models.BinaryField(), db_default=[])
-    """Keyed hashes of the valid values of all email fields, and of the external ID if it is an address."""
+    """Keyed hashes of the contact's valid email addresses. An external ID that is an email address is included."""
     known_email_hashes = ArrayField(models.BinaryField(), db_default=[])
     """Keyed hashes of current and former addresses, for search only."""
     search_terms = SearchVectorField(null=True)
     row_hash = models.BinaryField(null=True)
-    """A digest of the imported row and the import's settings. NULL after any other kind of write."""
+    """A digest of the imported row and the import's settings. NULL if the last write was not an import."""
     updated_at = models.DateTimeField(db_default=ClockTimestamp())
     deleted_at = models.DateTimeField(null=True)
 

@@ -25,7 +25,7 @@ class Destination(models.Model):
     polled_at = models.DateTimeField(null=True, editable=False)
     """When the partner's server was last polled for acknowledgments and leftover files."""
     wake_requested_at = models.DateTimeField(null=True, editable=False)
-    """If set, the maintenance worker must wake the exports that were queued at this time (I5)."""
+    """If set, the maintenance worker must wake the exports that were queued at this time (invariant I5)."""
 
     class Meta:
         db_table = "destinations"
@@ -43,7 +43,7 @@ class DestinationSecret(models.Model):
     destination = models.ForeignKey(Destination, on_delete=models.PROTECT, related_name="secrets")
     ciphertext = models.BinaryField()
     public_key = models.TextField(default="", db_default="")
-    """The authorized_keys line of a private key, which the console may show. Empty for a password."""
+    """The public key in authorized_keys format, which is safe to display. Empty if the credential is a password."""
     created_by = models.TextField()
     created_at = models.DateTimeField(db_default=ClockTimestamp())
 
@@ -89,7 +89,7 @@ class ContractDraft(models.Model):
     """The number of the latest version when the draft was started."""
     changes = models.JSONField(default=dict)
     offered_host_key = models.TextField(default="")
-    """The key that the draft's server presented. It is not trusted until the author selects it."""
+    """The host key presented by the SFTP server in this draft. The key is untrusted until the author selects it."""
     updated_at = models.DateTimeField(auto_now=True)
 
     class Meta:
@@ -166,7 +166,7 @@ class ConnectionTest(models.Model):
 
 
 class OverwriteAgreement(models.Model):
-    """A partner's consent to having a file overwritten by a replacement. Append-only."""
+    """A record that a partner allows a replacement export to overwrite an existing file. Append-only."""
 
     pk = models.CompositePrimaryKey("tenant_id", "ref")
     ref = models.TextField()

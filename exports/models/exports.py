@@ -19,7 +19,7 @@ class ExportJob(StatementOwned):
     """An export of a tenant's contacts to a destination.
 
     The constraints and indexes are defined in SQL, in the first migration. `version` increases whenever the destination
-    is changed. An expired lease allows a takeover, but only the committed takeover ends the attempt (I3).
+    is changed. An expired lease allows a takeover, but only the committed takeover ends the attempt (invariant I3).
     """
 
     id = models.UUIDField(primary_key=True)
@@ -89,7 +89,7 @@ class ExportJob(StatementOwned):
 
 
 class Delivery(StatementOwned):
-    """A delivery key and the original export that created it. Immutable."""
+    """A delivery key, which an export shares with its replacements. The immutable row names the original export."""
 
     pk = models.CompositePrimaryKey("tenant_id", "delivery_key")
     tenant = unconstrained_foreign_key("exports.Tenant")
@@ -158,7 +158,9 @@ NO_TENANT = UUID(int=0)
 
 
 class OutboxMessage(StatementOwned):
-    """A wake-up for an export, in the transactional outbox. The dispatcher changes only `published_at`.
+    """A message in the transactional outbox that prompts a worker to process an export.
+
+    The dispatcher changes only `published_at`.
 
     `tenant_id` is copied from the export, so that an index can find each tenant's oldest message.
     """
@@ -224,7 +226,7 @@ class TermsChange(StatementOwned):
 
 
 class ExportRejection(StatementOwned):
-    """The policy's reasons for rejecting a version of an export."""
+    """A record of why the export policy rejected one version of an export."""
 
     id = models.BigAutoField(primary_key=True)
     job = unconstrained_foreign_key("exports.ExportJob")
@@ -241,9 +243,9 @@ class ExportRejection(StatementOwned):
 
 
 class ExportedContacts(models.Model):
-    """One part of the bitmap of the contacts in an attempt's file. Append-only.
+    """A chunk of the bitmap that records which contacts an export file contains. Append-only.
 
-    Parts can be written before delivery authorization, so they count only if the attempt has an `AuthorizedFile`.
+    Chunks can be saved before the delivery is authorized. Ignore them unless the attempt also has an `AuthorizedFile`.
     """
 
     pk = models.CompositePrimaryKey("part", "attempt_id")
@@ -268,7 +270,7 @@ class AuthorizedFile(StatementOwned):
     revision = models.BigIntegerField(db_default=0)
     """The revision of the contact store that the file was built from."""
     counts = models.JSONField(db_default={})
-    """The JSON of exports.files.counts.BuildCounts: what the build selected, left out and blanked (I13)."""
+    """The file's statistics, as the JSON of `exports.files.counts.BuildCounts` (invariant I13)."""
 
     class Meta:
         db_table = "authorized_files"

@@ -30,7 +30,7 @@ class ImportSource(models.TextChoices):
 
 
 class ImportStatus(models.TextChoices):
-    """The state of an import. Only a completed import has changed any contact."""
+    """The status of an import. Contacts change only when an import completes."""
 
     MAPPING = "Mapping", _("Needs mapping")
     QUEUED = "Queued", _("Queued")
@@ -53,7 +53,7 @@ class DatabaseEngine(models.TextChoices):
 
 
 class TlsMode(models.TextChoices):
-    """How a sync protects its connection. It never falls back to a weaker mode."""
+    """The TLS mode of a database sync's connection. A sync never falls back to a weaker mode."""
 
     VERIFY = "verify", _("Encrypt and verify the server's certificate")
     ENCRYPT = "encrypt", _("Encrypt without verifying the certificate")
@@ -94,9 +94,9 @@ class DatabaseSync(models.Model):
 
 
 class ContactImport(models.Model):
-    """One run of the import pipeline. Its counts are a preview while it is Waiting, and final once it is Completed.
+    """One import of contacts. The counts are a preview in status `Waiting`, and final in status `Completed`.
 
-    Contacts' values are only in `sample` and the chunks, which are both deleted when the import finishes.
+    Contact data is stored only in `sample` and in `ContactImportChunk` rows. Both are deleted when the import finishes.
     """
 
     id = models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False)
@@ -109,11 +109,11 @@ class ContactImport(models.Model):
     settings = models.JSONField(default=dict)
     """The JSON of `exports.contacts.import_settings.ImportSettings`."""
     request_digest = models.TextField(default="")
-    """Distinguishes an idempotent replay of an API request from an ID conflict."""
+    """A digest of the API request, used to distinguish a retry from a different request with the same ID."""
     size = models.BigIntegerField(null=True)
     """The size of the stored file in bytes, or None if the file was never stored."""
     sample = models.JSONField(default=list)
-    """The header and the first rows, for the mapping page."""
+    """The header and first rows of the imported file, shown on the column mapping page."""
     needs_review = models.BooleanField(default=False)
     """Whether a user must confirm the preview, even if the import would delete few or no contacts."""
 
@@ -122,17 +122,17 @@ class ContactImport(models.Model):
     unchanged = models.IntegerField(default=0)
     deleted = models.IntegerField(default=0)
     invalid = models.IntegerField(default=0)
-    """Imported contacts that have at least one invalid value."""
+    """The number of imported contacts that have at least one invalid value."""
     skipped = models.IntegerField(default=0)
-    """Rows that were not imported, including the unreadable ones."""
+    """The number of rows that were not imported, including unreadable rows."""
     unreadable = models.IntegerField(default=0)
     problems = models.JSONField(default=list)
-    """The first problem rows, each as `{"line": ..., "message": ...}`."""
+    """The first problems found in the imported rows, each as `{"line": ..., "message": ...}`."""
     ignored_columns = models.JSONField(default=list)
     preview_digest = models.TextField(default="")
-    """A digest of the previewed changes. A confirmation is valid only while this digest stays the same."""
+    """A digest of the changes in the import's preview. If it changes, the user must confirm the import again."""
     detail = models.TextField(default="")
-    """Why the import failed, waits or was canceled."""
+    """An explanation of why the import failed, is waiting or was canceled."""
 
     attempt_id = models.UUIDField(null=True)
     lease_expires_at = models.DateTimeField(null=True)
@@ -159,7 +159,10 @@ class ContactImport(models.Model):
 
 
 class ContactImportChunk(models.Model):
-    """A piece of an unfinished import's file. Web and worker processes share the database, but no disk."""
+    """A chunk of an import's uploaded file.
+
+    It is stored in the database because web and worker processes share no disk.
+    """
 
     pk = models.CompositePrimaryKey("contact_import", "index")
     contact_import = models.ForeignKey(ContactImport, on_delete=models.DO_NOTHING, related_name="+", db_index=False)

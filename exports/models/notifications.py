@@ -46,7 +46,7 @@ class FeedEvent(models.Model):
 
 
 class Channel(models.TextChoices):
-    """How a subscription is sent."""
+    """The channel through which a subscription's notifications are sent."""
 
     MAIL = "mail", "Email to me"
     WEBHOOK = "webhook", "Signed webhook"
@@ -88,7 +88,10 @@ class Subscription(models.Model):
     lease_expires_at = models.DateTimeField(null=True, editable=False)
     failing_since = models.DateTimeField(null=True, editable=False)
     recent_attempts = models.JSONField(default=list, editable=False)
-    """Recent send attempts, newest first, each with its time, first event, event count and any error."""
+    """Recent attempts to send a notification, newest first.
+
+    Each entry has the time, the first event, the number of events and any error.
+    """
 
     class Meta:
         db_table = "subscriptions"

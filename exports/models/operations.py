@@ -11,7 +11,7 @@ from exports.states import AUTOMATIC_HOLDS, HoldCause
 
 
 class Hold(models.Model):
-    """A recorded reason why queued exports wait (I5).
+    """A recorded reason why queued exports wait (invariant I5).
 
     A hold applies to an export, a destination or a tenant, or to all exports if none of these is set. It expires at
     `until`. After it ends, its exports are woken, and `released_at` is set when all wake-ups have been written.
@@ -27,7 +27,10 @@ class Hold(models.Model):
     has_new_host_key = models.BooleanField(default=False, db_default=False, editable=False)
     """For an UNREACHABLE hold, whether the server presents a host key that the contract does not list."""
     findings = models.JSONField(default=list, db_default=[], editable=False)
-    """For a GUARD hold, the JSON of each exports.files.safety.Finding. `reason` only describes them."""
+    """For a `GUARD` hold, the failed safety checks, each as the JSON of `exports.files.safety.Finding`.
+
+    `reason` contains only their description.
+    """
     created_by = models.TextField()
     created_at = models.DateTimeField(db_default=ClockTimestamp())
     until = models.DateTimeField(null=True, blank=True)

@@ -10,38 +10,41 @@ from exports.models.base import ClockTimestamp, unconstrained_foreign_key
 
 
 class RequestKind(models.TextChoices):
-    """The kind of privacy request. Both kinds suppress the person."""
+    """The kind of privacy request: an objection or an erasure. Both exclude the person from exports."""
 
     OBJECTION = "Objection", gettext_lazy("Objection")
     ERASURE = "Erasure", gettext_lazy("Erasure")
 
 
 class PrivacyRequest(models.Model):
-    """One person's objection or erasure. The row holds no contact data, and its ID is the idempotency key."""
+    """A person's request to be excluded from exports (an objection) or to be erased.
+
+    The row contains no contact data. Its ID is the idempotency key.
+    """
 
     id = models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False)
     tenant = models.ForeignKey("exports.Tenant", on_delete=models.PROTECT, related_name="+", db_index=False)
     kind = models.TextField(choices=RequestKind)
     reference = models.TextField(default="")
     subject_hash = models.BinaryField()
-    """The keyed hashes of the submitted ID and address, concatenated, to recognize a replay."""
+    """The concatenated keyed hashes of the submitted contact ID and email address. Used to recognize a retry."""
     contact_ids = ArrayField(models.BigIntegerField(), default=list)
-    """The numbers of the confirmed contacts."""
+    """The internal IDs of the contacts that were confirmed to be the person in this request."""
     created_by = models.TextField()
     created_at = models.DateTimeField(db_default=ClockTimestamp())
     process_at = models.DateTimeField(db_default=ClockTimestamp(), null=True)
-    """When a worker next plans notices and continues the erasure; None if nothing is left to do."""
+    """When a worker should next process this request, or None if processing is complete."""
     planned_at = models.DateTimeField(null=True)
-    """When notice planning was completed for all exports that began before the request."""
+    """When a worker finished creating partner notices for all the exports that began before this request."""
     mentioned_in = ArrayField(models.UUIDField(), default=list)
     """The contract versions whose conditions contain a value of the erased person.
 
     These values cannot be erased, because versions are immutable.
     """
     dismissed_removals = ArrayField(models.UUIDField(), default=list)
-    """The destinations for which a user allowed the erasure to finish without a removal row."""
+    """The destinations for which a user waived sending the delta row that removes the erased person."""
     erased_at = models.DateTimeField(null=True)
-    """When the last identifier was deleted."""
+    """When the erasure deleted the last of the person's identifiers."""
     lifted_by = models.TextField(default="")
     lifted_reason = models.TextField(default="")
     lifted_at = models.DateTimeField(null=True)
@@ -61,7 +64,10 @@ class PrivacyRequest(models.Model):
 
     @property
     def status(self) -> str:
-        """InProgress, NeedsAttention, Completed or Lifted. Queries the notices unless they are prefetched."""
+        """The request's status: `InProgress`, `NeedsAttention`, `Completed` or `Lifted`.
+
+        This queries the request's notices unless they are prefetched.
+        """
         if self.lifted_at:
             return "Lifted"
         notices = {each.status for each in self.notices.all()}
@@ -90,7 +96,9 @@ class Suppression(models.Model):
 
 
 class PrivacyNotice(models.Model):
-    """Notifies one partner of a request, for the exports in `export_ids`. The content is never stored.
+    """A notice that informs one partner of a privacy request that affects the exports in `export_ids`.
+
+    The notice's content is never stored.
 
     A notice is open until it is sent or dismissed. An open notice with a `problem` is an operator task.
     """
@@ -119,17 +127,18 @@ class PrivacyNotice(models.Model):
 
     @property
     def status(self) -> str:
-        """Pending, NeedsAttention, Sent or Dismissed."""
+        """The notice's status: `Pending`, `NeedsAttention`, `Sent` or `Dismissed`."""
         if self.closed_at is None:
             return "NeedsAttention" if self.problem else "Pending"
         return "Sent" if self.sent_to else "Dismissed"
 
 
 class FormerIdentifiers(models.Model):
-    """A contact's identifiers up to and including a revision of the contact store; written by a trigger.
+    """The identifiers that a contact had until revision `last_revision` of the contact store. Written by a trigger.
 
-    The arrays have the layout of the contact's own, with every other field empty. A file that was built at revision R
-    contains the values of the contact's first row with `last_revision` >= R, or else its current values.
+    The arrays are indexed like those of `Contact`, but only identifying fields have values. To find the values in a
+    file built at revision R, use the contact's first row with `last_revision` >= R. If there is no such row, use the
+    contact's current values.
     """
 
     pk = models.CompositePrimaryKey("contact_id", "last_revision")

@@ -9,7 +9,7 @@ from exports.models.base import ClockTimestamp, unconstrained_foreign_key
 
 
 class DatabaseIdentity(models.Model):
-    """The single row that records where and when the database was last checked.
+    """A single row that identifies the database at its last check. It is used to detect a restore or failover.
 
     Only the database function `exports_check_rewind` writes it. `checked_at` increases with every complete check and
     is copied to Redis as the high-water mark. A value that the server does not provide is None.
@@ -30,7 +30,7 @@ class DatabaseIdentity(models.Model):
 
 
 class RewindSignal(models.TextChoices):
-    """An observation that reveals a rewind."""
+    """A sign that the database was restored or failed over, and may have lost transactions."""
 
     SYSTEM_IDENTIFIER = "system_identifier", gettext_lazy("The data is in a different PostgreSQL cluster.")
     TIMELINE = "timeline", gettext_lazy("A replica was promoted, or the server was recovered to a point in time.")
@@ -39,9 +39,10 @@ class RewindSignal(models.TextChoices):
 
 
 class DatabaseRewind(models.Model):
-    """One detected rewind. Transactions committed between `lost_from` and `detected_at` may be missing.
+    """A detected database restore or failover, called a rewind.
 
-    Its hold freezes all exports, and ends when the review is finished or a later rewind supersedes this one.
+    Transactions committed between `lost_from` and `detected_at` may be missing. A hold freezes all exports until the
+    rewind has been reviewed or is superseded by a later rewind.
     """
 
     hold = models.OneToOneField("exports.Hold", on_delete=models.PROTECT, primary_key=True, related_name="+")
@@ -58,7 +59,7 @@ class DatabaseRewind(models.Model):
 
 
 class RewindScan(models.Model):
-    """A search of one partner's server for files that the database does not record as delivered.
+    """A search of a partner's server, after a database restore or failover, for files not recorded as delivered.
 
     `files` holds their names, and only grows: a partner may collect a file between two searches. `finished_at` is None
     while a search is requested. `error` explains why the latest search is incomplete.
@@ -86,7 +87,7 @@ class RewindScan(models.Model):
 
 
 class RewindRelease(models.Model):
-    """A user's decision to send an unfinished export after a rewind. Append-only."""
+    """A user's decision to send an unfinished export after a database restore or failover. Append-only."""
 
     id = models.BigAutoField(primary_key=True)
     rewind = models.ForeignKey(DatabaseRewind, on_delete=models.PROTECT, related_name="releases", db_index=False)

@@ -67,7 +67,7 @@ class Schedule(models.Model):
         return uuid.UUID(schedule_id) if kind == "schedule" else None
 
     def export_id(self, due_at: datetime) -> uuid.UUID:
-        """Return the deterministic export ID for a due time, which prevents duplicate runs."""
+        """Derive the export ID from the schedule and a due time, so that the same run cannot create two exports."""
         return derive_id(self.id, due_at.astimezone(UTC).isoformat())
 
     def due_times(self, after: datetime) -> Iterator[datetime]:

@@ -1,4 +1,4 @@
-"""One-off selections, which narrow an export to some of the contacts that its contract allows (I11)."""
+"""One-off selections, which narrow an export to some of the contacts that its contract allows (invariant I11)."""
 
 from django.contrib.postgres.fields import ArrayField
 from django.db import models
@@ -7,7 +7,9 @@ from exports.models.tenants import Tenant
 
 
 class Selection(models.Model):
-    """Conditions, a list of contacts, or both. A contact must satisfy all of them, and the contract's filter.
+    """A filter that narrows an export by conditions, by a list of contacts, or by both.
+
+    The contract's own filter still applies.
 
     Exports and schedules refer to a selection by ID, which keeps personal values out of the append-only tables.
     A row changes only through erasure, or when a field is renamed or deleted. That never widens the selection.
@@ -26,7 +28,7 @@ class Selection(models.Model):
     unknown_count = models.PositiveIntegerField()
     """How many of the listed IDs matched no contact. These IDs are not stored."""
     erased_count = models.PositiveIntegerField(default=0)
-    """The number of listed contacts and condition values that were removed by erasures."""
+    """The number of contacts and filter values that erasure requests have removed from this selection."""
 
     class Meta:
         db_table = "selections"

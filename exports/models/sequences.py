@@ -1,12 +1,13 @@
-"""State that carries over from one file of a destination to the next."""
+"""Models for the state that is kept between a destination's exports: reserved file names and delta baselines."""
 
 from django.db import models
 
 
 class FileName(models.Model):
-    """A dated or numbered file name, reserved by an attempt and consumed by its delivery authorization (I8).
+    """A reservation of a file name that contains a date or a sequence number (invariant I8).
 
-    Row-level security makes a consumed row immutable. Names that vary only by delivery key need no reservation.
+    An attempt reserves the name, and authorizing the delivery marks the name as consumed. Row-level security makes a
+    consumed row immutable. Names that vary only by delivery key need no reservation.
     """
 
     id = models.BigAutoField(primary_key=True)
@@ -14,12 +15,12 @@ class FileName(models.Model):
     job_id = models.UUIDField(null=True, unique=True)
     """The export that reserved the name, or None for a number that was skipped after a database restore."""
     location = models.TextField()
-    """User, host and folder. Several destinations can share them."""
+    """The remote location as `user@host:folder`. Several destinations can share a location."""
     pattern = models.TextField()
     name = models.TextField()
     file_time = models.DateTimeField()
     period = models.TextField()
-    """The ISO date for a sequence that restarts daily; otherwise empty."""
+    """The ISO date to which the sequence number belongs, if numbering restarts daily. Otherwise empty."""
     number = models.IntegerField(null=True)
     is_consumed = models.BooleanField(db_default=False)
 
@@ -44,10 +45,11 @@ class FileName(models.Model):
 
 
 class DeltaFile(models.Model):
-    """A delta that an attempt built. IDs follow the order of delivery, because a destination builds one at a time.
+    """A record of a delta file, which contains only added, changed and removed contacts.
 
-    The database function `exports_delta_files` combines these flags with the export's current status, so a
-    reconciliation or correction takes effect without a write here.
+    IDs follow the order of delivery, because each destination's files are built one at a time. The database function
+    `exports_delta_files` combines this model's flags with the export's current status. Reconciling or correcting an
+    export therefore needs no update to this table.
     """
 
     id = models.BigAutoField(primary_key=True)
@@ -62,7 +64,7 @@ class DeltaFile(models.Model):
     needs_resend = models.BooleanField(db_default=False)
     is_discarded = models.BooleanField(db_default=False)
     is_compacted = models.BooleanField(db_default=False)
-    """Whether the older delta rows superseded by this file have been deleted."""
+    """Whether compaction has run for this file. Compaction deletes the older `DeltaRow` records that it supersedes."""
 
     class Meta:
         db_table = "delta_files"
@@ -85,10 +87,10 @@ class DeltaRow(models.Model):
     key_hash = models.BigIntegerField()
     """A hash of the key, used for sorting and lookups because the key itself can be too long to index."""
     row_hash = models.BigIntegerField(null=True)
-    """A hash of the row's cells, or None for a removal row."""
+    """A hash of the row's cells, or None if the row removes a contact from the partner's list."""
     is_addition = models.BooleanField()
     key = models.TextField(db_collation="C")
-    """The key exactly as it was written to the file. This is personal data; see `exports_erase_delta_keys`."""
+    """The contact's key exactly as written to the delta file. This is personal data; see `exports_erase_delta_keys`."""
 
     class Meta:
         db_table = "delta_rows"

@@ -67,7 +67,7 @@ class Invitation(models.Model):
 
 
 class UnconfirmedAccount(models.Model):
-    """Marks an account that its inviter may control, because it was created from a copied invitation link.
+    """Marks an account that was created from a copied invitation link, and so might be controlled by the inviter.
 
     The user has no email address until an owner confirms `invited_email`, which deletes this row.
     """
@@ -99,7 +99,10 @@ class ClientScope(models.TextChoices):
 
 
 class Client(models.Model):
-    """A system that calls the REST API. It is deactivated, never deleted, because the history refers to its name."""
+    """An external system that calls the REST API.
+
+    Clients are deactivated instead of deleted, because history records refer to them by name.
+    """
 
     name = models.SlugField(unique=True, max_length=60, help_text="Shown in the audit log. It cannot be changed.")
     tenants = models.ManyToManyField(Tenant, related_name="clients", db_table="api_client_tenants")
@@ -107,7 +110,7 @@ class Client(models.Model):
     is_active = models.BooleanField("active", default=True)
 
     is_authenticated = True
-    """Required of `request.user` by REST framework."""
+    """Django REST framework requires this attribute on `request.user`."""
 
     class Meta:
         db_table = "api_clients"
@@ -122,10 +125,10 @@ class ClientToken(models.Model):
 
     digest = models.CharField(primary_key=True, max_length=64)
     prefix = models.CharField(max_length=8)
-    """The first characters, which identify the token in the console."""
+    """The first characters of the token, shown in the console to identify it."""
     client = models.ForeignKey(Client, on_delete=models.PROTECT, related_name="tokens")
     approver = models.ForeignKey(settings.AUTH_USER_MODEL, on_delete=models.PROTECT, related_name="+", null=True)
-    """The user in whose name the token may replace exports.
+    """The user who is recorded as approving the replacement exports that are created with this token.
 
     This is the token's issuer, or None if the issuer did not allow replacements.
     """
@@ -134,7 +137,7 @@ class ClientToken(models.Model):
     created_at = models.DateTimeField(db_default=ClockTimestamp())
     expires_at = models.DateTimeField()
     used_at = models.DateTimeField(null=True)
-    """The last use, to the minute."""
+    """When the token was last used, to the minute."""
 
     class Meta:
         db_table = "api_tokens"

@@ -68,7 +68,10 @@ def post(url: str, body: bytes, headers: dict[str, str]) -> None:
 
 
 def _send_request(url: str, body: bytes, headers: dict[str, str]) -> tuple[int, str]:
-    """Return the response's status and reason. h11 does no I/O, so the request uses the SSRF-checked socket."""
+    """Send an HTTP request and return the response's status code and reason phrase.
+
+    h11 does no I/O of its own, which lets the request use the socket whose address passed the SSRF check.
+    """
     parts, host, port = _parse_url(url)
     headers = {
         "Host": str(parts.netloc),

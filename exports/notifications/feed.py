@@ -1,4 +1,4 @@
-"""The event feed: numbers committed events, and reports exports that are late.
+"""Maintains the event feed: assigns sequence numbers to committed events, and adds events for late exports.
 
 Triggers write each event in the transaction that causes it, so events can commit out of order. Readers see only
 numbered events, and numbers are assigned in increasing order after the commit. A cursor therefore never skips an event.
@@ -70,14 +70,17 @@ def number_events() -> int:
 
 @contextmanager
 def lock_numbering() -> Iterator[int]:
-    """Yield the latest event number, and block further numbering until the transaction ends."""
+    """Yield the latest number in the event feed. No new events are numbered until the transaction ends."""
     with transaction.atomic():
         execute(_LOCK, {})
         yield FeedEvent.objects.aggregate(latest=Max("number"))["latest"] or 0
 
 
 def report_late_exports() -> int:
-    """Add one event for each export that has been queued too long without a hold, and return their count."""
+    """Add a feed event for each late export, and return the number of events.
+
+    An export is late if it has been queued for too long and is not on hold.
+    """
     reported = FeedEvent.objects.filter(job_id=OuterRef("id"), kind=FeedKind.WAITING)
     waiting = ExportJob.objects.filter(status=Status.QUEUED, woken_at__lt=ClockTimestamp() - LATE_AFTER)
     late = waiting.exclude(Q(IS_EXPORT_HELD) | Exists(reported)).order_by("woken_at")[:MAX_LATE_EXPORTS]

@@ -88,7 +88,7 @@ TEXTS: Mapping[FeedKind, tuple[Promise, Promise]] = {
 
 @dataclass(frozen=True, slots=True)
 class Summary:
-    """A description of similar events, with the URL of the console page that handles them."""
+    """A summary of similar events in a notification, with a link to the relevant console page."""
 
     headline: str
     explanation: str
@@ -116,7 +116,7 @@ def _summarize(kind: FeedKind, partner: str, events: Sequence[FeedEvent]) -> Sum
 
 
 def _describe_cause(kind: FeedKind, events: Sequence[FeedEvent]) -> str:
-    """Return the cause of a group of events, or an empty string if there is no single known cause."""
+    """Describe the common cause of a group of events. Return an empty string if the causes differ or are unknown."""
     if kind in {FeedKind.UNREACHABLE, FeedKind.REFUSING, FeedKind.GUARDED, FeedKind.MISSED, FeedKind.SKIPPED}:
         return make_printable(events[-1].detail or "", MAX_DETAIL_LENGTH)
     if len(events) == 1 and events[0].job_id and kind in {FeedKind.FAILED, FeedKind.OUTCOME_UNKNOWN}:
@@ -145,7 +145,7 @@ def _get_url(kind: FeedKind, events: Sequence[FeedEvent]) -> str:
 
 
 def get_subject(summaries: Sequence[Summary]) -> str:
-    """Return an email subject: the most urgent headline and the number of other summaries."""
+    """Return an email subject that consists of the most urgent headline and a count of the remaining items."""
     more = len(summaries) - 1
     return summaries[0].headline + (ngettext(" and {} more", " and {} more", more).format(more) if more else "")
 

@@ -18,18 +18,21 @@ from exports.states import FeedKind
 MIN_RETRY_DELAY = timedelta(seconds=1)
 MAX_RETRY_DELAY = timedelta(hours=6)
 MAX_RETRY_PERIOD: Final = timedelta(days=2)
-"""How long webhooks and their events are retried. Email is retried indefinitely."""
+"""How long failed webhook deliveries are retried. Email is retried indefinitely."""
 MAX_REFUSED_EVENTS: Final = 100
-"""The maximum number of events that are retried separately. Beyond this, a refused event blocks later events."""
+"""The maximum number of rejected webhook events in the retry queue.
+
+When the queue is full, a rejected event blocks later events.
+"""
 SLOW_RESPONSE: Final = timedelta(seconds=1)
-"""The response time above which a receiver is throttled.
+"""The response time above which notifications to a receiver are throttled.
 
 The next message is delayed for as long as the response took, so one receiver uses at most half of a worker's time.
 """
 
 
 def find_refused(subscription: Subscription) -> RefusedEvent | None:
-    """Return the subscription's next refused event that is due for a retry, or None."""
+    """Return the next rejected webhook event that is due for a retry, or None."""
     due = subscription.refused.filter(due_at__lte=ClockTimestamp()).select_related("event")
     return due.order_by("due_at").first()
 
@@ -49,7 +52,10 @@ def handle_success(subscription: Subscription, events: Sequence[FeedEvent], dura
 def handle_failure(
     subscription: Subscription, events: Sequence[FeedEvent], problem: str, now: datetime
 ) -> dict[str, object]:
-    """Schedule a retry or disable the subscription, and return its new field values. `now` is the database's time."""
+    """Handle a failed notification by scheduling a retry or disabling the subscription.
+
+    Return the subscription's new field values. `now` is the database's time.
+    """
     since = subscription.failing_since or now
     failed_for = now - since
     changes: dict[str, object] = {

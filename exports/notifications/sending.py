@@ -34,7 +34,7 @@ from exports.sql import execute
 logger = logging.getLogger(__name__)
 
 MAX_RUN_SECONDS = 20.0
-"""The time limit of one run. New events are numbered between runs."""
+"""The time limit of one task that sends notifications. New events receive their feed numbers between tasks."""
 LEASE = timedelta(minutes=2)
 """The duration of a worker's lease on a subscription. It is several times the timeout of one message."""
 MAX_EVENTS_PER_MESSAGE = 10_000
@@ -82,7 +82,10 @@ def send_next() -> bool:
 
 
 def _lease_subscription() -> Subscription | None:
-    """Lease the most overdue subscription, skipping those whose user has lost access to the tenant's exports."""
+    """Take a lease on the subscription whose next message is most overdue.
+
+    A subscription is skipped if its user has lost access to the tenant's exports.
+    """
     viewers = User.objects.with_perm("exports.view_exportjob", backend=AUTH_BACKEND)
     members = viewers.filter(Q(is_superuser=True) | Q(memberships__tenant=OuterRef("tenant")), id=OuterRef("user"))
     refused = RefusedEvent.objects.filter(subscription=OuterRef("id"), due_at__lte=ClockTimestamp())
@@ -97,7 +100,7 @@ def _lease_subscription() -> Subscription | None:
 
 
 def _find_events(subscription: Subscription) -> list[FeedEvent]:
-    """Return the events of the next message: one for a webhook, or the backlog for email and chat."""
+    """Return the events to send in the next notification: one for a webhook, or the backlog for email and chat."""
     events = FeedEvent.objects.filter(
         tenant_id=subscription.tenant_id,
         number__gt=subscription.cursor,

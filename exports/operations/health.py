@@ -24,7 +24,7 @@ BROKER_TIMEOUT_SECONDS = 1.0
 @never_cache
 @require_safe
 def live(_request: HttpRequest) -> JsonResponse:
-    """Return 200 without checking dependencies, so that their outage does not cause a restart of this process."""
+    """Respond to a liveness probe with 200. Dependencies are not checked, so an outage cannot trigger a restart."""
     return JsonResponse({"status": "ok"})
 
 
@@ -44,7 +44,7 @@ def ready(_request: HttpRequest) -> JsonResponse:
 
 
 def _check_database() -> tuple[bool, bool, list[ComponentStatus]]:
-    """Return whether the database responds, whether a rewind awaits review, and the state of each component."""
+    """Return whether the database responds, whether a restore or failover awaits review, and each component's state."""
     try:
         return True, find_open_rewind() is not None, read_heartbeats()[0]
     except (DatabaseError, InterfaceError) as error:

@@ -90,7 +90,10 @@ Each row of the query contains the label values, followed by the gauge's value.
 
 
 class Gauges(Collector):
-    """Queries the gauges on every scrape. During a database outage, only the `_up` gauges are reported."""
+    """A Prometheus collector that queries the database on every scrape.
+
+    During a database outage, only the `_up` gauges are reported.
+    """
 
     def collect(self) -> Iterator[GaugeMetricFamily]:
         """Yield the gauges."""
@@ -122,9 +125,9 @@ REGISTRY.register(Gauges())
 @never_cache
 @require_safe
 def show_gauges(request: HttpRequest) -> HttpResponse:
-    """Return the gauges to a scraper that presents EXPORT_METRICS_TOKEN.
+    """Serve the Prometheus gauges to a client that presents EXPORT_METRICS_TOKEN.
 
-    The client's address proves nothing: behind a reverse proxy, every request comes from loopback.
+    Access cannot be based on the client's IP address, because behind a reverse proxy every request comes from loopback.
     """
     token = get_settings().metrics_token
     if not token:

@@ -13,7 +13,7 @@ def apply_retention() -> dict[str, int]:
 
 
 def remove_expired() -> dict[str, int]:
-    """Delete expired disclosure lists and evidence, and return how many of each were deleted."""
+    """Delete expired lists of exported contacts and expired delivery evidence. Return the count of each."""
     ((lists, evidence),) = sql.execute("SELECT * FROM exports_remove_expired()")
     removed = {"lists": lists, "evidence": evidence}
     logger.info("expired_records_removed", extra=removed)

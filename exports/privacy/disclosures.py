@@ -1,4 +1,4 @@
-"""Disclosure records: which exports contained a person, and with which columns (I14; GDPR article 15)."""
+"""Disclosure records: which exports contained a person, and with which columns (invariant I14; GDPR article 15)."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -24,7 +24,7 @@ ORDER BY j.delivery_authorized_at DESC
 
 @dataclass(frozen=True, slots=True)
 class Disclosure:
-    """An authorized export whose file contained the contacts in `contact_ids`."""
+    """An export that was authorized for delivery and contained the contacts in `contact_ids`."""
 
     export: ExportJob
     contract: DestinationContract

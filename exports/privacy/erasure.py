@@ -1,4 +1,8 @@
-"""Erases a person. Values are deleted immediately; identifiers are kept until notices and removal rows are sent."""
+"""Erases a person's data.
+
+Contact values are deleted immediately. Identifiers are kept until partners have been sent the privacy notices and the
+delta rows that remove the person.
+"""
 
 from typing import Final
 from uuid import UUID
@@ -29,7 +33,10 @@ def stop_imports(tenant_id: UUID) -> None:
 
 
 def start_erasure(request: PrivacyRequest) -> None:
-    """Delete the request's contacts and the tenant's uploaded files, in the transaction that saves the request."""
+    """Begin an erasure by deleting the person's contacts and the tenant's uploaded import files.
+
+    This runs in the transaction that saves the privacy request.
+    """
     wait_for_lock(lock_store, request.tenant_id, MAX_LOCK_WAIT_SECONDS)
     # An import that held the lock may have created the contact with the subject's ID.
     request.contact_ids = [each.id for each in find_named_contacts(request)]
@@ -44,15 +51,15 @@ def start_erasure(request: PrivacyRequest) -> None:
 
 
 def continue_erasure(request: PrivacyRequest) -> bool:
-    """Delete the values that are no longer needed, and return whether the erasure is complete."""
+    """Delete an erased person's remaining data if it is no longer needed. Return whether the erasure is complete."""
     ((is_complete,),) = execute("SELECT exports_erase(%(id)s)", {"id": request.id})
     return bool(is_complete)
 
 
 def find_pending_removals(request: PrivacyRequest) -> list[Destination]:
-    """Return the partners that still need a removal row for an erased person.
+    """Return the partners that still need a delta file to remove an erased person from their list.
 
-    The person's key is kept until a delta has delivered that row.
+    The person's key is kept until that file has been delivered.
     """
     if request.kind != RequestKind.ERASURE or request.erased_at or request.lifted_at:
         return []

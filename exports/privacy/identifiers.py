@@ -1,4 +1,4 @@
-"""Reconstructs the cells that identified a person in the files that a partner received (I11)."""
+"""Reconstructs the identifiers, such as email addresses, that a partner received for a person (invariant I11)."""
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
@@ -14,7 +14,7 @@ from exports.privacy.disclosures import Disclosure
 from exports.sql import execute
 
 Identifiers = dict[str, str]
-"""The identifying cells of one row, by column header, exactly as written."""
+"""The values that identify a person in one exported row, keyed by column header."""
 
 MIN_POSTAL_FIELDS: Final = frozenset({"family_name", "street"})
 """The fields required to identify a person by postal address. Fewer fields could match another person."""
@@ -47,7 +47,7 @@ def find_identifiers(tenant_id: UUID, disclosures: Iterable[Disclosure]) -> list
 
 
 def _read_identifiers(tenant_id: UUID, contract_id: UUID, rows: list[tuple[int, int]]) -> Iterator[Identifiers]:
-    """Yield contacts' identifiers, formatted as one contract version specifies.
+    """Yield contacts' identifiers in the column formats of the given contract version.
 
     Each item in `rows` is a contact number and the revision of the contact store to read.
     """

@@ -30,7 +30,10 @@ from exports.privacy.identifiers import Identifiers, find_identifiers
 logger = logging.getLogger(__name__)
 
 LEASE: Final = timedelta(minutes=5)
-"""The duration of a worker's lease on a notice. It outlasts sending, so two workers never send a notice at once."""
+"""The duration of a worker's lease on a privacy notice.
+
+The lease lasts longer than sending can take, so two workers never send the same notice concurrently.
+"""
 RETRY_AFTER: Final = timedelta(hours=1)
 SFTP_DEADLINE_SECONDS: Final = 60.0
 MAX_FILE_NAMES: Final = 20
@@ -42,14 +45,14 @@ class NoticeError(ExportError):
 
 @dataclass(frozen=True, slots=True)
 class Content:
-    """A notice's personal data: the person's identifiers, and the names of the latest files that contained them."""
+    """The personal data in a privacy notice: the person's identifiers and the latest files that included the person."""
 
     identifiers: list[Identifiers]
     files: list[str]
 
 
 def get_content(notice: PrivacyNotice) -> Content:
-    """Return a notice's content, using only values that were sent to its partner (I11)."""
+    """Return the content of a privacy notice, using only values already sent to the partner (invariant I11)."""
     request = notice.request
     covered = set(notice.export_ids)
     disclosures = find_disclosures(request.tenant_id, request.contact_ids)
@@ -85,7 +88,7 @@ def send_next_notice() -> bool:
 
 
 def _redact(message: str, content: Content) -> str:
-    """Remove the person's identifiers from a partner's error message, which is kept even after an erasure."""
+    """Remove a person's identifiers from a partner's error message, because the message is kept after an erasure."""
     for identifiers in content.identifiers:
         for value in identifiers.values():
             message = message.replace(value, "…")
@@ -93,7 +96,7 @@ def _redact(message: str, content: Content) -> str:
 
 
 def _send(notice: PrivacyNotice, content: Content) -> str:
-    """Send a notice and return the address or folder that accepted it."""
+    """Send a privacy notice to the partner, and return the address or folder to which it was sent."""
     if not notice.export_ids:
         raise NoticeError(_("A file found after a database rewind may contain the person. Contact the partner."))
     if not content.files:
@@ -130,7 +133,7 @@ def _serialize(notice: PrivacyNotice, data: dict[str, Any]) -> bytes:
 
 
 def _upload(contract: Contract, name: str, body: bytes) -> None:
-    """Upload a notice to the partner's folder, overwriting any file from an earlier attempt."""
+    """Upload a privacy notice to the partner's folder, overwriting any file from an earlier attempt."""
     session = open_session(contract)
     try:
         session.set_deadline(SFTP_DEADLINE_SECONDS)
@@ -142,7 +145,7 @@ def _upload(contract: Contract, name: str, body: bytes) -> None:
 
 
 def _post(notice: PrivacyNotice, contract: Contract, body: bytes) -> None:
-    """Post a notice to a URL.
+    """Send a privacy notice to a URL with an HTTP POST request.
 
     If the tenant has a webhook with the same URL, the notice is signed with that webhook's secret.
     """

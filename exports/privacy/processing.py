@@ -1,4 +1,4 @@
-"""The workers' periodic job for privacy requests: plan notices, send them, and complete erasures."""
+"""The periodic job for privacy requests. It creates and sends notices to partners, and completes erasures."""
 
 import logging
 from collections import defaultdict
@@ -23,7 +23,10 @@ logger = logging.getLogger(__name__)
 
 MIN_DELAY = timedelta(seconds=5)
 MAX_DELAY = timedelta(hours=1)
-"""An unfinished request is retried after a delay equal to its age, between MIN_DELAY and MAX_DELAY."""
+"""The maximum delay before an unfinished privacy request is processed again.
+
+The delay equals the request's age, limited to the range from MIN_DELAY to MAX_DELAY.
+"""
 COMMIT_MARGIN: Final = timedelta(minutes=1)
 """The time allowed for a privacy request's transaction to commit.
 
@@ -32,7 +35,7 @@ Exports and corrections that begin within this time may not have seen the reques
 
 
 def run() -> None:
-    """Process every request and send every notice that is due. Safe to run in several workers at once."""
+    """Process the privacy requests and send the notices that are due. Safe to run in several workers at once."""
     while _process_next_request() or send_next_notice():
         pass
 
@@ -57,7 +60,7 @@ def _process_next_request() -> bool:
 
 
 def _process(request: PrivacyRequest) -> bool:
-    """Plan notices and continue an erasure; return whether nothing is left to do."""
+    """Create a privacy request's notices and continue any erasure. Return whether processing is complete."""
     # Checked before planning: an export that is authorized in between is then seen by one of the two queries.
     may_be_in_flight = ExportAttemptEvent.objects.filter(
         job__tenant_id=request.tenant_id,
@@ -74,7 +77,7 @@ def _process(request: PrivacyRequest) -> bool:
 
 
 def _plan_notices(request: PrivacyRequest) -> None:
-    """Create a notice for each partner that may have received the person's data.
+    """Create a privacy notice for each partner that may have received the person's data.
 
     Exports covered by an earlier notice are skipped.
     """
@@ -92,11 +95,11 @@ def _plan_notices(request: PrivacyRequest) -> None:
 
 
 def _find_possible_recipients(request: PrivacyRequest) -> set[UUID]:
-    """Return the partners that may have received the person's data in a file that the database has no record of.
+    """Return the partners that may have received the person's data in an unrecorded file.
 
-    Such files are found after a database rewind. Partners that already have a notice are excluded. Notices for the
-    returned partners become operator tasks, because sending them could disclose a person that the partner never
-    received (I11).
+    Such files are found after a database restore or failover. Partners that already have a privacy notice are excluded.
+    An operator must handle the notices for the returned partners, because sending them automatically could reveal a
+    person whose data the partner never received (invariant I11).
     """
     gaps = find_disclosure_gaps(request.tenant_id) if request.contact_ids else []
     notified = {notice.destination_id for notice in request.notices.all()}

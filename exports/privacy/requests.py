@@ -25,7 +25,9 @@ class RequestIdReusedError(ExportError):
 
 
 def record_request(request: PrivacyRequest, subject: Subject, confirmed: Collection[int]) -> bool:
-    """Save a request, suppress the person and, for an erasure, delete the confirmed contacts. Workers send notices.
+    """Save a privacy request and exclude the person from future exports.
+
+    An erasure request also deletes the confirmed contacts. Workers notify the partners later.
 
     Args:
         request: An unsaved request with its ID, tenant, kind, reference and author.
@@ -72,7 +74,7 @@ def escalate_to_erasure(objection: PrivacyRequest, actor: str) -> PrivacyRequest
 
 
 def get_erasure_id(objection: PrivacyRequest) -> UUID:
-    """Return the deterministic ID of the erasure request that is created when an objection is escalated."""
+    """Derive the ID of the erasure request that results from escalating an objection."""
     return derive_id(objection.id, RequestKind.ERASURE)
 
 
@@ -109,7 +111,10 @@ def _save(request: PrivacyRequest, subject_hashes: list[bytes]) -> bool:
 
 
 def lift_request(request: PrivacyRequest, actor: str, reason: str) -> None:
-    """End a request's suppression and dismiss its unsent notices. Idempotent. Erased values are not restored."""
+    """Lift a privacy request: stop suppressing the person and dismiss any unsent notices to partners.
+
+    This is idempotent. Erased values are not restored.
+    """
     with transaction.atomic():
         in_force = PrivacyRequest.objects.filter(id=request.id, lifted_at=None)
         if in_force.update(lifted_at=ClockTimestamp(), lifted_by=actor, lifted_reason=reason, process_at=None):
@@ -119,7 +124,7 @@ def lift_request(request: PrivacyRequest, actor: str, reason: str) -> None:
 
 
 def dismiss_notices(request: PrivacyRequest, destination: Destination, actor: str, reason: str) -> None:
-    """Close a request's unsent notices to a partner, usually because an operator has informed the partner."""
+    """Dismiss a partner's unsent notices for a privacy request, usually after an operator has informed the partner."""
     with transaction.atomic():
         PrivacyRequest.objects.filter(id=request.id, lifted_at=None).update(process_at=ClockTimestamp())
         unsent = request.notices.filter(destination=destination, closed_at=None)
@@ -128,7 +133,7 @@ def dismiss_notices(request: PrivacyRequest, destination: Destination, actor: st
 
 
 def dismiss_removal(request: PrivacyRequest, destination: Destination, actor: str, reason: str) -> None:
-    """Let an erasure finish without sending a removal row to this partner.
+    """Let an erasure finish without waiting for a delta file to remove the person from this partner's list.
 
     The erasure can then delete the person's key from the partner's delta baseline.
     """

@@ -1,4 +1,4 @@
-"""Finds and erases a person's values in the conditions and ID lists that select contacts."""
+"""Finds and erases a person's data in saved filter conditions and lists of contact IDs."""
 
 from collections.abc import Collection
 from functools import cache
@@ -43,7 +43,7 @@ class PersonalValues:
         self._is_shared = cache(self._query_is_shared)
 
     def remove_from(self, conditions: list[dict[str, Any]]) -> int:
-        """Remove the person's values from the JSON of some conditions, in place, and return how many were removed.
+        """Remove the person's data from JSON filter conditions in place, and return the number of removed values.
 
         An emptied condition is kept and fails validation, because dropping it would widen the selection.
         """
@@ -93,7 +93,7 @@ def erase_from_drafts(person: PersonalValues) -> None:
 
 
 def find_mentioning_contracts(person: PersonalValues) -> list[UUID]:
-    """Return the IDs of the contract versions that have one of a person's values in a condition."""
+    """Return the IDs of the contract versions whose filter conditions contain a person's data."""
     versions = DestinationContract.objects.filter(destination__tenant_id=person.tenant_id, terms__has_key="filters")
     conditions = dict(versions.values_list("id", "terms__filters"))
     return [version_id for version_id, copy in conditions.items() if person.remove_from(copy)]

@@ -1,6 +1,7 @@
-"""Finds a person's contacts and requests by keyed hash, which also works after deletion and erasure.
+"""Finds a person's contacts and privacy requests by keyed hash, which works even after deletion or erasure.
 
-The database function exports_suppressed_contacts defines who is suppressed, for builds and for authorization (I11).
+The database function `exports_suppressed_contacts` defines which contacts are suppressed. It is used both when a file
+is built and when its delivery is authorized (invariant I11).
 """
 
 from dataclasses import dataclass
@@ -16,7 +17,10 @@ from exports.errors import ExportError
 from exports.models import Contact, PrivacyRequest
 
 MAX_MATCHES: Final = 100
-"""An address shared by more contacts than this is treated as a placeholder, such as noemail@example.com."""
+"""The maximum number of contacts that can share a personal email address.
+
+An address with more contacts is treated as a placeholder, such as noemail@example.com.
+"""
 
 
 class SubjectError(ExportError):
@@ -25,13 +29,16 @@ class SubjectError(ExportError):
 
 @dataclass(frozen=True, slots=True)
 class Subject:
-    """The person that a request is about: a contact ID, an email address, or both."""
+    """The person that a privacy request is about, identified by a contact ID, an email address, or both."""
 
     external_id: str = ""
     email: str = ""
 
     def hash(self, tenant_id: UUID) -> list[bytes]:
-        """Return the keyed hashes of the ID and the address; raise SubjectError if neither can identify a person."""
+        """Return keyed hashes of the person's contact ID and email address.
+
+        Raise SubjectError if both are missing or the address is invalid.
+        """
         hasher = get_hasher(tenant_id)
         hashes = [hasher.hash_id(self.external_id)] if self.external_id else []
         if self.email:
@@ -45,17 +52,17 @@ class Subject:
 
 @dataclass(frozen=True, slots=True)
 class Match:
-    """A contact or tombstone that may belong to the subject."""
+    """A contact, possibly deleted, that may be the person in a privacy request."""
 
     contact: Contact
     has_id: bool = False
-    """The contact has the subject's ID, so it is always part of the request."""
+    """Whether the contact has the ID given in the privacy request. The request always covers such a contact."""
     has_address: bool = False
-    """Whether the subject's email address is one of the contact's current addresses."""
+    """Whether the contact currently has the email address given in the privacy request."""
 
 
 def find_matches(tenant_id: UUID, subject: Subject) -> list[Match]:
-    """Return the contacts that may be the subject.
+    """Return the contacts that may be the person in a privacy request.
 
     These are the contact with the subject's ID, and all contacts that have or had its address or the subject's address.
 
@@ -76,7 +83,7 @@ def find_matches(tenant_id: UUID, subject: Subject) -> list[Match]:
 
 
 def get_personal_addresses(contact: Contact) -> list[bytes]:
-    """Return the keyed hashes of a contact's current addresses, except placeholders."""
+    """Return keyed hashes of a contact's current email addresses, except placeholders such as noemail@example.com."""
     return [address for address in map(bytes, contact.email_hashes) if not _is_placeholder(address)]
 
 
@@ -85,7 +92,7 @@ def _is_placeholder(address: bytes) -> bool:
 
 
 def find_named_contacts(request: PrivacyRequest) -> list[Contact]:
-    """Return the contacts whose external ID is suppressed by a privacy request.
+    """Return the contacts that a privacy request suppresses by external ID.
 
     These are the confirmed contacts, and any contact that was later imported with the submitted ID.
     """
@@ -100,7 +107,7 @@ def find_requests(tenant_id: UUID, hashes: list[bytes]) -> QuerySet[PrivacyReque
 
 
 def find_suppressing_requests(contact: Contact) -> QuerySet[PrivacyRequest]:
-    """Return the requests in force that keep a contact out of files."""
+    """Return the active privacy requests that exclude a contact from exports."""
     addresses = get_personal_addresses(contact)
     sharing = Contact.objects.filter(known_email_hashes__overlap=addresses, email_hashes__overlap=addresses)
     hashes = [contact.id_hash, *contact.email_hashes, *sharing.values_list("id_hash", flat=True)]

@@ -27,7 +27,7 @@ _EDGE_CASES: Final = (
     {"given_name": "美咲", "family_name": "李", "company": "🚀 Raketen AG", "notes": "=1+1 is no formula"},
     {"given_name": "שרה", "family_name": "כהן", "company": "Tab\tWorks"},
 )
-"""Values that break careless exports: quotes, separators, line breaks, right-to-left text and emoji."""
+"""Sample values that are easy to export incorrectly: quotes, separators, line breaks, right-to-left text and emoji."""
 _EDGE_CASE_INTERVAL: Final = 20
 
 

@@ -1,4 +1,4 @@
-"""The names of the demo's partners. The first word of each, in lower case, is its SFTP account."""
+"""The names of the demo's partners. A partner's SFTP username is the first word of its name, in lower case."""
 
 MAILING_HOUSE = "Postkontor mailing house"
 AD_PLATFORM = "Adline audiences"

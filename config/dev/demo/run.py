@@ -49,7 +49,7 @@ USERS = {
 """Each user's group. `root` is a superuser."""
 
 HISTORY_PARTNERS = {MAILING_HOUSE: "nordwind", CATALOGUE: "nordwind", NEWSLETTER: "sonnenhof"}
-"""The partners that have received a daily export for some weeks, and their tenants."""
+"""The demo partners that get several weeks of sample export history, and their tenants."""
 
 PGP_KEY = Path(__file__).with_name("adline-key.asc")
 """The fictitious ad platform's PGP key pair."""
@@ -123,7 +123,10 @@ def run_demo(directory: Path, report: Callable[[str], None], *, once: bool) -> b
 
 
 def wait_for_notifications(mail_server: MailServer, receiver: WebhookReceiver, report: Callable[[str], None]) -> bool:
-    """Print the emails and webhooks for the first tenant's samples, and return whether they all arrived."""
+    """Wait for the notifications about the first tenant's sample exports, and print them.
+
+    Return whether all emails and webhooks arrived.
+    """
     wanted = {f"export.{sample.status}" for sample in SAMPLES if sample.tenant == "nordwind"}
 
     def have_arrived() -> bool:
@@ -197,7 +200,7 @@ def make_plan(stack: Stack) -> dict[str, Any]:
 
 
 def make_postal_terms(file_name: str, *countries: str) -> dict[str, Any]:
-    """Return the terms of a postal mailing to consenting contacts in the given countries."""
+    """Return the contract terms for a postal mailing to consenting contacts in the given countries."""
     return {
         "file_name": file_name,
         "columns": [
@@ -226,7 +229,7 @@ def make_newsletter_terms() -> dict[str, Any]:
 
 
 def make_ad_platform_terms() -> dict[str, Any]:
-    """Return an ad platform's terms: encrypted deltas with custom headers and dated file names."""
+    """Return the demo ad platform's contract terms: encrypted delta files with custom headers and dated names."""
     return {
         "columns": [
             {"field": "external_id", "header": "ID"},
@@ -242,7 +245,7 @@ def make_ad_platform_terms() -> dict[str, Any]:
 
 
 def seed(stack: Stack, environment: Mapping[str, str], plan: Mapping[str, Any]) -> dict[str, Any]:
-    """Create the plan's records and return their IDs and tokens."""
+    """Create the demo's sample data and return the resulting IDs and API tokens."""
     stack.report("creating two tenants, their contacts, partners and users")
     plan_file = stack.directory.path / "demo-plan.json"
     result_file = stack.directory.path / "demo-result.json"
@@ -270,7 +273,10 @@ def start_processes(stack: Stack, environment: Mapping[str, str]) -> str:
 
 
 def run_sample(stack: Stack, sample: Sample, address: str, seeded: Mapping[str, Any]) -> Sequence[str]:
-    """Start a sample export through the API or its schedule, wait for it, and return its row of the results table."""
+    """Run one sample export to completion, and return a row for the demo's results table.
+
+    The export is started through the API or by a schedule.
+    """
     stack.report(f"running an export: {sample.title}")
     started_at = time.monotonic()
     call = partial(call_api, address, seeded["tokens"][f"crm-{sample.tenant}"])
@@ -305,7 +311,7 @@ def call_api(address: str, token: str, path: str, body: dict[str, str] | None = 
 
 
 def find_problem(sample: Sample, row: Mapping[str, Any], directory: Path) -> str | None:
-    """Check a sample's status and its files at the partner. Return a description of any mismatch, or None."""
+    """Verify a sample export's status and delivered files. Return a description of any mismatch, or None."""
     if row["status"] != sample.status:
         return f"should be {sample.status}; {row['failure_reason'] or 'no failure recorded'}"
     names = (row["delivery_key"], row["expected_file_name"] or row["delivery_key"])

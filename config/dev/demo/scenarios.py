@@ -1,4 +1,7 @@
-"""Guided scenarios on the demo's overview. Each starts a real export and opens it once it is in the right status."""
+"""Guided scenarios on the demo's overview page.
+
+Each scenario starts a real export, and opens a console page when the export reaches a given status.
+"""
 
 import time
 from dataclasses import dataclass

@@ -1,4 +1,4 @@
-"""Creates the tenants, contacts, users, API clients and destinations listed in a plan.
+"""Creates the sample tenants, contacts, users, API clients and destinations listed in a JSON plan.
 
 Running the same plan again only replaces the tokens. `manage.py seed_demo --help` describes the plan's format.
 """
@@ -132,7 +132,10 @@ def seed_client(name: str, tenant: Tenant) -> str:
 
 
 def seed_subscription(to: str, tenant: Tenant) -> str | None:
-    """Subscribe a username or webhook URL to finished exports. Return the signing secret for a webhook."""
+    """Subscribe a user or webhook URL to notifications of finished exports.
+
+    For a webhook, return the signing secret.
+    """
     user = User.objects.filter(username=to).first()
     channel, url = (Channel.MAIL, "") if user else (Channel.WEBHOOK, to)
     subscription = Subscription.objects.filter(tenant=tenant, channel=channel).first()
@@ -203,7 +206,7 @@ def _choose_secret(spec: Mapping[str, Any]) -> Secret:
 
 
 def make_contract(spec: Mapping[str, Any], credential_id: UUID | None) -> Contract:
-    """Return the contract of a destination in the plan."""
+    """Return the contract for one of the destinations in the sample data plan."""
     terms = {
         "host": spec["host"],
         "port": spec["port"],

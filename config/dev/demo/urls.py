@@ -1,4 +1,4 @@
-"""The product's URLs, plus the one that starts a demo scenario."""
+"""The demo's URLconf: the application's URLs, plus a URL that starts a guided scenario."""
 
 from django.contrib import admin
 from django.urls import path

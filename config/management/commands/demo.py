@@ -18,7 +18,7 @@ class Command(BaseCommand):
     requires_system_checks: list[str] = []
 
     def add_arguments(self, parser: ArgumentParser) -> None:
-        """Add the data directory and --once."""
+        """Define the command-line arguments: the data directory and --once."""
         parser.add_argument("directory", type=Path, metavar="DIR", nargs="?", default=Path("demo-data"))
         parser.add_argument("--once", action="store_true", help="exit after the sample exports")
 

@@ -17,11 +17,11 @@ class Command(BaseCommand):
     requires_system_checks = ()
 
     def add_arguments(self, parser: ArgumentParser) -> None:
-        """Add the data directory."""
+        """Define the command-line arguments: the data directory."""
         parser.add_argument("directory", type=Path, metavar="DIR", help="the data directory; created if missing")
 
     def handle(self, *_: Any, directory: Path, **__: Any) -> None:
-        """Serve until a signal arrives."""
+        """Run the installation until the process receives a stop signal."""
         handle_stop_signals()
         try:
             run_installation(directory, self._report)

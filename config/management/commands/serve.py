@@ -20,7 +20,7 @@ class Command(BaseCommand):
     requires_system_checks = ()
 
     def add_arguments(self, parser: ArgumentParser) -> None:
-        """Add the process names."""
+        """Define the command-line arguments: the process names."""
         parser.add_argument("names", nargs="*", metavar="PROCESS", help=f"any of: {', '.join(PROCESSES)}")
 
     def handle(self, *_: Any, names: list[str], **__: Any) -> None:

@@ -18,7 +18,7 @@ class Command(BaseCommand):
     requires_system_checks = ()
 
     def add_arguments(self, parser: ArgumentParser) -> None:
-        """Add --reset-passwords."""
+        """Add the --reset-passwords option."""
         parser.add_argument("--reset-passwords", action="store_true", help="accept a changed MASTER_SECRET")
 
     def handle(self, *_: Any, reset_passwords: bool, verbosity: int, **__: Any) -> None:

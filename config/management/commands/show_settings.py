@@ -16,7 +16,7 @@ class Command(BaseCommand):
     requires_system_checks = ()
 
     def add_arguments(self, parser: ArgumentParser) -> None:
-        """Add the process name."""
+        """Define the command-line arguments: the process name."""
         parser.add_argument("process", choices=PROCESSES)
 
     def handle(self, *_: Any, process: str, **__: Any) -> None:

@@ -11,7 +11,7 @@ from exports.contracts.selection import Column
 
 
 class Preset(ContractPart):
-    """A recipient's file layout, in terms of the default contact fields."""
+    """A predefined file layout for a common recipient. Its columns use the default contact fields."""
 
     title: str
     source: str
@@ -22,7 +22,10 @@ class Preset(ContractPart):
     file: FileTerms
 
     def get_terms(self) -> dict[str, Any]:
-        """Return the JSON of the terms that the preset replaces. It never changes conditions, name or packaging."""
+        """Return the contract terms that the preset sets, as JSON.
+
+        A preset never changes the filters, file name, compression or encryption.
+        """
         kept = {"file_name", "time_zone", "compression", "pgp_keys", "signed"}
         return self.model_dump(mode="json", include={"columns"}) | self.file.model_dump(mode="json", exclude=kept)
 

@@ -17,11 +17,11 @@ class Command(BaseCommand):
     requires_system_checks: list[str] = []
 
     def add_arguments(self, parser: CommandParser) -> None:
-        """Add --json."""
+        """Add the --json option."""
         parser.add_argument("--json", action="store_true", help="print one JSON object")
 
     def handle(self, *_: Any, **options: Any) -> None:
-        """Print the findings, and exit with status 1 if any is a violation."""
+        """Print the audit's findings, and exit with status 1 if an invariant is violated."""
         found = audit()
         violations = self._print_json(found) if options["json"] else self._print_lines(found)
         if violations:

@@ -18,7 +18,7 @@ class Command(BaseCommand):
     requires_system_checks = ()
 
     def add_arguments(self, parser: CommandParser) -> None:
-        """Add --once."""
+        """Add the --once option."""
         parser.add_argument("--once", action="store_true", help="publish one batch and exit")
 
     def handle(self, *_: Any, once: bool, **__: Any) -> None:

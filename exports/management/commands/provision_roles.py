@@ -18,7 +18,7 @@ class Command(BaseCommand):
     requires_system_checks = ()
 
     def add_arguments(self, parser: ArgumentParser) -> None:
-        """Add --check, --reset-passwords and --print-owner."""
+        """Add the --check, --reset-passwords and --print-owner options."""
         parser.add_argument("--check", action="store_true", help="only report differences; exit 1 if there are any")
         parser.add_argument("--reset-passwords", action="store_true", help="replace an installation's passwords")
         parser.add_argument(

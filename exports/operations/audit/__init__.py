@@ -33,7 +33,7 @@ class Rule:
 
 @dataclass(frozen=True, slots=True)
 class Finding:
-    """A violation or notice reported by an audit rule."""
+    """A result of an audit rule: either an invariant violation or an informational notice."""
 
     rule: Rule
     subject: str
@@ -60,7 +60,10 @@ RULES = sorted(
 
 
 def audit(rules: Sequence[Rule] = RULES) -> Iterator[Finding]:
-    """Yield the findings of the rules. Each rule runs in its own snapshot, and raises OperationalError on timeout."""
+    """Run the audit rules and yield their findings.
+
+    Each rule runs in its own database snapshot. A timeout raises OperationalError.
+    """
     for rule in rules:
         with transaction.atomic():
             execute("SET TRANSACTION READ ONLY", prepare=False)
