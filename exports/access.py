@@ -1,7 +1,7 @@
 """Tenant isolation and the permissions of each console role.
 
 Every page and endpoint filters its queries by a `TenantScope`, so another tenant's object appears not to exist.
-Database roles enforce a second layer of privileges (I10).
+Database roles enforce a second layer of privileges (invariant I10).
 """
 
 from collections.abc import Iterable
@@ -47,7 +47,7 @@ def find_tenant_scope(user: User | AnonymousUser) -> TenantScope:
 
 
 def actor_name(user: User | AnonymousUser) -> str:
-    """Return the name that identifies a user in the history (I9). API clients appear as `client:<name>`."""
+    """Return the name that identifies a user in the history (invariant I9). API clients appear as `client:<name>`."""
     return f"user:{user.get_username()}"
 
 
@@ -124,7 +124,7 @@ SCOPE_PERMISSIONS: dict[ClientScope, str] = {
     ClientScope.READ_CONTACTS: "exports.view_contact",
     ClientScope.WRITE_CONTACTS: "exports.add_contactimport",
 }
-"""The permission needed to grant each API scope that reads or changes personal data."""
+"""Maps each API scope for personal data to the permission that a user needs in order to grant the scope."""
 
 
 def get_grantable_scopes(user: User) -> list[ClientScope]:

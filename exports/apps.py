@@ -21,7 +21,7 @@ def reject_transaction_pooler(*, using: str, **_: Any) -> None:
 
 
 def apply_grants(*, using: str, **_: Any) -> None:
-    """Synchronize the roles' privileges with `exports.database.grants` after a migration (I7)."""
+    """Synchronize the roles' privileges with `exports.database.grants` after a migration (invariant I7)."""
     connections[using].ensure_connection()
     grant_check.apply_grants(connections[using].connection)
 

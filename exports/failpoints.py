@@ -75,7 +75,10 @@ def _kill() -> None:
 
 
 def _stop() -> None:
-    """Suspend the process. The signal targets this thread, so that it cannot run past the failpoint first."""
+    """Suspend the process with SIGSTOP.
+
+    The signal is sent to the current thread, so that the thread cannot run past the failpoint before it stops.
+    """
     signal.pthread_kill(threading.get_ident(), signal.SIGSTOP)
 
 

@@ -15,7 +15,7 @@ _RESERVED_BITS: Final = UUID("00000000-0000-8000-8000-000000000000").int
 
 
 def derive_id(namespace: UUID, name: str) -> UUID:
-    """Return an ID in the reserved range that depends only on `namespace` and `name`."""
+    """Derive a deterministic ID from `namespace` and `name`. The ID is in a range that clients cannot use."""
     return UUID(int=(uuid5(namespace, name).int & ~_RESERVED_MASK) | _RESERVED_BITS)
 
 

@@ -27,13 +27,13 @@ Model = TypeVar("Model", bound=models.Model)
 
 
 class StatementManager(models.Manager[Model]):
-    """Base class for managers that run registered statements."""
+    """Base class for model managers that run the SQL statements registered in `exports.sql`."""
 
     def _execute(self, name: str, /, *, prepare: bool = True, **params: object) -> list[Row]:
         return execute(STATEMENTS[name].text, params, prepare=prepare, using=self.db)
 
     def _write(self, name: str, /, **params: object) -> WriteResult:
-        """Run a conditional write, which returns a row only if it was applied."""
+        """Run the named conditional SQL statement. Return `APPLIED` if it returns a row, and `REFUSED` otherwise."""
         return WriteResult.APPLIED if self._execute(name, prepare=True, **params) else WriteResult.REFUSED
 
 
@@ -51,11 +51,11 @@ _POLICY_ANNOTATIONS = {
     "hold_reason": """(SELECT h.reason FROM exports_holds_on(id, version, destination_id, tenant_id) h
                         WHERE h.cause <> 'Full' LIMIT 1)""",
 }
-"""The SQL expression of each policy annotation that `ExportJob` declares."""
+"""Maps each `ExportJob` annotation that the export policy reads to its SQL expression."""
 
 
 class ExportJobManager(StatementManager[Model]):
-    """Creates exports and performs their state transitions."""
+    """The model manager that creates exports and changes their status."""
 
     def create_export(
         self,
@@ -102,7 +102,7 @@ class ExportJobManager(StatementManager[Model]):
         window_seconds: int = 0,
         web_request_id: str | None = None,
     ) -> WriteResult:
-        """Create a replacement export, or return REFUSED if the original cannot be replaced.
+        """Create a replacement export, or return `REFUSED` if the original cannot be replaced.
 
         The new export is held for `window_seconds`, so that it can still be canceled.
 
@@ -157,7 +157,7 @@ class ExportJobManager(StatementManager[Model]):
         return self._write("request_stop", tenant_id=tenant_id, job_id=job_id, request_id=request_id)
 
     def find_for_policy(self, job_id: UUID) -> Model | None:
-        """Return the export with its policy annotations, or None if it does not exist.
+        """Return an export annotated with the values that the policy needs, or None if the export does not exist.
 
         This query runs for every export. It is prepared SQL because an equivalent QuerySet takes ten times as long.
         """
@@ -172,12 +172,15 @@ class ExportJobManager(StatementManager[Model]):
         return job
 
     def authorized_for_key(self, original_id: UUID) -> models.QuerySet[Model]:
-        """Return the authorized exports among an original export and its replacements."""
+        """Return an original export and its replacements, keeping only exports whose delivery was authorized."""
         same_key = models.Q(id=original_id) | models.Q(replaces_job_id=original_id)
         return self.filter(same_key, delivery_authorized_at__isnull=False)
 
     def reject(self, *, job_id: UUID, checked_version: int, reasons: Sequence[str]) -> WriteResult:
-        """Reject a queued export and record the reasons, unless its version is no longer `checked_version`."""
+        """Mark a queued export as `Rejected`, and record the reasons.
+
+        The write is applied only if the export's version still equals `checked_version`.
+        """
         return self._write("reject", job_id=job_id, checked_version=checked_version, reasons=json.dumps(list(reasons)))
 
     def claim(
@@ -218,11 +221,14 @@ class ExportJobManager(StatementManager[Model]):
         return Claim(result)
 
     def renew_lease(self, *, job_id: UUID, attempt_id: UUID, lease_seconds: float) -> WriteResult:
-        """Extend an attempt's lease. Return REFUSED if the attempt no longer owns the export (I3)."""
+        """Extend an attempt's lease. Return `REFUSED` if the attempt no longer owns the export (invariant I3)."""
         return self._write("renew_lease", job_id=job_id, attempt_id=attempt_id, lease_seconds=lease_seconds)
 
     def return_lease(self, *, job_id: UUID, attempt_id: UUID) -> WriteResult:
-        """Release a running attempt's lease, so that recovery requeues the export without counting the attempt."""
+        """Release a running attempt's lease, so that recovery requeues the export.
+
+        The attempt does not count toward the attempt limit.
+        """
         return self._write("return_lease", job_id=job_id, attempt_id=attempt_id)
 
     def authorize_delivery(
@@ -239,7 +245,7 @@ class ExportJobManager(StatementManager[Model]):
         counts: str = "{}",
         revision: int = 0,
     ) -> Authorization:
-        """Authorize an attempt to upload its file. After this, the export can no longer be stopped (I4).
+        """Authorize an attempt to upload its file. After this, the export can no longer be stopped (invariant I4).
 
         Args:
             job_id: The export.
@@ -254,7 +260,7 @@ class ExportJobManager(StatementManager[Model]):
             revision: The contact store's revision in the build's snapshot.
 
         Returns:
-            AUTHORIZED, or the reason for the refusal.
+            `AUTHORIZED`, or the reason for the refusal.
         """
         [(result,)] = self._execute(
             "authorize_delivery",
@@ -272,7 +278,7 @@ class ExportJobManager(StatementManager[Model]):
         return Authorization(result)
 
     def finish_stopped(self, *, job_id: UUID, attempt_id: UUID, worker_id: str, stop_point: str) -> WriteResult:
-        """Mark a running export as Stopped. Requires a recorded stop request."""
+        """Mark a running export as `Stopped`. Requires a recorded stop request."""
         return self._write(
             "finish_stopped", job_id=job_id, attempt_id=attempt_id, worker_id=worker_id, stop_point=stop_point
         )
@@ -280,7 +286,7 @@ class ExportJobManager(StatementManager[Model]):
     def finish_failed(
         self, *, job_id: UUID, attempt_id: UUID, worker_id: str, reason: FailureReason, detail: str | None
     ) -> WriteResult:
-        """Mark a running export as Failed, before its delivery was authorized."""
+        """Mark a running export as `Failed`, before its delivery was authorized."""
         return self._write(
             "finish_failed",
             job_id=job_id,
@@ -301,7 +307,7 @@ class ExportJobManager(StatementManager[Model]):
         detail: str,
         evidence: str | None = None,
     ) -> WriteResult:
-        """Record the outcome of a delivery: Completed, OutcomeUnknown, or Failed with a `reason`.
+        """Record the outcome of a delivery: `Completed`, `OutcomeUnknown`, or `Failed` with a `reason`.
 
         If `evidence` is given, it is appended atomically with the outcome.
         """
@@ -344,10 +350,13 @@ class ExportJobManager(StatementManager[Model]):
 
 
 class AttemptEventManager(StatementManager[Model]):
-    """Appends delivery evidence, which never changes an export's status."""
+    """The model manager that stores evidence about deliveries. Adding evidence never changes an export's status."""
 
     def append_evidence(self, *, job_id: UUID, attempt_id: UUID, observed_by: str, detail: str) -> WriteResult:
-        """Append delivery evidence to an attempt. Return REFUSED if the export never had that attempt (I6)."""
+        """Append delivery evidence to an attempt.
+
+        Return `REFUSED` if the export never had that attempt (invariant I6).
+        """
         return self._write(
             "append_evidence", job_id=job_id, attempt_id=attempt_id, observed_by=observed_by, detail=detail
         )
@@ -372,7 +381,7 @@ class AttemptEventManager(StatementManager[Model]):
 
 
 class CancellationRequestManager(StatementManager[Model]):
-    """Records cancellation requests."""
+    """The model manager that records cancellation requests."""
 
     def record(
         self,
@@ -388,7 +397,7 @@ class CancellationRequestManager(StatementManager[Model]):
         found_attempt_count: int,
         found_delivery_authorized_at: datetime | None,
     ) -> Model:
-        """Record a cancellation request, its outcome, and the state in which it found the export.
+        """Record a cancellation request, together with its outcome and the export's state when the request arrived.
 
         Raises:
             IntegrityError: The tenant already has a request with this ID.
@@ -410,7 +419,7 @@ class CancellationRequestManager(StatementManager[Model]):
 
 
 class HoldManager(StatementManager[Model]):
-    """Opens automatic holds."""
+    """The model manager through which the system puts a destination's exports on hold."""
 
     def open_hold(
         self,
@@ -447,7 +456,7 @@ class WakeUp(NamedTuple):
 
 
 class OutboxManager(StatementManager[Model]):
-    """Locks and marks outbox messages for the dispatcher."""
+    """The model manager with which the dispatcher locks outbox messages and marks them as published."""
 
     def take(self, *, batch: int, after_tenant: UUID) -> list[WakeUp]:
         """Lock up to `batch` unpublished wake-ups until the transaction ends.
@@ -458,7 +467,7 @@ class OutboxManager(StatementManager[Model]):
         return [WakeUp(*row) for row in rows]
 
     def has_unpublished(self) -> bool:
-        """Return whether any wake-up is unpublished."""
+        """Return whether the outbox contains a message that has not been published to the broker."""
         [(exists,)] = execute("SELECT EXISTS (SELECT FROM outbox WHERE published_at IS NULL)", using=self.db)
         return bool(exists)
 

@@ -12,7 +12,7 @@ POLICY: Final = (
     "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; font-src 'self'; "
     "connect-src 'self'; form-action 'self'; frame-ancestors 'none'; base-uri 'none'"
 )
-"""Forbids inline code, eval, third-party resources and framing."""
+"""The Content Security Policy, which forbids inline code, eval, third-party resources and framing."""
 
 MONITORING_PATHS: Final = ("/healthz/", "/metrics")
 

@@ -16,7 +16,10 @@ from exports.states import Status
 
 @dataclass(frozen=True, slots=True)
 class OutcomeDetail:
-    """The outcome and the explanation in an event's `detail`. `str()` returns the stored form."""
+    """The parsed `detail` field of an attempt event: a delivery's outcome and its explanation.
+
+    `str()` returns the text that is stored in the field.
+    """
 
     outcome: str
     explanation: str
@@ -32,13 +35,13 @@ class OutcomeDetail:
 
     @classmethod
     def for_decision(cls, status: Status, reference: str, reason: str, *, corrected_from: Status | None) -> Self:
-        """Return the detail of a reconciliation, or of a correction if `corrected_from` is set."""
+        """Build the event detail for a reconciled outcome, or for a corrected outcome if `corrected_from` is set."""
         outcome = status if corrected_from is None else f"{corrected_from} to {status}"
         return cls(outcome, f"{reference}; {reason}")
 
     @property
     def reference(self) -> str:
-        """The evidence reference of a reconciliation or correction."""
+        """The reference, such as a ticket number, that was cited when the outcome was reconciled or corrected."""
         return self.explanation.partition("; ")[0]
 
     def __str__(self) -> str:

@@ -105,7 +105,7 @@ class PeriodicCommand(BaseCommand):
     requires_system_checks = ()  # They would import the whole console; manage.py runs the startup checks instead.
 
     def add_arguments(self, parser: CommandParser) -> None:
-        """Add --once."""
+        """Add the `--once` option to the command."""
         parser.add_argument("--once", action="store_true", help="run once and exit")
 
     def run_job(self, job: PeriodicJob, /) -> object:

@@ -15,7 +15,7 @@ import h11
 from socksio import ProtocolError, socks5
 
 _SOCKS_ADDRESS_BYTES: Final = {1: 4, 4: 16}
-"""The length of an IPv4 and an IPv6 address, by address type."""
+"""Maps the SOCKS5 address types for IPv4 and IPv6 to the length of the address in bytes."""
 
 
 class ProxyError(OSError):

@@ -1,4 +1,4 @@
-"""Statuses, result codes and the allowed state transitions of an export (I10).
+"""Statuses, result codes and the allowed state transitions of an export (invariant I10).
 
 The transitions are deliberately defined three times: here, in the database trigger, and in the statement headers. Tests
 verify that all three agree.
@@ -14,7 +14,7 @@ def derive_delivery_key(job_id: UUID) -> str:
     """Return the delivery key of an original export.
 
     The key depends only on the export's ID, so a request that is retried after a database restore gets the same key,
-    and finds its file at the partner instead of sending a second one (I8).
+    and finds its file at the partner instead of sending a second one (invariant I8).
     """
     return str(uuid5(job_id, "delivery-key"))
 
@@ -34,7 +34,7 @@ class Status(StrEnum):
 
 
 class EventKind(StrEnum):
-    """The kind of an attempt event. Each occurs at most once per attempt, except DeliveryEvidence."""
+    """The kind of an attempt event. Each occurs at most once per attempt, except `DeliveryEvidence`."""
 
     CLAIMED = "Claimed"
     DELIVERY_AUTHORIZED = "DeliveryAuthorized"
@@ -51,14 +51,14 @@ class EventKind(StrEnum):
 
 
 RETURNED = "returned"
-"""The `detail` of a RequeuedByRecovery event when the worker released its lease voluntarily.
+"""The `detail` of a `RequeuedByRecovery` event when the worker released its lease voluntarily.
 
 Such an attempt does not count toward the attempt limit.
 """
 
 
 class FailureReason(StrEnum):
-    """The reason for a failure. It is set if and only if the export is Failed."""
+    """The reason why an export failed. An export has a reason if and only if its status is `Failed`."""
 
     BUILD_FAILED = "BuildFailed"
     ATTEMPTS_EXHAUSTED = "AttemptsExhausted"
@@ -68,7 +68,7 @@ class FailureReason(StrEnum):
 
 
 class CancellationOutcome(StrEnum):
-    """The outcome of a cancellation request, stored with the request (I9)."""
+    """The outcome of a cancellation request, stored with the request (invariant I9)."""
 
     CANCELED_WHILE_QUEUED = "CanceledWhileQueued"
     STOP_REQUESTED = "StopRequested"
@@ -79,7 +79,7 @@ class CancellationOutcome(StrEnum):
 
 
 class Role(StrEnum):
-    """The PostgreSQL roles. Each process connects with the role for its job."""
+    """The PostgreSQL roles. Each kind of process connects with the role that matches its duties."""
 
     OWNER = "exports_owner"
     API = "exports_api"
@@ -106,7 +106,7 @@ TERMINAL = frozenset(
 REPLACEABLE_FAILURES = frozenset(
     {FailureReason.BUILD_FAILED, FailureReason.ATTEMPTS_EXHAUSTED, FailureReason.NOT_DELIVERED}
 )
-"""The failure reasons that allow a replacement, because they prove that no file was published."""
+"""The failure reasons after which an export may be replaced. Each proves that no file was published."""
 
 Transition = tuple[Status | None, Status]
 
@@ -127,7 +127,10 @@ TRANSITIONS: dict[Transition, frozenset[Role]] = {
     (Status.COMPLETED, Status.FAILED): frozenset({Role.RECONCILER}),
     (Status.FAILED, Status.COMPLETED): frozenset({Role.RECONCILER}),
 }
-"""The roles allowed to perform each transition. None stands for creation. All other transitions are rejected."""
+"""Maps each allowed change of an export's status to the database roles that may make it.
+
+An old status of None stands for the creation of an export. All other changes are rejected.
+"""
 
 EVENT_WRITERS: dict[EventKind, frozenset[Role]] = {
     EventKind.CLAIMED: frozenset({Role.WORKER}),
@@ -143,11 +146,11 @@ EVENT_WRITERS: dict[EventKind, frozenset[Role]] = {
     EventKind.CORRECTED: frozenset({Role.RECONCILER}),
     EventKind.DELIVERY_EVIDENCE: frozenset({Role.WORKER, Role.ACKNOWLEDGER, Role.RECONCILER}),
 }
-"""The roles allowed to write each kind of event."""
+"""Maps each kind of attempt event to the database roles that may write it."""
 
 
 class WriteResult(StrEnum):
-    """The result of a conditional write, which is applied completely or not at all (I1, I2)."""
+    """The result of a conditional write, which is applied completely or not at all (invariants I1 and I2)."""
 
     APPLIED = "Applied"
     REFUSED = "Refused"
@@ -162,11 +165,17 @@ class Claim(StrEnum):
     LOST = "Lost"
     """Another transaction claimed, canceled or changed the export first."""
     UNKNOWN = "Unknown"
-    """The response was lost, and the re-read failed or found the export still queued."""
+    """The claim is unconfirmed because the database response was lost.
+
+    Reading the row again either failed or showed that the export was still queued.
+    """
 
 
 class Authorization(StrEnum):
-    """The result of a delivery authorization, determined under the row locks (I4)."""
+    """The result of the database write that authorizes an attempt to send its file.
+
+    The result is determined while the rows are locked (invariant I4).
+    """
 
     AUTHORIZED = "Authorized"
     CONTRACT_CHANGED = "ContractChanged"
@@ -175,7 +184,7 @@ class Authorization(StrEnum):
     This applies only to replacements and to destinations whose files must arrive in order.
     """
     NAME_NOT_RESERVED = "NameNotReserved"
-    """The file name is not reserved for this delivery key. The next attempt chooses a name again."""
+    """The file name is not reserved for this export's delivery key, so the next attempt must choose a name again."""
     FROZEN = "Frozen"
     CONTACT_SUPPRESSED = "ContactSuppressed"
     """A contact in the file was suppressed during the build, so the file must be built again."""
@@ -184,17 +193,20 @@ class Authorization(StrEnum):
     LEASE_LAPSED = "LeaseLapsed"
     NOT_OWNER = "NotOwner"
     UNKNOWN = "Unknown"
-    """The response was lost and the re-read failed."""
+    """The delivery may or may not be authorized: the database response was lost, and reading the row again failed."""
 
 
 class PublishingRecord(StrEnum):
-    """The result of recording the intent to publish. An attempt may rename its file only after RECORDED."""
+    """The result of recording that an attempt is about to publish its file.
+
+    The attempt may rename the file only if the result is `RECORDED`.
+    """
 
     RECORDED = "Recorded"
     DEADLINE_OVER = "DeadlineOver"
     NOT_OWNER = "NotOwner"
     UNKNOWN = "Unknown"
-    """The response was lost and the re-read failed."""
+    """The record may or may not be stored: the database response was lost, and reading the row again failed."""
 
 
 class FieldType(StrEnum):
@@ -213,15 +225,15 @@ class HoldCause(StrEnum):
     """The reason why a hold keeps exports queued."""
 
     PAUSED = "Paused"
-    """A user paused a destination or a tenant."""
+    """Exports wait because a user paused their destination or tenant."""
     FROZEN = "Frozen"
-    """A user stopped all exports."""
+    """All exports wait because a user froze them."""
     REWOUND = "Rewound"
-    """The database may have lost transactions. All exports wait for a review."""
+    """All exports wait for a user's review, because the database may have lost committed transactions."""
     FULL = "Full"
-    """The destination has reached its concurrency limit."""
+    """Exports wait because the destination has reached its concurrency limit."""
     UNREACHABLE = "Unreachable"
-    """Connecting to the partner's server failed."""
+    """Exports wait because connecting to the partner's server failed."""
     REFUSED = "Refused"
     """The server rejects uploads, for example because its disk is full. One export retries while the others wait."""
     GUARD = "Guard"
@@ -233,7 +245,10 @@ class HoldCause(StrEnum):
 
 
 AUTOMATIC_HOLDS = frozenset({HoldCause.FULL, HoldCause.UNREACHABLE, HoldCause.REFUSED})
-"""The causes of holds that open and end automatically. A destination has at most one open hold per cause."""
+"""The values of `HoldCause` for which the system opens and ends holds without a user.
+
+A destination has at most one open hold per cause.
+"""
 
 
 class Approval(StrEnum):
@@ -244,14 +259,20 @@ class Approval(StrEnum):
 
 
 class BaselineChoice(StrEnum):
-    """The effect of a contract change on deltas: keep the partner's current list, or start from an empty list."""
+    """The starting point for delta files after a contract change.
+
+    The next delta is computed either against the contacts that the partner already has, or against an empty list.
+    """
 
     SAME_LIST = "SameList"
     NEW_LIST = "NewList"
 
 
 class FeedKind(StrEnum):
-    """The event types of the notification feed. Triggers derive the suffix from a status or hold cause."""
+    """The event types of the notification feed.
+
+    Database triggers derive the last part of a value from the export's status or the hold's cause.
+    """
 
     COMPLETED = "export.Completed"
     FAILED = "export.Failed"

@@ -1,4 +1,4 @@
-"""Collects partners' acknowledgments and rejections as evidence (I6).
+"""Collects partners' acknowledgments and rejections as evidence (invariant I6).
 
 To prove a delivery, a response must be unambiguous, be in that delivery's folder, and appear after the delivery.
 """
@@ -36,9 +36,12 @@ from exports.states import EventKind, Status
 from reconciliation.managers import outcomes
 
 MAX_EXPORTS_PER_POLL: Final = 500
-"""The maximum number of exports that one poll checks. If more are waiting, a random sample prevents starvation."""
+"""The maximum number of exports that one poll checks for acknowledgments.
+
+If more exports are waiting, the poll takes a random sample, so that every export is eventually checked.
+"""
 MAX_RESPONSE_BYTES: Final = 16_384
-"""The size of the largest response file that is searched for hashes."""
+"""The maximum size of an acknowledgment or rejection file that is searched for SHA-256 hashes."""
 COLLECTOR: Final = "rule:acknowledgment"
 """The actor recorded in the events that this module writes."""
 
@@ -78,7 +81,7 @@ def find_unacknowledged(destination_id: UUID) -> list[ExportJob]:
 
 
 def list_awaited_responses(jobs: list[ExportJob], now: datetime) -> dict[Account, list[AwaitedResponse]]:
-    """Return the responses that these exports still await, grouped by the SFTP account of the delivery.
+    """Return the acknowledgment and rejection files that these exports still await, grouped by SFTP account.
 
     Args:
         jobs: The result of `find_unacknowledged`.
@@ -94,7 +97,7 @@ def list_awaited_responses(jobs: list[ExportJob], now: datetime) -> dict[Account
 
 
 def collect_responses(session: SftpSession, responses: list[AwaitedResponse]) -> None:
-    """Check the server for the awaited responses, and record each response found as evidence."""
+    """Look for acknowledgment and rejection files on the partner's server, and record them as evidence."""
     by_folder: dict[str, list[AwaitedResponse]] = defaultdict(list)
     for response in responses:
         by_folder[response.file.folder].append(response)
@@ -107,14 +110,14 @@ def collect_responses(session: SftpSession, responses: list[AwaitedResponse]) ->
 
 
 def _has_response(**fields: object) -> Exists:
-    """Return the condition that an export has an `Acknowledged` record with these field values."""
+    """Return a query filter for exports that have an `Acknowledged` evidence record with these field values."""
     events = ExportAttemptEvent.objects.filter(job_id=OuterRef("id"), attempt_id=OuterRef("attempt_id"))
     evidence = events.filter(kind=EventKind.DELIVERY_EVIDENCE).alias(record=EvidenceJSON("detail"))
     return Exists(evidence.filter(Q(record__contains={"kind": "acknowledged", **fields})))
 
 
 def _list_awaited(job: ExportJob, case: Case, now: datetime) -> Iterator[ResponseFile]:
-    """Yield the responses that an export still awaits.
+    """Yield the acknowledgment and rejection files that an export still awaits from the partner.
 
     Some partners respond by removing a file. A removal counts only if the file was published and the acknowledgment
     deadline has not passed. A later removal may be a routine cleanup.
@@ -133,7 +136,7 @@ def _was_published(case: Case, name: str) -> bool:
 
 
 def _append(session: SftpSession, awaited: AwaitedResponse, stat: StatResult) -> None:
-    """Append a response to the delivery's evidence, unless it concerns an earlier or later file."""
+    """Store a partner's acknowledgment or rejection as evidence, unless it refers to a different delivery."""
     job = awaited.job
     case = awaited.case
     file = awaited.file
@@ -157,7 +160,10 @@ def _append(session: SftpSession, awaited: AwaitedResponse, stat: StatResult) ->
 
 
 def _read_hashes(session: SftpSession, awaited: AwaitedResponse, stat: StatResult) -> set[str]:
-    """Return the SHA-256 hashes in a response file. The content is not stored, as it may be the moved data file."""
+    """Return the SHA-256 hashes that appear in an acknowledgment or rejection file.
+
+    The file's content is not stored, because a partner may respond by moving the data file itself.
+    """
     data = awaited.case.files[0]
     file = awaited.file
     if stat.size == data.size and session.inspect(file.name, file.folder).sha256 == data.sha256:
@@ -167,7 +173,7 @@ def _read_hashes(session: SftpSession, awaited: AwaitedResponse, stat: StatResul
 
 
 def _is_stale(session: SftpSession, awaited: AwaitedResponse, hashes: set[str]) -> bool:
-    """Return whether a response file is left over from before the delivery.
+    """Return whether an acknowledgment or rejection file was already on the server before the delivery.
 
     The file is not stale if the partner has since rewritten it with the hash of the delivered file.
     """
@@ -183,9 +189,10 @@ def _is_stale(session: SftpSession, awaited: AwaitedResponse, hashes: set[str]) 
 
 
 def _is_for_namesake(awaited: AwaitedResponse, hashes: set[str]) -> bool:
-    """Return whether an ambiguous response belongs to another delivery with the same file name.
+    """Return whether an ambiguous acknowledgment or rejection refers to another delivery with the same file name.
 
-    If the response contains hashes, they identify the delivery. Otherwise it belongs to the most recent delivery.
+    If the partner's file contains hashes, they identify the delivery. Otherwise the file is taken to refer to the most
+    recent delivery.
     """
     if hashes:
         return awaited.case.files[0].sha256 not in hashes
@@ -194,7 +201,11 @@ def _is_for_namesake(awaited: AwaitedResponse, hashes: set[str]) -> bool:
 
 
 def _find_binding(awaited: AwaitedResponse, hashes: set[str]) -> Binding:
-    """Return what a response identifies: this attempt, the original export, or only the delivery key (I8)."""
+    """Determine which delivery a partner's acknowledgment or rejection refers to (invariant I8).
+
+    The result is `ATTEMPT` for this attempt, `ORIGINAL` for the export that it replaces, or `KEY` if the response is
+    ambiguous.
+    """
     case = awaited.case
     others = {file.sha256 for other in _find_other_candidates(awaited) if (file := read_expected_file(other))}
     own_hash = case.files[0].sha256
@@ -206,7 +217,7 @@ def _find_binding(awaited: AwaitedResponse, hashes: set[str]) -> Binding:
 
 
 def _find_other_candidates(awaited: AwaitedResponse) -> QuerySet[ExportJob]:
-    """Return the other deliveries that a response could refer to.
+    """Return the other deliveries that a partner's acknowledgment or rejection could refer to.
 
     If the contract reuses file names, these include all later deliveries of the same name. They also include earlier
     deliveries that still await a response.
@@ -222,7 +233,7 @@ def _find_other_candidates(awaited: AwaitedResponse) -> QuerySet[ExportJob]:
 
 
 def complete_if_proved(job: ExportJob) -> None:
-    """Change an export from OutcomeUnknown to Completed if the evidence proves delivery.
+    """Change an export from `OutcomeUnknown` to `Completed` if the evidence proves delivery.
 
     The export's contract must allow automatic reconciliation.
     """

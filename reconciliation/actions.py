@@ -28,7 +28,7 @@ from reconciliation.managers import outcomes
 logger = logging.getLogger(__name__)
 
 STATUS_BY_CONCLUSION: Final = {Conclusion.COMPLETED: Status.COMPLETED, Conclusion.NOT_DELIVERED: Status.FAILED}
-"""The status that each definite conclusion proves."""
+"""Maps each definite conclusion about a delivery to the export status that is recorded for it."""
 RETRY_SECONDS: Final = 5.0
 """How long a write to a locked row is retried. It is short because a user is waiting."""
 
@@ -38,7 +38,7 @@ UserEvidence = PartnerStatement | AccessRevoked | Document
 
 
 class DecisionResult(Enum):
-    """The result of a reconciliation or correction."""
+    """The result of a user's request to reconcile or correct an export's outcome."""
 
     RECORDED = auto()
     NOT_FOUND = auto()
@@ -50,15 +50,15 @@ class DecisionResult(Enum):
     AGAINST_EVIDENCE = auto()
     """The evidence does not prove the chosen status, so a justification is required."""
     NOT_PROVED = auto()
-    """A correction to Completed requires evidence that identifies the file."""
+    """The export cannot be corrected to `Completed`, because no evidence proves that its file arrived."""
     NOT_AUTHORIZED = auto()
     """Delivery was never authorized, so there is no outcome to correct."""
     SAME_USER = auto()
-    """The user who reconciled an attempt may not correct it."""
+    """The correction was refused because the same user reconciled the attempt."""
     REPLACEMENT_EXISTS = auto()
-    """Another replacement of the same original is in progress or was delivered."""
+    """The export is a replacement, and another replacement for the same export is in progress or was delivered."""
     NO_RESPONSE = auto()
-    """The database did not respond, so the result is unknown. Retrying is safe."""
+    """The database did not respond, so the user's decision may or may not be recorded. Retrying is safe."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -81,7 +81,7 @@ class Decision:
 
 
 def reconcile_outcome(decision: Decision, justification: str = "") -> DecisionResult:
-    """Change an unknown outcome to Completed, or to Failed with the reason NotDelivered.
+    """Change an unknown outcome to `Completed`, or to `Failed` with the reason `NotDelivered`.
 
     Args:
         decision: The new status, and the state that the user based it on.
@@ -109,7 +109,7 @@ def reconcile_outcome(decision: Decision, justification: str = "") -> DecisionRe
 
 
 def correct_outcome(decision: Decision) -> DecisionResult:
-    """Change a wrongly recorded outcome from Completed to Failed, or from Failed to Completed."""
+    """Change a wrongly recorded outcome from `Completed` to `Failed`, or from `Failed` to `Completed`."""
     job = find_export(decision.tenant_id, decision.job_id)
     if job is None:
         return DecisionResult.NOT_FOUND
@@ -132,14 +132,20 @@ def correct_outcome(decision: Decision) -> DecisionResult:
 
 
 def list_failure_reasons(job: ExportJob, status: Status) -> tuple[FailureReason | None, ...]:
-    """Return the valid failure reasons for a correction to `status`. For Completed, the only valid value is None."""
+    """Return the failure reasons that a user may choose when correcting an export to `status`.
+
+    For `Completed`, the only valid value is None.
+    """
     if status is Status.COMPLETED:
         return (None,)
     return (FailureReason.NOT_DELIVERED, *((FailureReason.ORIGINAL_DELIVERED,) if job.replaces_job_id else ()))
 
 
 def add_evidence(tenant_id: UUID, job_id: UUID, attempt_id: UUID, record: UserEvidence) -> bool:
-    """Append a user's evidence without changing the status (I6). Return False if the tenant has no such attempt."""
+    """Store delivery evidence entered by a user, without changing the export's status (invariant I6).
+
+    Return False if the tenant has no such attempt.
+    """
     return find_export(tenant_id, job_id) is not None and append_record(job_id, attempt_id, record)
 
 
@@ -154,7 +160,10 @@ def append_record(job_id: UUID, attempt_id: UUID, record: UserEvidence) -> bool:
 
 
 def find_other_replacement(job: ExportJob) -> ExportJob | None:
-    """Return another replacement of the same original, if it is in progress or may have been delivered."""
+    """Return another replacement for the export that this export replaces.
+
+    Only a replacement that is in progress or may have been delivered is returned.
+    """
     others = ExportJob.objects.filter(tenant_id=job.tenant_id, replaces_job_id=job.replaces_job_id)
     ended = (Status.CANCELED, Status.REJECTED, Status.STOPPED, Status.FAILED)
     return others.exclude(id=job.id).exclude(status__in=ended).first()

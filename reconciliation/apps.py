@@ -8,7 +8,10 @@ from django.conf import settings
 from reconciliation import admin
 
 ALIAS = "reconciliation"
-"""The web process's second connection. Only its role, exports_reconciler, may reconcile or correct an outcome."""
+"""The alias of the web process's second database connection, which uses the role `exports_reconciler`.
+
+Users can reconcile or correct an export's outcome only through this connection.
+"""
 
 
 class ReconciliationConfig(AppConfig):

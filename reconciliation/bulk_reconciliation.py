@@ -1,4 +1,4 @@
-"""Reconciles many unknown outcomes from a partner's list of received files.
+"""Resolves the unknown outcomes of many exports at once, using a partner's list of received files.
 
 Each export goes through the same proof rules and SQL statement as a single reconciliation.
 """
@@ -22,7 +22,9 @@ BATCH_SIZE: Final = 500
 
 
 class Group(StrEnum):
-    """The classification of an export by its evidence and the partner's list.
+    """The category of an export in a bulk reconciliation.
+
+    It depends on the export's evidence and on the partner's list of received files.
 
     Attributes:
         NAMED: The list has the file's name, but does not prove its content.
@@ -43,9 +45,15 @@ STATUS_BY_GROUP: Final = {
     Group.NOT_DELIVERED: Status.FAILED,
     Group.MISSING: Status.FAILED,
 }
-"""The status that is recorded for each group. Unclear exports are skipped."""
+"""Maps each group of a bulk reconciliation to the status that its exports receive.
+
+Exports in the `UNCLEAR` group are skipped.
+"""
 PROVED: Final = frozenset({Group.DELIVERED, Group.NOT_DELIVERED})
-"""The groups whose outcome is proved by evidence. NAMED and MISSING need the user's explicit confirmation."""
+"""The groups of a bulk reconciliation in which evidence proves each export's outcome.
+
+The `NAMED` and `MISSING` groups need the user's explicit confirmation instead.
+"""
 
 # Results of items that were not reconciled. The result of a reconciled item is its new status.
 SKIPPED = "Skipped"
@@ -69,7 +77,7 @@ class Proposal(TypedDict):
 
 
 def classify_exports(action: BulkAction, listed: Mapping[str, set[ListedFile]], reference: str) -> None:
-    """Classify each export of a bulk action, and store the result as the item's proposal.
+    """Classify each export of a bulk reconciliation, and store the proposed outcome for the user to confirm.
 
     Args:
         action: An unconfirmed bulk action.
@@ -113,7 +121,10 @@ def _propose(
 
 
 def _classify(case: Case, entries: set[ListedFile], statement: PartnerStatement | None) -> tuple[Group, str]:
-    """Return an export's group and an explanation, given the list's entries for its file name."""
+    """Classify an export for bulk reconciliation, and return its `Group` with an explanation.
+
+    The classification uses the entries for the export's file name in the partner's list of received files.
+    """
     if len(entries) > 1:
         return Group.UNCLEAR, "The partner's list names this file twice, with different sizes or content."
     if statement is None:
@@ -161,12 +172,12 @@ def _make_statement(file: ListedFile, action: BulkAction, reference: str, *, rec
 
 
 def choose_groups(action: BulkAction, groups: Sequence[Group]) -> None:
-    """Mark each item as skipped unless it is in one of the chosen groups."""
+    """Mark the exports of a bulk reconciliation as skipped, except those in `groups`."""
     action.items.exclude(proposal__group__in=groups).update(outcome=SKIPPED)
 
 
 def reconcile_item(item: BulkActionItem) -> str:
-    """Reconcile one export as proposed. Idempotent.
+    """Record the proposed outcome for one export of a bulk reconciliation. This function is idempotent.
 
     Return the export's new status, or the reason why it was not changed.
     """
@@ -203,7 +214,11 @@ def reconcile_item(item: BulkActionItem) -> str:
 
 
 def _make_record(group: Group, action: BulkAction, proposal: Proposal) -> PartnerStatement | Document:
-    """Return the evidence to append: the partner's statement, or a reference if the outcome is already proved."""
+    """Build the evidence record to store for one export of a bulk reconciliation.
+
+    This is normally a `PartnerStatement`. If the outcome is already proved and the partner listed no size or hash, it
+    is a `Document` that only cites the reference.
+    """
     file = ListedFile(proposal["size"], proposal["sha256"])
     if group is Group.NAMED or file != ListedFile():
         return _make_statement(file, action, proposal["reference"])

@@ -25,7 +25,10 @@ from exports.delivery.verdicts.proof_rules import find_missing_files
 
 
 def are_control_files_missing(case: Case | None) -> bool:
-    """Return whether the partner has reported missing control files since they were last checked or published."""
+    """Return whether the partner has reported that control files are missing.
+
+    A report counts only if the files have not been checked or published since.
+    """
     records = case.evidence if case and not case.is_fenced else ()
     relevant = [each for each in records if isinstance(each, PartnerStatement | Published | LaterCheck)]
     return bool(relevant) and isinstance(relevant[-1], PartnerStatement) and relevant[-1].lacks_control_files
@@ -34,7 +37,7 @@ def are_control_files_missing(case: Case | None) -> bool:
 def deliver_missing_files(
     session: SftpSession, case: Case, attempt_id: UUID, announce: Callable[[AboutToPublish], bool]
 ) -> Iterator[PublishedFile]:
-    """Publish each missing control file, and yield the results. The data file is never sent again (I8).
+    """Publish each missing control file, and yield the results. The data file is never sent again (invariant I8).
 
     Args:
         session: A session under the attempt's contract.
@@ -58,7 +61,10 @@ def deliver_missing_files(
 
 
 def _publish(session: SftpSession, contract: Contract, file: File, announce: Callable[[], bool]) -> ServerResponse:
-    """Write a file and rename it, or write it directly, according to the contract."""
+    """Publish a control file on the partner's server.
+
+    Depending on the contract, the file is either uploaded and then renamed, or written directly under its final name.
+    """
     final = file.expected.name
     size = file.expected.size
     not_sent = ServerResponse(reply=Reply.NOT_SENT)

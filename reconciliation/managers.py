@@ -1,4 +1,4 @@
-"""The manager for the statements in reconciliation/sql."""
+"""The model manager that runs the SQL statements in reconciliation/sql."""
 
 from uuid import UUID
 
@@ -8,9 +8,9 @@ from exports.states import FailureReason, Status, WriteResult
 
 
 class OutcomeManager(StatementManager[ExportJob]):
-    """Takes over expired attempts (I3), and reconciles or corrects their outcomes.
+    """The model manager that takes over expired attempts (invariant I3), and reconciles or corrects outcomes.
 
-    Methods that take `evidence_count` return REFUSED unless the attempt has exactly that many evidence records, so a
+    Methods that take `evidence_count` return `REFUSED` unless the attempt has exactly that many evidence records, so a
     decision never overlooks evidence that arrived after it was evaluated.
     """
 
@@ -33,7 +33,7 @@ class OutcomeManager(StatementManager[ExportJob]):
     def exhaust(
         self, *, job_id: UUID, expired_attempt_id: UUID, max_attempts: int, recovery_run_id: str
     ) -> WriteResult:
-        """Fail a running export whose lease has expired and that has no attempts left."""
+        """Mark a running export as `Failed` if its lease has expired and it has reached the attempt limit."""
         return self._write(
             "exhaust",
             job_id=job_id,
@@ -43,7 +43,7 @@ class OutcomeManager(StatementManager[ExportJob]):
         )
 
     def stop_expired(self, *, job_id: UUID, expired_attempt_id: UUID, recovery_run_id: str) -> WriteResult:
-        """Stop a running export whose lease has expired and that has a stop request."""
+        """Mark a running export as `Stopped` if its lease has expired and a stop was requested."""
         return self._write(
             "stop_expired",
             job_id=job_id,
@@ -82,7 +82,10 @@ class OutcomeManager(StatementManager[ExportJob]):
         evidence_ref: str,
         reason: str,
     ) -> WriteResult:
-        """Reconcile an unknown outcome as Completed or as Failed (NotDelivered). Requires the reconciler role."""
+        """Change an export from `OutcomeUnknown` to `Completed`, or to `Failed` with the reason `NotDelivered`.
+
+        Only the reconciler database role may run this statement.
+        """
         return self._write(
             "reconcile",
             tenant_id=tenant_id,
@@ -110,7 +113,9 @@ class OutcomeManager(StatementManager[ExportJob]):
         reason: str,
         allow_same_person: bool,
     ) -> WriteResult:
-        """Correct Completed to Failed, or Failed to Completed. Requires the reconciler role.
+        """Correct an export's status from `Completed` to `Failed`, or the reverse.
+
+        Only the reconciler database role may run this statement.
 
         Raises:
             IntegrityError: The export is a replacement, and another replacement is active or has been delivered.
@@ -141,7 +146,10 @@ class OutcomeManager(StatementManager[ExportJob]):
         evidence_ref: str,
         reason: str,
     ) -> WriteResult:
-        """Reconcile an unknown outcome as Completed after an acknowledgment. Requires the acknowledger role."""
+        """Change an export from `OutcomeUnknown` to `Completed` after the partner has acknowledged the file.
+
+        Only the acknowledger database role may run this statement.
+        """
         return self._write(
             "complete_acknowledged",
             tenant_id=tenant_id,

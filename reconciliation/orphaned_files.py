@@ -23,7 +23,10 @@ MAX_REMOVALS_PER_POLL: Final = 200
 
 
 def remove_orphaned_files(session: SftpSession, contract: Contract, destination: Destination) -> None:
-    """Remove leftover files from the contract's temporary folder. Only this tenant's ended attempts are cleaned up."""
+    """Remove leftover files from the temporary folder on the partner's server.
+
+    A file is removed only if it belongs to an attempt of this tenant and that attempt has ended.
+    """
     removed = 0
     for name in session.list_names(contract.temporary_folder) or {}:
         attempt_id = parse_temporary_name(contract, name)

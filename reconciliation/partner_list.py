@@ -16,7 +16,10 @@ HEADERS: Final = {
     "size": re.compile(r"(file|datei|content)?(size|length|grösse|groesse|bytes)((in)?bytes?)?"),
     "sha256": re.compile(r"(file)?(sha256(sum|hash|checksum)?|(hash|checksum|prüfsumme)(sha256)?)"),
 }
-"""The headers of each column, in lower case and without spaces or punctuation."""
+"""The patterns that recognize the column headers in a partner's list of received files.
+
+They match headers that have been lowercased and stripped of spaces and punctuation.
+"""
 _SIZE: Final = re.compile(r"\d+|\d{1,3}([\s.,']\d{3})+")
 _LONG_LISTING: Final = re.compile(r"\s*-[-rwxsStT]{9}\S*(?:\s+\S+){3}\s+(?P<size>\S+)\s")
 _SIZE_HEADER: Final = re.compile(r"size|length|byte|grösse|groesse")
@@ -31,7 +34,7 @@ class PartnerListError(ExportError):
 
 @dataclass(frozen=True, slots=True)
 class ListedFile:
-    """An entry in a partner's list, with the size in bytes and the SHA-256 hex digest if they are given."""
+    """An entry in a partner's list of received files. The size in bytes and the SHA-256 hex digest are optional."""
 
     size: int | None = None
     sha256: str | None = None
@@ -124,7 +127,10 @@ def _base_name(path: str) -> str:
 
 
 def _parse_file(name: str, size: str, sha256: str) -> ListedFile:
-    """Return the size and hash of a row. A value that cannot be compared is an error, never ignored (I13)."""
+    """Parse the size and hash in one row of a partner's list of received files.
+
+    A malformed value raises PartnerListError instead of being ignored (invariant I13).
+    """
     digits = re.sub(r"\D", "", size)
     if size and not (_SIZE.fullmatch(size) and len(digits) <= MAX_SIZE_DIGITS):
         raise PartnerListError(f"The size of {name} is not a number of bytes. Correct it, or remove the column.")

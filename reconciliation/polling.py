@@ -47,7 +47,7 @@ logger = logging.getLogger(__name__)
 RESPONSE_POLL_INTERVAL: Final = timedelta(minutes=1)
 """The poll interval for partners that acknowledge or reject files."""
 IDLE_POLL_INTERVAL: Final = timedelta(hours=1)
-"""The poll interval for all other partners."""
+"""The interval for polling partners that neither acknowledge nor reject files."""
 SESSION_DEADLINE_SECONDS: Final = 120.0
 MIN_RETRY_DELAY: Final = timedelta(seconds=15)
 """The first delay before an unreachable destination is retried. Later delays are a quarter of the outage's length."""
@@ -62,13 +62,13 @@ MAX_AUTHENTICATION_RETRY_DELAY: Final = timedelta(minutes=15)
 It is long because many servers block an IP address after repeated failures.
 """
 HOLD_EXTENSION_MARGIN: Final = timedelta(seconds=5)
-"""An outage hold is extended this long before it would expire."""
+"""How long before its expiry the hold on an unreachable partner's exports is extended."""
 MAX_DUE_DESTINATIONS: Final = 100
-"""The number of polls that one scheduling run starts."""
+"""The maximum number of partners that are polled in one cycle."""
 
 
 def poll_due_destinations() -> dict[str, int]:
-    """Poll all due destinations sequentially, and return their count."""
+    """Poll each destination that is due, one after another, and return the number of destinations."""
     due = start_poll_cycle()
     for destination_id in due:
         poll_destination(destination_id)
@@ -76,7 +76,10 @@ def poll_due_destinations() -> dict[str, int]:
 
 
 def start_poll_cycle() -> list[UUID]:
-    """Record a heartbeat, update the pending tests and scans, and return the IDs of the destinations to poll."""
+    """Start a round of partner polls, and return the IDs of the destinations to poll.
+
+    This also records a heartbeat, and updates the pending connection tests and server searches.
+    """
     record_heartbeats({"partner_poll"})
     end_interrupted_tests()
     create_scans()
@@ -92,7 +95,10 @@ def find_due_destinations() -> list[UUID]:
 
 
 def poll_destination(destination_id: UUID) -> None:
-    """Run a destination's pending work. Concurrent calls do the work once; failed work is retried by a later poll."""
+    """Connect to a partner's server and run the pending work, such as collecting acknowledgments.
+
+    Concurrent calls do the work only once. If the work fails, a later poll retries it.
+    """
     run_connection_tests(destination_id)
     run_scans(destination_id)
     # Read the hold first. If another process extends it after the due check, the compare-and-set below then fails.
@@ -140,7 +146,7 @@ def _connect(destination: Destination, contract: Contract, outage: Hold | None, 
 
 
 def _poll_former_account(destination: Destination, responses: list[AwaitedResponse]) -> None:
-    """Collect responses from an SFTP account that the active contract no longer uses.
+    """Collect acknowledgments and rejections from an SFTP account that the partner's contract no longer uses.
 
     The connection uses the last credential that was approved for that account.
     """
@@ -158,7 +164,11 @@ def _poll_former_account(destination: Destination, responses: list[AwaitedRespon
 
 
 def _follow_up(unknown: list[ExportJob]) -> None:
-    """Complete exports whose delivery is now proved, and deliver any control files that were reported missing."""
+    """Act on new evidence about exports whose outcome is unknown.
+
+    An export is marked as `Completed` if its delivery is now proved. Control files are delivered if the partner has
+    reported them missing.
+    """
     for job in unknown:
         complete_if_proved(job)
     cases = load_cases(unknown)
@@ -166,7 +176,10 @@ def _follow_up(unknown: list[ExportJob]) -> None:
 
 
 def _is_due() -> Q:
-    """Return a filter for active destinations whose poll interval or outage retry delay has elapsed."""
+    """Return a query filter for the active destinations that are due to be polled.
+
+    A destination is due when its poll interval has elapsed or, during an outage, when its retry delay has elapsed.
+    """
     now = ClockTimestamp()
     outages = _find_outages(OuterRef("pk"))
     interval_elapsed = (
@@ -189,13 +202,19 @@ def _find_outages(destination_id: UUID | OuterRef) -> QuerySet[Hold]:
 
 
 def _claim(destination: Destination) -> bool:
-    """Record the start of a poll. Return False if another process started one after the destination was read."""
+    """Record that this process has started to poll a destination.
+
+    Return False if another process has started a poll since the destination was loaded.
+    """
     unchanged = Destination.objects.filter(id=destination.id, polled_at=destination.polled_at)
     return bool(unchanged.update(polled_at=ClockTimestamp()))
 
 
 def _extend_hold(outage: Hold, now: datetime, max_delay: timedelta = MAX_RETRY_DELAY) -> bool:
-    """Extend an outage hold until the next retry. Return False if another process changed the hold first."""
+    """Extend the hold on an unreachable partner's exports until the next connection attempt.
+
+    Return False if another process changed the hold first.
+    """
     assert outage.until is not None  # noqa: S101 - every outage hold has an expiry
     unchanged = Hold.objects.filter(id=outage.id, until=outage.until, ended_at=None)
     outage.until = (
@@ -205,7 +224,7 @@ def _extend_hold(outage: Hold, now: datetime, max_delay: timedelta = MAX_RETRY_D
 
 
 def _end_outage(session: SftpSession, contract: Contract, outage: Hold) -> bool:
-    """End the outage hold if the server accepts files again, and return whether it does."""
+    """Return whether the partner's server accepts files again and, if so, end the hold on the partner's exports."""
     if not _accepts_files(session, contract):
         return False
     held = Hold.objects.filter(id=outage.id, ended_at=None)
@@ -214,7 +233,10 @@ def _end_outage(session: SftpSession, contract: Contract, outage: Hold) -> bool:
 
 
 def _accepts_files(session: SftpSession, contract: Contract) -> bool:
-    """Return whether the server accepts and keeps an empty temporary file. Direct publishing skips this upload."""
+    """Return whether the partner's server accepts files, by uploading an empty temporary file.
+
+    The upload is skipped if the contract writes files directly under their final names.
+    """
     name = contract.temporary_name.replace("{name}", f"reconnect-{uuid.uuid4()}")
     if contract.needs_visible_files and session.stat_many([name])[name].found is Found.HIDDEN:
         return False

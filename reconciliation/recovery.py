@@ -1,7 +1,7 @@
 """Takes over attempts whose lease has expired.
 
-Each takeover is a single conditional statement, so any number of runs can be concurrent (I1, I3). Recovery never
-uploads or removes a file.
+Each takeover is a single conditional statement, so any number of runs can be concurrent (invariants I1 and I3).
+Recovery never uploads or removes a file.
 """
 
 import logging
@@ -39,14 +39,17 @@ logger = logging.getLogger(__name__)
 
 MAX_ATTEMPTS_PER_RUN = 10_000
 RUN_SECONDS = 60.0
-"""The time limit of a run. It equals the default lease, after which the list of expired attempts is outdated."""
+"""The time limit of one recovery run.
+
+It equals the default lease duration, because the list of expired attempts is outdated after that time.
+"""
 LOCK_TIMEOUT_MS = 100
 """How long recovery waits for a row lock before leaving the export to the next run.
 
 A cancellation locks a row only for milliseconds.
 """
 RETURNED_LEASE = datetime.fromtimestamp(0, UTC)
-"""The expiry time that marks a lease released by its own worker."""
+"""The special expiry time that indicates that a worker released its lease voluntarily."""
 
 
 class Result(StrEnum):
@@ -100,14 +103,14 @@ def recover() -> dict[str, int]:
 
 
 def find_expired_attempts() -> list[ExportJob]:
-    """Return the Running and Delivering exports with an expired lease, earliest expiry first."""
+    """Return the `Running` and `Delivering` exports with an expired lease, earliest expiry first."""
     live = ExportJob.objects.filter(status__in=(Status.RUNNING, Status.DELIVERING))
     expired = live.filter(lease_expires_at__lt=ClockTimestamp())
     return list(expired.order_by("lease_expires_at")[:MAX_ATTEMPTS_PER_RUN])
 
 
 class _Takeover(TypedDict):
-    """The parameters that all takeover statements share."""
+    """The parameters shared by the SQL statements that take over an expired attempt."""
 
     job_id: UUID
     expired_attempt_id: UUID
@@ -137,7 +140,10 @@ class _Run:
         return time.monotonic() < self._deadline
 
     def _process(self, jobs: list[ExportJob]) -> list[ExportJob]:
-        """Take over these attempts, and return those that need a check of the partner's server first."""
+        """Take over these expired attempts where possible.
+
+        Return the attempts that cannot be resolved until the partner's server has been checked.
+        """
         waiting = []
         for job in jobs:
             if time.monotonic() >= self._deadline:
@@ -153,7 +159,11 @@ class _Run:
         return waiting
 
     def _try_to_take_over(self, job: ExportJob) -> Result:
-        """Take over one attempt. A statement error becomes a result; a connection error is raised."""
+        """Take over one export attempt whose lease has expired, and return the result.
+
+        If an SQL statement fails, return `SKIPPED` for a transient error or `FAILED` for a permanent error. If the
+        database connection is lost, the exception propagates.
+        """
         try:
             result = self._resolve(job) if job.status == Status.DELIVERING else self._take_over(job)
         except (DatabaseError, InterfaceError) as error:
@@ -172,7 +182,10 @@ class _Run:
         return result
 
     def _take_over(self, job: ExportJob) -> Result:
-        """Stop, requeue or fail a Running attempt, which cannot have sent anything."""
+        """End an expired attempt in the `Running` status by stopping, requeuing or failing its export.
+
+        This is safe because an attempt in that status has not sent its file.
+        """
         attempt = _Takeover(job_id=job.id, expired_attempt_id=job.get_attempt_id(), recovery_run_id=self._name)
         if job.stop_request_id is not None:
             return self._write("recover.stopped", Result.STOPPED, lambda: outcomes.stop_expired(**attempt))
@@ -186,7 +199,10 @@ class _Run:
         )
 
     def _resolve(self, job: ExportJob) -> Result:
-        """End a Delivering attempt. The evidence determines the outcome: delivered, not published or unknown (I6)."""
+        """End a `Delivering` attempt.
+
+        The evidence determines the outcome: delivered, not published or unknown (invariant I6).
+        """
         case = load_case(job)
         if case is None:
             return self._end(job, Result.OUTCOME_UNKNOWN, "The contract of this attempt cannot be read.")
@@ -201,7 +217,10 @@ class _Run:
         return self._end(job, Result.OUTCOME_UNKNOWN, verdict.reason)
 
     def _record_lost_history(self, job: ExportJob, case: Case) -> Case:
-        """Add HistoryLost to an attempt that was authorized before a rewind: its file may have been published."""
+        """Add `HistoryLost` evidence if a database rewind was detected after the delivery was authorized.
+
+        The attempt may have published its file even though the database has no record of that.
+        """
         record = HistoryLost()
         rewinds = DatabaseRewind.objects.filter(detected_at__gt=job.delivery_authorized_at)
         if record in case.evidence or not rewinds.exists():

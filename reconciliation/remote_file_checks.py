@@ -28,17 +28,23 @@ from reconciliation.control_files import are_control_files_missing, deliver_miss
 logger = logging.getLogger(__name__)
 
 WAIT_SECONDS = 10.0
-"""How long the caller waits for the checks: much shorter than a lease, and much longer than a normal response."""
+"""How long the caller waits for the checks of partners' servers to finish.
+
+This is much shorter than a lease, and much longer than a server normally needs to respond.
+"""
 MAX_THREADS = 50
-"""The limit on concurrent checks. Later runs check the remaining destinations."""
+"""The maximum number of partners' servers that are checked concurrently.
+
+Later recovery runs check the remaining servers.
+"""
 
 _threads: dict[UUID, threading.Thread] = {}
-"""The latest check of each destination, guarded by `_threads_lock`."""
+"""The thread that most recently checked each destination's server. Access requires `_threads_lock`."""
 _threads_lock = threading.Lock()
 
 
 def can_check_files(case: Case) -> bool:
-    """Return whether the contract allows a stat, a listing or a read-back of the delivery's files."""
+    """Return whether the contract allows any check of delivered files: a stat request, a listing or a download."""
     return case.contract.existence_check is not ExistenceCheck.NOT_ALLOWED or case.contract.may_read
 
 
@@ -105,9 +111,10 @@ def _check_destination(jobs: list[ExportJob], observed_by: str) -> None:
 
 
 def _announce(job: ExportJob, record: AboutToPublish, observed_by: str) -> bool:
-    """Record that a temporary file is about to be published. Return False if the attempt has been fenced.
+    """Record that a temporary file is about to be published, and return whether publishing is still allowed.
 
-    The record is written before the check, so that an export that starts fencing later finds and removes the file.
+    Publishing is forbidden once a later export has fenced the attempt. The record is written before that check, so that
+    an export that starts fencing afterwards can find and remove the temporary file.
     """
     _append(job, record, observed_by)
     case = load_case(job)

@@ -31,13 +31,13 @@ from exports.states import Status, derive_delivery_key
 
 SCAN_SECONDS = 60.0
 LEASE = timedelta(minutes=3)
-"""The duration of a worker's lease on a search. After it expires, another worker repeats the search."""
+"""How long a worker may take to search a partner's server before another worker repeats the search."""
 
 
 def create_scans() -> None:
-    """Request a search of each partner's server.
+    """Request a search of each partner's server for files whose records were lost in a database rewind.
 
-    A server is skipped if it has already been searched since the rewind, using the active contract.
+    A server that has already been searched is searched again only if the partner's contract has changed.
     """
     if rewind := find_open_rewind():
         missing = find_scanned_destinations().exclude(id__in=rewind.scans.values("destination_id"))
@@ -48,13 +48,13 @@ def create_scans() -> None:
 
 
 def find_due_scans() -> QuerySet[RewindScan]:
-    """Return the requested searches that no worker is running."""
+    """Return the pending searches of partners' servers that no worker is currently running."""
     is_free = Q(started_at=None) | Q(started_at__lt=ClockTimestamp() - LEASE)
     return RewindScan.objects.filter(is_free, finished_at=None)
 
 
 def run_scans(destination_id: UUID) -> None:
-    """Run the destination's requested searches, and record their results."""
+    """Run the searches of a partner's server that were requested after a database rewind, and record the results."""
     due = find_due_scans().filter(destination_id=destination_id)
     while scan := claim_next(due.select_related("destination", "rewind"), started_at=ClockTimestamp()):
         names, error = _search(scan)
@@ -63,7 +63,10 @@ def run_scans(destination_id: UUID) -> None:
 
 
 def _search(scan: RewindScan) -> tuple[set[str], str]:
-    """Return the names of the unrecorded files, and why the search is incomplete (empty if it is complete)."""
+    """Search a partner's server for exported files that the database does not record as delivered.
+
+    Return the file names and an error message. The message is empty if the search was complete.
+    """
     versions = load_versions(scan.destination)
     names: set[str] = set()
     errors = []
@@ -79,7 +82,10 @@ def _search(scan: RewindScan) -> tuple[set[str], str]:
 
 
 def _search_under(contract: Contract | None, scan: RewindScan) -> tuple[set[str], str]:
-    """Search the folders of one contract version. The result has the same form as that of `_search`."""
+    """Search the remote folders of one contract version for files that are not recorded as delivered.
+
+    Return the file names and an error message. The message is empty if the search was complete.
+    """
     if contract is None:
         return set(), "The contract is no longer valid."
     if contract.existence_check is ExistenceCheck.NOT_ALLOWED:
@@ -118,7 +124,7 @@ def _list_locations(contract: Contract) -> list[tuple[str, str]]:
 
 
 def _predict_names(scan: RewindScan, contract: Contract) -> list[str]:
-    """Return the expected file names of unfinished exports and missed runs.
+    """Return the file names that a destination's unfinished exports and missed scheduled runs would use.
 
     The list is empty if the contract's name pattern depends on anything other than the delivery key.
     """

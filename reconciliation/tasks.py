@@ -7,9 +7,15 @@ from celery import shared_task
 from reconciliation import polling
 
 CYCLE_EXPIRY_SECONDS = 2.0
-"""The expiry time of a queued poll cycle. It equals the periodic job's interval, so at most one cycle is queued."""
+"""How long the task that starts the partner polls may wait in the queue.
+
+This equals the interval at which the task is sent, so at most one such task is waiting.
+"""
 POLL_EXPIRY_SECONDS = 10.0
-"""The time after which a queued poll is dropped. Its destination remains due."""
+"""How long a task that polls a partner may wait in the queue before Celery discards it.
+
+The partner remains due, so a later task polls it.
+"""
 
 
 @shared_task(name="reconciliation.poll_due_destinations", ignore_result=True)
@@ -22,11 +28,11 @@ def poll_due_destinations() -> None:
 
 
 def request_polls() -> None:
-    """Queue a poll cycle. This is the entry point of the periodic job."""
+    """Queue the Celery task that starts polling the partners' servers. A periodic job calls this function."""
     poll_due_destinations.apply_async(queue="acknowledgments", expires=CYCLE_EXPIRY_SECONDS)
 
 
 @shared_task(name="reconciliation.poll_destination", ignore_result=True)
 def poll_destination(destination_id: str) -> None:
-    """Run the pending work of one destination."""
+    """Poll one partner's server and run the pending work, such as collecting acknowledgments."""
     polling.poll_destination(UUID(destination_id))

@@ -19,7 +19,7 @@ POLL_INTERVAL: Final = timedelta(seconds=15)
 
 
 def find_waiting_exports(destination_id: UUID | OuterRef) -> QuerySet[ExportJob]:
-    """Return the exports with an open Uncollected hold, oldest first."""
+    """Return the exports that wait for the partner to collect an earlier file, oldest first."""
     jobs = ExportJob.objects.filter(id__in=_find_holds().values("job_id"))
     return jobs.filter(destination_id=destination_id).order_by("created_at")
 

@@ -1,7 +1,7 @@
 """Lets a Celery task acknowledge its message while it is still running.
 
 Reason: Celery acknowledges either before or after a task, but a wake-up must be acknowledged right after the claim. Any
-earlier, a crash would lose it; any later, a long export would be redelivered (I5).
+earlier, a crash would lose it; any later, a long export would be redelivered (invariant I5).
 
 Custom request classes are public API. This module also relies on the undocumented fact that the thread pool calls
 `on_accepted` in the thread that then runs the task.

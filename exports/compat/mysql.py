@@ -1,4 +1,4 @@
-"""Abandons a streamed result, for which PyMySQL has no public API.
+"""Discards the rest of a streamed MySQL result. PyMySQL has no public API for this.
 
 The contract test is tests/unit/contacts/test_mysql_compat.py. requirements/base.in has the upper bound.
 """

@@ -18,7 +18,10 @@ from psycopg.pq import TransactionStatus
 
 
 def set_response_timeout(connection: psycopg.Connection[Any], seconds: float | None) -> None:
-    """Close the connection and raise OperationalError when a response takes over `seconds`. None waits forever."""
+    """Set how long a database connection waits for a response. Pass None to wait indefinitely.
+
+    After `seconds` without a response, the connection is closed and OperationalError is raised.
+    """
     weak_connection = proxy(connection)  # a reference cycle would keep abandoned connections open
 
     def wait(gen: PQGen[Any], interval: float = 0.1, timeout: float | None = None) -> Any:

@@ -20,7 +20,7 @@ TIMEOUT_SECONDS: Final = 15.0
 
 
 class _TimeoutMixin:
-    """Adds a total timeout to an smtplib client."""
+    """A mixin that limits the total duration of an smtplib client's connection."""
 
     sock: socket.socket | None = None
 

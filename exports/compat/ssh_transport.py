@@ -18,7 +18,10 @@ from paramiko.kex_curve25519 import KexCurve25519
 
 
 class _AuthHandler(AuthOnlyHandler):
-    """Creates the response event before a request is sent."""
+    """A paramiko authentication handler that cannot miss a fast response from the server.
+
+    It creates the `threading.Event` for the response before it sends the request.
+    """
 
     def send_auth_request(self, username: str, method: str, finish_message: Any = None) -> Any:
         self._response_received = threading.Event()

@@ -1,4 +1,4 @@
-"""Compare the database's privileges with `exports.database.grants`, and repair differences (I7, I10)."""
+"""Compare the database's privileges with `exports.database.grants`, and repair differences (invariants I7 and I10)."""
 
 from collections.abc import Iterator
 from typing import Any, NamedTuple

@@ -1,4 +1,4 @@
-"""The table and column privileges of each database role (I7, I10).
+"""The table and column privileges of each database role (invariants I7 and I10).
 
 `exports.database.grant_check` applies them after every migration and during provisioning. Only the table owner may
 TRUNCATE, and nothing is granted to PUBLIC.
@@ -10,18 +10,18 @@ Privileges = dict[str, str]
 """Maps SELECT, INSERT, UPDATE or DELETE to a space-separated list of columns, or to ALL."""
 
 ALL = ""
-"""Grants a privilege on the whole table, including future columns."""
+"""A marker that replaces a column list to grant a privilege on the whole table, including future columns."""
 READ: Privileges = {"SELECT": ALL}
 EDIT: Privileges = {"SELECT": ALL, "INSERT": ALL, "UPDATE": ALL, "DELETE": ALL}
 
 
 def insert(columns: str) -> Privileges:
-    """Return SELECT on the whole table and INSERT on the given columns."""
+    """Return the privileges to read the whole table and to insert into the given columns."""
     return {"SELECT": ALL, "INSERT": columns}
 
 
 def update(columns: str) -> Privileges:
-    """Return SELECT on the whole table and UPDATE on the given columns."""
+    """Return the privileges to read the whole table and to update the given columns."""
     return {"SELECT": ALL, "UPDATE": columns}
 
 

@@ -1,4 +1,7 @@
-"""Recover from a lost database response by re-reading the row, never by guessing from the exception (I6)."""
+"""Determines whether a database write was applied when its response was lost.
+
+The result comes from reading the row again, and is never guessed from the exception (invariant I6).
+"""
 
 import logging
 import random
@@ -18,13 +21,13 @@ logger = logging.getLogger(__name__)
 TRANSIENT_SQLSTATES = frozenset({"55P03", "57014", "40001", "40P01"})
 """The transient errors: lock_not_available, query_canceled, serialization_failure and deadlock_detected."""
 REREAD_SECONDS = 5.0
-"""How long a re-read is retried while the database is unreachable."""
+"""How long to keep trying to read the result of an unconfirmed write while the database is unreachable."""
 PAUSE_SECONDS = 0.1
-"""The delay between retries."""
+"""The delay before a failed database query is retried."""
 
 
 class Failure(Enum):
-    """The effect of a write that raised a database error."""
+    """What a database error reveals about whether the write was applied."""
 
     NOT_APPLIED = auto()
     """The write was not applied because of a transient error, and can be retried."""
@@ -35,7 +38,10 @@ class Failure(Enum):
 
 
 def classify_failure(error: Exception, using: str = DEFAULT_DB_ALIAS) -> Failure:
-    """Classify a database error. Only an ERROR response on an open connection proves that nothing was written."""
+    """Classify a database error by whether the write may have been applied.
+
+    The write is known to have failed only if PostgreSQL returned an error and the connection is still open.
+    """
     cause = error.__cause__
     raw = connections[using].connection
     if not isinstance(cause, psycopg.Error) or cause.diag.severity_nonlocalized != "ERROR":

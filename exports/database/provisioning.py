@@ -1,4 +1,6 @@
-"""Creates and repairs the roles, the database and the grants. Idempotent, before and after migrations.
+"""Creates and repairs the PostgreSQL roles, the database and the grants.
+
+Provisioning is idempotent, and can run both before and after migrations.
 
 This is not a migration because the table owner may not create roles. The administrator needs CREATEROLE but does not
 have to be a superuser, as on managed PostgreSQL services.
@@ -93,7 +95,7 @@ def provision(urls: ConnectionUrls, *, reset_passwords: bool = False) -> list[st
 
 
 def check(urls: ConnectionUrls) -> list[str]:
-    """Return a description of each difference in the roles and grants, without changing anything."""
+    """Describe how the database roles and grants differ from the expected ones, without changing anything."""
     with _connect_admin(urls.admin_url) as admin:
         differences = roles.find_differences(admin)
     with _connect(urls.role_urls[Role.OWNER]) as owner:
@@ -169,7 +171,10 @@ def _check_prerequisites(admin: Connection[Any], urls: ConnectionUrls) -> None:
 
 
 def _check_same_installation(admin: Connection[Any], urls: ConnectionUrls) -> None:
-    """Refuse to lock out an existing installation. Roles are shared by all databases of a server."""
+    """Raise ProvisioningError if the PostgreSQL server already has an installation with different passwords.
+
+    All databases of a server share their roles, so changing the passwords would lock that installation out.
+    """
     if not _fetch_value(admin, "SELECT true FROM pg_shdepend WHERE refobjid = to_regrole(%s) LIMIT 1", Role.OWNER):
         return
     # After a connection to a missing database, PgBouncer delays further connections to it.
@@ -216,7 +221,10 @@ def _ensure_schema(owner: Connection[Any], urls: ConnectionUrls) -> list[str]:
 
 
 def _transfer(admin: Connection[Any], target: sql.Composable) -> bool:
-    """Transfer a database or schema to the owner role. If that is denied, try to grant access and return False."""
+    """Transfer a database or schema to the owner role, and return whether that succeeded.
+
+    If PostgreSQL denies the transfer, try to grant the role all privileges on the object instead.
+    """
     try:
         admin.execute(sql.SQL("ALTER {} OWNER TO {}").format(target, _OWNER))
     except InsufficientPrivilege:

@@ -42,14 +42,17 @@ REDIS_TIMEOUT_SECONDS = 0.5
 It is short because cancellations and lease renewals wait for the check, even while Redis is down.
 """
 CHECKED_ROLES = frozenset({Role.API, Role.WORKER, Role.ACKNOWLEDGER})
-"""The roles that create exports or connect to partners."""
+"""The database roles whose connections are checked for lost transactions.
+
+These are the roles that create exports or connect to partners.
+"""
 
 _CHECK = "SELECT * FROM exports_check_rewind(%(installation_id)s, %(checked_at)s, %(is_mark_read)s, %(is_synchronous)s)"
 _REDIS_ERRORS = (KombuError, RedisError, OSError)
 
 
 class Mark(BaseModel):
-    """The high-water mark: the time of the last rewind check, as stored in Redis.
+    """The time of the last check for lost database transactions, as stored in Redis (the high-water mark).
 
     An empty mark or a mark from another installation never freezes exports.
     """
@@ -59,9 +62,10 @@ class Mark(BaseModel):
 
 
 def check_on_connect(connection: BaseDatabaseWrapper, **_: object) -> None:
-    """Check a new connection (receiver of `connection_created`), and close it if the check raises.
+    """Check a new database connection for lost transactions (receiver of `connection_created`).
 
-    The check writes, so it fails on a standby. Otherwise a standby's connections would survive promotion unchecked.
+    If the check raises an exception, the connection is closed. The check writes to the database, so it always fails on
+    a standby. This ensures that no unchecked connection is open when a standby is promoted.
     """
     role = connection.settings_dict["USER"]
     if connection.alias != DEFAULT_DB_ALIAS or role not in CHECKED_ROLES:

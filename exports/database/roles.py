@@ -78,7 +78,10 @@ DEFAULTS: dict[Role, dict[str, str]] = {
         "client_connection_check_interval": "1s",
     },
 }
-"""The session defaults of each role. Operators can override them with ALTER ROLE … IN DATABASE."""
+"""The default PostgreSQL session settings of each database role.
+
+Operators can override them with `ALTER ROLE … IN DATABASE`.
+"""
 
 # Returns each problem with the statement that repairs it. Only wrong attributes are altered, because a non-superuser
 # may not even specify NOSUPERUSER. The owner needs INHERIT to own the schema `public` through pg_database_owner.

@@ -1,7 +1,7 @@
 """Track, time out and terminate PostgreSQL sessions.
 
 A connection can be lost while its write waits for a lock. A re-read would find the write missing, although it can
-still commit later. The old session must therefore be terminated before a re-read is trusted (I6).
+still commit later. The old session must therefore be terminated before a re-read is trusted (invariant I6).
 """
 
 from contextlib import closing
@@ -18,7 +18,7 @@ from exports.compat.psycopg_timeout import set_response_timeout
 from exports.sql import execute
 
 RESPONSE_MARGIN_SECONDS = 5.0
-"""How long after `statement_timeout` a missing response counts as lost."""
+"""How much longer than `statement_timeout` the client waits before it treats a database response as lost."""
 FIRST_QUERY_SECONDS = 5.0
 """The time allowed for a session's first query, which reads `statement_timeout`."""
 TERMINATE_TIMEOUT_MS = 2_000

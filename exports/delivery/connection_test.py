@@ -19,11 +19,14 @@ from exports.delivery.verdicts.evidence import Found, Reply, ServerResponse
 from exports.sftp.connection import ConnectError
 
 MAX_TEST_SECONDS = 60.0
-"""The deadline of a whole test. A nearby server needs less than three seconds."""
+"""The time limit for a whole connection test. Testing a nearby server takes less than three seconds."""
 MAX_RESPONSE_SECONDS = 20
-"""Caps the contract's response timeout, because a user is waiting for the result."""
+"""The longest that a connection test waits for a server response, even if the contract allows more.
+
+The limit is short because a user is waiting for the result.
+"""
 FILE_BYTES = 256 * 1024
-"""The size of the test file. It needs several pipelined writes, like a real delivery."""
+"""The size of the connection test's file. It is large enough to need pipelined writes, like a real delivery."""
 
 SaveReport = Callable[[ConnectionReport], None]
 
@@ -89,7 +92,7 @@ class _Test:
         self._change(steps=(*self._report.steps, step))
 
     def finish(self, **found: object) -> ConnectionReport:
-        """Return the report, with its findings or the problem that ended the test."""
+        """Return the connection test's report, with either the findings or the problem that ended the test."""
         self._change(**found)
         return self._report
 
@@ -98,7 +101,7 @@ class _Test:
         self._save(self._report)
 
     def run(self, session: SftpSession) -> None:
-        """Run all steps, or raise _TestAbortedError."""
+        """Run all steps of the connection test. Raise _TestAbortedError if the test cannot continue."""
         self._report = self._report.model_copy(update={"server": session.server, "host_key": session.host_key})
         self.add_step(
             StepName.CONNECT, f"Authenticated as {self._contract.user}. The server software is {session.server}."
@@ -134,9 +137,10 @@ class _Test:
         return session.write(file, io.BytesIO(content), len(content))()
 
     def _check_visibility(self, session: SftpSession) -> bool:
-        """Determine whether the server shows the test file through stat, through a listing, or not at all.
+        """Find out how an uploaded file can be detected on the server, and add the finding to the test report.
 
-        Return False if the partner collected the file as soon as it was closed.
+        The file may be visible to an SFTP stat request, visible only in a folder listing, or hidden. Return False if
+        the file is already gone, which means that the partner collected it immediately.
         """
         found = self._find(session, self._first, self._temporary_folder)
         if found is Found.ABSENT:
@@ -183,7 +187,10 @@ class _Test:
             raise _TestAbortedError(f"{message} The partner has to repair the server.")
 
     def _rename(self, session: SftpSession) -> bool:
-        """Rename the test file to a free name. Return False if renaming fails or the file is collected immediately."""
+        """Rename the connection test's file to an unused name.
+
+        Return False if the rename fails or the partner collects the file immediately.
+        """
         response = session.rename(self._first, self._renamed, replace=False)
         _check_connection(session)
         self._written.append((self._renamed, ""))
@@ -208,7 +215,7 @@ class _Test:
         return False
 
     def _replace(self, session: SftpSession) -> None:
-        """Report whether a rename replaces an existing file. Either behaviour passes."""
+        """Test whether the server overwrites an existing file on rename. The step passes in either case."""
         self._write(session, self._second, b"2")
         response = session.rename(self._second, self._renamed, replace=False)
         _check_connection(session)
@@ -218,7 +225,7 @@ class _Test:
         self.add_step(StepName.REPLACE, text)
 
     def _remove(self, session: SftpSession) -> None:
-        """Remove the test files."""
+        """Remove the files that the connection test created on the partner's server."""
         if session.is_broken or not self._written:
             return
         responses = [session.remove(name, folder) for name, folder in self._written]

@@ -107,7 +107,10 @@ class Partner:
         return session
 
     def keep(self, session: SftpSession) -> None:
-        """Return a session to the pool. The session is closed if it is broken, or after MAX_IDLE_SECONDS."""
+        """Return an SFTP session to the pool, or close the session if it is broken.
+
+        A pooled session is closed after it has been unused for MAX_IDLE_SECONDS.
+        """
         session.flush()
         if session.is_broken:
             session.close()

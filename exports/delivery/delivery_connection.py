@@ -17,16 +17,19 @@ from exports.states import HoldCause
 from exports.stop_signal import StopSignal
 
 BACKOFF_SECONDS: Final = (0.0, 1.0, 2.0, 5.0, 10.0, 20.0, 30.0)
-"""The delay before each retry. The last value repeats."""
+"""The successive delays between retries of a delivery step. The last value applies to all further retries."""
 MAX_DISCONNECTED_SECONDS: Final = 600.0
-"""A delivery is aborted after the partner has been unreachable for this long."""
+"""How long the partner's server may be unreachable before a delivery is aborted."""
 GRACE_SECONDS: Final = 60.0
 """Extra time after the delivery deadline for a final check of the remote files.
 
 The database does not allow publishing during this time.
 """
 SHUTDOWN_SECONDS: Final = 5.0
-"""Time for pending requests on shutdown. The process manager's kill timeout must be longer."""
+"""How long pending SFTP requests may take to finish when the worker shuts down.
+
+The process manager must wait longer than this before it kills the worker.
+"""
 
 T = TypeVar("T")
 
@@ -45,7 +48,7 @@ class RetryableError(Exception):
 
 
 class DeliveryAbortedError(Exception):
-    """The delivery cannot continue."""
+    """Raised when a delivery to a partner cannot continue."""
 
     def __init__(self, reason: NotPublishedReason, text: str = "") -> None:
         self.reason: Final = reason
@@ -54,10 +57,13 @@ class DeliveryAbortedError(Exception):
 
 
 class DeliveryRecorder(Protocol):
-    """Stores a delivery's evidence and holds. Its methods do not raise if the database is unreachable."""
+    """The interface through which a delivery stores evidence and puts a partner's exports on hold.
+
+    The methods do not raise an exception if the database is unreachable.
+    """
 
     def append(self, record: Evidence) -> None:
-        """Append evidence of this attempt."""
+        """Store an evidence record about this attempt's delivery."""
 
     def announce(self, record: AboutToPublish) -> bool:
         """Record that the files are about to be published, and return whether publishing is allowed."""
@@ -66,13 +72,13 @@ class DeliveryRecorder(Protocol):
         """Return whether the attempt still owns the export."""
 
     def hold(self, cause: HoldCause, message: str) -> None:
-        """Hold the partner's other exports."""
+        """Put the partner's other exports on hold."""
 
     def hold_unreachable(self, error: Exception) -> None:
-        """Hold the partner's other exports until the partner poll succeeds."""
+        """Put the partner's other exports on hold until a periodic poll finds that the server works again."""
 
     def end_hold(self) -> None:
-        """End the partner's Refused hold after a successful delivery."""
+        """End the partner's `Refused` hold after a successful delivery."""
 
 
 class DeliveryConnection:
@@ -92,12 +98,15 @@ class DeliveryConnection:
 
     @property
     def session(self) -> SftpSession:
-        """The most recently opened session, which may be broken."""
+        """The most recently opened SFTP session. Its connection may have been lost since."""
         assert self._session is not None, "a delivery begins with an open connection"  # noqa: S101 - a caller's bug
         return self._session
 
     def open(self, stop: StopSignal) -> SftpSession:
-        """Open a session before authorization. Raises ConnectError, or BuildStoppedError if `stop` is set."""
+        """Open the SFTP session that is used before the delivery is authorized.
+
+        Raise ConnectError if connecting fails, or BuildStoppedError if `stop` is set.
+        """
         failpoint("connect.before")
         try:
             self._session = self._partner.open(stop)
@@ -109,7 +118,7 @@ class DeliveryConnection:
         return self._session
 
     def start(self) -> None:
-        """Start the delivery deadline. Call this immediately after authorization."""
+        """Start the countdown to the delivery's deadline. Call this as soon as the delivery is authorized."""
         self._connected_at = time.monotonic()
         self._deadline = self._connected_at + self._contract.deadline_seconds + GRACE_SECONDS
         self.session.set_deadline(self._deadline - self._connected_at)
@@ -124,7 +133,10 @@ class DeliveryConnection:
                 self.back_off(error)
 
     def record(self, error: RetryableError) -> None:
-        """Record a failed step as evidence. If the server refused it, hold the partner's other exports."""
+        """Record a failed delivery step as evidence.
+
+        If the server refused the step, also put the partner's other exports on hold.
+        """
         self._recorder.append(Interrupted(step=error.step, text=error.text))
         if error.is_refusal:
             self._recorder.hold(HoldCause.REFUSED, error.text)
@@ -137,7 +149,10 @@ class DeliveryConnection:
         self.wait(pause, error.text)
 
     def wait(self, seconds: float, text: str) -> None:
-        """Sleep for `seconds`. At the deadline or on shutdown, raise DeliveryAbortedError with `text`."""
+        """Sleep for `seconds`, unless the delivery's deadline passes or the worker shuts down.
+
+        In those cases, raise DeliveryAbortedError with the message `text`.
+        """
         if self._shutdown.wait(max(0.0, min(seconds, self._deadline - time.monotonic()))):
             raise DeliveryAbortedError(NotPublishedReason.SHUTDOWN, text)
         if time.monotonic() >= self._deadline:
@@ -162,12 +177,12 @@ class DeliveryConnection:
             self.session.set_deadline(SHUTDOWN_SECONDS)
 
     def end_hold(self) -> None:
-        """End the partner's Refused hold, if this delivery opened it."""
+        """End the partner's `Refused` hold, if this delivery opened it."""
         if self._is_held:
             self._recorder.end_hold()
 
     def close(self, clean_up: Callable[[SftpSession], None], *, reconnect: bool) -> None:
-        """Run a final clean-up, then return the session to the pool.
+        """Run a final clean-up on the partner's server, then return the SFTP session to the pool.
 
         Args:
             clean_up: Called with the session, if one was ever opened.

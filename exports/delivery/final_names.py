@@ -41,7 +41,10 @@ StatResults = dict[str, StatResult]
 
 
 class FinalNames:
-    """Publishes files by rename or by direct write. The caller records "about to publish" first."""
+    """Publishes files, either by renaming them or by writing them directly under their final names.
+
+    The caller must first store an `AboutToPublish` evidence record.
+    """
 
     def __init__(
         self,
@@ -51,7 +54,7 @@ class FinalNames:
         recorder: DeliveryRecorder,
     ) -> None:
         self.before: StatResults = {}
-        """The state of the final names before the first publish request. Set by the caller."""
+        """The stat result of each final file name before the first try to publish. The caller sets this attribute."""
         self._contract: Final = contract
         self._directly: Final = contract.publishing is Publishing.DIRECT
         self._connection: Final = connection
@@ -123,7 +126,7 @@ class FinalNames:
         return response
 
     def _write_directly(self, file: File, progress: Progress) -> ServerResponse:
-        """Write a file under its final name. The reply is NOT_SENT if the server refused to create the file."""
+        """Write a file under its final name. The reply is `NOT_SENT` if the server refused to create the file."""
         session = self._connection.session
         opened = session.create(file.expected.name, replace=self._was_taken(file.expected.name))
         if isinstance(opened, ServerResponse):
@@ -134,7 +137,7 @@ class FinalNames:
     def _stat(
         self, session: SftpSession, files: Sequence[File], responses: dict[str, ServerResponse]
     ) -> tuple[StatResults, StatResults]:
-        """Stat the temporary names, then the final names.
+        """Check which files exist on the server, first under their temporary names and then under their final names.
 
         In the opposite order, a rename between the two checks would look like a lost file.
         """
@@ -156,7 +159,10 @@ class FinalNames:
         return temporaries, finals
 
     def _stat_finals(self, session: SftpSession, files: Sequence[File]) -> StatResults:
-        """Stat the final names, and hash each file whose size alone cannot prove the delivery."""
+        """Check which files exist on the server under their final names.
+
+        A file is also hashed if its size alone cannot prove that it is the file that was sent.
+        """
         pending_session, wait = self._pending_stat or (None, None)
         self._pending_stat = None
         names = [file.expected.name for file in files]

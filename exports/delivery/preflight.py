@@ -1,4 +1,4 @@
-"""Checks at the partner's server that precede delivery authorization. They send no contact data."""
+"""The checks that run on the partner's server before a delivery is authorized. They send no contact data."""
 
 import time
 from collections.abc import Collection, Sequence
@@ -41,7 +41,7 @@ class EarlierFile:
 def remove_earlier_files(
     session: SftpSession, contract: Contract, files: Sequence[EarlierFile], stop: StopSignal
 ) -> None:
-    """Prevent earlier attempts from publishing by removing their temporary files (I8, I12).
+    """Prevent earlier attempts from publishing by removing their temporary files (invariants I8 and I12).
 
     If a file cannot be removed, wait until the deadline of its attempt has passed.
 

@@ -64,11 +64,17 @@ from exports.states import HoldCause
 from exports.stop_signal import StopSignal
 
 MAX_PREPARE_TRIES: Final = 5
-"""The number of connections that may break before authorization. After that, the attempt is released."""
+"""The maximum number of SFTP connections that an attempt tries while preparing a delivery.
+
+If all of them break, the attempt releases its lease.
+"""
 
 
 class PartnerDelivery:
-    """One attempt's delivery. Call `prepare` before authorization, `advance` after it, and always `close`."""
+    """Delivers the files of one export attempt to the partner's server.
+
+    Call `prepare` before the delivery is authorized, and `advance` afterwards. Always call `close` at the end.
+    """
 
     def __init__(
         self,
@@ -97,7 +103,10 @@ class PartnerDelivery:
         """The evidence that all files were delivered. The caller stores it together with the outcome."""
 
     def prepare(self, stop: StopSignal, earlier: Sequence[EarlierFile] = ()) -> Verdict | None:
-        """Fence earlier attempts, stat the final names and create an empty temporary file. No contact data is sent.
+        """Prepare the partner's server for the delivery, without sending any contact data.
+
+        This prevents earlier attempts from publishing, checks whether the final file names are in use, and creates an
+        empty temporary file.
 
         Returns:
             None if the delivery may proceed, or a verdict if a name is taken or the original was delivered.
@@ -151,7 +160,10 @@ class PartnerDelivery:
         return evaluate(self._case, Evaluator.ATTEMPT)
 
     def run(self, between_tries: Callable[[], None] = lambda: None) -> Verdict:
-        """Call `advance` until it returns a verdict, which it does at the contract's deadline at the latest."""
+        """Call `advance` repeatedly until it returns a verdict on the delivery.
+
+        This takes no longer than the contract's delivery deadline.
+        """
         while (verdict := self.advance()) is None:
             between_tries()
         return verdict
@@ -163,7 +175,7 @@ class PartnerDelivery:
     def close(self) -> None:
         """Remove leftover temporary files and return the session to the pool.
 
-        If the delivery opened a Refused hold and then succeeded, also end that hold.
+        If the delivery opened a `Refused` hold and then succeeded, also end that hold.
         """
         if self.last_evidence is not None:
             self._connection.end_hold()
@@ -192,9 +204,9 @@ class PartnerDelivery:
         return evaluate(self._case, Evaluator.ATTEMPT)
 
     def _identify(self, session: SftpSession, observed: dict[str, StatResult]) -> None:
-        """Hash the remote file that already has the data file's name, if there is one.
+        """Compute the hash of any remote file that already has the data file's name.
 
-        The hash shows whether the original export delivered that file.
+        If this export replaces an earlier export, the hash shows whether the earlier export delivered that file.
         """
         data = self._case.files[0].name
         if data in observed and observed[data].found is Found.PRESENT:
@@ -203,7 +215,7 @@ class PartnerDelivery:
     # After authorization
 
     def _publish(self) -> bool:
-        """Publish the remaining files, and return whether to retry immediately."""
+        """Publish the remaining files, and return whether the caller should try again immediately."""
         files = self._unpublished
         before = self._complete(self._connection.connect())
         if not self._finals.before:
@@ -254,7 +266,10 @@ class PartnerDelivery:
         return dict.fromkeys(names, StatResult(found=Found.ABSENT))
 
     def _announce(self, files: Sequence[File], before: dict[str, StatResult]) -> None:
-        """Record "about to publish", or raise DeliveryAbortedError. Nothing may be published without this record."""
+        """Store the `AboutToPublish` evidence record, or raise DeliveryAbortedError.
+
+        The record must be stored before any file is published.
+        """
         planned = [
             FileToPublish(temporary=file.temporary, final=file.expected.name, before=before[file.expected.name])
             for file in files
@@ -272,7 +287,7 @@ class PartnerDelivery:
         failpoint("delivery.after_announce")
 
     def _list_remaining(self) -> list[Facts]:
-        """Remove delivered files from the unpublished list, and return the `Facts` of each remaining file."""
+        """Drop the delivered files from the list of files to publish, and return the `Facts` of each remaining file."""
         known = [(file, read_facts(self._case, file.expected)) for file in self._unpublished]
         remaining = [
             (file, facts) for file, facts in known if apply_rules(facts).conclusion is not Conclusion.COMPLETED
@@ -281,7 +296,10 @@ class PartnerDelivery:
         return [facts for _, facts in remaining]
 
     def _may_try_again(self, remaining: Sequence[Facts], results: Sequence[PublishedFile]) -> bool:
-        """Return whether publishing the remaining files again is safe. An accepted request is never repeated."""
+        """Return whether it is safe to retry publishing the remaining files.
+
+        A request that the server has accepted is never repeated.
+        """
         if not all(map(is_unpublished, remaining)):
             return False
         response = next(each.response for each in results if each.response.reply is not Reply.ACCEPTED)
@@ -316,7 +334,10 @@ class PartnerDelivery:
         self._record(Interrupted(step=reason, text=text) if is_announced else NotPublished(reason=reason, text=text))
 
     def _record_collected_on_close(self) -> None:
-        """Record that the partner collected the temporary file, and pause the partner until a user intervenes."""
+        """Record that the partner collected a file while it still had its temporary name.
+
+        The partner's exports are paused until a user intervenes.
+        """
         collected_as = self._unpublished[0].temporary
         message = (
             f"The partner collected the file under its temporary name, {collected_as}. "

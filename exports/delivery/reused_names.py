@@ -47,7 +47,7 @@ def make_trash_name(contract: Contract, attempt_id: UUID) -> str:
 def remove_control_file(
     session: SftpSession, contract: Contract, name: str, attempt_id: UUID, recorder: DeliveryRecorder
 ) -> None:
-    """Remove an earlier delivery's control file by moving it to a trash folder (I12).
+    """Remove an earlier delivery's control file by moving it to a trash folder (invariant I12).
 
     SFTP has no conditional removal, so a frozen worker could resume and remove a later export's file. Instead, the
     attempt creates a trash folder, confirms its ownership, and moves the file there. A later export removes the folder

@@ -1,7 +1,7 @@
-"""An authenticated SFTP session under one contract, which returns its results as evidence.
+"""An authenticated SFTP session with a partner's server. Its operations return evidence records.
 
-Server and network errors are returned, not raised. Once `is_broken` is true, every request results in NO_RESPONSE, and
-the caller must open a new session. Only `set_deadline` and `close_if_overdue` may be called from another thread.
+Server and network errors are returned, not raised. Once `is_broken` is true, every request results in `NO_RESPONSE`,
+and the caller must open a new session. Only `set_deadline` and `close_if_overdue` may be called from another thread.
 """
 
 import time
@@ -74,7 +74,7 @@ class SftpSession:
         return self.identify(name, self.stat_many([name], folder)[name], folder)
 
     def stat(self, name: str, folder: str = "") -> StatResult:
-        """Send a stat request for one file, even if the contract specifies another existence check."""
+        """Check one remote file with an SFTP stat request, even if the contract specifies another method."""
         return self._begin_stat(self._path(name, folder))()
 
     def identify(
@@ -113,9 +113,9 @@ class SftpSession:
                 self._requests.begin_close(wait())
 
     def stat_many(self, names: Sequence[str], folder: str = "") -> dict[str, StatResult]:
-        """Check several names by the contract's method, and return the results by name.
+        """Check whether several remote files exist, and return the results by file name.
 
-        A name counts as absent only if its folder exists.
+        The contract specifies the method of checking. A file counts as absent only if its folder exists.
         """
         match self._contract.existence_check:
             case ExistenceCheck.STAT:
@@ -129,7 +129,10 @@ class SftpSession:
                 return self._probe_hidden(dict.fromkeys(names, _NOT_ALLOWED), folder)
 
     def begin_stat_many(self, names: Sequence[str], folder: str = "") -> Callable[[], dict[str, StatResult]]:
-        """Queue `stat_many` after all pending requests, and return a function that waits for the results."""
+        """Start checking whether several remote files exist, and return a function that waits for the results.
+
+        The server processes the checks after all pending requests.
+        """
         if self._contract.existence_check is not ExistenceCheck.STAT:
             return lambda: self.stat_many(names, folder)
         self._channel.barrier()
@@ -142,7 +145,10 @@ class SftpSession:
         return collect
 
     def list_names(self, folder: str = "") -> dict[str, StatResult] | None:
-        """Return the stat results of a folder's ASCII names, or None if the folder cannot be listed."""
+        """List a remote folder, and return the stat result of each file by name, or None if the listing fails.
+
+        Names that contain non-ASCII characters are omitted.
+        """
         listed = self._list(folder)
         return None if isinstance(listed, StatResult) else listed
 
@@ -155,7 +161,10 @@ class SftpSession:
         return None
 
     def create(self, name: str, folder: str = "", *, replace: bool = False) -> OpenFile | ServerResponse:
-        """Create and open an empty file, or return the failure. An existing name fails unless `replace` is true."""
+        """Create and open an empty remote file. Return the open file, or the server's response on failure.
+
+        If the file already exists, the request fails unless `replace` is true.
+        """
         created = self._begin_create(name, folder, OPEN_WRITE_REPLACE if replace else OPEN_WRITE_NEW)()
         if replace or isinstance(created, OpenFile) or created.reply is not Reply.REFUSED:
             return created
@@ -164,15 +173,18 @@ class SftpSession:
         return self.create_unused(name, folder) if is_free else created
 
     def create_unused(self, name: str, folder: str) -> OpenFile | ServerResponse:
-        """Create an empty file under a name that no other file has, such as a temporary name, and keep it open."""
+        """Create an empty remote file and keep it open.
+
+        The caller must choose a name that no other file has, such as a new temporary name.
+        """
         return self._begin_create(name, folder, OPEN_WRITE_UNUSED)()
 
     def stat_and_create(
         self, finals: Sequence[str], temporary: str
     ) -> tuple[dict[str, StatResult], OpenFile | ServerResponse]:
-        """Check whether the final names exist, and create an empty temporary file.
+        """Check whether the remote files named in `finals` exist, and create the empty remote file `temporary`.
 
-        If the contract's existence check is stat, both steps share one round trip.
+        If the contract specifies SFTP stat requests for checking files, both steps share one network round trip.
         """
         if self._contract.existence_check is not ExistenceCheck.STAT:
             return self.stat_many(finals), self.create_unused(temporary, self._contract.temporary_folder)
@@ -190,7 +202,7 @@ class SftpSession:
         """Write all `size` bytes of `source`, fsync if the server supports it, and close the file.
 
         Returns:
-            A function that waits for all responses, and returns the first failure or else ACCEPTED.
+            A function that waits for all responses, and returns the first failure or else `ACCEPTED`.
 
         Raises:
             OSError: The local source is unreadable or has a different size.
@@ -211,7 +223,7 @@ class SftpSession:
         _to_response(self._requests.begin_close(file.handle))
 
     def put(self, name: str, folder: str, source: BinaryIO, size: int, *, replace: bool = False) -> ServerResponse:
-        """Create, write and close a small file. Return the first failure, or else ACCEPTED."""
+        """Create, write and close a small file. Return the first failure, or else `ACCEPTED`."""
         file = self.create(name, folder, replace=replace)
         return file if isinstance(file, ServerResponse) else self.write(file, source, size)()
 
@@ -237,17 +249,23 @@ class SftpSession:
         return _to_response(lambda: self._requests.mkdir(self._path(trash, folder)))
 
     def move_to_trash(self, name: str, trash: str, folder: str) -> ServerResponse:
-        """Move the file `name` from the delivery folder into a trash folder. This fails if the trash was removed."""
+        """Move the remote file `name` from the delivery folder into a trash folder.
+
+        The move fails if the trash folder has been removed.
+        """
         return _to_response(self._requests.begin_rename(self._path(name, ""), self._path(f"{trash}/{trash}", folder)))
 
     def remove_trash(self, trash: str, folder: str) -> ServerResponse:
-        """Remove a trash folder and its file. A folder that is already missing counts as removed."""
+        """Remove a remote trash folder and the discarded file inside it. A missing folder counts as removed."""
         self.remove(f"{trash}/{trash}", folder)
         response = _to_response(lambda: self._requests.rmdir(self._path(trash, folder)))
         return _ACCEPTED if response.code == NO_SUCH_FILE else response
 
     def set_deadline(self, seconds: float) -> None:
-        """Close the connection in `seconds`, even during a request. This replaces the previous deadline."""
+        """Schedule the connection to be closed after `seconds`, even if a request is then in progress.
+
+        This replaces the previous deadline.
+        """
         self._deadline = time.monotonic() + seconds
 
     def close_if_overdue(self) -> None:
@@ -257,7 +275,10 @@ class SftpSession:
             self._connection.close("the deadline passed")
 
     def flush(self) -> None:
-        """Send buffered requests whose responses are not awaited, such as the close after a read."""
+        """Send the buffered SFTP requests without waiting for their responses.
+
+        An example is the request that closes a file after a download.
+        """
         with suppress(ConnectionLostError):  # Reported by `is_broken`.
             self._channel.flush()
 
@@ -285,7 +306,7 @@ class SftpSession:
         return create
 
     def _probe_hidden(self, observed: dict[str, StatResult], folder: str) -> dict[str, StatResult]:
-        """Check whether files with a HIDDEN stat result exist by trying to open them.
+        """Try to open each file whose stat result is `HIDDEN`, to find out whether the file exists.
 
         Nothing is opened unless the contract allows reading.
         """
@@ -304,7 +325,10 @@ class SftpSession:
         return StatResult(found=Found.PRESENT)
 
     def _check_folder(self, observed: dict[str, StatResult], folder: str) -> dict[str, StatResult]:
-        """Change ABSENT results to NO_RESPONSE if the folder itself is missing, as on an unmounted disk."""
+        """Return the stat results, changing `ABSENT` to `NO_RESPONSE` if the whole remote folder is missing.
+
+        A missing folder, as on an unmounted disk, does not prove that the files are gone.
+        """
         found = {each.found for each in observed.values()}
         if Found.ABSENT not in found or Found.PRESENT in found:
             return observed
@@ -315,7 +339,10 @@ class SftpSession:
         return {name: missing if each.found is Found.ABSENT else each for name, each in observed.items()}
 
     def _list(self, folder: str) -> dict[str, StatResult] | StatResult:
-        """Return a folder's stat results by name, or a single result that describes the failure."""
+        """List a remote folder, and return the stat result of each file by name.
+
+        If the listing fails, return a single stat result that describes the failure.
+        """
         try:
             found = self._requests.list_names(folder or self._contract.folder)
         except StatusError as status:
@@ -341,7 +368,10 @@ class SftpSession:
         return StatResult(found=Found.PRESENT, size=observed.size, sha256=digest)
 
     def _query_hash(self, path: str) -> str | None:
-        """Return a server-side hash, or None. After one failure, the session stops requesting hashes."""
+        """Return a file's hash as computed by the server, or None if the server provides no hash.
+
+        After one failure, the session stops requesting hashes.
+        """
         if self._has_hashes:
             with suppress(StatusError):
                 if digest := self._requests.sha256(path):
@@ -355,7 +385,10 @@ _open_sessions: Final[set[SftpSession]] = set()
 
 @cache
 def _watch_deadlines() -> PeriodicThread:
-    """Start the thread that closes overdue sessions. A timer for each deadline would cost as much as a request."""
+    """Start the thread that closes SFTP sessions whose deadline has passed.
+
+    All sessions share the thread, because starting a timer for each deadline would take as long as an SFTP request.
+    """
     return PeriodicThread("partner-deadlines", _close_overdue, DEADLINE_POLL_SECONDS).start()
 
 

@@ -25,12 +25,15 @@ from exports.sftp.upload import Progress
 
 _UUID: Final = "-".join(f"[0-9a-f]{{{digits}}}" for digits in (8, 4, 4, 4, 12))
 MAX_VISIBILITY_DELAY_SECONDS: Final = 5.0
-"""Some servers show a new file late. A file that is still absent after this time is considered missing."""
+"""How long to wait for an uploaded file to appear before treating it as missing.
+
+Some servers show a new file only after a delay.
+"""
 STAT_INTERVAL_SECONDS: Final = 0.5
 
 
 class CollectedOnCloseError(Exception):
-    """The partner collects every file as soon as it is closed, even under a temporary name."""
+    """Raised if the partner collects files as soon as they are closed, even under a temporary name."""
 
 
 @dataclass
@@ -71,13 +74,16 @@ class TemporaryFiles:
 
     @property
     def has_leftovers(self) -> bool:
-        """Whether removable temporary files may remain on the server."""
+        """Whether the server may still hold temporary files that this delivery is allowed to remove."""
         return bool(self._leftovers) and self._contract.may_remove
 
     def create_first(
         self, session: SftpSession, files: Sequence[File]
     ) -> tuple[dict[str, StatResult], ServerResponse | None]:
-        """Create the empty temporary data file. Return the stat results of all final names, and any failure."""
+        """Create an empty temporary file on the server for the data file.
+
+        Return the stat results of all final file names, and the server's response if the file could not be created.
+        """
         file = files[0]
         file.temporary = self._allocate_name(file)
         observed, created = session.stat_and_create([each.expected.name for each in files], file.temporary)
@@ -114,7 +120,10 @@ class TemporaryFiles:
         progress: Progress,
         opened: dict[str, Callable[[], bytes]],
     ) -> dict[str, StatResult]:
-        """Upload the unwritten files and stat all names. Handles opened for read-back are added to `opened`."""
+        """Upload the remaining files, and return the stat results of their temporary and final names.
+
+        If files are opened so that their content can be verified, the pending handles are added to `opened`.
+        """
         with ExitStack() as writing:  # Started uploads are finished even if a later file is refused.
             for file in files:
                 if not file.is_written:
@@ -130,12 +139,15 @@ class TemporaryFiles:
         return {name: each for wait in waits for name, each in wait().items()}
 
     def stat(self, session: SftpSession, files: Sequence[File]) -> dict[str, StatResult]:
-        """Stat the temporary names of `files`. Files that are written directly are skipped."""
+        """Check whether the temporary files exist on the server.
+
+        Files that are written directly under their final names are skipped.
+        """
         names = [file.temporary for file in files if file.temporary]
         return session.stat_many(names, self._folder) if names else {}
 
     def unregister(self, file: File) -> None:
-        """Exclude a renamed file from the clean-up."""
+        """Remove a file from the list of temporary files to delete, because it now has its final name."""
         self._leftovers.discard(file.temporary)
 
     def remove(self, session: SftpSession) -> None:

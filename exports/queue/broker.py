@@ -1,6 +1,6 @@
 """Publishes, acknowledges and requeues wake-ups: messages that prompt a worker to read an export's row.
 
-The broker holds no state that matters. It may lose, duplicate, delay or reorder messages without harm (I5).
+The broker holds no state that matters. It may lose, duplicate, delay or reorder messages without harm (invariant I5).
 """
 
 import logging
@@ -23,7 +23,10 @@ logger = logging.getLogger(__name__)
 
 EXPORTS_QUEUE = "exports"
 RUN_EXPORT = "exports.run_export"
-"""The task is sent by name, so that the dispatcher does not import the worker's code."""
+"""The name of the Celery task that runs an export.
+
+The dispatcher sends the task by name, so that it does not have to import the worker's code.
+"""
 REDELIVERY_PAUSE_SECONDS = (1.0, 5.0)
 """The range of the random delay before a message is requeued. It prevents a busy loop during a database outage."""
 
@@ -78,7 +81,10 @@ def publish(wake_ups: Sequence[WakeUp], producer: Any) -> None:
 
 
 def close_connections() -> None:
-    """Close all publishing connections. After an error, a connection may hold a partial request or response."""
+    """Close all connections that publish to the broker.
+
+    Call this after an error, because a connection may still hold a partial request or response.
+    """
     pools: tuple[Any, ...] = (current_app.producer_pool, current_app.pool)
     for pool in pools:
         pool.force_close_all(close_pool=False)

@@ -1,4 +1,4 @@
-"""Detects that the broker may have lost messages, and wakes the queued exports again (I5).
+"""Detects that the broker may have lost messages, and wakes the queued exports again (invariant I5).
 
 A key in Redis holds the run ID of the server process. After a flush the key is missing. After a restart or a failover,
 either of which can lose recent writes, the run ID differs. Redundant wake-ups are harmless.

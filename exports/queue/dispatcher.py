@@ -1,4 +1,4 @@
-"""The outbox dispatcher: publishes a batch of wake-ups to the broker, and then marks it as published (I5).
+"""The outbox dispatcher: publishes a batch of wake-ups to the broker, and then marks it as published (invariant I5).
 
 A failed publish marks nothing, so the rows are published again; duplicates are harmless. Rows are selected by
 `published_at` alone, so a late commit is never skipped. Concurrent dispatchers skip each other's locked rows.
@@ -27,21 +27,27 @@ from exports.queue.heartbeats import get_process_name, record_heartbeats
 logger = logging.getLogger(__name__)
 
 BACKOFF_SECONDS = (0.2, 10.0)
-"""The minimum and maximum delay between retries."""
+"""The minimum and maximum delay before the dispatcher retries after a database or broker error."""
 MAX_CONSUMED_PER_SECOND = 2_500
-"""An upper estimate of the workers' throughput, used to compute how long a throttled dispatcher can sleep."""
+"""An upper estimate of how many messages the workers consume per second.
+
+The dispatcher uses it to compute how long to sleep when the broker's queue is full.
+"""
 TRANSIENT_ERRORS = (DatabaseError, InterfaceError, KombuError, OperationalError, RedisError, OSError)
 """Errors caused by a database or broker outage. Any other exception is a bug, and terminates the process."""
 
 
 @dataclass(frozen=True, slots=True)
 class DispatchResult:
-    """The result of one batch. `is_throttled` means that the broker's queue was too long to publish anything."""
+    """The result of publishing one batch of outbox messages.
+
+    `is_throttled` is true if nothing was published because the broker's queue was too long.
+    """
 
     published: int
     is_throttled: bool = False
     last_tenant: UUID = NO_TENANT
-    """The last tenant served. The next batch starts with the following tenant."""
+    """The last tenant whose messages were published. The next batch starts with the following tenant."""
 
 
 def run_once(limit: int, after_tenant: UUID = NO_TENANT) -> DispatchResult:

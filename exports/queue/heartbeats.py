@@ -22,14 +22,14 @@ from exports.models import ProcessHeartbeat
 from exports.models.base import ClockTimestamp
 
 MAX_PROCESS_AGE_SECONDS = 20.0
-"""A process counts as down after three missed heartbeats."""
+"""The maximum age of a process's heartbeat. A process counts as down after three missed heartbeats."""
 MAX_QUEUE_AGE_SECONDS = 45.0
 """The maximum age of a queue's heartbeat.
 
 This is longer than the limit for processes, because Celery beat's tasks wait behind other messages.
 """
 RETENTION = timedelta(hours=1)
-"""How long the row of a stopped process is kept for incident analysis."""
+"""How long the heartbeat row of a stopped process is kept for incident analysis."""
 
 BEAT = "beat"
 QUEUES = ("exports", "maintenance", "bulk", "imports")
@@ -38,7 +38,7 @@ MAX_AGE_SECONDS = {
     "dispatcher": MAX_PROCESS_AGE_SECONDS,
     **dict.fromkeys((BEAT, *QUEUES), MAX_QUEUE_AGE_SECONDS),
 }
-"""The components that readiness depends on, with the maximum age of each one's heartbeat."""
+"""Maps each component that the readiness check monitors to the maximum age of its heartbeat."""
 
 
 @cache
@@ -74,12 +74,12 @@ class WorkerActivity:
         signals.task_postrun.connect(self._on_task_finished)
 
     def mark_seen(self, component: str) -> None:
-        """Include a component in the next heartbeat."""
+        """Mark a component, such as a queue, as active, so that the worker's next heartbeat includes it."""
         with self._lock:
             self._seen.add(component)
 
     def collect(self) -> set[str]:
-        """Return the components that were active since the last call.
+        """Return the monitored components, such as queues, that have been active since the last call.
 
         If every thread is busy, no new task can start, so the queues of the running tasks count as active.
         """
@@ -105,7 +105,7 @@ worker_activity = WorkerActivity()
 
 
 def receive_ping() -> None:
-    """Record that beat is running. Only beat sends the task that calls this function."""
+    """Record that Celery beat is running. Only Celery beat sends the task that calls this function."""
     worker_activity.mark_seen(BEAT)
 
 
@@ -129,7 +129,10 @@ def delete_old_heartbeats() -> int:
 
 @dataclass(frozen=True, slots=True)
 class ComponentStatus:
-    """A monitored process type or queue. `age_seconds` is the age of its last heartbeat, or None if unknown."""
+    """The health of a monitored process type or queue.
+
+    `age_seconds` is the age of the last heartbeat, or None if no heartbeat is recorded.
+    """
 
     name: str
     age_seconds: float | None

@@ -1,4 +1,6 @@
-"""Holds, which are recorded reasons why queued exports wait, and the wake-ups that follow when a hold ends (I5).
+"""Holds, which are recorded reasons why queued exports wait, and the wake-ups that follow when a hold ends.
+
+See invariant I5.
 
 Users pause a destination or tenant, or freeze all exports. The system holds a destination that is unreachable, refuses
 files or is at its concurrency limit, and an export that fails a safety check. A worker acknowledges the wake-up of a
@@ -28,10 +30,12 @@ from exports.states import HoldCause, Status
 logger = logging.getLogger(__name__)
 
 HOLD_SECONDS: Final = {HoldCause.UNREACHABLE: 15.0, HoldCause.REFUSED: 40.0}
-"""How long a hold lasts unless it is extended. Holds with other causes do not expire.
+"""Maps the cause of a hold to how long the hold lasts unless it is extended.
 
-The partner poll extends an Unreachable hold. A Refused hold is extended while a worker retries the refused delivery, so
-it expires within a minute after that worker has stopped.
+A hold whose cause is not listed does not expire.
+
+The partner poll extends an `Unreachable` hold. A `Refused` hold is extended while a worker retries the refused
+delivery, so it expires within a minute after that worker has stopped.
 """
 REFUSED_EXTENSION: Final = timedelta(seconds=15)
 IN_FLIGHT_WINDOW: Final = timedelta(seconds=30)
@@ -40,7 +44,10 @@ IN_FLIGHT_WINDOW: Final = timedelta(seconds=30)
 During this time, the export counts toward its destination's concurrency limit.
 """
 MAX_BATCH_SIZE: Final = 500
-"""The maximum number of exports woken per run at a destination that is disabled or has no valid contract."""
+"""The maximum number of exports that one run wakes at a destination without a concurrency limit.
+
+A destination has no limit if it is disabled or has no valid contract.
+"""
 MAINTENANCE: Final = "the maintenance worker"
 _IS_FULL: Final = """
     SELECT EXISTS (
@@ -54,7 +61,7 @@ def _is_held(*columns: Any, ignore: Iterable[HoldCause]) -> Func:
 
 
 IS_EXPORT_HELD: Final = _is_held("id", "version", "destination_id", "tenant_id", ignore=[HoldCause.FULL])
-"""A filter for exports that an open hold prevents from being claimed."""
+"""A query filter that matches exports that cannot start because they are on hold."""
 
 
 def is_destination_held(ignore: Iterable[HoldCause]) -> Func:
@@ -65,7 +72,10 @@ def is_destination_held(ignore: Iterable[HoldCause]) -> Func:
 def hold_destination(
     destination_id: UUID, cause: HoldCause, reason: str, created_by: str, *, has_new_host_key: bool = False
 ) -> None:
-    """Open a hold on a destination, or extend and update its open hold with the same cause."""
+    """Put a destination's exports on hold.
+
+    If the destination already has an open hold with the same cause, that hold is extended and updated instead.
+    """
     Hold.objects.open_hold(
         destination_id=destination_id,
         cause=cause,
@@ -77,7 +87,10 @@ def hold_destination(
 
 
 def record_connection_error(destination_id: UUID, contract: Contract, error: Exception) -> None:
-    """Update a destination's open Unreachable hold, because the cause can change during an outage."""
+    """Store the latest connection error as the reason for a destination's open `Unreachable` hold.
+
+    The stored reason needs updating because the error can change during an outage.
+    """
     holds = Hold.objects.filter(destination_id=destination_id, cause=HoldCause.UNREACHABLE, ended_at=None)
     holds.update(
         reason=contract.add_contact(str(error)),
@@ -86,7 +99,7 @@ def record_connection_error(destination_id: UUID, contract: Contract, error: Exc
 
 
 def hold_full(destination_id: UUID, created_by: str) -> None:
-    """Open a Full hold on a destination that has reached its concurrency limit.
+    """Open a `Full` hold on a destination that has reached its concurrency limit.
 
     While the hold is open, each attempt wakes the next export when it ends.
     """
@@ -126,27 +139,30 @@ def hold_uncollected(job: ExportJob, name: str, created_by: str) -> None:
 
 
 def end_refused_hold(destination_id: UUID, ended_by: str) -> None:
-    """End a destination's Refused hold after the refused delivery has succeeded."""
+    """End a destination's `Refused` hold once a retry of the refused delivery has succeeded."""
     held = Hold.objects.filter(destination_id=destination_id, cause=HoldCause.REFUSED, ended_at=None)
     held.update(ended_at=ClockTimestamp(), ended_by=ended_by, ended_reason="The partner accepts files again.")
 
 
 def wake_next(destination_id: UUID) -> None:
-    """Wake the longest-waiting export of a destination with a Full hold. Called when an attempt ends."""
+    """Wake the export that has waited longest because of a destination's concurrency limit.
+
+    This function is called when an attempt ends.
+    """
     if sql.execute(_IS_FULL, {"destination_id": destination_id})[0][0]:
         _wake(destination_id, 1, "infinity", None)
 
 
 @dataclass(frozen=True, slots=True)
 class WakeResult:
-    """The numbers of exports woken and holds released in one run."""
+    """The result of one run of the job that ends holds: how many exports it woke and how many holds it released."""
 
     woken: int = 0
     released: int = 0
 
 
 def run() -> WakeResult:
-    """Call `run_once()`, and log the result if anything changed."""
+    """End expired holds and wake the exports that were waiting. Log the result if anything changed."""
     result = run_once()
     if result != WakeResult():
         logger.info("woken_after_hold", extra=asdict(result))
@@ -156,8 +172,8 @@ def run() -> WakeResult:
 def run_once() -> WakeResult:
     """End expired holds, and wake the exports that are no longer held.
 
-    Each destination gets at most as many wake-ups as it has free slots, and a Full hold if more exports are waiting. A
-    hold is marked as released only after its exports are woken, so that a crash repeats the work.
+    Each destination gets at most as many wake-ups as it has free slots, and a `Full` hold if more exports are waiting.
+    A hold is marked as released only after its exports are woken, so that a crash repeats the work.
     """
     _extend_refused()
     holds = Hold.objects.all()
@@ -181,7 +197,7 @@ def run_once() -> WakeResult:
 def wake_all() -> int:
     """Wake queued exports at every destination that is not held, and return how many.
 
-    Exports beyond a destination's concurrency limit get a Full hold instead, which wakes them one by one.
+    Exports beyond a destination's concurrency limit get a `Full` hold instead, which wakes them one by one.
     """
     destinations = _find_wakeable().annotate(now=ClockTimestamp())
     return sum(_wake_destination(destination, destination.now) for destination in destinations)
@@ -209,9 +225,9 @@ def _wake_requested() -> int:
 
 
 def _wake_destination(destination: Destination, before: datetime) -> int:
-    """Wake as many exports as a destination has free slots, and return how many were woken.
+    """Wake a destination's queued exports, up to its concurrency limit, and return how many were woken.
 
-    Only exports whose last wake-up is older than `before` are considered. If some must keep waiting, a Full hold is
+    Only exports whose last wake-up is older than `before` are considered. If some must keep waiting, a `Full` hold is
     opened.
     """
     woken = _wake(destination.id, _count_free_slots(destination, before), before, None)
@@ -221,7 +237,7 @@ def _wake_destination(destination: Destination, before: datetime) -> int:
 
 
 def _extend_refused() -> None:
-    """Extend each Refused hold whose delivery is still being retried by a live worker.
+    """Extend each `Refused` hold for as long as a live worker is retrying the delivery that the server refused.
 
     Otherwise the hold could expire during one long upload.
     """
@@ -237,7 +253,7 @@ def _extend_refused() -> None:
 def _find_wakeable(*conditions: Q) -> QuerySet[Destination]:
     """Return the destinations that have an export ready to be woken.
 
-    The export must be queued, match `conditions`, and not be held. Full holds are ignored.
+    The export must be queued, match `conditions`, and not be held. `Full` holds are ignored.
     """
     queued = ExportJob.objects.filter(*conditions, status=Status.QUEUED, destination_id=OuterRef("id"))
     # Excluding held destinations first avoids scanning their backlog.
@@ -246,7 +262,7 @@ def _find_wakeable(*conditions: Q) -> QuerySet[Destination]:
 
 
 def _find_waiting(hold: Hold, before: datetime | None) -> QuerySet[Destination]:
-    """Return the destinations at which exports covered by `hold` are ready to be woken.
+    """Return the destinations that have exports waiting to be woken, within the scope of `hold`.
 
     If `before` is given, only exports whose last wake-up is older than that time count.
     """
@@ -275,7 +291,10 @@ def _count_free_slots(destination: Destination, since: datetime) -> int:
 
 
 def _wake(destination_id: UUID, batch: int, woken_before: datetime | str, job_id: UUID | None) -> int:
-    """Write wake-ups for up to `batch` exports of a destination, least recently woken first."""
+    """Add wake-up messages to the outbox for up to `batch` exports of a destination.
+
+    The exports that were woken longest ago come first.
+    """
     if batch == 0:
         return 0
     failpoint("wake.before")
@@ -290,7 +309,7 @@ def _wake(destination_id: UUID, batch: int, woken_before: datetime | str, job_id
 
 
 def _release(hold: Hold) -> int:
-    """Mark a hold as released if it has ended or has no waiting exports.
+    """Set `released_at` on a hold if the hold has ended or no exports are waiting for it.
 
     Return the number of updated rows, which is 0 or 1.
     """

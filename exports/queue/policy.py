@@ -30,7 +30,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Allow:
-    """The export may start under this version of the destination's contract."""
+    """A policy decision that lets the export start under the given version of the destination's contract."""
 
     contract_id: UUID
     contract: Contract
@@ -38,14 +38,14 @@ class Allow:
 
 @dataclass(frozen=True, slots=True)
 class Reject:
-    """The export is rejected permanently. The reasons are stored with it."""
+    """A policy decision that rejects the export permanently. The reasons are stored with the export."""
 
     reasons: tuple[str, ...]
 
 
 @dataclass(frozen=True, slots=True)
 class PolicyHold:
-    """The export stays queued, and is evaluated again at its next wake-up."""
+    """A policy decision that keeps the export queued. The policy is evaluated again at the next wake-up."""
 
     reason: str
     until: datetime | None = None
@@ -71,7 +71,7 @@ class Policy(Protocol):
     """The interface of the class named by EXPORT_POLICY."""
 
     def evaluate(self, job: ExportJob) -> Decision:
-        """Return the decision for a queued export. Database errors must propagate."""
+        """Decide whether a queued export may start. Implementations must let database errors propagate."""
 
 
 class BuiltInPolicy:
@@ -108,7 +108,11 @@ def find_rejection_reasons(*, is_active: bool | None, is_enabled: bool | None) -
 
 
 def evaluate_contract(contract_id: UUID | None) -> Allow | PolicyHold:
-    """Return Allow, or PolicyHold if the contract is missing or invalid, or its PGP keys have expired."""
+    """Return the policy decision for a partner's contract.
+
+    The decision is `PolicyHold` if the contract is missing, is invalid or has expired PGP keys. Otherwise it is
+    `Allow`.
+    """
     if contract_id is None:
         return PolicyHold(NO_CONTRACT)
     contract = find_contract(contract_id)

@@ -1,4 +1,4 @@
-"""Checks whether the current contract allows an export to be replaced (I8, I12)."""
+"""Checks whether the current contract allows an export to be replaced (invariants I8 and I12)."""
 
 from typing import Final
 
@@ -16,7 +16,7 @@ UNREADABLE: Final = "The contract under which this file was first sent is no lon
 
 
 def find_replacement_conflict(job: ExportJob, contract: Contract) -> str:
-    """Return why the export's delivery key cannot be replaced under `contract`, or an empty string if it can.
+    """Return the reason why the export cannot be replaced under `contract`, or an empty string if it can.
 
     Partners detect duplicates by name, so the replacement must put the same kind of file in the same folder.
     """

@@ -1,4 +1,4 @@
-"""The safety net for lost wake-ups: writes a new wake-up for each export that has been queued too long (I5).
+"""The safety net for lost wake-ups: writes a new wake-up for each export that has been queued too long (invariant I5).
 
 Wherever a message was lost, the export's `woken_at` becomes stale. Each batch is one conditional statement that skips
 locked rows, which the next sweep picks up. A redundant wake-up is harmless, because only one claim can succeed.
@@ -22,12 +22,12 @@ from exports.queue.policy import PolicyHold, get_policy
 logger = logging.getLogger(__name__)
 
 MIN_SWEEPS_TO_WARN = 3
-"""The number of sweeps of one export that triggers a warning about lost messages.
+"""How many times the sweeper must wake the same export before it warns that messages are being lost.
 
 There is no warning if an outbox backlog or a policy hold explains the delay.
 """
 MAX_POLICY_CHECKS = 100
-"""The maximum number of policy evaluations per batch.
+"""The maximum number of exports for which the sweeper evaluates the policy in one batch.
 
 Exports with the fewest sweeps are evaluated first, so that newly lost messages are reported.
 """
@@ -35,7 +35,10 @@ Exports with the fewest sweeps are evaluated first, so that newly lost messages 
 
 @dataclass(frozen=True, slots=True)
 class SweepResult:
-    """The counters of one sweep. `finished` is False after a timeout or a database error."""
+    """The counters of one run of the sweeper, which wakes exports that have been queued for too long.
+
+    `finished` is False after a timeout or a database error.
+    """
 
     woken: int = 0
     batches: int = 0
@@ -44,7 +47,10 @@ class SweepResult:
 
 
 def run() -> SweepResult:
-    """Sweep for at most one interval, and log the result."""
+    """Wake the exports that have been queued for too long, and log the result.
+
+    A run lasts at most one sweep interval.
+    """
     swept = run_once(get_settings().sweep_batch, time_budget_seconds=get_settings().sweep_every_seconds)
     if swept.woken or not swept.finished:
         logger.info("swept", extra=asdict(swept))
@@ -95,7 +101,7 @@ def _report_lost_wake_ups(woken: Sequence[UUID]) -> int:
 
 
 def _find_repeatedly_swept(woken: Sequence[UUID]) -> QuerySet[ExportJob]:
-    """Return the exports that were swept so often that their messages may be getting lost.
+    """Return the exports that the sweeper has woken many times, which suggests that their messages are being lost.
 
     An export is excluded if it has no approved contract, or if an earlier wake-up is still in the outbox.
     """

@@ -15,7 +15,7 @@ from exports.printable import make_printable
 from exports.sftp.keys import InvalidCredentialError, load_private_key
 
 Step = Callable[[], Sequence[str]]
-"""Tries one authentication method, and returns the methods that the server still requires."""
+"""A function that tries one SSH authentication method and returns the methods that the server still requires."""
 
 
 class AuthenticationError(ExportError):

@@ -14,17 +14,17 @@ from exports.printable import make_printable
 from exports.sftp.packets import OK, MalformedPacketError, PacketReader, PacketType, uint32
 
 MAX_RESPONSE_BYTES: Final = 512 * 1024
-"""The largest legitimate responses are directory listings of up to 256 KiB."""
+"""The maximum size of an SFTP response. The largest legitimate responses are folder listings of 256 KiB."""
 
 PROTOCOL_VERSION: Final = 3
 
 _HEADER_BYTES: Final = 5
-"""The packet type and the request ID."""
+"""The size of an SFTP packet's header, which consists of the packet type and the request ID."""
 _RECEIVE_BYTES: Final = 64 * 1024
 _BUFFER_BYTES: Final = 16 * 1024
-"""Requests are buffered up to this size, so that small requests share one SSH packet."""
+"""The size of the buffer for outgoing SFTP requests. Buffering lets small requests share one SSH packet."""
 _SEND_BYTES: Final = 32_600
-"""The payload of one SSH packet.
+"""The number of bytes that are sent in one SSH packet.
 
 Servers accept 32 KiB, but buffers just under that size are copied ten times slower (AMD EPYC, glibc 2.36).
 """
@@ -141,7 +141,10 @@ class SftpChannel:
         return len(self._received) > 0 or self._channel.recv_ready()
 
     def fail(self, reason: str) -> ConnectionLostError:
-        """Mark the channel as unusable and return the error to raise. The first reason is kept. Thread-safe."""
+        """Mark the SFTP channel as unusable, and return the error to raise.
+
+        If the channel has already failed, the original reason is kept. This method is thread-safe.
+        """
         if self.error is None:
             self.error = ConnectionLostError(reason)
         return self.error
@@ -194,7 +197,10 @@ class SftpChannel:
             self.flush()
 
     def _run_io(self, operation: Callable[[], T]) -> T:
-        """Run a send or receive. Any error fails the channel, so that nothing can follow a partial request."""
+        """Send or receive data, and mark the channel as unusable after any error.
+
+        This ensures that no further request follows a partially sent request.
+        """
         if self.error is not None:
             raise self.error
         try:

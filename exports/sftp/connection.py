@@ -21,7 +21,10 @@ from exports.sftp.keys import InvalidCredentialError
 from exports.sftp.requests import OPENSSH_ONLY
 
 CIPHERS: Final = ("aes128-gcm@openssh.com", "aes256-gcm@openssh.com", "aes128-ctr", "aes192-ctr", "aes256-ctr")
-"""AES-GCM comes first, because paramiko's default order costs a third of the throughput."""
+"""The SSH ciphers in order of preference.
+
+AES-GCM comes first, because paramiko's default order reduces throughput by a third.
+"""
 
 _RSA_SIGNATURES: Final = ("rsa-sha2-512", "rsa-sha2-256")
 _SHA_1_SIGNATURES: Final = frozenset({"ssh-rsa", "ssh-dss"})
@@ -121,7 +124,7 @@ class SftpConnection:
 
     @contextmanager
     def _connecting(self) -> Iterator[None]:
-        """Apply the timeout to the block, and convert every failure to ConnectError."""
+        """Apply the connection timeout to a `with` block, and convert every failure in it to ConnectError."""
         try:
             with self._tcp:
                 yield

@@ -15,7 +15,7 @@ from exports.credentials import Secret
 from exports.errors import ExportError
 
 RSA_BITS: Final = 3072
-"""The default of ssh-keygen."""
+"""The size of generated RSA keys, which matches the default of ssh-keygen."""
 _PUBLIC_KEY: Final = re.compile(r"(ssh-|ecdsa-sha2-)\S+ AAAA|-+ ?BEGIN [A-Z0-9 ]*PUBLIC KEY")
 _KEY_CLASSES: Final = (
     (rsa.RSAPrivateKey, paramiko.RSAKey, PrivateFormat.TraditionalOpenSSL),

@@ -40,14 +40,14 @@ UNSUPPORTED: Final = 8
 
 OPEN_READ: Final = 0x01
 OPEN_WRITE_NEW: Final = 0x02 | 0x08 | 0x20
-"""WRITE, CREAT and EXCL: fail if the name exists."""
+"""The SFTP open flags for creating a file that must not exist yet: `WRITE`, `CREAT` and `EXCL`."""
 OPEN_WRITE_UNUSED: Final = OPEN_WRITE_NEW | 0x10
-"""The flags of OPEN_WRITE_NEW plus TRUNC, which servers based on Node.js ssh2 require.
+"""The SFTP open flags of OPEN_WRITE_NEW plus `TRUNC`. Servers based on Node.js ssh2 require `TRUNC`.
 
 Use these flags only for unused names: a server that ignores EXCL would truncate an existing file.
 """
 OPEN_WRITE_REPLACE: Final = 0x02 | 0x08 | 0x10
-"""WRITE, CREAT and TRUNC: replace the content of an existing file."""
+"""The SFTP open flags for overwriting an existing file: `WRITE`, `CREAT` and `TRUNC`."""
 
 _ATTR_SIZE: Final = 0x01
 _ATTR_OWNER: Final = 0x02
@@ -88,7 +88,7 @@ def uint64(value: int) -> bytes:
 
 
 NO_ATTRIBUTES: Final = uint32(0)
-"""An attribute block that sets nothing: permissions and times are left to the partner."""
+"""An empty SFTP attribute block, which lets the partner's server choose a file's permissions and timestamps."""
 
 
 class PacketReader:

@@ -25,7 +25,10 @@ POSIX_RENAME: Final = "posix-rename@openssh.com"
 CHECK_FILE: Final = "check-file-name"
 LIMITS: Final = "limits@openssh.com"
 OPENSSH_ONLY: Final = "lsetstat@openssh.com"
-"""An extension that only OpenSSH's own SFTP server announces. Other SFTP servers can also run behind sshd."""
+"""The SFTP extension that identifies OpenSSH's own SFTP server, because no other server announces it.
+
+The SSH identification string is not enough, because other SFTP servers can also run behind sshd.
+"""
 
 WRITE_OVERHEAD_BYTES: Final = 1_024
 """The space reserved in a write request for its header and handle."""
@@ -35,14 +38,17 @@ _MAX_LISTED_NAMES: Final = 20_000
 
 _READ_BYTES: Final = 32_256
 _MIN_WRITE_LIMIT: Final = 1_024
-"""The smallest write limit accepted from a server. Zero means unlimited, and other small values are implausible."""
+"""The lower bound for the maximum write size that a server reports.
+
+Smaller values are ignored: zero means unlimited, and any other small value is implausible.
+"""
 _SHA256_BYTES: Final = 32
 
 T = TypeVar("T")
 
 
 class Requests:
-    """The SFTP requests on one channel. Each `begin_*` method returns a function that waits for the result."""
+    """Sends SFTP requests over one channel. Each `begin_*` method returns a function that waits for the result."""
 
     def __init__(self, channel: SftpChannel) -> None:
         self._channel: Final = channel
@@ -53,11 +59,14 @@ class Requests:
         return lambda: self._read(wait(), PacketReader.attributes)
 
     def begin_create(self, path: str, flags: int) -> Callable[[], bytes]:
-        """Create a file with one of the OPEN_WRITE flag sets. The result is its handle."""
+        """Send a request to create a file, and return a function that waits for the file's handle.
+
+        The flags must be one of the `OPEN_WRITE_*` constants.
+        """
         return self._begin_open(PacketType.OPEN, string(path), uint32(flags), NO_ATTRIBUTES)
 
     def begin_open(self, path: str) -> Callable[[], bytes]:
-        """Open a file for reading. The result is its handle."""
+        """Send a request to open a file for reading, and return a function that waits for the file's handle."""
         return self._begin_open(PacketType.OPEN, string(path), uint32(OPEN_READ), NO_ATTRIBUTES)
 
     def begin_close(self, handle: bytes) -> Callable[[], object]:
@@ -194,7 +203,7 @@ class Requests:
                 self.begin_close(handle)  # The response is not needed.
 
     def _read_block(self, handle: bytes, offset: int) -> bytes:
-        """Return the next block, empty at the end of the file."""
+        """Return the next block of a download, or empty bytes at the end of the file."""
         try:
             reader = self._channel.call(
                 PacketType.DATA, PacketType.READ, string(handle), uint64(offset), uint32(_READ_BYTES)

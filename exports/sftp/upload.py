@@ -12,25 +12,37 @@ from exports.sftp.packets import MalformedPacketError, PacketReader, PacketType,
 from exports.sftp.requests import WRITE_OVERHEAD_BYTES, Requests
 
 Progress = Callable[[int], None]
-"""Called with the number of bytes that the server has confirmed. Must be fast and must not raise."""
+"""A callback that receives the number of uploaded bytes that the server has confirmed.
+
+The callback must be fast and must not raise an exception.
+"""
 
 WRITE_BYTES: Final = 32_256
-"""The default write size, which every server accepts and which fits in one SSH packet."""
+"""The default size of an SFTP write request. Every server accepts this size, and it fits in one SSH packet."""
 
 MAX_WRITE_BYTES: Final = 260_000
-"""The write size for servers that state a high limit: eight SSH packets, just under OpenSSH's limit."""
+"""The size of an SFTP write request for servers that allow large requests.
+
+It equals eight SSH packets, which is just under OpenSSH's limit.
+"""
 
 MIN_LIMIT_QUERY_BYTES: Final = 1024 * 1024
-"""The minimum file size for querying the server's write limit.
+"""The file size from which an upload queries the server's maximum size for write requests.
 
 For smaller files, the query costs more time than larger writes save.
 """
 
 MAX_PENDING_BYTES: Final = 2 * 1024 * 1024
-"""The size of OpenSSH's channel window. Sending more would block."""
+"""The maximum number of uploaded bytes that may await the server's confirmation.
+
+This is the size of OpenSSH's channel window, so sending more would block.
+"""
 
 MAX_PENDING_WRITES: Final = 64
-"""The maximum number of unconfirmed writes. A larger window was no faster at a round-trip time of 20 ms."""
+"""The maximum number of SFTP write requests that may await a response.
+
+A higher limit was no faster at a round-trip time of 20 ms.
+"""
 
 PROGRESS_BYTES: Final = 1024 * 1024
 """The number of bytes between progress reports."""
@@ -75,7 +87,7 @@ class _Window:
         self._reported = 0
 
     def write(self, block: bytes) -> None:
-        """Send the next block, after waiting for room in the window."""
+        """Send the next block of the file, waiting first if too many write requests are pending."""
         self._receive_responses(self._max_pending - 1)
         size = len(block)
         self._channel.request(

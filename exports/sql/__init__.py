@@ -1,7 +1,7 @@
 """Raw SQL execution and the registry of protocol statements.
 
-Every write to an export is one conditional statement in its own .sql file (I1), with a header that documents its
-contract. Application code calls these statements through the managers in `exports.managers`.
+Every write to an export is one conditional statement in its own .sql file (invariant I1), with a header that documents
+its contract. Application code calls these statements through the managers in `exports.managers`.
 
 Planner hints
 -------------
@@ -54,7 +54,7 @@ def execute(
 
 
 class _PreparedCursor(psycopg.Cursor[Row]):
-    """Supplies psycopg's `prepare` argument, which Django's cursor does not forward."""
+    """A cursor that supplies psycopg's `prepare` argument, because Django's cursor does not forward it."""
 
     prepare = True
 
@@ -83,7 +83,7 @@ def _open_cursor(connection: BaseDatabaseWrapper, cursor_class: type[psycopg.Cur
 
 @dataclass(frozen=True, slots=True)
 class Statement:
-    """A protocol statement and the fields of its header."""
+    """An SQL statement loaded from a .sql file, with the fields of the file's header comment."""
 
     name: str
     text: str
@@ -100,7 +100,7 @@ class Statement:
 
 
 STATEMENTS: dict[str, Statement] = {}
-"""The registered protocol statements, by file name without the extension."""
+"""The registered SQL statements, keyed by the name of their .sql file without the extension."""
 
 
 def register(directory: Path) -> None:
@@ -112,7 +112,7 @@ def register(directory: Path) -> None:
 
 
 def load(path: Path) -> Statement:
-    """Parse a statement file. Raise ValueError if its header is incomplete."""
+    """Parse a .sql file into a `Statement`. Raise ValueError if the file's header comment is incomplete."""
     source = path.read_text(encoding="utf-8")
     pattern = r"\s+".join(rf"{field}:\s+(?P<{field.lower()}>.+?)" for field in HEADER_FIELDS)
     if (header := re.fullmatch(pattern, read_header(source))) is None:

@@ -31,7 +31,10 @@ T = TypeVar("T")
 
 
 class Attempt:
-    """A claimed attempt, bound to the contract version of its claim. Implements `DeliveryRecorder`."""
+    """One worker's attempt to run an export. Implements `DeliveryRecorder`.
+
+    The whole attempt uses the contract version under which the export was claimed.
+    """
 
     lease: HeldLease
 
@@ -56,12 +59,15 @@ class Attempt:
 
     @cached_property
     def file_time(self) -> datetime:
-        """The timestamp for the file's date placeholders, in the contract's time zone."""
+        """The timestamp that fills the date placeholders for the export's file, in the contract's time zone."""
         return self.read(partial(find_file_time, self.job, self.contract))
 
     @cached_property
     def final_name(self) -> str:
-        """The file's name at the partner. The first access reserves its sequence number."""
+        """The name of the export's file on the partner's server.
+
+        The first access to this property reserves the file's sequence number.
+        """
         return self.write_idempotent(
             partial(reserve_name, self.job, self.writes.attempt_id, self.contract, self.file_time)
         )
@@ -101,7 +107,7 @@ class Attempt:
         return retry_idempotent(statement, give_up_at=self.lease.current_until)
 
     def append(self, record: Evidence) -> None:
-        """Append evidence of this attempt."""
+        """Store an evidence record about this attempt's delivery."""
         if isinstance(record, Interrupted):
             metrics.sftp_errors.labels(record.step, "interrupted").inc()
         self.writes.append(encode(record))
@@ -115,7 +121,7 @@ class Attempt:
         return self.lease.renew_now()
 
     def hold(self, cause: HoldCause, message: str, *, has_new_host_key: bool = False) -> None:
-        """Hold the partner's exports, with `message` and the partner's contact details as the reason."""
+        """Put the partner's exports on hold. The recorded reason is `message` plus the partner's contact details."""
         reason = self.contract.add_contact(message)
         logger.warning("destination_held", extra={"cause": cause, "detail": message})
         self._write_hold(
@@ -125,20 +131,20 @@ class Attempt:
         )
 
     def hold_unreachable(self, error: Exception) -> None:
-        """Hold the partner's exports until the partner poll succeeds."""
+        """Put the partner's exports on hold until a periodic poll finds that the server works again."""
         has_new_host_key = isinstance(error, ConnectError) and error.kind is ConnectFailure.HOST_KEY
         self.hold(HoldCause.UNREACHABLE, str(error), has_new_host_key=has_new_host_key)
 
     def end_hold(self) -> None:
-        """End the partner's Refused hold after a successful delivery."""
+        """End the partner's `Refused` hold after a successful delivery."""
         self._write_hold(lambda: end_refused_hold(self.job.destination_id, self.worker.worker_id))
 
     def wake_next(self) -> None:
-        """Wake the next export that is waiting for a free slot at this partner."""
+        """Wake the next export that is waiting because of this partner's concurrency limit."""
         self._write_hold(lambda: wake_next(self.job.destination_id))
 
     def _write_hold(self, write: Callable[[], object]) -> None:
-        """Write a hold or wake-up, logging database errors instead of raising them.
+        """Store a hold or a wake-up message in the database. Errors are logged instead of raised.
 
         A failed write is repeated by a later attempt or a periodic job.
         """

@@ -66,7 +66,11 @@ def _finish(attempt: Attempt, prepared: Prepared, verdict: Verdict) -> None:
 
 
 def _record(attempt: Attempt, verdict: Verdict, evidence: Evidence | None) -> None:
-    """Record the outcome and its evidence. During shutdown, an unknown outcome is left for recovery to check."""
+    """Record the outcome of a delivery, together with the evidence.
+
+    If the outcome is unknown and the grace period for shutdown has ended, store only the evidence. Recovery then
+    determines the outcome.
+    """
     if verdict.conclusion is Conclusion.OUTCOME_UNKNOWN and attempt.worker.drain.is_over:
         logger.info("delivery_left_to_recovery")
         if evidence is not None:
@@ -80,7 +84,7 @@ def _record(attempt: Attempt, verdict: Verdict, evidence: Evidence | None) -> No
 
 
 def get_status(conclusion: Conclusion) -> tuple[Status, FailureReason | None]:
-    """Return the job status and failure code for a conclusion."""
+    """Convert the conclusion about a delivery to an export status and a failure reason."""
     match conclusion:
         case Conclusion.COMPLETED:
             return Status.COMPLETED, None

@@ -1,4 +1,4 @@
-"""Fencing: prevent earlier attempts from publishing after a later attempt (I8, I12).
+"""Fencing: prevent earlier attempts from publishing after a later attempt (invariants I8 and I12).
 
 A worker can freeze between recording "about to publish" and its rename, lose its lease, and resume much later. Removing
 its temporary files leaves it nothing to rename. Where that is impossible, the later attempt waits out its deadline.
@@ -54,7 +54,7 @@ SELECT EXISTS (
 
 @dataclass(frozen=True, slots=True)
 class _EarlierAttempt:
-    """An earlier attempt that must be fenced, with its contract and its remaining remote files."""
+    """An earlier export attempt that must be prevented from publishing, with its contract and leftover files."""
 
     contract: Contract
     files: list[EarlierFile]
@@ -77,7 +77,10 @@ def begin_fencing(attempt: Attempt) -> list[EarlierFile]:
 
 @lru_cache(maxsize=1_024)
 def _was_sequential(contract_id: UUID) -> bool:
-    """Return whether an earlier version of a contract is sequential. Versions are immutable, so this is cached."""
+    """Return whether an earlier version of a contract required files to arrive in order.
+
+    The result is cached, because contract versions are immutable.
+    """
     return bool(execute(_WAS_SEQUENTIAL, {"contract_id": contract_id}, prepare=False)[0][0])
 
 

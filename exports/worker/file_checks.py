@@ -36,7 +36,7 @@ def find_unreleased(job: ExportJob, contract: Contract, file: ExportFile) -> lis
 def _load_released(job: ExportJob) -> list[Finding]:
     """Return the safety findings that users have already accepted for this version of the export.
 
-    INVALID_VALUES findings that were accepted for earlier exports to the same partner are included.
+    `INVALID_VALUES` findings that were accepted for earlier exports to the same partner are included.
     """
     holds = Hold.objects.filter(cause=HoldCause.GUARD, job_id__isnull=False, ended_at__isnull=False)
     own = _parse_findings(holds.filter(job_id=job.id, version=job.version))

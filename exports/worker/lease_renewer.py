@@ -1,4 +1,4 @@
-"""Renews the leases of all attempts in a process, using one thread and one connection (I3).
+"""Renews the leases of all attempts in a process, using one thread and one connection (invariant I3).
 
 A renewal that raises is retried. A renewal that updates no row means that recovery took the attempt over, which stops
 its preparation but never an upload.
@@ -29,19 +29,22 @@ LOCK_TIMEOUT_MS = 500
 Cancellations and takeovers lock a row for only milliseconds.
 """
 RETRIES_PER_INTERVAL = 4
-"""How often a failing renewal is retried within one renewal interval."""
+"""How many times a failed lease renewal is retried within one renewal interval."""
 MAX_ON_DEMAND_TRIES = 4
-"""The maximum number of tries for an on-demand renewal. With backoff, they take about two seconds."""
+"""The maximum number of tries when an attempt needs its lease renewed immediately.
+
+With backoff, the tries take about two seconds in total.
+"""
 
 
 class RenewalFailure(StrEnum):
-    """The cause of a failed renewal, for metrics and logs."""
+    """The reason why a lease could not be renewed, as reported in metrics and logs."""
 
     NO_RESPONSE = "no_response"
     ON_DEMAND = "on_demand"
-    """An on-demand renewal got no response from the database."""
+    """An attempt needed its lease renewed immediately, but the database did not respond."""
     LOST = "lost"
-    """Recovery took over an attempt that was still running."""
+    """The lease was lost, because recovery took over the attempt while it was still running."""
 
 
 for _failure in RenewalFailure:
@@ -49,7 +52,7 @@ for _failure in RenewalFailure:
 
 
 class HeldLease:
-    """An attempt's lease, from the claim to the final write.
+    """A lease that this worker holds on an export, from claiming the export until recording its outcome.
 
     `current_until` is a conservative expiry on the monotonic clock: the expiry in the database is never earlier.
     """
@@ -68,11 +71,14 @@ class HeldLease:
 
     @property
     def is_finished(self) -> bool:
-        """Whether renewals have ended."""
+        """Whether the worker has stopped renewing this lease."""
         return self._finished
 
     def renew(self) -> WriteResult | None:
-        """Renew the lease once, or return None if it is finished. Concurrent calls are serialized."""
+        """Try once to renew the lease. Return None if renewals have already been stopped.
+
+        Concurrent calls are serialized.
+        """
         with self._lock:
             if self._finished:
                 return None
@@ -103,11 +109,14 @@ class HeldLease:
         return False
 
     def expect_end(self) -> None:
-        """Mark the attempt as about to end, so that a refused renewal is no longer reported as a lost lease."""
+        """Note that the attempt is about to end.
+
+        Ending the attempt makes lease renewals fail, so from now on a refused renewal is not reported as a lost lease.
+        """
         self._end_expected = True
 
     def finish(self) -> None:
-        """Wait for any renewal in progress, then stop renewing. This method never raises."""
+        """Wait for any lease renewal in progress, then stop renewing the lease. This method never raises."""
         self._end_expected = True
         with self._lock:
             self._finished = True

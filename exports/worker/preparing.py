@@ -38,7 +38,7 @@ logger = logging.getLogger(__name__)
 
 @dataclass(frozen=True, slots=True)
 class Prepared:
-    """An authorized local file and its connected delivery."""
+    """An export that is authorized and ready to send: the local file, and a delivery connected to the partner."""
 
     file: ExportFile
     delivery: PartnerDelivery
@@ -157,7 +157,10 @@ def _plan_delivery(attempt: Attempt, file: ExportFile) -> PartnerDelivery:
 
 
 def _run_preflight(attempt: Attempt, delivery: PartnerDelivery) -> bool:
-    """Check the partner's folder, and return whether to proceed. If the name is taken, hold or fail the export."""
+    """Check the partner's folder, and return whether the delivery may proceed.
+
+    If the file name is already in use, the export is put on hold or marked as `Failed`.
+    """
     verdict = delivery.prepare(attempt.stop, begin_fencing(attempt))
     if verdict is None:
         return True
@@ -212,7 +215,7 @@ def _authorize_once(attempt: Attempt, file: ExportFile) -> Authorization:
 
 
 def _end_stopped(attempt: Attempt) -> None:
-    """End an interrupted attempt according to its stop reason."""
+    """End an interrupted attempt in the way that its `StopReason` requires."""
     match attempt.stop.reason:
         case StopReason.STOP_REQUESTED:
             attempt.writes.finish_stopped("while preparing")
@@ -225,7 +228,10 @@ def _end_stopped(attempt: Attempt) -> None:
 
 
 def _release(attempt: Attempt) -> None:
-    """Release the lease without counting the attempt, or record Stopped if a stop was requested."""
+    """Release the export so that it is requeued, or mark it as `Stopped` if a stop was requested.
+
+    A released attempt does not count toward the attempt limit.
+    """
     attempt.lease.finish()
     if attempt.writes.finish_stopped("before delivery") is not FinalWrite.APPLIED:
         attempt.writes.return_lease()

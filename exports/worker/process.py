@@ -13,7 +13,9 @@ from exports.worker.stop_watcher import StopWatcher
 
 
 class Drain:
-    """The graceful shutdown of a worker after SIGTERM. Released attempts do not count toward the attempt limit.
+    """Tracks the graceful shutdown of a worker after SIGTERM.
+
+    Attempts that are released during the shutdown do not count toward the attempt limit.
 
     Claims stop immediately. Builds and uploads continue for EXPORT_DRAIN_SECONDS. After that, unauthorized attempts are
     released, and uploads that have not begun publishing end as not delivered.
@@ -32,17 +34,20 @@ class Drain:
 
     @property
     def is_over(self) -> bool:
-        """Whether the drain timeout has passed."""
+        """Whether the grace period for the worker's shutdown has ended."""
         return self._began_at is not None and time.monotonic() >= self.ends_at
 
     @property
     def ends_at(self) -> float:
-        """The monotonic time of the drain timeout. Before a shutdown, this is a full drain period from now."""
+        """The monotonic time at which the grace period for the worker's shutdown ends.
+
+        If no shutdown has begun, the value is computed as if it began now.
+        """
         start = time.monotonic() if self._began_at is None else self._began_at
         return start + get_settings().drain_seconds
 
     def begin(self) -> None:
-        """Start the drain timeout. This is idempotent and safe in a signal handler.
+        """Begin the worker's graceful shutdown. This method is idempotent and safe to call in a signal handler.
 
         A new thread sets the event, because the interrupted thread may hold the event's lock.
         """
@@ -63,7 +68,10 @@ class Drain:
         return self._begun.wait(seconds)
 
     def on_drain_timeout(self, action: Callable[[], None]) -> Callable[[], None]:
-        """Call `action` at the drain timeout, or now if that has passed. Return a function that unregisters it."""
+        """Register `action` to be called when the grace period for the worker's shutdown ends.
+
+        If the period has already ended, `action` is called immediately. Return a function that unregisters `action`.
+        """
         key = id(action)
         with self._lock:
             self._timeout_actions[key] = action

@@ -17,7 +17,7 @@ from exports.models.base import ClockTimestamp
 from exports.sql import execute, strip_header
 
 MAX_AGE = timedelta(days=1)
-"""How long the progress of a killed worker is kept."""
+"""How long a progress row is kept after the worker that wrote it was killed."""
 
 _SAVE = strip_header(Path(__file__).with_name("save_progress.sql").read_text(encoding="utf-8"))
 
@@ -31,7 +31,10 @@ class Phase(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class ProgressSnapshot:
-    """The rows, bytes and elapsed seconds of the current phase. `total` is the expected size in bytes, if known."""
+    """A snapshot of an attempt's progress: the rows, bytes and elapsed seconds of the current phase.
+
+    `total` is the expected size in bytes, if known.
+    """
 
     phase: Phase
     rows: int | None
@@ -41,7 +44,10 @@ class ProgressSnapshot:
 
 
 class ProgressTracker:
-    """The progress of one attempt. The attempt's thread writes it and the stop watcher reads it."""
+    """The in-memory progress counters of one export attempt.
+
+    The attempt's thread updates the counters, and the `StopWatcher` thread reads them.
+    """
 
     def __init__(self) -> None:
         self.latest: ProgressSnapshot | None = None
@@ -50,7 +56,7 @@ class ProgressTracker:
         self._started_at = time.monotonic()
 
     def begin(self, phase: Phase, total: int | None = None) -> None:
-        """Start a phase of `total` bytes."""
+        """Start tracking the progress of a new phase of the attempt. `total` is the expected number of bytes."""
         self._phase = phase
         self._total = total
         self._started_at = time.monotonic()
@@ -70,7 +76,10 @@ class ProgressTracker:
 
 
 def save_progress(snapshots: Mapping[tuple[UUID, UUID], ProgressSnapshot]) -> None:
-    """Save snapshots, keyed by job ID and attempt ID. Attempts that no longer own their job are skipped."""
+    """Save progress snapshots, which are keyed by job ID and attempt ID.
+
+    A snapshot is skipped if its attempt no longer owns the export.
+    """
     reported = list(snapshots.values())
     execute(
         _SAVE,
@@ -88,7 +97,7 @@ def save_progress(snapshots: Mapping[tuple[UUID, UUID], ProgressSnapshot]) -> No
 
 
 def delete_progress(attempt_ids: Collection[UUID]) -> None:
-    """Delete the progress of attempts that have ended."""
+    """Delete the progress rows of export attempts that have ended."""
     execute("DELETE FROM attempt_progress WHERE attempt_id = ANY(%(ids)s)", {"ids": list(attempt_ids)}, prepare=False)
 
 

@@ -1,4 +1,4 @@
-"""Writes disclosure records: the bitmap of the contacts in a file (I14)."""
+"""Writes disclosure records: the bitmap of the contacts in a file (invariant I14)."""
 
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -9,7 +9,7 @@ from exports.files.contact_set import ContactSet
 from exports.sql import execute
 
 MAX_PARTS: Final = 100
-"""The number of 8 KiB bitmap parts in one statement."""
+"""The maximum number of 8 KiB parts of a contact bitmap that one SQL statement stores."""
 # An asynchronous commit is safe: the authorization's commit flushes it before any data is sent.
 _RECORD: Final = """
 WITH stored AS (
@@ -25,14 +25,20 @@ SELECT exports_contains_suppressed(%(tenant_id)s::uuid, %(revision)s::bigint, %(
 
 @dataclass(frozen=True, slots=True)
 class Recipients:
-    """A piece of a file's contact bitmap: the part numbers, and their concatenated bits."""
+    """A piece of the bitmap that records which contacts a file contains.
+
+    The bitmap is stored in numbered parts. `parts` lists the numbers, and `members` holds the concatenated bits.
+    """
 
     parts: list[int]
     members: bytes
 
 
 def split(contacts: ContactSet) -> Iterator[Recipients]:
-    """Split a contact bitmap into pieces that each fit one statement. There is always at least one piece."""
+    """Split the bitmap of a file's contacts into pieces that are small enough for one SQL statement each.
+
+    There is always at least one piece.
+    """
     parts = list(contacts)
     for first in range(0, max(1, len(parts)), MAX_PARTS):
         piece = parts[first : first + MAX_PARTS]
@@ -40,7 +46,7 @@ def split(contacts: ContactSet) -> Iterator[Recipients]:
 
 
 def record_recipients(tenant_id: UUID, attempt_id: UUID, revision: int, piece: Recipients) -> bool:
-    """Store a piece of a file's contact bitmap. This is idempotent.
+    """Store a piece of the bitmap that records which contacts a file contains. This function is idempotent.
 
     Return whether any contact in the piece was suppressed after the given revision of the contact store.
     """

@@ -13,11 +13,11 @@ logger = logging.getLogger(__name__)
 MAX_RETRY_THREADS = 64
 """The maximum number of retry threads per worker process. Each thread holds an SSH connection and a spool file."""
 FINISH_SECONDS = 60.0
-"""How long after the drain timeout a delivery may take to record its outcome."""
+"""The extra time that a delivery gets to record its outcome after the grace period for shutdown has ended."""
 
 
 class RetryThreads:
-    """Runs up to `max_threads` functions outside Celery's pool."""
+    """A set of up to `max_threads` background threads that retry deliveries outside Celery's thread pool."""
 
     def __init__(self, max_threads: int) -> None:
         self._max_threads = max_threads

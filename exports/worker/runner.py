@@ -64,7 +64,10 @@ def run_wake_up(job_id: UUID, acknowledge: Callable[[], None], worker: WorkerPro
 def _claim_and_run(
     job: ExportJob, selection: Selection | None, allowed: Allow, acknowledge: Callable[[], None], worker: WorkerProcess
 ) -> None:
-    """Claim the export and run the attempt. If the claim's result is unknown, the message is not acknowledged."""
+    """Claim the export for this worker, and run the attempt.
+
+    If the worker cannot determine whether the claim succeeded, the broker message is left unacknowledged.
+    """
     attempt_id = uuid.uuid4()
     sent_at = time.monotonic()
     writes = AttemptWrites(job.id, attempt_id, worker.worker_id, lambda: worker.drain.ends_at)
@@ -85,7 +88,7 @@ def _claim_and_run(
 
 
 def _reject(job: ExportJob, rejection: Reject) -> None:
-    """Record that the policy rejected this version of the export."""
+    """Record that the export policy rejected the export, unless the export has changed since it was evaluated."""
     failpoint("reject.before")
     written = ExportJob.objects.reject(job_id=job.id, checked_version=job.version, reasons=rejection.reasons)
     failpoint("reject.after")

@@ -31,9 +31,9 @@ MIN_AGE_IN_LEASES: Final = 2
 An attempt can take a whole lease period to detect a takeover, and may use its file until then.
 """
 MAX_REMOVALS: Final = 1_000
-"""The number of files that one run removes."""
+"""The maximum number of spool files that one clean-up run removes."""
 MAX_ENTRIES: Final = 10_000
-"""The number of directory entries that one run scans."""
+"""The maximum number of spool directory entries that one clean-up run scans."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,7 +46,7 @@ class CleanUpResult:
 
 
 def run() -> CleanUpResult:
-    """Delete stale heartbeats and progress, and clean this host's spool."""
+    """Delete stale heartbeat and progress rows, and remove leftover files from this host's spool directory."""
     delete_old_heartbeats()
     delete_stale_progress()
     return clean_local_spool()
@@ -65,7 +65,7 @@ def clean_local_spool() -> CleanUpResult:
 
 
 def run_once(limit: int) -> CleanUpResult:
-    """Remove up to `limit` files of ended attempts. Spool and database errors propagate."""
+    """Remove up to `limit` spool files left by ended attempts. File system and database errors propagate."""
     removed = failed = kept = 0
     with open_spool() as directory:
         candidates = _find_old_files(directory)
@@ -97,6 +97,6 @@ def _find_old_files(directory: int) -> dict[str, tuple[UUID, UUID]]:
 
 
 def _find_live_attempts(job_ids: Iterable[UUID]) -> set[UUID | None]:
-    """Return the current attempt IDs of the jobs that are Running or Delivering."""
+    """Return the current attempt IDs of the jobs that are `Running` or `Delivering`."""
     active = ExportJob.objects.filter(status__in=(Status.RUNNING, Status.DELIVERING))
     return set(active.filter(id__in=job_ids).values_list("attempt_id", flat=True))

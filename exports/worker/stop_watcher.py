@@ -20,7 +20,7 @@ from exports.worker import progress
 logger = logging.getLogger(__name__)
 
 REPORT_SECONDS: Final = 1.0
-"""The minimum interval between progress writes."""
+"""The minimum interval at which the progress of attempts is saved to the database."""
 
 
 @dataclass(slots=True)
@@ -35,7 +35,10 @@ _Attempts = dict[UUID, _Watched]
 
 
 class StopWatcher:
-    """Polls all watched attempts with one query, from a thread that starts with the first attempt."""
+    """Polls the database for stop requests, using one query for all attempts of the process.
+
+    The polling thread starts when the first attempt is watched.
+    """
 
     def __init__(self) -> None:
         self._watched: _Attempts = {}
@@ -101,7 +104,7 @@ class StopWatcher:
                 watched[attempt_id].stop()
 
     def _report_progress(self, watched: _Attempts) -> None:
-        """Delete the progress of ended attempts, and save changed progress.
+        """Save the progress of running attempts if it has changed, and delete the progress rows of ended attempts.
 
         A failed deletion is left to the periodic clean-up, so that an idle process sends no queries.
         """
@@ -125,7 +128,10 @@ class StopWatcher:
     def _mark_reported(
         self, watched: _Attempts, snapshots: Mapping[tuple[UUID, UUID], progress.ProgressSnapshot]
     ) -> None:
-        """Remember the saved snapshots, and queue a deletion for attempts that ended during the save."""
+        """Remember which progress snapshots have been saved.
+
+        If an attempt ended while its snapshot was being saved, schedule its progress row for deletion.
+        """
         with self._changed:
             for (_, attempt_id), snapshot in snapshots.items():
                 watched[attempt_id].reported = snapshot

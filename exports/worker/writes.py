@@ -1,4 +1,6 @@
-"""The conditional writes of one attempt. After a lost response, each re-reads the row to find its result (I1, I6).
+"""The conditional database writes of one export attempt.
+
+If the response to a write is lost, the export's row is read again to determine the result (invariants I1 and I6).
 
 An attempt that no longer owns its job cannot change the row, but can still append evidence.
 """
@@ -28,9 +30,9 @@ CLAIM_RETRY_SECONDS = 10.0
 
 
 class FinalWrite(StrEnum):
-    """The result of an attempt's final write.
+    """The result of the database write that ends an export attempt.
 
-    NOT_YET means that the write was not applied and the attempt still owns the export.
+    `NOT_YET` means that the write was not applied and the attempt still owns the export.
     """
 
     APPLIED = "Applied"
@@ -44,7 +46,10 @@ metrics.terminal_writes.labels(Status.FAILED, FailureReason.BUILD_FAILED, FinalW
 
 
 class AttemptWrites:
-    """The writes of one attempt. `get_deadline` returns the monotonic time until which a write is retried."""
+    """Performs the database writes of one export attempt.
+
+    `get_deadline` returns the monotonic time until which a write is retried.
+    """
 
     def __init__(self, job_id: UUID, attempt_id: UUID, worker_id: str, get_deadline: Callable[[], float]) -> None:
         self.job_id = job_id
@@ -52,12 +57,16 @@ class AttemptWrites:
         self.worker_id = worker_id
         self._get_deadline = get_deadline
         self.before_last_write: Callable[[], None] = lambda: None
-        """A callback that runs before the final write. From then on, a refused renewal does not mean a lost lease."""
+        """A callback that runs just before the database write that ends the attempt.
+
+        That write makes lease renewals fail, so a refused renewal must no longer be reported as a lost lease.
+        """
 
     def claim(self, job: ExportJob, contract_id: UUID, max_running: int) -> Claim:
         """Claim the export for this attempt.
 
-        If the row is still Queued after a lost response, the result is UNKNOWN, and the message is redelivered (I5).
+        If the row is still `Queued` after a lost response, the result is `UNKNOWN`, and the message is redelivered
+        (invariant I5).
         """
 
         def write() -> Claim:
@@ -123,9 +132,9 @@ class AttemptWrites:
         return result
 
     def _reread_authorization(self) -> Authorization:
-        """Derive the result of an authorization from the job row.
+        """Read the export's row to determine whether the delivery was authorized.
 
-        If the row shows no reason for a refusal, the result is LEASE_LAPSED, so that the caller renews and retries.
+        If the row shows no reason for a refusal, the result is `LEASE_LAPSED`, so that the caller renews and retries.
         """
         row = self._read_job()
         if row is None or row.attempt_id != self.attempt_id:
@@ -141,7 +150,7 @@ class AttemptWrites:
         return Authorization.LEASE_LAPSED
 
     def finish_stopped(self, stop_point: str) -> FinalWrite:
-        """Move the export from Running to Stopped, if a stop was requested."""
+        """Move the export from `Running` to `Stopped`, if a stop was requested."""
         return self._write_final(
             "stopped",
             Status.RUNNING,
@@ -152,7 +161,7 @@ class AttemptWrites:
         )
 
     def finish_failed(self, reason: FailureReason, detail: str | None) -> FinalWrite:
-        """Move the export from Running to Failed."""
+        """Move the export from `Running` to `Failed`."""
         return self._write_final(
             "failed",
             Status.RUNNING,
@@ -166,7 +175,7 @@ class AttemptWrites:
     def finish_delivery(
         self, outcome: Status, reason: FailureReason | None, detail: str, evidence: str | None = None
     ) -> FinalWrite:
-        """Move the export from Delivering to `outcome`. The evidence is stored even if the transition is refused."""
+        """Move the export from `Delivering` to `outcome`. The evidence is stored even if the transition is refused."""
         results: list[WriteResult] = []
 
         def finish() -> WriteResult:
@@ -189,7 +198,7 @@ class AttemptWrites:
                 self.append(evidence, may_exist=True)
 
     def return_lease(self) -> FinalWrite:
-        """Release the lease without counting the attempt."""
+        """Release the lease on the export. The attempt does not count toward the attempt limit."""
         return self._write_final(
             "returned",
             Status.RUNNING,
@@ -256,7 +265,10 @@ class AttemptWrites:
         statement: Callable[[], WriteResult],
         reason: FailureReason | None = None,
     ) -> FinalWrite:
-        """Run the attempt's final write. Retry if the write was not applied and the attempt still owns the export."""
+        """Run the database write that ends the attempt.
+
+        Retry if the write was not applied and the attempt still owns the export.
+        """
 
         def write() -> FinalWrite:
             failpoint(f"{point}.before")
@@ -280,7 +292,7 @@ class AttemptWrites:
     def _persist(
         self, write: Callable[[], Result], reread: Callable[[], Result], *, unknown: Result, indefinite: set[Result]
     ) -> Result:
-        """Retry a write until its result is definite or the deadline passes.
+        """Retry a database write until it is known to be applied or refused, or until the deadline passes.
 
         The row is re-read before each retry, because a write without a response may have been applied.
         """

@@ -1,4 +1,4 @@
-"""Console pages for reconciliation staff. They exist only in processes that have the reconciler role (I10).
+"""Console pages for reconciliation staff. They exist only in processes that have the reconciler role (invariant I10).
 
 Writes use the `reconciliation` database alias. Authentication and permissions are those of the console.
 """
@@ -7,7 +7,10 @@ Writes use the `reconciliation` database alias. Authentication and permissions a
 
 
 def register() -> None:
-    """Register the reconcile, correct and evidence pages. Must be called before the URLconf is loaded."""
+    """Register the console pages for reconciling outcomes, correcting outcomes and adding evidence.
+
+    Call this before the URLconf is loaded.
+    """
     from exports.admin.exports.action_page import register_action
     from reconciliation.admin.add_evidence import EVIDENCE
     from reconciliation.admin.bulk import register_bulk_action

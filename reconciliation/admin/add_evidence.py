@@ -1,4 +1,4 @@
-"""The page on which a user adds evidence to an attempt. Evidence never changes a status (I6)."""
+"""The page on which a user adds evidence to an attempt. Evidence never changes a status (invariant I6)."""
 
 from typing import Any, ClassVar
 from uuid import UUID
@@ -37,7 +37,7 @@ TITLE = gettext_lazy("Add evidence")
 
 
 class EvidenceForm(ActionForm):
-    """The fields that all kinds of evidence share."""
+    """Base form with the fields that all kinds of delivery evidence share."""
 
     title: ClassVar[Promise]
     help: ClassVar[Promise]
@@ -60,7 +60,7 @@ class EvidenceForm(ActionForm):
             self.fields["attempt_id"].widget = forms.HiddenInput()
 
     def explain(self, case: AttemptCase) -> str:  # noqa: ARG002 - used by a subclass
-        """Return what this kind of evidence can prove."""
+        """Return help text that explains what this kind of evidence can prove about a delivery."""
         return str(self.help)
 
     def make_record(self, observed_by: str) -> UserEvidence:
@@ -74,7 +74,7 @@ class EvidenceForm(ActionForm):
 
 
 class StatementForm(EvidenceForm):
-    """Records the partner's statement about whether the file arrived."""
+    """The form for recording the partner's statement about whether the file arrived."""
 
     title = gettext_lazy("Partner's statement")
     help = gettext_lazy("The records already prove delivery. Record it here if the partner disagrees.")
@@ -109,7 +109,7 @@ class StatementForm(EvidenceForm):
         return str(self.help) if case.proven_status is Status.COMPLETED else case.missing_proof
 
     def make_record(self, observed_by: str) -> UserEvidence:
-        """Return the partner's statement."""
+        """Build a `PartnerStatement` evidence record from the form's data."""
         described = {"size": self.cleaned_data["size"], "sha256": self.cleaned_data["sha256"].lower() or None}
         statement = self.cleaned_data["statement"]
         presence = {"received": statement != "missing", "lacks_control_files": statement == "incomplete"}
@@ -117,24 +117,24 @@ class StatementForm(EvidenceForm):
 
 
 class RevokedForm(EvidenceForm):
-    """Records that the attempt's access to the partner's server was revoked."""
+    """The form for recording that an attempt's access to the partner's server was revoked."""
 
     title = gettext_lazy("Access revoked")
     help = gettext_lazy("Proves that the attempt can no longer deliver its file, but not whether it already did.")
 
     def make_record(self, observed_by: str) -> UserEvidence:
-        """Build the AccessRevoked record."""
+        """Build an `AccessRevoked` evidence record from the form's data."""
         return AccessRevoked(**self.get_common_values(observed_by))
 
 
 class DocumentForm(EvidenceForm):
-    """Records a reference to a related ticket or document."""
+    """The form for citing a ticket or document as evidence about a delivery."""
 
     title = gettext_lazy("Ticket or document")
     help = gettext_lazy("Background for the decision. It proves nothing by itself.")
 
     def make_record(self, observed_by: str) -> UserEvidence:
-        """Build the Document record."""
+        """Build a `Document` evidence record from the form's data."""
         return Document(**self.get_common_values(observed_by))
 
 
@@ -144,7 +144,7 @@ KINDS: dict[str, type[EvidenceForm]] = {"statement": StatementForm, "revoked": R
 
 @require_http_methods(["GET", "HEAD", "POST"])
 def evidence_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
-    """Show the form for one kind of evidence, or append the evidence."""
+    """Show the form for adding evidence about a delivery, or store the submitted evidence."""
     attempts = _find_attempts(job)
     if not attempts:
         notice = Notice("grey", _("No worker has started this export, so there is nothing to add."))
@@ -166,7 +166,7 @@ def evidence_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
 
 
 def _add(request: HttpRequest, job: ExportJob, attempt_id: UUID, evidence: UserEvidence) -> HttpResponseBase:
-    """Append the record unless an identical one exists, which makes a double click harmless."""
+    """Store an evidence record unless an identical record exists, so that submitting the form twice is harmless."""
     same = {"job_id": job.id, "attempt_id": attempt_id, "kind": EventKind.DELIVERY_EVIDENCE, "detail": encode(evidence)}
     recorded = ExportAttemptEvent.objects.filter(**same).exists()
     if not recorded and not add_evidence(job.tenant_id, job.id, attempt_id, evidence):
@@ -178,7 +178,7 @@ def _add(request: HttpRequest, job: ExportJob, attempt_id: UUID, evidence: UserE
 
 
 def _find_attempts(job: ExportJob) -> list[tuple[str, str]]:
-    """Return the attempts to choose from, the latest first."""
+    """Return an export's attempts as choices for a form field, newest first."""
     claimed = ExportAttemptEvent.objects.filter(job_id=job.id, kind=EventKind.CLAIMED)
     ids = claimed.order_by("id").values_list("attempt_id", flat=True)[:MAX_ATTEMPTS_SHOWN]
     return [(str(attempt), _("Attempt {}").format(number)) for number, attempt in enumerate(ids, start=1)][::-1]

@@ -33,7 +33,7 @@ from reconciliation.partner_list import ListedFile, PartnerListError, read_partn
 LIST = "admin:exports_exportjob_changelist"
 MAX_UPLOAD_BYTES = 20 * 1024 * 1024
 MAX_EXAMPLES = 5
-"""The number of exports listed for each group and reason."""
+"""The maximum number of example exports that the bulk reconciliation page shows for each group and reason."""
 GROUPS = {
     Group.DELIVERED: gettext_lazy("Proved delivered"),
     Group.NOT_DELIVERED: gettext_lazy("Proved not delivered"),
@@ -44,7 +44,7 @@ GROUPS = {
 
 
 class ListForm(ActionForm):
-    """The partner's report of which files it received."""
+    """The form for entering the partner's report of which files it received."""
 
     answer = radio_choice(
         gettext_lazy("What does the partner say?"),
@@ -68,7 +68,10 @@ class ListForm(ActionForm):
     )
 
     def clean(self) -> dict[str, Any]:
-        """Require a list if that option is selected, and limit the size of an upload."""
+        """Validate the partner's list of received files.
+
+        The list is required if the user chose to provide one, and an uploaded list must be within the size limit.
+        """
         file = self.cleaned_data.get("file")
         if file is not None and file.size > MAX_UPLOAD_BYTES:
             self.add_error("file", _("This file is larger than 20 MB. Split it into several lists."))
@@ -77,7 +80,10 @@ class ListForm(ActionForm):
         return self.cleaned_data
 
     def read(self, names: list[str]) -> dict[str, set[ListedFile]]:
-        """Return the partner's entries for these file names. Raise PartnerListError if the list is invalid."""
+        """Return the entries for these file names from the partner's list of received files.
+
+        Raise PartnerListError if the list is invalid.
+        """
         match self.cleaned_data["answer"]:
             case "all":
                 return {name: {ListedFile()} for name in names}
@@ -90,7 +96,10 @@ class ListForm(ActionForm):
 
 
 class DecisionForm(ActionForm):
-    """Confirms a bulk reconciliation, optionally including the exports whose outcome is not proved."""
+    """The form that confirms a bulk reconciliation.
+
+    The user can choose to include exports whose outcome the evidence does not prove.
+    """
 
     named = forms.BooleanField(required=False)
     missing = forms.BooleanField(required=False)
@@ -110,11 +119,11 @@ class DecisionForm(ActionForm):
 
     @property
     def groups(self) -> list[Group]:
-        """The groups to reconcile."""
+        """The groups of exports to reconcile: those with a proved outcome, and those that the user selected."""
         return [*PROVED, *(Group(name) for name in ("named", "missing") if self.cleaned_data.get(name))]
 
     def clean(self) -> dict[str, Any]:
-        """Reject a decision that would reconcile no export."""
+        """Reject the form if the selected groups contain no exports to reconcile."""
         if not any(self.counts[group] for group in self.groups):
             self.add_error(None, _("This would reconcile no export. Select at least one group."))
         return self.cleaned_data
@@ -122,7 +131,11 @@ class DecisionForm(ActionForm):
 
 @reauthentication_required
 def plan_reconciliation(request: HttpRequest, action: BulkAction) -> HttpResponseBase:
-    """Show the form for the partner's list or, once the exports are classified, the confirmation form."""
+    """Show the current step of a bulk reconciliation.
+
+    The first step is the form for the partner's list of received files. Once the exports are classified, the
+    confirmation form is shown.
+    """
     if action.items.values("job__destination_id").distinct().count() > 1:
         # Partners can use the same file names, so one partner's response proves nothing about another's files.
         messages.error(request, _("These exports went to different partners. Select the exports of one partner."))

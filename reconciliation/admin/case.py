@@ -1,4 +1,4 @@
-"""The evidence summary and base form that the reconcile and correct pages share."""
+"""The evidence summary and base form shared by the pages for reconciling and correcting an export's outcome."""
 
 from dataclasses import dataclass, replace
 from datetime import datetime
@@ -31,7 +31,7 @@ MAX_INTEGER = 2_147_483_647
 
 @dataclass(frozen=True, slots=True)
 class AttemptCase:
-    """The current attempt of an export, with its evidence, the verdict on it, and earlier decisions."""
+    """The data for reviewing an export's current attempt: the evidence, the verdict and earlier decisions."""
 
     job: ExportJob
     evidence_count: int
@@ -42,7 +42,10 @@ class AttemptCase:
 
     @property
     def sides(self) -> list[tuple[str, list[tuple[str, datetime]]]]:
-        """The evidence grouped by what it suggests, each record with its time."""
+        """The evidence for display, in three groups: for delivery, against delivery and inconclusive.
+
+        Each group has a title and a list of (description, time) pairs.
+        """
         titles = {
             Side.FOR: _("For delivery"),
             Side.AGAINST: _("Against delivery"),
@@ -55,12 +58,12 @@ class AttemptCase:
 
     @property
     def proven_status(self) -> Status | None:
-        """Completed or Failed if the evidence proves it, else None."""
+        """The export status that the evidence proves: `Completed`, `Failed`, or None if neither is proved."""
         return STATUS_BY_CONCLUSION.get(self.verdict.conclusion) if self.verdict else None
 
     @property
     def conclusion(self) -> str:
-        """What the evidence proves, and why."""
+        """What the evidence proves about the delivery's outcome, with an explanation for the user."""
         if self.verdict is None:
             return _("The evidence cannot be evaluated, because the attempt's contract or file is not on record.")
         texts = {
@@ -72,9 +75,10 @@ class AttemptCase:
 
     @property
     def missing_proof(self) -> str:
-        """The statement by the partner that would prove delivery.
+        """A message that explains what the partner must confirm to prove the delivery.
 
-        Hypothetical statements are run through the verdict table, so this text cannot disagree with the rules.
+        The message is chosen by applying the proof rules to hypothetical statements, so it always agrees with the
+        rules.
         """
         case = delivery_case.load_case(self.job)
         if case is not None and _would_prove(case, size=case.files[0].size):
@@ -125,7 +129,7 @@ def describe_decision(event: ExportAttemptEvent) -> SafeString:
 def describe_consequences(
     case: AttemptCase, new_status: Status, reason: FailureReason | None = None
 ) -> list[str | SafeString]:
-    """Describe the consequences of recording a status, including those for replacements."""
+    """Describe for the user how recording a status would affect the export and any replacement exports."""
     job = case.job
     arrived = new_status is Status.COMPLETED
     if job.replaces_job_id is not None:
@@ -145,7 +149,7 @@ def describe_consequences(
 
 
 def _describe_duplicate(other: ExportJob) -> SafeString | None:
-    """Describe what happens to a replacement once its original is recorded as delivered."""
+    """Describe what happens to a replacement export once the export that it replaces is recorded as delivered."""
     texts = {
         Status.QUEUED: _("is waiting. It will not be sent."),
         Status.RUNNING: _("is being prepared. It will not be sent."),
@@ -159,15 +163,18 @@ def _describe_duplicate(other: ExportJob) -> SafeString | None:
 
 
 class _InitialValueField(forms.IntegerField):
-    """A number that is always rendered with its initial value, even in a bound form."""
+    """A numeric form field that always renders its initial value, even in a bound form."""
 
     def bound_data(self, data: Any, initial: Any) -> Any:  # noqa: ARG002 - Django's signature
-        """Ignore the submitted value."""
+        """Return the field's initial value for rendering, ignoring the submitted value."""
         return initial
 
 
 class CaseForm(ActionForm):
-    """A decision about an attempt. The evidence count acts as an optimistic lock."""
+    """Base form for reconciling or correcting the outcome of an export attempt.
+
+    A hidden field holds the number of evidence records, so that the form is rejected if evidence was added meanwhile.
+    """
 
     attempt_id = hidden_uuid()
     evidence_count = _InitialValueField(
@@ -183,7 +190,7 @@ class CaseForm(ActionForm):
         self.case = case
 
     def clean(self) -> dict[str, Any]:
-        """Reject the decision if evidence was added after the page was rendered."""
+        """Add a validation error if new delivery evidence was recorded after the form was rendered."""
         seen = self.cleaned_data.get("evidence_count")
         if seen is not None and seen != self.case.evidence_count:
             self.add_error(
@@ -195,7 +202,10 @@ class CaseForm(ActionForm):
 def render_case(
     request: HttpRequest, job: ExportJob, title: str, form: CaseForm, choices: list[tuple[Any, list[str | SafeString]]]
 ) -> HttpResponseBase:
-    """Render a decision page. `choices` lists each option's label and consequences."""
+    """Render the page for reconciling or correcting an export's outcome.
+
+    `choices` lists each option's label and consequences.
+    """
     template = "admin/reconciliation/case.html"
     status = 400 if form.errors else 200
     shown = {"form": form, "case": form.case, "choices": choices, "button": title}

@@ -1,4 +1,4 @@
-"""The page on which reconciliation staff correct a wrongly recorded outcome (I6)."""
+"""The page on which reconciliation staff correct a wrongly recorded outcome (invariant I6)."""
 
 from typing import Any
 
@@ -34,7 +34,7 @@ from reconciliation.admin.case import (
 )
 
 OPPOSITE = {Status.COMPLETED: Status.FAILED, Status.FAILED: Status.COMPLETED}
-"""Maps each correctable status to the status that a correction records."""
+"""Maps a wrongly recorded export status to the status that replaces it in a correction."""
 FAILURES = {
     FailureReason.NOT_DELIVERED: gettext_lazy("It did not arrive"),
     FailureReason.ORIGINAL_DELIVERED: gettext_lazy("Nothing was sent: the original export had arrived"),
@@ -43,7 +43,7 @@ TITLE = gettext_lazy("Correct the record")
 
 
 class CorrectForm(CaseForm):
-    """The form that corrects an outcome from Completed to Failed, or from Failed to Completed."""
+    """The form that corrects an outcome from `Completed` to `Failed`, or from `Failed` to `Completed`."""
 
     recorded_status = forms.ChoiceField(
         widget=forms.HiddenInput(),
@@ -69,19 +69,22 @@ class CorrectForm(CaseForm):
 
     @property
     def new_status(self) -> Status:
-        """The status after the correction."""
+        """The status that the export will have after its outcome is corrected."""
         return OPPOSITE[Status(self.cleaned_data["recorded_status"])]
 
     @property
     def failure(self) -> FailureReason | None:
-        """The selected failure reason, or None for a correction to Completed."""
+        """The failure reason that the user selected, or None if the export is being corrected to `Completed`."""
         chosen = self.cleaned_data.get("failure_reason")
         return FailureReason(chosen) if chosen else None
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
 def correct_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
-    """Show why the record cannot be corrected, show the form, or record the correction."""
+    """Show the form for correcting an export's outcome, or record the submitted correction.
+
+    If the outcome cannot be corrected, the page explains why.
+    """
     case = load_case(job)
     if notice := _find_obstacle(request, case):
         return render_export_notice(request, job, str(TITLE), notice, status=409 if request.method == "POST" else 200)
@@ -122,7 +125,10 @@ def _correct(request: HttpRequest, job: ExportJob, form: CorrectForm) -> HttpRes
 
 
 def _find_obstacle(request: HttpRequest, case: AttemptCase) -> Notice | None:
-    """Return why `correct_outcome()` would refuse, so that the user does not fill in the form in vain."""
+    """Return a notice that explains why the export's outcome cannot be corrected, or None if it can.
+
+    This repeats the checks of `correct_outcome()`, so that the user does not fill in the form in vain.
+    """
     job = case.job
     if case.corrected is not None:
         notes = (describe_decision(case.corrected), _("A record can be corrected only once."))

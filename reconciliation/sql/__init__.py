@@ -1,4 +1,4 @@
-"""Registers the statements for recovery, reconciliation and correction."""
+"""Registers the SQL statements that recover attempts and that reconcile or correct outcomes."""
 
 from pathlib import Path
 

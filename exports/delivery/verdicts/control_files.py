@@ -1,4 +1,7 @@
-"""The control files of a delivery. They derive from the data file's metadata, so they can be recreated at any time."""
+"""Builds control files: small files that are published after a data file to mark it as complete.
+
+Their content depends only on the data file's metadata, so they can be recreated at any time.
+"""
 
 import hashlib
 from typing import assert_never

@@ -1,6 +1,6 @@
-"""The evidence of a delivery: observations by its attempt, later checks, and the partner's responses (I6).
+"""The evidence of a delivery: observations by its attempt, later checks, and the partner's responses (invariant I6).
 
-Each record is stored as JSON in a DeliveryEvidence event. A record never changes a status; a verdict evaluates all
+Each record is stored as JSON in a `DeliveryEvidence` event. A record never changes a status; a verdict evaluates all
 records together.
 """
 
@@ -14,14 +14,17 @@ from pydantic import BaseModel, BeforeValidator, ConfigDict, Field, TypeAdapter,
 from exports.printable import make_printable
 
 MAX_DETAIL_LENGTH: Final = 65_536
-"""Longer event details are not parsed. Valid records are much shorter."""
+"""The maximum length of a stored evidence record that is parsed. Valid records are much shorter."""
 
 Text = Annotated[str, BeforeValidator(make_printable)]
-"""Untrusted text, truncated and escaped."""
+"""A string type for untrusted text. Values are truncated and escaped during validation."""
 
 
 class Found(StrEnum):
-    """Whether a remote name exists. HIDDEN means that the server or the contract forbids the check."""
+    """The result of checking whether a remote file exists.
+
+    `HIDDEN` means that the server or the contract forbids the check.
+    """
 
     ABSENT = "absent"
     PRESENT = "present"
@@ -30,7 +33,7 @@ class Found(StrEnum):
 
 
 class Reply(StrEnum):
-    """The result of an SFTP request. NOT_SENT means that publishing the file never began."""
+    """The result of an SFTP request. `NOT_SENT` means that the request to publish the file was never made."""
 
     ACCEPTED = "accepted"
     REFUSED = "refused"
@@ -53,7 +56,7 @@ class NotPublishedReason(StrEnum):
 class Binding(StrEnum):
     """Which delivery an acknowledgment refers to.
 
-    KEY means that the acknowledgment could refer to any delivery with the same file name.
+    `KEY` means that the acknowledgment could refer to any delivery with the same file name.
     """
 
     ATTEMPT = "attempt"
@@ -68,7 +71,7 @@ class EvidenceRecord(BaseModel):
 
 
 class StatResult(EvidenceRecord):
-    """The observed state of a remote name. The size and the hexadecimal hash are None if unavailable."""
+    """The result of checking one remote file. The size and the hexadecimal hash are None if unavailable."""
 
     found: Found
     size: int | None = None
@@ -86,7 +89,7 @@ class ServerResponse(EvidenceRecord):
 
 
 class FileToPublish(EvidenceRecord):
-    """A file that is about to be published.
+    """The part of an evidence record that describes one file just before the file is published.
 
     `before` is the stat result of the final name before publishing. `temporary` is empty if the file is written
     directly under its final name.
@@ -110,19 +113,25 @@ class PublishedFile(EvidenceRecord):
 
 
 class AboutToPublish(EvidenceRecord):
-    """The attempt has verified its uploads and is about to send the publish requests."""
+    """An evidence record stating that the attempt has verified its uploads and is about to publish the files."""
 
     kind: Literal["about_to_publish"] = "about_to_publish"
     files: tuple[FileToPublish, ...]
     directly: bool = False
     host_key: Text = ""
-    """The type and fingerprint of the host key that the server presented on the publishing connection."""
+    """The type and fingerprint of the server's host key, from the connection that is used to publish the files."""
     existing_responses: dict[str, StatResult] = Field(default_factory=dict)
-    """Acknowledgment and rejection files that were already present, by path. They concern another delivery."""
+    """The acknowledgment and rejection files that existed before publishing, keyed by path.
+
+    They refer to an earlier delivery.
+    """
 
 
 class Published(EvidenceRecord):
-    """The results of the publish requests. `seconds` is the time from the first request to the final stat."""
+    """An evidence record with the results of the SFTP requests that publish a delivery's files.
+
+    `seconds` is the time from the first request to the last check of the files.
+    """
 
     kind: Literal["published"] = "published"
     files: tuple[PublishedFile, ...]
@@ -132,7 +141,7 @@ class Published(EvidenceRecord):
 
 
 class NotPublished(EvidenceRecord):
-    """The attempt ended before it published anything."""
+    """An evidence record stating that the attempt ended before it published any file."""
 
     kind: Literal["not_published"] = "not_published"
     reason: NotPublishedReason
@@ -140,7 +149,7 @@ class NotPublished(EvidenceRecord):
 
 
 class Interrupted(EvidenceRecord):
-    """A delivery step failed because the connection broke or the server refused a request."""
+    """An evidence record of a delivery step that failed because of a broken connection or a refused request."""
 
     kind: Literal["interrupted"] = "interrupted"
     step: Text
@@ -148,13 +157,16 @@ class Interrupted(EvidenceRecord):
 
 
 class HistoryLost(EvidenceRecord):
-    """The database was rewound during the delivery, so the absence of other records proves nothing."""
+    """An evidence record stating that the database may have lost transactions during the delivery.
+
+    The file may therefore have been published even if no other record shows that.
+    """
 
     kind: Literal["history_lost"] = "history_lost"
 
 
 class LaterCheck(EvidenceRecord):
-    """The state of the final names, as observed after the attempt ended."""
+    """An evidence record of which files were found on the partner's server after the attempt had ended."""
 
     kind: Literal["later_check"] = "later_check"
     files: dict[str, StatResult]
@@ -162,7 +174,7 @@ class LaterCheck(EvidenceRecord):
 
 
 class Fenced(EvidenceRecord):
-    """A later export began to fence this attempt.
+    """An evidence record stating that a later export began to prevent this attempt from publishing.
 
     From then on, changes on the partner's server may have been caused by the later export.
     """
@@ -172,7 +184,7 @@ class Fenced(EvidenceRecord):
 
 
 class Acknowledged(EvidenceRecord):
-    """The partner's acknowledgment or rejection, found under `name`."""
+    """An evidence record of the partner's acknowledgment or rejection file. `name` is that file's name."""
 
     kind: Literal["acknowledged"] = "acknowledged"
     binding: Binding
@@ -182,7 +194,7 @@ class Acknowledged(EvidenceRecord):
 
 
 class ManualRecord(EvidenceRecord):
-    """Evidence entered by a user, with a reference to its source."""
+    """Base class for delivery evidence that a user enters. Each record cites a source, such as a ticket."""
 
     reference: Text
     observed_by: Text
@@ -191,7 +203,7 @@ class ManualRecord(EvidenceRecord):
 
 
 class PartnerStatement(ManualRecord):
-    """The partner's statement on whether a file arrived.
+    """An evidence record of the partner's statement on whether a file arrived.
 
     `lacks_control_files` means that the data file arrived without its control files.
     """
@@ -204,19 +216,25 @@ class PartnerStatement(ManualRecord):
 
 
 class AccessRevoked(ManualRecord):
-    """The attempt's credential was revoked, so a frozen worker can no longer publish."""
+    """An evidence record stating that the attempt's SFTP credential was revoked.
+
+    A stalled worker that resumes can therefore no longer publish the file.
+    """
 
     kind: Literal["access_revoked"] = "access_revoked"
 
 
 class Document(ManualRecord):
-    """A ticket or document about this attempt. It proves nothing by itself."""
+    """An evidence record that cites a ticket or document. By itself, it does not prove the delivery's outcome."""
 
     kind: Literal["document"] = "document"
 
 
 class Unreadable(EvidenceRecord):
-    """A stored record in an unknown format. It is shown to users and proves nothing."""
+    """A placeholder for a stored evidence record that cannot be parsed.
+
+    Users can see the record's text, but it does not count as proof of whether the file was delivered.
+    """
 
     kind: Literal["unreadable"] = "unreadable"
     text: Text = ""
@@ -236,7 +254,7 @@ Evidence = (
     | Document
     | Unreadable
 )
-"""The union of all record types, for exhaustive matching."""
+"""The union of all evidence record types, which lets the type checker verify exhaustive matching."""
 
 _READER: Final[TypeAdapter[Evidence]] = TypeAdapter(Annotated[Evidence, Field(discriminator="kind")])
 

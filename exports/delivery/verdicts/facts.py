@@ -23,9 +23,9 @@ from exports.delivery.verdicts.evidence import (
 )
 
 MAX_CHECK_DELAY_SECONDS: Final = 3_600.0
-"""How soon after publishing a file must be found missing to count as collected by the partner.
+"""The time after publishing within which a missing file counts as collected by the partner.
 
-After this time, a clean-up job may have removed the file instead.
+If the file is first found missing after this time, a clean-up job may have removed it instead.
 """
 
 
@@ -37,12 +37,12 @@ class ExpectedFile:
     size: int
     sha256: str
     rows: int | None = field(default=None, compare=False)
-    """The number of data rows. It is loaded only when a control file contains it."""
+    """The number of rows in the data file. It is loaded only if a control file includes the row count."""
 
 
 @dataclass(frozen=True)
 class Case:
-    """The input for a verdict on one attempt.
+    """The data from which the outcome of one attempt's delivery is determined.
 
     Attributes:
         files: The data file, then its control files.
@@ -59,16 +59,16 @@ class Case:
     original_acknowledged: bool = False
     may_overwrite: bool = False
     namesakes: tuple[ExpectedFile, ...] = ()
-    """The files of other deliveries under the same reusable name."""
+    """The files that other deliveries sent under the same file name, if the contract reuses names."""
 
     @property
     def is_fenced(self) -> bool:
-        """Whether a later export has begun to fence this attempt."""
+        """Whether a later export has begun to prevent this attempt from publishing its files."""
         return any(isinstance(record, Fenced) for record in self.evidence)
 
 
 class Before(StrEnum):
-    """The state of the final name before publishing."""
+    """What was found on the server under a file's final name before publishing."""
 
     FREE = "free"
     OTHER_FILE = "other_file"
@@ -76,7 +76,10 @@ class Before(StrEnum):
 
 
 class After(StrEnum):
-    """The state of the final name after publishing. AS_BEFORE means that an existing file is unchanged."""
+    """What was found on the server under a file's final name after publishing.
+
+    `AS_BEFORE` means that a file already had that name and is unchanged.
+    """
 
     OURS_BY_CONTENT = "ours_by_content"
     OURS_BY_SIZE = "ours_by_size"
@@ -88,7 +91,7 @@ class After(StrEnum):
 
 
 class Temporary(StrEnum):
-    """The state of the temporary name after publishing, which shows whether the rename happened."""
+    """Whether the temporary file still exists after publishing. This shows whether the file was renamed."""
 
     PRESENT = "present"
     GONE = "gone"
@@ -97,7 +100,10 @@ class Temporary(StrEnum):
 
 @dataclass(frozen=True)
 class Facts:
-    """The facts about one file of a delivery. The last two fields come from the contract."""
+    """The facts that determine whether one file was delivered.
+
+    `accepted_is_delivered` and `immediate_pickup` are terms of the partner's contract.
+    """
 
     announced: bool
     directly: bool
@@ -124,7 +130,7 @@ def identify(observed: StatResult, expected: ExpectedFile, *, size_identifies: b
 
 
 def read_facts(case: Case, expected: ExpectedFile) -> Facts:
-    """Derive the facts about one file. Any sequence of evidence is valid input."""
+    """Derive the `Facts` about one file from a delivery's evidence. Any sequence of evidence records is accepted."""
     evidence = list(_discount_after_fence(case))
     announced = [each for each in evidence if isinstance(each, AboutToPublish)]
     planned = [file for each in announced for file in each.files if file.final == expected.name]
@@ -155,7 +161,7 @@ def read_facts(case: Case, expected: ExpectedFile) -> Facts:
 
 
 def _discount_after_fence(case: Case) -> Iterator[Evidence]:
-    """Yield an attempt's evidence, omitting observations that fencing made unreliable.
+    """Yield an attempt's evidence records, omitting observations that a later export may have affected.
 
     The later export that fences this attempt removes its temporary files. It may also publish another file under the
     same name.
@@ -174,7 +180,10 @@ def _discount_after_fence(case: Case) -> Iterator[Evidence]:
 
 
 def _read_reply(results: list[PublishedFile], *, requests: int) -> Reply:
-    """Combine the replies to all publish requests. A refusal after a lost response counts as no response."""
+    """Reduce the server's replies to all requests to publish a file to a single `Reply`.
+
+    If no request was accepted and any response was lost, the result is `NO_RESPONSE`, even if a retry was refused.
+    """
     replies = [each.response.reply for each in results]
     if Reply.ACCEPTED in replies:
         return Reply.ACCEPTED
@@ -195,7 +204,7 @@ def _find_later_checks(evidence: Sequence[Evidence], name: str) -> list[StatResu
 def _read_after(
     observed: list[StatResult], planned: list[FileToPublish], expected: ExpectedFile, *, may_be_partial: bool
 ) -> After:
-    """Return the state of the final name, based on the most conclusive observation.
+    """Return what was found under a file's final name after publishing, using the most conclusive observation.
 
     Once our file has been observed, it counts as delivered even if the partner later collects it.
     """
@@ -236,7 +245,10 @@ def _is_unchanged(observed: StatResult, before: StatResult) -> bool:
 
 
 def _read_temporary(results: list[PublishedFile], *, was_kept: bool) -> Temporary:
-    """Return the state of the temporary name. A direct write that never began counts as PRESENT."""
+    """Return whether the temporary file still existed after publishing, as a `Temporary` value.
+
+    A direct write to the final name has no temporary file. If such a write never began, the result is `PRESENT`.
+    """
     if was_kept:
         return Temporary.PRESENT
     found = results[-1].temporary.found if results else Found.NO_RESPONSE
@@ -244,7 +256,7 @@ def _read_temporary(results: list[PublishedFile], *, was_kept: bool) -> Temporar
 
 
 def find_acknowledgments(case: Case, binding: Binding) -> list[Acknowledged]:
-    """Return the acknowledgments and rejections that have the given binding.
+    """Return the partner's acknowledgments and rejections that refer to the delivery indicated by `binding`.
 
     The list is empty if the contract defines neither acknowledgment files nor rejection files.
     """

@@ -1,6 +1,6 @@
 """The rules that derive a verdict from a delivery's evidence.
 
-The first matching rule decides the outcome of each file, and Completed requires all files. The partner's
+The first matching rule decides the outcome of each file, and `Completed` requires all files. The partner's
 acknowledgments and statements take precedence over the rules.
 """
 
@@ -34,7 +34,7 @@ from exports.delivery.verdicts.facts import (
 
 
 class Conclusion(StrEnum):
-    """The outcome of a delivery. Each value is a job status or a failure code."""
+    """The outcome of a delivery. Each value is either an export status or a failure reason."""
 
     COMPLETED = "Completed"
     OUTCOME_UNKNOWN = "OutcomeUnknown"
@@ -44,7 +44,7 @@ class Conclusion(StrEnum):
 
 
 class Proof(StrEnum):
-    """The kind of evidence that supports a conclusion."""
+    """The kind of evidence that proves the outcome of a delivery."""
 
     CONTENT = "content"
     SIZE = "size"
@@ -58,7 +58,7 @@ class Proof(StrEnum):
 
 
 class Evaluator(StrEnum):
-    """The party that requests a verdict. Each is limited to certain conclusions."""
+    """The party that evaluates a delivery's evidence. The party determines which outcomes may be recorded."""
 
     ATTEMPT = "attempt"
     RECOVERY = "recovery"
@@ -68,7 +68,7 @@ class Evaluator(StrEnum):
 
 @dataclass(frozen=True)
 class Verdict:
-    """A conclusion, its proof, and an explanation for users."""
+    """The result of evaluating a delivery's evidence: the outcome, the kind of proof, and an explanation for users."""
 
     conclusion: Conclusion
     proof: Proof
@@ -77,7 +77,7 @@ class Verdict:
 
 @dataclass(frozen=True)
 class Rule:
-    """A condition on the facts about a file, and the resulting verdict."""
+    """A rule for deciding whether a file was delivered: a condition on its `Facts`, and the verdict if it holds."""
 
     name: str
     applies: Callable[[Facts], bool]
@@ -161,11 +161,17 @@ RULES: Final = (
         lambda facts: facts.reply is not Reply.NO_RESPONSE and is_unpublished(facts),
     ),
 )
-"""In order of precedence. If no rule matches, the outcome is unknown."""
+"""The rules that decide whether a file was delivered, in order of precedence.
+
+If no rule matches, the outcome is `OutcomeUnknown`.
+"""
 
 
 def is_unpublished(facts: Facts) -> bool:
-    """Return whether the temporary file still exists and the final name is unchanged."""
+    """Return whether a file is still unpublished.
+
+    This is the case if the temporary file still exists and nothing has changed under the final name.
+    """
     return facts.reply is not Reply.ACCEPTED and facts.temporary is Temporary.PRESENT and _as_before(facts)
 
 
@@ -177,12 +183,15 @@ UNPROVEN: Final = Verdict(
 
 
 def apply_rules(facts: Facts) -> Verdict:
-    """Return the verdict of the first rule that matches one file's facts."""
+    """Evaluate the facts about one file of a delivery, and return the verdict of the first matching rule."""
     return next((rule.verdict for rule in RULES if rule.applies(facts)), UNPROVEN)
 
 
 def evaluate(case: Case, evaluator: Evaluator) -> Verdict:
-    """Return the verdict on a delivery, or OutcomeUnknown if `evaluator` may not draw that conclusion (I6)."""
+    """Evaluate a delivery's evidence, and return the verdict.
+
+    If `evaluator` is not permitted to record that verdict, the outcome is `OutcomeUnknown` instead (invariant I6).
+    """
     verdict = _apply_partner_responses(case, evaluate_files(case))
     if _may_conclude(evaluator, verdict, case):
         return verdict
@@ -190,7 +199,7 @@ def evaluate(case: Case, evaluator: Evaluator) -> Verdict:
 
 
 def evaluate_files(case: Case) -> Verdict:
-    """Apply the rules to all files of a delivery. Completed requires that every file arrived."""
+    """Apply the rules to all files of a delivery. `Completed` requires that every file arrived."""
     verdict = apply_rules(read_facts(case, case.files[0]))
     if verdict.conclusion is Conclusion.NOT_DELIVERED:
         return _explain_not_delivered(case, verdict)
@@ -202,13 +211,13 @@ def evaluate_files(case: Case) -> Verdict:
 
 
 def find_missing_files(case: Case) -> list[ExpectedFile]:
-    """Return the unconfirmed control files of a delivery whose data file arrived."""
+    """Return the control files that are not known to have arrived, although the delivery's data file did."""
     arrived = [apply_rules(read_facts(case, file)).conclusion is Conclusion.COMPLETED for file in case.files]
     return [file for file, has_arrived in zip(case.files, arrived, strict=True) if arrived[0] and not has_arrived]
 
 
 def _explain_not_delivered(case: Case, verdict: Verdict) -> Verdict:
-    """Refine a NotDelivered verdict with its specific failure code or the last error."""
+    """Add the cause to a `NotDelivered` verdict: either a specific failure reason or the delivery's last error."""
     obstacles = {each.reason for each in case.evidence if isinstance(each, NotPublished)}
     if NotPublishedReason.ORIGINAL_DELIVERED in obstacles:
         reason = gettext_noop("The original export had already delivered this file. Nothing was sent.")
@@ -221,7 +230,7 @@ def _explain_not_delivered(case: Case, verdict: Verdict) -> Verdict:
 
 
 def find_obstacle(case: Case, found: Mapping[str, StatResult]) -> NotPublishedReason | None:
-    """Return the reason why the files must not be published, or None if publishing may proceed (I8).
+    """Return the reason why the files must not be published, or None if publishing may proceed (invariant I8).
 
     `found` contains the stat result of each final name.
     """
@@ -236,7 +245,11 @@ def find_obstacle(case: Case, found: Mapping[str, StatResult]) -> NotPublishedRe
 
 
 def _apply_partner_responses(case: Case, observed: Verdict) -> Verdict:
-    """Override the observed verdict with the partner's responses. A contradiction results in OutcomeUnknown."""
+    """Return the verdict on a delivery after considering the partner's acknowledgments and statements.
+
+    They take precedence over `observed`, the verdict from our own observations. Contradictory evidence results in
+    `OutcomeUnknown`.
+    """
     acknowledged = find_acknowledgments(case, Binding.ATTEMPT)
     statements = [each for each in case.evidence if isinstance(each, PartnerStatement)]
     denied = any(not each.received for each in statements)
@@ -290,9 +303,10 @@ def _identifies(case: Case, statement: PartnerStatement) -> bool:
 
 
 def _may_conclude(evaluator: Evaluator, verdict: Verdict, case: Case) -> bool:
-    """Return whether the evaluator is allowed to record this verdict.
+    """Return whether `evaluator` is allowed to record this verdict as the outcome of a delivery.
 
-    Recovery never relies on refusals or statements. An acknowledgment completes an export only if the contract agrees.
+    Recovery may not base an outcome on a server's refusal or a partner's statement. An acknowledgment completes an
+    export automatically only if the contract allows that.
     """
     completed = verdict.conclusion is Conclusion.COMPLETED
     match evaluator:
