@@ -15,7 +15,7 @@ from tests.support.interleavings.harness import Harness
 from tests.support.interleavings.pairs import all_pairs
 from tests.support.interleavings.setups import SETUPS
 from tests.support.mutants.equivalent import EQUIVALENT
-from tests.support.mutants.sequence_guards import STATEMENT_GUARDS
+from tests.support.mutants.guard_checks import STATEMENT_GUARDS
 from tests.support.mutants.sql_mutants import Mutant, make_mutants
 
 pytestmark = pytest.mark.django_db

@@ -1,4 +1,4 @@
-"""Mutation tests for the SQL conditions that protect file names and the order of sequential deliveries."""
+"""Mutation tests for the SQL conditions that enforce file names, delivery order and start times."""
 
 from collections.abc import Callable
 from dataclasses import replace
@@ -8,7 +8,7 @@ from django.db import connection
 
 from exports.sql import STATEMENTS
 from tests.support.constants import ALIASES
-from tests.support.mutants.sequence_guards import FUNCTION_GUARDS, STATEMENT_GUARDS
+from tests.support.mutants.guard_checks import FUNCTION_GUARDS, STATEMENT_GUARDS
 from tests.support.mutants.sql_mutants import make_mutants
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)

@@ -1,15 +1,18 @@
-"""Checks of the SQL conditions that protect contracts and reserved file names.
+"""Checks of the SQL conditions that enforce contracts, reserved file names and start times.
 
 The interleaving tests do not cover these conditions. Each check returns whether the database behaved correctly.
 """
 
 import uuid
 from collections.abc import Callable
+from datetime import timedelta
 from typing import Any
 
+from django.utils import timezone
+
 from exports.files.names import reserve_name
-from exports.models import Destination, ExportJob, FileName
-from exports.states import Authorization, Claim
+from exports.models import Destination, ExportJob, FileName, Hold
+from exports.states import Authorization, Claim, HoldCause
 from tests.support import transitions
 from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory
 from tests.support.queries import get_attempt_id, get_terms
@@ -99,7 +102,31 @@ def authorization_consumes_only_its_name() -> bool:
     return [name.job_id for name in consumed] == [authorized.id]
 
 
+def is_created_with_delay(**options: Any) -> bool:
+    job = ExportFactory.create(**options)
+    return Hold.objects.filter(job_id=job.id, cause=HoldCause.DELAYED).exists()
+
+
+def export_is_delayed_only_by_window_or_future_start() -> bool:
+    return (
+        is_created_with_delay(window_seconds=60)
+        and is_created_with_delay(not_before=timezone.now() + timedelta(hours=1))
+        and not is_created_with_delay(not_before=timezone.now() - timedelta(hours=1))
+    )
+
+
+def replacement_is_delayed_only_by_window() -> bool:
+    return is_created_with_delay(replacement=True, window_seconds=60) and not is_created_with_delay(replacement=True)
+
+
 STATEMENT_GUARDS: dict[str, Callable[[], bool]] = {
+    "create_export without %(window_seconds)s::int > 0": export_is_delayed_only_by_window_or_future_start,
+    "create_export without %(not_before)s::timestamptz > clock_timestamp()": (
+        export_is_delayed_only_by_window_or_future_start
+    ),
+    "create_export without its row in holds": export_is_delayed_only_by_window_or_future_start,
+    "create_replacement without %(window_seconds)s::int > 0": replacement_is_delayed_only_by_window,
+    "create_replacement without its row in holds": replacement_is_delayed_only_by_window,
     "claim without NOT exports_running_in_sequence(%(destination_id)s::uuid)": sequential_attempt_runs_alone,
     "authorize_delivery without exports_contract_changed(id, attempt_id, replaces_job_id)": (
         contract_change_restarts_only_sequential_attempts
