@@ -16,6 +16,7 @@ from config.dev.partner import PartnerAccount
 from config.dev.stack import Stack
 from exports.models import DatabaseRewind, ExportJob, OutboxMessage, RewindScan, Schedule
 from exports.states import Status
+from reconciliation import recovery
 from tests.support.console.pages import signed_in, text_of
 from tests.support.factories import (
     CallerFactory,
@@ -27,12 +28,12 @@ from tests.support.factories import (
 )
 from tests.support.queries import reload
 from tests.support.rewinds import REVIEW_URL, decide, finish
-from tests.support.routing import RoleClient
+from tests.support.routing import RoleClient, run_as
 from tests.support.servers.clusters import Cluster, run_program, use_cluster
 from tests.support.services import Services
 from tests.support.waiting import wait_until
 
-pytestmark = [pytest.mark.processes, pytest.mark.django_db(transaction=True, databases=["default", "api"])]
+pytestmark = [pytest.mark.processes, pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])]
 
 Restore = Callable[[], None]
 Backup = Callable[[Cluster, Path], Restore]
@@ -81,7 +82,7 @@ def data_directory_copy(cluster: Cluster, _directory: Path) -> Restore:
 def count_publications(stack: Stack, recipient: Recipient) -> Counter[str]:
     """Return how many times each file was published on the partner's server."""
     events = [json.loads(line) for line in stack.partner.journal.read_text().splitlines()]
-    paths = [Path(event["path"]) for event in events if event["did"] in ("renamed", "replaced")]
+    paths = [Path(event["path"]) for event in events if event["operation"] in ("renamed", "replaced")]
     return Counter(path.name for path in paths if path.parent == recipient.inbox)
 
 
@@ -107,15 +108,21 @@ def test_database_rewind_freezes_exports_before_any_file_is_sent(
     assert crm.post({"request_id": uuid.uuid4()}, f"{cancelled.id}/cancellation-requests/").status_code == 201
     worker = services.start("worker", "dispatcher")
     worker.until(lambda: reload(delivered).status == Status.COMPLETED)
-    recipient.file_path(
-        delivered
-    ).unlink()  # The partner collects the file, so its name no longer prevents a second one.
+    # The partner collects the file, so its name no longer prevents a second one.
+    recipient.file_path(delivered).unlink()
 
     restore()
 
     worker.wait_for("database_rewind_detected")
     wait_until(lambda: not OutboxMessage.objects.filter(published_at=None).exists())
-    worker.until(lambda: worker.read_output().count("export_held") >= 2)
+
+    def are_both_held() -> bool:
+        # A session that survives an in-place restore can still claim an export. Its authorization is refused, and
+        # recovery requeues the export.
+        run_as("worker", recovery.recover)
+        return worker.read_output().count("export_held") >= 2
+
+    worker.until(are_both_held)
     assert recipient.list_files() == []
     assert {reload(delivered).status, reload(cancelled).status} == {Status.QUEUED}
     assert DatabaseRewind.objects.get().signals == signals
