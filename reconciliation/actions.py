@@ -247,14 +247,16 @@ def _correct(decision: Decision) -> WriteResult:
         corrected_by=decision.decided_by,
         evidence_ref=decision.evidence_ref,
         reason=decision.reason,
-        allow_same_person=Tenant.objects.get(id=decision.tenant_id).allows_self_approval,
+        allow_same_person=Tenant.objects.using(ALIAS).get(id=decision.tenant_id).allows_self_approval,
     )
 
 
 def _read_result(decision: Decision, kind: EventKind) -> DecisionResult:
     """Re-read the export to determine whether a decision was recorded and, if not, why."""
-    job = ExportJob.objects.get(id=decision.job_id)
-    event = find_event(job, kind)
+    # After a lost response, only the reconciler's connection is reopened. The default connection may still be broken.
+    job = ExportJob.objects.using(ALIAS).get(id=decision.job_id)
+    events = ExportAttemptEvent.objects.using(ALIAS).filter(job_id=job.id, attempt_id=decision.attempt_id)
+    event = events.filter(kind=kind).first()
     expected = OutcomeDetail.for_decision(
         decision.status,
         decision.evidence_ref,
@@ -265,5 +267,5 @@ def _read_result(decision: Decision, kind: EventKind) -> DecisionResult:
         return DecisionResult.RECORDED
     if event is not None or job.status != decision.found_status:
         return DecisionResult.ALREADY_DECIDED
-    is_evidence_unchanged = count_evidence(decision.job_id, decision.attempt_id) == decision.evidence_count
+    is_evidence_unchanged = events.filter(kind=EventKind.DELIVERY_EVIDENCE).count() == decision.evidence_count
     return DecisionResult.NO_RESPONSE if is_evidence_unchanged else DecisionResult.NEW_EVIDENCE

@@ -187,3 +187,5 @@ class DeliveryTerms(Terms):
             yield "if_name_taken", "Size cannot prove an overwrite. Read files back, or name an acknowledgment file."
         if self.control_files and not self.may_remove:
             yield "may_remove", "Old control files must be removed before an overwrite. Allow removal, or wait instead."
+        if self.control_files and self.publishing is Publishing.DIRECT:
+            yield "if_name_taken", "Overwriting control files requires renaming. Publish by renaming, or wait instead."

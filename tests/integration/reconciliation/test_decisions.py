@@ -40,6 +40,22 @@ def test_reconciliation_keeps_the_recovery_event(status: Status) -> None:
     assert {EventKind.RESOLVED_BY_RECOVERY, EventKind.RECONCILED} <= set(get_event_kinds(job))
 
 
+def test_committed_decision_is_reported_as_recorded_after_all_connections_are_lost(admin_url: str) -> None:
+    job = ExportFactory.create(unknown=True)
+
+    def lose_connections() -> None:
+        with psycopg.connect(admin_url) as superuser:
+            superuser.execute(
+                "SELECT pg_terminate_backend(pid, 5000) FROM pg_stat_activity "
+                "WHERE usename IN ('exports_api', 'exports_reconciler')"
+            )
+        ExportJob.objects.using("reconciliation").exists()  # raises the error of a lost response
+
+    failpoints.arm("decision.after", lose_connections)
+
+    assert decisions.reconcile(job) is DecisionResult.RECORDED
+
+
 def test_attempt_can_be_reconciled_only_once() -> None:
     job = ExportFactory.create(unknown=True)
     assert decisions.reconcile(job) is DecisionResult.RECORDED

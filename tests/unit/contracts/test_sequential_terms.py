@@ -29,6 +29,7 @@ DELTAS = {"only_changes": True, "key_column": "email"}
         (OVERWRITE | {"file_name": "{n}.csv"}, "if_name_taken"),
         (OVERWRITE | {"may_read": False}, "if_name_taken"),
         (OVERWRITE | {"overwrite_agreement": " "}, "overwrite_agreement"),
+        (OVERWRITE | {"control_files": [{"suffix": ".ready"}], "publishing": "direct"}, "if_name_taken"),
         (OVERWRITE | {"if_name_taken": "wait"}, "overwrite_agreement"),
         (OVERWRITE | {"control_files": [{"suffix": ".ready"}], "may_remove": False}, "may_remove"),
         (FIXED | {"existence_check": "not_allowed", "accepted_is_delivered": True}, "existence_check"),
