@@ -68,12 +68,12 @@ def reconcile(
     **changes: Any,
 ) -> DecisionResult:
     """Reconcile an export's unknown outcome as the user `RECONCILER`."""
-    return reconcile_outcome(decision(job, status, **changes), justification)
+    return run_as("api", reconcile_outcome, decision(job, status, **changes), justification)
 
 
 def correct(job: ExportJob, status: Status = Status.FAILED, **changes: Any) -> DecisionResult:
     """Correct an export's outcome as the user `CORRECTOR`."""
-    return correct_outcome(decision(job, status, **{"decided_by": CORRECTOR} | changes))
+    return run_as("api", correct_outcome, decision(job, status, **{"decided_by": CORRECTOR} | changes))
 
 
 def correct_to_delivered(job: ExportJob) -> DecisionResult:
