@@ -292,3 +292,20 @@ class FeedKind(StrEnum):
     SKIPPED = "schedule.Skipped"
     SWITCHED_OFF = "webhook.SwitchedOff"
     GIVEN_UP = "webhook.GivenUp"
+
+
+@unique
+class Operator(StrEnum):
+    """The comparison that a filter condition applies to a contact field."""
+
+    IS = "is"
+    IS_NOT = "is_not"
+    ONE_OF = "one_of"
+    CONTAINS = "contains"
+    EMPTY = "empty"
+    NOT_EMPTY = "not_empty"
+    BEFORE = "before"
+    AFTER = "after"
+    WITHIN_DAYS = "within_days"
+    GREATER = "greater"
+    LESS = "less"

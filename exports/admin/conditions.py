@@ -8,8 +8,9 @@ from django import forms
 
 from exports.admin.contract_text import OPERATOR_LABELS, join_values
 from exports.admin.rows import Row, RowForm, TypedSelect, make_formset
-from exports.contracts.selection import MAX_CONDITIONS, Condition, Operator
+from exports.contracts.selection import MAX_CONDITIONS, Condition
 from exports.files.conditions import OPERATORS, compose_condition
+from exports.states import Operator
 
 
 class ConditionForm(RowForm):

@@ -9,9 +9,10 @@ from exports.contracts.contract import Contract
 from exports.contracts.delivery import ControlContent, ControlFile, ExistenceCheck, Publishing
 from exports.contracts.file_format import Encoding, LineBreaks, LineEnd
 from exports.contracts.pgp import describe_keys
-from exports.contracts.selection import Column, ColumnFormat, Condition, Operator
+from exports.contracts.selection import Column, ColumnFormat, Condition
 from exports.files.conditions import Fields
 from exports.files.counts import BuildCounts
+from exports.states import Operator
 
 OPERATOR_LABELS: Final = {
     Operator.IS: "is",

@@ -7,8 +7,9 @@ from rest_framework import serializers
 
 from exports.api.strict import StrictSerializer
 from exports.contracts.contract import list_problems
-from exports.contracts.selection import MAX_CONDITIONS, Condition, Operator
+from exports.contracts.selection import MAX_CONDITIONS, Condition
 from exports.files.selections import MAX_LISTED_CONTACTS
+from exports.states import Operator
 
 
 class ConditionSerializer(StrictSerializer):

@@ -18,7 +18,6 @@ from exports.contacts.locks import lock_fields, lock_store
 from exports.contacts.readers import Row
 from exports.contacts.store import BATCH_SIZE
 from exports.contacts.tables import Table
-from exports.contracts.selection import Operator
 from exports.models import (
     Contact,
     ContactField,
@@ -33,7 +32,7 @@ from exports.models import (
     Selection,
 )
 from exports.sql import execute
-from exports.states import FieldType, Status
+from exports.states import FieldType, Operator, Status
 
 _OUTDATED: Final = "The field has been renamed or deleted since this change was requested."
 

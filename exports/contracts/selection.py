@@ -10,25 +10,10 @@ from typing import Any, Final, Self
 from pydantic import Field, model_validator
 
 from exports.contracts.base import ContractPart, Line, Terms
+from exports.states import Operator
 
 MAX_CONDITIONS: Final = 20
 MAX_COLUMNS: Final = 200
-
-
-class Operator(StrEnum):
-    """How a condition compares a field with its values."""
-
-    IS = "is"
-    IS_NOT = "is_not"
-    ONE_OF = "one_of"
-    CONTAINS = "contains"
-    EMPTY = "empty"
-    NOT_EMPTY = "not_empty"
-    BEFORE = "before"
-    AFTER = "after"
-    WITHIN_DAYS = "within_days"
-    GREATER = "greater"
-    LESS = "less"
 
 
 class Condition(ContractPart):

@@ -12,10 +12,10 @@ from psycopg import sql
 
 from exports.contacts.fields import EXTERNAL_ID, normalized_sql, original_sql
 from exports.contacts.normalization import normalize
-from exports.contracts.selection import Condition, Operator
+from exports.contracts.selection import Condition
 from exports.errors import SelectionError
 from exports.models import ContactField
-from exports.states import FieldType
+from exports.states import FieldType, Operator
 
 Fields = Mapping[str, ContactField]
 """A tenant's fields by key."""

@@ -10,9 +10,8 @@ from django.db.models import Q
 from exports.contacts.fields import EXTERNAL_ID, get_fields
 from exports.contacts.hashing import get_hasher
 from exports.contacts.normalization import normalize, normalize_email
-from exports.contracts.selection import Operator
 from exports.models import Contact, ContractDraft, DestinationContract, FormerIdentifiers, Selection
-from exports.states import FieldType
+from exports.states import FieldType, Operator
 
 _NAMING_OPERATORS: Final = (Operator.IS, Operator.IS_NOT, Operator.ONE_OF, Operator.CONTAINS)
 _CATEGORY_TYPES: Final = (FieldType.BOOLEAN, FieldType.COUNTRY)
