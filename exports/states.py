@@ -294,7 +294,6 @@ class FeedKind(StrEnum):
     GIVEN_UP = "webhook.GivenUp"
 
 
-@unique
 class Operator(StrEnum):
     """The comparison that a filter condition applies to a contact field."""
 
