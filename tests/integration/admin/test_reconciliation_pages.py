@@ -83,7 +83,7 @@ def test_reconcile_page_shows_evidence_verdict_and_consequences(
     assert f"Checked the server. {job.expected_file_name}: no file." in missing
     assert "The upload is complete." in neither
     assert "The records prove that it arrived." in shown
-    assert f'<a href="{get_url(waiting, "change")}">replacement</a> waits.' in page.content.decode()
+    assert f'<a href="{get_url(waiting, "change")}">replacement</a> is waiting.' in page.content.decode()
     assert "Nothing is resent automatically." in shown
 
 
