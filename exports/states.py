@@ -103,6 +103,9 @@ TERMINAL = frozenset(
 )
 """The statuses of finished exports. Only reconciliation or correction can change them."""
 
+UNDELIVERED = frozenset({Status.CANCELED, Status.REJECTED, Status.STOPPED, Status.FAILED})
+"""The statuses of exports that ended without delivering a file."""
+
 REPLACEABLE_FAILURES = frozenset(
     {FailureReason.BUILD_FAILED, FailureReason.ATTEMPTS_EXHAUSTED, FailureReason.NOT_DELIVERED}
 )

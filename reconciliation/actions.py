@@ -14,6 +14,7 @@ from django.db import IntegrityError
 from django.db.models import Q
 from psycopg.errors import UniqueViolation
 
+from exports.actions.create_replacement import ONE_REPLACEMENT_CONSTRAINT
 from exports.database.lost_response import write_or_reread
 from exports.delivery.verdicts.evidence import AccessRevoked, Document, PartnerStatement, encode
 from exports.delivery.verdicts.proof_rules import Conclusion, Evaluator, Verdict, evaluate
@@ -21,7 +22,7 @@ from exports.failpoints import failpoint
 from exports.models import ExportAttemptEvent, ExportJob, Tenant
 from exports.outcome_detail import OutcomeDetail
 from exports.queries.delivery_case import load_case
-from exports.states import EventKind, FailureReason, Status, WriteResult
+from exports.states import UNDELIVERED, EventKind, FailureReason, Status, WriteResult
 from reconciliation.apps import ALIAS
 from reconciliation.managers import outcomes
 
@@ -165,8 +166,7 @@ def find_other_replacement(job: ExportJob) -> ExportJob | None:
     Only a replacement that is in progress or may have been delivered is returned.
     """
     others = ExportJob.objects.filter(tenant_id=job.tenant_id, replaces_job_id=job.replaces_job_id)
-    ended = (Status.CANCELED, Status.REJECTED, Status.STOPPED, Status.FAILED)
-    return others.exclude(id=job.id).exclude(status__in=ended).first()
+    return others.exclude(id=job.id).exclude(status__in=UNDELIVERED).first()
 
 
 def find_export(tenant_id: UUID, job_id: UUID) -> ExportJob | None:
@@ -206,7 +206,7 @@ def _record(decision: Decision, kind: EventKind) -> DecisionResult:
         )
     except IntegrityError as error:
         cause = error.__cause__
-        if not isinstance(cause, UniqueViolation) or cause.diag.constraint_name != "uq_export_jobs_one_replacement":
+        if not isinstance(cause, UniqueViolation) or cause.diag.constraint_name != ONE_REPLACEMENT_CONSTRAINT:
             raise
         return DecisionResult.REPLACEMENT_EXISTS
 

@@ -4,11 +4,11 @@ Each export goes through the same proof rules and SQL statement as a single reco
 """
 
 from collections.abc import Mapping, Sequence
-from dataclasses import replace
 from enum import StrEnum
 from typing import Final, TypedDict
 from uuid import UUID
 
+from exports.actions.bulk_action import BUSY
 from exports.delivery.verdicts.evidence import Document, PartnerStatement
 from exports.delivery.verdicts.facts import Case, ExpectedFile
 from exports.delivery.verdicts.proof_rules import Conclusion, Evaluator, evaluate
@@ -58,7 +58,6 @@ The `NAMED` and `MISSING` groups need the user's explicit confirmation instead.
 # Results of items that were not reconciled. The result of a reconciled item is its new status.
 SKIPPED = "Skipped"
 CHANGED = "ChangedMeanwhile"
-BUSY = "Busy"
 
 
 class Proposal(TypedDict):
@@ -135,21 +134,17 @@ def _classify(case: Case, entries: set[ListedFile], statement: PartnerStatement 
         return Group.MISSING, "This file is not in the partner's list."
     if difference := _find_difference(statement, case.files[0]):
         return Group.UNCLEAR, difference
-    verdict = evaluate(_with_statement(case, statement), Evaluator.USER)
+    verdict = evaluate(case.with_evidence(statement), Evaluator.USER)
     if verdict.conclusion is Conclusion.COMPLETED:
         return Group.DELIVERED, verdict.reason
     if case.namesakes:
         return Group.UNCLEAR, "Several deliveries used this name, and the partner's list does not identify this one."
     verdict_with_hash = evaluate(
-        _with_statement(case, statement.model_copy(update={"sha256": case.files[0].sha256})), Evaluator.USER
+        case.with_evidence(statement.model_copy(update={"sha256": case.files[0].sha256})), Evaluator.USER
     )
     if verdict_with_hash.conclusion is Conclusion.COMPLETED:
         return Group.NAMED, "The partner has a file of this name, but its list does not identify the content."
     return Group.UNCLEAR, verdict_with_hash.reason
-
-
-def _with_statement(case: Case, statement: PartnerStatement) -> Case:
-    return replace(case, evidence=(*case.evidence, statement))
 
 
 def _find_difference(statement: PartnerStatement | ListedFile, expected: ExpectedFile) -> str:

@@ -11,7 +11,6 @@ import socket
 import time
 from collections import Counter
 from collections.abc import Callable
-from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from enum import StrEnum
 from typing import TypedDict, assert_never
@@ -33,7 +32,7 @@ from exports.queries.delivery_case import load_case
 from exports.sql import execute
 from exports.states import Status, WriteResult
 from reconciliation.managers import outcomes
-from reconciliation.remote_file_checks import can_check_files, check_remote_files
+from reconciliation.remote_file_checks import check_remote_files
 
 logger = logging.getLogger(__name__)
 
@@ -212,7 +211,11 @@ class _Run:
             return self._end(job, Result.COMPLETED, verdict.reason)
         if verdict.conclusion is not Conclusion.OUTCOME_UNKNOWN:
             return self._end(job, Result.NOT_DELIVERED, verdict.reason)
-        if can_check_files(case) and not _was_checked(case) and not (self._has_checked_servers and _is_overdue(job)):
+        if (
+            case.contract.can_check_files
+            and not _was_checked(case)
+            and not (self._has_checked_servers and _is_overdue(job))
+        ):
             return Result.WAITING
         return self._end(job, Result.OUTCOME_UNKNOWN, verdict.reason)
 
@@ -228,7 +231,7 @@ class _Run:
         ExportAttemptEvent.objects.append_evidence(
             job_id=job.id, attempt_id=job.get_attempt_id(), observed_by=self._name, detail=encode(record)
         )
-        return replace(case, evidence=(*case.evidence, record))
+        return case.with_evidence(record)
 
     def _end(self, job: ExportJob, result: Result, reason: str) -> Result:
         return self._write(

@@ -14,10 +14,8 @@ from uuid import UUID
 
 from django.db import DatabaseError, InterfaceError, connection
 
-from exports.contracts.delivery import ExistenceCheck
 from exports.delivery.connections import open_session
 from exports.delivery.verdicts.evidence import AboutToPublish, Evidence, Found, LaterCheck, Published, encode
-from exports.delivery.verdicts.facts import Case
 from exports.failpoints import failpoint
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.queries.delivery_case import load_case
@@ -41,11 +39,6 @@ Later recovery runs check the remaining servers.
 _threads: dict[UUID, threading.Thread] = {}
 """The thread that most recently checked each destination's server. Access requires `_threads_lock`."""
 _threads_lock = threading.Lock()
-
-
-def can_check_files(case: Case) -> bool:
-    """Return whether the contract allows any check of delivered files: a stat request, a listing or a download."""
-    return case.contract.existence_check is not ExistenceCheck.NOT_ALLOWED or case.contract.may_read
 
 
 def check_remote_files(jobs: list[ExportJob], observed_by: str) -> None:

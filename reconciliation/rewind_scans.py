@@ -12,7 +12,7 @@ from django.db.models import F, Q, QuerySet
 
 from exports.contracts.contract import Contract
 from exports.contracts.delivery import ExistenceCheck
-from exports.contracts.name_patterns import convert_name, is_unique, list_parts, parse_name
+from exports.contracts.name_patterns import convert_name, depends_only_on_key, is_unique, list_parts, parse_name
 from exports.contracts.versions import find_contract, load_versions
 from exports.delivery.connections import open_session
 from exports.delivery.verdicts.evidence import Found
@@ -128,7 +128,7 @@ def _predict_names(scan: RewindScan, contract: Contract) -> list[str]:
 
     The list is empty if the contract's name pattern depends on anything other than the delivery key.
     """
-    if not set(list_parts(contract.file_name)) <= {"key"}:
+    if not depends_only_on_key(contract.file_name):
         return []
     jobs = ExportJob.objects.filter(destination_id=scan.destination_id, status__in=UNFINISHED)
     keys = list(jobs.values_list("delivery_key", flat=True))

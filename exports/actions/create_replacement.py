@@ -24,7 +24,7 @@ from exports.failpoints import failpoint
 from exports.models import CreationRequest, ExportJob, OverwriteAgreement
 from exports.queries.replacements import is_proven_unsent
 from exports.queue.replacements import find_replacement_conflict
-from exports.states import FailureReason, Status, WriteResult
+from exports.states import UNDELIVERED, FailureReason, Status, WriteResult
 
 if TYPE_CHECKING:
     from uuid import UUID
@@ -265,8 +265,8 @@ class _PlannedReplacement:
         Return None if that export has since ended without delivering a file.
         """
         others = ExportJob.objects.filter(tenant_id=self.original.tenant_id, replaces_job_id=self.original.id)
-        unsent = (Status.CANCELED, Status.REJECTED, Status.STOPPED, Status.FAILED)
-        blocking = others.exclude(status__in=unsent) | others.filter(failure_reason=FailureReason.ORIGINAL_DELIVERED)
+        found_original = others.filter(failure_reason=FailureReason.ORIGINAL_DELIVERED)
+        blocking = others.exclude(status__in=UNDELIVERED) | found_original
         replacement_id: UUID | None = blocking.values_list("id", flat=True).first()
         return replacement_id
 

@@ -14,7 +14,7 @@ from pydantic import ValidationError
 
 from exports.contracts import checks, name_patterns
 from exports.contracts.connection import ConnectionTerms
-from exports.contracts.delivery import AcknowledgedBy, DeliveryTerms, ExistenceCheck, expand_name
+from exports.contracts.delivery import AcknowledgedBy, DeliveryTerms, expand_name
 from exports.contracts.file_format import FileTerms
 from exports.contracts.selection import SelectionTerms
 
@@ -79,7 +79,7 @@ class Contract(DeliveryTerms, FileTerms, SelectionTerms, ConnectionTerms):
             yield "if_name_taken", "Overwriting an uncollected delta would lose its changes. Choose to wait."
         elif self.overwrites and not self.has_reusable_name:
             yield "if_name_taken", "A name with {key} or a sequence number is never overwritten. Choose to wait."
-        if self.has_reusable_name and self.existence_check is ExistenceCheck.NOT_ALLOWED and not self.may_read:
+        if self.has_reusable_name and not self.can_check_files:
             yield (
                 "existence_check",
                 "A reusable name needs a check for the previous file. Allow one, or add {nnn} to the name.",
@@ -106,6 +106,11 @@ class Contract(DeliveryTerms, FileTerms, SelectionTerms, ConnectionTerms):
     def concurrency_limit(self) -> int:
         """How many exports may be Running or Delivering at once."""
         return 1 if self.is_sequential else self.max_running
+
+    @property
+    def upload_folder(self) -> str:
+        """The folder for temporary files: `temporary_folder` if it is set, and otherwise the delivery folder."""
+        return self.temporary_folder or self.folder
 
     @property
     def account(self) -> Account:

@@ -144,6 +144,11 @@ class DeliveryTerms(Terms):
         return not (self.accepted_is_delivered or self.acknowledgment_name)
 
     @property
+    def can_check_files(self) -> bool:
+        """Whether any check of a remote file is allowed: a stat request, a listing or a download."""
+        return self.existence_check is not ExistenceCheck.NOT_ALLOWED or self.may_read
+
+    @property
     def can_fence(self) -> bool:
         """Whether removing an interrupted attempt's temporary files prevents that attempt from publishing its file."""
         return self.may_remove and self.publishing is Publishing.RENAME
@@ -158,8 +163,7 @@ class DeliveryTerms(Terms):
         yield from super().find_conflicts()
         yield from self._find_overwrite_conflicts()
         acknowledges = bool(self.acknowledgment_name)
-        can_check = self.existence_check is not ExistenceCheck.NOT_ALLOWED or self.may_read
-        if self.needs_visible_files and not can_check:
+        if self.needs_visible_files and not self.can_check_files:
             yield (
                 "existence_check",
                 "Nothing could prove a delivery. Allow a check, or accept the server's response as proof.",

@@ -41,6 +41,11 @@ def is_unique(pattern: str) -> bool:
     return "{key}" in pattern or is_numbered(pattern)
 
 
+def depends_only_on_key(pattern: str) -> bool:
+    """Return whether the pattern has no placeholder other than the delivery key."""
+    return set(list_parts(pattern)) <= {"key"}
+
+
 def has_full_date(pattern: str) -> bool:
     """Return whether the pattern contains the year, month and day."""
     return {"year", "mm", "dd"} <= set(list_parts(pattern))

@@ -121,7 +121,7 @@ class _Test:
 
     @property
     def _temporary_folder(self) -> str:
-        return self._contract.temporary_folder or self._contract.folder
+        return self._contract.upload_folder
 
     def _write(self, session: SftpSession, name: str, content: bytes) -> None:
         """Create, write and close a test file, or raise _TestAbortedError."""

@@ -6,7 +6,6 @@ If the connection breaks, the delivery continues over a new connection.
 
 import time
 from collections.abc import Callable, Sequence
-from dataclasses import replace
 from functools import partial
 from typing import BinaryIO, Final
 from uuid import UUID
@@ -192,7 +191,7 @@ class PartnerDelivery:
         if session.is_broken:
             return None
         if refusal is not None:
-            folder = self._contract.temporary_folder or self._contract.folder
+            folder = self._contract.upload_folder
             message = f"The folder {folder} is missing or not writable (“{refusal.text}”)."
             raise PartnerRefusedError(message)
         self._identify(session, observed)
@@ -322,7 +321,7 @@ class PartnerDelivery:
         self._recorder.append(record)
 
     def _add_to_case(self, record: Evidence) -> None:
-        self._case = replace(self._case, evidence=(*self._case.evidence, record))
+        self._case = self._case.with_evidence(record)
 
     def _record_end(self, reason: NotPublishedReason, text: str) -> None:
         """Record why the delivery was aborted.

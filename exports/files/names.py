@@ -61,7 +61,7 @@ def reserve_name(job: ExportJob, attempt_id: UUID, contract: Contract, file_time
     jobs = ExportJob.objects
     if job.replaces_job_id and (earlier := jobs.authorized_for_key(job.original_id).first()):
         return str(earlier.expected_file_name)
-    if set(name_patterns.list_parts(contract.file_name)) <= {"key"}:
+    if name_patterns.depends_only_on_key(contract.file_name):
         return contract.final_name(job.delivery_key)
 
     owned = jobs.filter(id=job.id, attempt_id=attempt_id, status=Status.RUNNING)

@@ -27,7 +27,7 @@ from exports.models import (
     TermsChange,
 )
 from exports.queries.exports import as_uuid
-from exports.states import EventKind, Status
+from exports.states import UNDELIVERED, EventKind, Status
 
 MAX_HISTORY_ROWS = 1_000
 """The maximum number of rows loaded from each history table for one export. The newest rows are kept."""
@@ -128,8 +128,7 @@ class History:
     @property
     def replacement(self) -> ExportJob | None:
         """Another export that replaces the same original and is in progress or may have been delivered, if any."""
-        unsent = {Status.CANCELED, Status.STOPPED, Status.REJECTED, Status.FAILED}
-        return next((job for job in self.related if job.replaces_job_id and job.status not in unsent), None)
+        return next((job for job in self.related if job.replaces_job_id and job.status not in UNDELIVERED), None)
 
     @cached_property
     def outbox_messages(self) -> list[OutboxMessage]:
@@ -139,7 +138,7 @@ class History:
     @cached_property
     def related(self) -> list[ExportJob]:
         """The other exports with the same delivery key, whether original or replacement."""
-        original = self.job.replaces_job_id or self.job.id
+        original = self.job.original_id
         same_key = ExportJob.objects.filter(Q(id=original) | Q(replaces_job_id=original))
         return _newest(same_key.exclude(id=self.job.id), "created_at")
 

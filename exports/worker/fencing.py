@@ -121,7 +121,7 @@ def _load_attempt(attempt: Attempt, job: ExportJob, *, must_wait: bool) -> _Earl
         deadline = job.delivery_authorized_at + timedelta(seconds=contract.deadline_seconds) + MAX_CLOCK_SKEW
         harmless_at += (deadline - datetime.now(UTC)).total_seconds()
 
-    folder = contract.temporary_folder or contract.folder
+    folder = contract.upload_folder
     announced = [record for record in load_evidence(job) if isinstance(record, AboutToPublish)]
     files = []
     for name in dict.fromkeys(file.temporary for record in announced for file in record.files):

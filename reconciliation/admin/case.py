@@ -1,6 +1,6 @@
 """The evidence summary and base form shared by the pages for reconciling and correcting an export's outcome."""
 
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
@@ -92,9 +92,7 @@ def _would_prove(case: Case, *, size: int | None = None, sha256: str | None = No
     statement = PartnerStatement(
         received=True, size=size, sha256=sha256, reference="", observed_by="", observed_at=timezone.now()
     )
-    return (
-        evaluate(replace(case, evidence=(*case.evidence, statement)), Evaluator.USER).conclusion is Conclusion.COMPLETED
-    )
+    return evaluate(case.with_evidence(statement), Evaluator.USER).conclusion is Conclusion.COMPLETED
 
 
 def load_case(shown: ExportJob) -> AttemptCase:

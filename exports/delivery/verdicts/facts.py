@@ -1,9 +1,9 @@
 """Reduces the evidence of a delivery to a finite set of facts, which are the input of the proof rules."""
 
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from enum import StrEnum
-from typing import Final
+from typing import Final, Self
 
 from exports.contracts.contract import Contract
 from exports.delivery.verdicts.evidence import (
@@ -65,6 +65,10 @@ class Case:
     def is_fenced(self) -> bool:
         """Whether a later export has begun to prevent this attempt from publishing its files."""
         return any(isinstance(record, Fenced) for record in self.evidence)
+
+    def with_evidence(self, record: Evidence) -> Self:
+        """Return a copy of the case with one more evidence record."""
+        return replace(self, evidence=(*self.evidence, record))
 
 
 class Before(StrEnum):
