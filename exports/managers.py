@@ -18,7 +18,7 @@ from exports.states import (
     Claim,
     FailureReason,
     HoldCause,
-    PublishingRecord,
+    PublishingResult,
     Status,
     WriteResult,
 )
@@ -363,7 +363,7 @@ class AttemptEventManager(StatementManager[Model]):
 
     def record_publishing(
         self, *, job_id: UUID, attempt_id: UUID, observed_by: str, detail: str, deadline_seconds: float
-    ) -> PublishingRecord:
+    ) -> PublishingResult:
         """Record that an attempt is about to publish its files.
 
         The write is refused if the delivery was authorized more than `deadline_seconds` ago. `detail` is an encoded
@@ -377,7 +377,7 @@ class AttemptEventManager(StatementManager[Model]):
             detail=detail,
             deadline_seconds=deadline_seconds,
         )
-        return PublishingRecord(result)
+        return PublishingResult(result)
 
 
 class CancellationRequestManager(StatementManager[Model]):

@@ -199,7 +199,7 @@ class Authorization(StrEnum):
     """The delivery may or may not be authorized: the database response was lost, and reading the row again failed."""
 
 
-class PublishingRecord(StrEnum):
+class PublishingResult(StrEnum):
     """The result of recording that an attempt is about to publish its file.
 
     The attempt may rename the file only if the result is `RECORDED`.

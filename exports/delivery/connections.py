@@ -86,7 +86,7 @@ _pool_lock: Final = threading.Lock()
 
 
 @dataclass(frozen=True)
-class Partner:
+class SessionPool:
     """Provides pooled sessions to a partner's server under one contract version."""
 
     contract_id: UUID
@@ -106,7 +106,7 @@ class Partner:
         session.set_deadline(self.contract.deadline_seconds)
         return session
 
-    def keep(self, session: SftpSession) -> None:
+    def release(self, session: SftpSession) -> None:
         """Return an SFTP session to the pool, or close the session if it is broken.
 
         A pooled session is closed after it has been unused for MAX_IDLE_SECONDS.

@@ -7,7 +7,7 @@ from contextlib import contextmanager, suppress
 from typing import Final, Protocol, TypeVar
 
 from exports.contracts.contract import Contract
-from exports.delivery.connections import Partner
+from exports.delivery.connections import SessionPool
 from exports.delivery.session import SftpSession
 from exports.delivery.verdicts.evidence import AboutToPublish, Evidence, Interrupted, NotPublishedReason
 from exports.errors import BuildStoppedError
@@ -84,9 +84,9 @@ class DeliveryRecorder(Protocol):
 class DeliveryConnection:
     """Provides one delivery with a working session, and enforces the delivery's deadline."""
 
-    def __init__(self, contract: Contract, partner: Partner, recorder: DeliveryRecorder) -> None:
+    def __init__(self, contract: Contract, pool: SessionPool, recorder: DeliveryRecorder) -> None:
         self._contract: Final = contract
-        self._partner: Final = partner
+        self._pool: Final = pool
         self._recorder: Final = recorder
         self._session: SftpSession | None = None
         self._shutdown: Final = threading.Event()
@@ -109,7 +109,7 @@ class DeliveryConnection:
         """
         failpoint("connect.before")
         try:
-            self._session = self._partner.open(stop)
+            self._session = self._pool.open(stop)
         except ConnectError:
             if stop.is_set:
                 raise BuildStoppedError from None
@@ -190,12 +190,12 @@ class DeliveryConnection:
         """
         if reconnect and self._deadline and self.session.is_broken and not self._shutdown.is_set():
             with suppress(ConnectError):
-                self._session = self._partner.open()
+                self._session = self._pool.open()
         if self._session is not None:
             seconds = SHUTDOWN_SECONDS if self._shutdown.is_set() else self._contract.timeout_seconds
             self._session.set_deadline(seconds)
             clean_up(self._session)
-            self._partner.keep(self._session)
+            self._pool.release(self._session)
 
     def connect(self) -> SftpSession:
         """Return the current session, reconnecting first if it is broken."""
@@ -204,7 +204,7 @@ class DeliveryConnection:
             return self.session
         self.session.close()
         try:
-            self._session = self._partner.open()
+            self._session = self._pool.open()
         except ConnectError as error:
             if time.monotonic() - self._connected_at >= MAX_DISCONNECTED_SECONDS:
                 raise DeliveryAbortedError(NotPublishedReason.NO_CONNECTION, str(error)) from None

@@ -170,5 +170,5 @@ class FinalNames:
         for name, result in results.items():
             needs_hash = self._directly or result.size is None or self._was_taken(name)
             if result.found is Found.PRESENT and needs_hash:
-                results[name] = session.identify(name, result)
+                results[name] = session.add_hash(name, result)
         return results

@@ -11,7 +11,7 @@ from typing import BinaryIO, Final
 from uuid import UUID
 
 from exports.contracts.delivery import Publishing
-from exports.delivery.connections import Partner
+from exports.delivery.connections import SessionPool
 from exports.delivery.delivery_connection import (
     BACKOFF_SECONDS,
     SHUTDOWN_SECONDS,
@@ -81,7 +81,7 @@ class PartnerDelivery:
         attempt_id: UUID,
         open_data: Callable[[], BinaryIO],
         *,
-        partner: Partner,
+        pool: SessionPool,
         recorder: DeliveryRecorder,
         progress: Progress,
     ) -> None:
@@ -91,7 +91,7 @@ class PartnerDelivery:
         self._directly: Final = case.contract.publishing is Publishing.DIRECT
         self._recorder: Final = recorder
         self._progress: Final = progress
-        self._connection: Final = DeliveryConnection(case.contract, partner, recorder)
+        self._connection: Final = DeliveryConnection(case.contract, pool, recorder)
         self._temporaries: Final = TemporaryFiles(case.contract, attempt_id)
         self._unpublished = list_local_files(case.contract, case.files, open_data)
         self._finals: Final = FinalNames(case.contract, self._connection, self._temporaries, recorder)
@@ -194,7 +194,7 @@ class PartnerDelivery:
             folder = self._contract.upload_folder
             message = f"The folder {folder} is missing or not writable (“{refusal.text}”)."
             raise PartnerRefusedError(message)
-        self._identify(session, observed)
+        self._hash_existing_file(session, observed)
         require_visibility(self._contract, observed.values())
         reason = find_obstacle(self._case, observed)
         if reason is None:
@@ -202,14 +202,14 @@ class PartnerDelivery:
         self._record(NotPublished(reason=reason))
         return evaluate(self._case, Evaluator.ATTEMPT)
 
-    def _identify(self, session: SftpSession, observed: dict[str, StatResult]) -> None:
+    def _hash_existing_file(self, session: SftpSession, observed: dict[str, StatResult]) -> None:
         """Compute the hash of any remote file that already has the data file's name.
 
         If this export replaces an earlier export, the hash shows whether the earlier export delivered that file.
         """
         data = self._case.files[0].name
         if data in observed and observed[data].found is Found.PRESENT:
-            observed[data] = session.identify(data, observed[data])
+            observed[data] = session.add_hash(data, observed[data])
 
     # After authorization
 
@@ -248,7 +248,7 @@ class PartnerDelivery:
             observed = session.stat_many([file.expected.name for file in files])
         else:
             observed = self._temporaries.complete(session, files, self._progress)
-        self._identify(session, observed)
+        self._hash_existing_file(session, observed)
         if failures := [each.text for each in observed.values() if each.found is Found.NO_RESPONSE]:
             raise RetryableError("stat", failures[0], is_refusal=not session.is_broken)
         if not self._finals.before:

@@ -71,13 +71,13 @@ class SftpSession:
 
     def inspect(self, name: str, folder: str = "") -> StatResult:
         """Stat a file, and add its SHA-256 if the contract allows reading."""
-        return self.identify(name, self.stat_many([name], folder)[name], folder)
+        return self.add_hash(name, self.stat_many([name], folder)[name], folder)
 
     def stat(self, name: str, folder: str = "") -> StatResult:
         """Check one remote file with an SFTP stat request, even if the contract specifies another method."""
         return self._begin_stat(self._path(name, folder))()
 
-    def identify(
+    def add_hash(
         self, name: str, observed: StatResult, folder: str = "", opened: Callable[[], bytes] | None = None
     ) -> StatResult:
         """Add a file's SHA-256 to its stat result, if the contract allows reading.

@@ -213,7 +213,7 @@ class TemporaryFiles:
         if observed.found is Found.ABSENT:
             observed = self._diagnose_missing(session, file)
             opened = None
-        observed = session.identify(file.temporary, observed, self._folder, opened)
+        observed = session.add_hash(file.temporary, observed, self._folder, opened)
         if session.is_broken:
             raise RetryableError("check", observed.text or "the connection broke")
         expected = file.expected

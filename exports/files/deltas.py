@@ -54,7 +54,7 @@ baseline AS (
 compared AS MATERIALIZED (
     SELECT key_hash, key, s.contacts, coalesce(s.winner[1], b.contact_id) AS contact_id, s.winner[2] AS row_hash,
            b.may_be_absent IS NOT FALSE AS is_addition,
-           b.row_hash IS NOT NULL OR b.is_in_doubt AS may_be_held,
+           b.row_hash IS NOT NULL OR b.is_in_doubt AS may_be_present,
            -- A key that passes to another contact is sent again, so that disclosure records name that contact.
            b.is_in_doubt OR s.winner[2] IS DISTINCT FROM b.row_hash OR s.winner[1] <> b.contact_id AS has_changed
     FROM selected s FULL JOIN baseline b USING (key_hash, key)),
@@ -70,7 +70,7 @@ SELECT jsonb_build_object(
     'rows', (SELECT count(*) FROM written),
     'removed', (SELECT count(*) FROM written WHERE row_hash IS NULL),
     'selected', coalesce(sum(contacts), 0),
-    'baseline', count(*) FILTER (WHERE may_be_held),
+    'baseline', count(*) FILTER (WHERE may_be_present),
     'empty_keys', coalesce(sum(contacts) FILTER (WHERE key = ''), 0),
     'duplicate_keys', coalesce(sum(contacts - 1) FILTER (WHERE key <> ''), 0)) AS statistics
 FROM compared;""")

@@ -124,13 +124,14 @@ def find_waiting(scope: TenantScope) -> list[Waiting]:
     queued = ExportJob.objects.annotate(start=start).filter(
         ~Exists(own_hold), destination_id=OuterRef("id"), status=Status.QUEUED, start__lt=Now() - MIN_WAIT
     )
-    created = ArraySubquery(queued.order_by("woken_at").values("start")[:MAX_WAITING])
-    destinations = [each for each in scope.narrow(Destination.objects.annotate(created=created)) if each.created]
+    start_times = ArraySubquery(queued.order_by("woken_at").values("start")[:MAX_WAITING])
+    annotated = scope.narrow(Destination.objects.annotate(start_times=start_times))
+    destinations = [each for each in annotated if each.start_times]
     # An unsaved export stands in for all those that wait at its destination.
     holds = find_holds(
         ExportJob(id=each.id, tenant_id=each.tenant_id, destination=each, status=Status.QUEUED) for each in destinations
     )
-    waiting = [Waiting(each, len(each.created), min(each.created), holds.get(each.id)) for each in destinations]
+    waiting = [Waiting(each, len(each.start_times), min(each.start_times), holds.get(each.id)) for each in destinations]
     return sorted(waiting, key=lambda each: each.since)
 
 

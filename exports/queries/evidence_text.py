@@ -8,7 +8,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from exports.delivery.verdicts import evidence
-from exports.delivery.verdicts.facts import ExpectedFile, identify
+from exports.delivery.verdicts.facts import ExpectedFile, is_same_file
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.outcome_detail import OutcomeDetail
 from exports.printable import make_printable
@@ -244,7 +244,7 @@ def _classify_stat(stat: evidence.StatResult, expected: ExpectedFile | None) -> 
         return Side.AGAINST
     if stat.found is not evidence.Found.PRESENT or (stat.size, stat.sha256) == (None, None):
         return Side.INCONCLUSIVE
-    return Side.FOR if expected and identify(stat, expected, size_identifies=True) else Side.AGAINST
+    return Side.FOR if expected and is_same_file(stat, expected, size_identifies=True) else Side.AGAINST
 
 
 def contradicts(job: ExportJob, event: ExportAttemptEvent, record: evidence.Evidence) -> bool:

@@ -55,7 +55,7 @@ _PARTNER_ERRORS: Final = (HoldCause.REFUSED, HoldCause.UNREACHABLE)
 Holds with these causes are also used to explain why a delivery has stalled after authorization.
 """
 _HOLDS: Final = """
-    SELECT h.*, j.id AS held
+    SELECT h.*, j.id AS held_job_id
     FROM unnest(%(ids)s::uuid[], %(versions)s::int[], %(destinations)s::uuid[], %(tenants)s::uuid[])
              AS j (id, version, destination, tenant)
     CROSS JOIN LATERAL exports_holds_on(j.id, j.version, j.destination, j.tenant) AS h"""
@@ -79,8 +79,8 @@ def find_holds(jobs: Iterable[ExportJob]) -> dict[UUID, ActiveHold]:
     }
     holds: Any = Hold.objects.raw(_HOLDS, params)
     for hold in holds:
-        if waiting[hold.held].status == Status.QUEUED or hold.cause in _PARTNER_ERRORS:
-            found.setdefault(hold.held, []).append(hold)
+        if waiting[hold.held_job_id].status == Status.QUEUED or hold.cause in _PARTNER_ERRORS:
+            found.setdefault(hold.held_job_id, []).append(hold)
     held = {job_id: _to_active_hold(min(job_holds, key=_narrowest)) for job_id, job_holds in found.items()}
     return held | _find_missing_contracts(
         [job for job in waiting.values() if job.status == Status.QUEUED and job.id not in held]

@@ -82,7 +82,9 @@ class Attempt:
         job_id = self.job.id
         attempt_id = self.writes.attempt_id
         worker = self.worker
-        self.lease = worker.renewer.hold(job_id, attempt_id, partial(self.stop.set, StopReason.LEASE_LOST), claimed_at)
+        self.lease = worker.renewer.start_renewing(
+            job_id, attempt_id, partial(self.stop.set, StopReason.LEASE_LOST), claimed_at
+        )
         self.writes.before_last_write = self.lease.expect_end
         worker.watcher.watch(
             job_id, attempt_id, partial(self.stop.set, StopReason.STOP_REQUESTED), self.progress_tracker

@@ -137,7 +137,9 @@ class LeaseRenewer:
         self._wakes_at = math.inf
         self._thread: threading.Thread | None = None
 
-    def hold(self, job_id: UUID, attempt_id: UUID, on_lost: Callable[[], None], claimed_at: float) -> HeldLease:
+    def start_renewing(
+        self, job_id: UUID, attempt_id: UUID, on_lost: Callable[[], None], claimed_at: float
+    ) -> HeldLease:
         """Start renewing an attempt's lease.
 
         Args:

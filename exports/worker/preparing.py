@@ -10,7 +10,7 @@ from functools import partial
 from typing import assert_never
 
 from exports import metrics
-from exports.delivery.connections import Partner
+from exports.delivery.connections import SessionPool
 from exports.delivery.preflight import PartnerRefusedError
 from exports.delivery.publishing import PartnerDelivery
 from exports.delivery.reused_names import stat_final_names
@@ -89,15 +89,15 @@ def _hold_if_name_taken(attempt: Attempt) -> bool:
     if not attempt.contract.waits_for_collection:
         return False
     name = attempt.final_name
-    partner = Partner(attempt.contract_id, attempt.contract)
+    pool = SessionPool(attempt.contract_id, attempt.contract)
     try:
-        session = partner.open(attempt.stop)
+        session = pool.open(attempt.stop)
     except ConnectError:
         if attempt.stop.is_set:
             raise BuildStoppedError from None
         raise
     is_taken = Found.PRESENT in stat_final_names(session, attempt.contract, name)
-    partner.keep(session)
+    pool.release(session)
     if is_taken:
         _wait_for_collection(attempt)
     return is_taken
@@ -145,12 +145,12 @@ def _plan_delivery(attempt: Attempt, file: ExportFile) -> PartnerDelivery:
     contract = attempt.contract
     data = ExpectedFile(attempt.final_name, file.bytes, file.sha256.hex(), file.rows)
     case = attempt.read(lambda: build_case(attempt.job, contract, data))
-    partner = Partner(attempt.contract_id, contract)
+    pool = SessionPool(attempt.contract_id, contract)
     return PartnerDelivery(
         case,
         attempt.writes.attempt_id,
         file.open,
-        partner=partner,
+        pool=pool,
         recorder=attempt,
         progress=attempt.progress_tracker.uploaded,
     )

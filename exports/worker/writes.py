@@ -18,7 +18,7 @@ from exports.database.lost_response import write_or_reread
 from exports.failpoints import failpoint
 from exports.files.spool import ExportFile
 from exports.models import ExportAttemptEvent, ExportJob
-from exports.states import Authorization, Claim, EventKind, FailureReason, PublishingRecord, Status, WriteResult
+from exports.states import Authorization, Claim, EventKind, FailureReason, PublishingResult, Status, WriteResult
 from exports.worker.recipients import Recipients
 
 logger = logging.getLogger(__name__)
@@ -235,7 +235,7 @@ class AttemptWrites:
                     detail=detail,
                     deadline_seconds=deadline_seconds,
                 )
-                is PublishingRecord.RECORDED
+                is PublishingResult.RECORDED
             ),
         )
 

@@ -28,7 +28,7 @@ from exports.delivery.verdicts.evidence import AccessRevoked, Document, PartnerS
 from exports.models import Destination, ExportAttemptEvent, ExportJob
 from exports.states import EventKind, Status
 from reconciliation.actions import UserEvidence, add_evidence
-from reconciliation.admin.case import AttemptCase, load_case
+from reconciliation.admin.case import AttemptCase, load_attempt_case
 from reconciliation.apps import ALIAS
 
 MAX_FILE_BYTES = 2**63 - 1
@@ -160,7 +160,7 @@ def evidence_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
         status=400 if form.errors else 200,
         form=form,
         kinds=[(name, kind.title) for name, kind in KINDS.items()],
-        explanation=form.explain(load_case(job)),
+        explanation=form.explain(load_attempt_case(job)),
         button=TITLE,
     )
 

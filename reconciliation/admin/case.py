@@ -95,7 +95,7 @@ def _would_prove(case: Case, *, size: int | None = None, sha256: str | None = No
     return evaluate(case.with_evidence(statement), Evaluator.USER).conclusion is Conclusion.COMPLETED
 
 
-def load_case(shown: ExportJob) -> AttemptCase:
+def load_attempt_case(shown: ExportJob) -> AttemptCase:
     """Load an export's current attempt and evidence without locking. The caller must have checked access."""
     job = find_export(shown.tenant_id, shown.id)
     assert job is not None, "no export is ever deleted"  # noqa: S101 - it was read a moment ago

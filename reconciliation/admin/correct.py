@@ -29,7 +29,7 @@ from reconciliation.admin.case import (
     CaseForm,
     describe_consequences,
     describe_decision,
-    load_case,
+    load_attempt_case,
     render_case,
 )
 
@@ -85,7 +85,7 @@ def correct_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
 
     If the outcome cannot be corrected, the page explains why.
     """
-    case = load_case(job)
+    case = load_attempt_case(job)
     if notice := _find_obstacle(request, case):
         return render_export_notice(request, job, str(TITLE), notice, status=409 if request.method == "POST" else 200)
     form = CorrectForm(posted_data(request), case=case)
@@ -113,14 +113,14 @@ def _correct(request: HttpRequest, job: ExportJob, form: CorrectForm) -> HttpRes
             messages.success(request, _("The record was corrected to: {}.").format(BADGES[form.new_status].label))
             return HttpResponseRedirect(export_url(job.id))
         case DecisionResult.NEW_EVIDENCE:  # revalidation reports it
-            return _render_form(request, job, CorrectForm(request.POST, case=load_case(job)))
+            return _render_form(request, job, CorrectForm(request.POST, case=load_attempt_case(job)))
         case DecisionResult.NO_RESPONSE:
             return render_busy(request, BUSY_UNKNOWN, export_url(job.id), seconds=1)
         case DecisionResult.NOT_FOUND:
             return render_export_notice(request, job, str(TITLE), Notice("red", str(NOT_FOUND)), status=404)
         case _:
             changed = Notice("amber", _("The record or its replacement has changed. Nothing was recorded."))
-            notice = _find_obstacle(request, load_case(job)) or changed
+            notice = _find_obstacle(request, load_attempt_case(job)) or changed
             return render_export_notice(request, job, str(TITLE), notice, status=409)
 
 

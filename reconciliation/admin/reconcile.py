@@ -20,7 +20,7 @@ from reconciliation.admin.case import (
     CaseForm,
     describe_consequences,
     describe_decision,
-    load_case,
+    load_attempt_case,
     render_case,
 )
 
@@ -54,7 +54,7 @@ class ReconcileForm(CaseForm):
 @require_http_methods(["GET", "HEAD", "POST"])
 def reconcile_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
     """Show the page for reconciling an export's unknown outcome, or record the submitted outcome."""
-    case = load_case(job)
+    case = load_attempt_case(job)
     if notice := _find_obstacle(case):
         return render_export_notice(request, job, str(TITLE), notice, status=409 if request.method == "POST" else 200)
     form = ReconcileForm(posted_data(request), case=case)
@@ -86,13 +86,15 @@ def _reconcile(request: HttpRequest, job: ExportJob, form: ReconcileForm) -> Htt
             messages.success(request, _("Recorded: {}.").format(BADGES[status].label))
             return HttpResponseRedirect(export_url(job.id))
         case DecisionResult.AGAINST_EVIDENCE | DecisionResult.NEW_EVIDENCE:  # revalidation reports both
-            return _render_form(request, job, ReconcileForm(request.POST, case=load_case(job)))
+            return _render_form(request, job, ReconcileForm(request.POST, case=load_attempt_case(job)))
         case DecisionResult.NOT_FOUND:
             return render_export_notice(request, job, str(TITLE), Notice("red", str(NOT_FOUND)), status=404)
         case DecisionResult.NO_RESPONSE:
             return render_busy(request, BUSY_UNKNOWN, export_url(job.id), seconds=1)
         case _:
-            notice = _find_obstacle(load_case(job)) or Notice("amber", _("Nothing was recorded. Reload the export."))
+            notice = _find_obstacle(load_attempt_case(job)) or Notice(
+                "amber", _("Nothing was recorded. Reload the export.")
+            )
             return render_export_notice(request, job, str(TITLE), notice, status=409)
 
 

@@ -120,7 +120,7 @@ class Facts:
     immediate_pickup: bool
 
 
-def identify(observed: StatResult, expected: ExpectedFile, *, size_identifies: bool) -> bool:
+def is_same_file(observed: StatResult, expected: ExpectedFile, *, size_identifies: bool) -> bool:
     """Return whether a remote file is the expected file.
 
     Hashes are compared if the remote hash is known. Otherwise an equal size counts as a match, but only if
@@ -148,7 +148,7 @@ def read_facts(case: Case, expected: ExpectedFile) -> Facts:
     observed = [each.after for each in results] + _find_later_checks(evidence, expected.name)
     after = _read_after(observed, planned, expected, may_be_partial=may_be_partial)
     # An overwrite with identical bytes changes nothing visible, so it needs the server's response and a read-back.
-    is_read_back = any(identify(each, expected, size_identifies=False) for each in observed)
+    is_read_back = any(is_same_file(each, expected, size_identifies=False) for each in observed)
     if case.contract.overwrites and reply is Reply.ACCEPTED and is_read_back:
         after = After.OURS_BY_CONTENT
     return Facts(
@@ -157,7 +157,7 @@ def read_facts(case: Case, expected: ExpectedFile) -> Facts:
         reply=reply,
         before=_read_before(planned),
         after=after,
-        temporary=_read_temporary(results, was_kept=directly and reply is Reply.NOT_SENT),
+        temporary=_read_temporary(results, is_direct_and_unsent=directly and reply is Reply.NOT_SENT),
         checked_in_time=bool(published) and published[-1].seconds <= MAX_CHECK_DELAY_SECONDS,
         accepted_is_delivered=case.contract.accepted_is_delivered,
         immediate_pickup=case.contract.immediate_pickup,
@@ -248,12 +248,12 @@ def _is_unchanged(observed: StatResult, before: StatResult) -> bool:
     )
 
 
-def _read_temporary(results: list[PublishedFile], *, was_kept: bool) -> Temporary:
+def _read_temporary(results: list[PublishedFile], *, is_direct_and_unsent: bool) -> Temporary:
     """Return whether the temporary file still existed after publishing, as a `Temporary` value.
 
     A direct write to the final name has no temporary file. If such a write never began, the result is `PRESENT`.
     """
-    if was_kept:
+    if is_direct_and_unsent:
         return Temporary.PRESENT
     found = results[-1].temporary.found if results else Found.NO_RESPONSE
     return {Found.PRESENT: Temporary.PRESENT, Found.ABSENT: Temporary.GONE}.get(found, Temporary.UNKNOWN)

@@ -28,7 +28,7 @@ from exports.delivery.verdicts.facts import (
     Facts,
     Temporary,
     find_acknowledgments,
-    identify,
+    is_same_file,
     read_facts,
 )
 
@@ -238,7 +238,7 @@ def find_obstacle(case: Case, found: Mapping[str, StatResult]) -> NotPublishedRe
         return NotPublishedReason.ORIGINAL_DELIVERED
     data = found.get(case.files[0].name)
     original = case.original
-    if data and original and identify(data, original, size_identifies=case.contract.size_identifies):
+    if data and original and is_same_file(data, original, size_identifies=case.contract.size_identifies):
         return NotPublishedReason.ORIGINAL_DELIVERED
     is_taken = any(each.found is Found.PRESENT for each in found.values())
     return NotPublishedReason.NAME_TAKEN if is_taken and not case.may_overwrite else None
@@ -298,8 +298,8 @@ def _identifies(case: Case, statement: PartnerStatement) -> bool:
     described = StatResult(found=Found.PRESENT, size=statement.size, sha256=statement.sha256)
     agreed = case.contract.size_identifies
     others = filter(None, (case.original, *case.namesakes))
-    same = any(identify(described, other, size_identifies=agreed) for other in others)
-    return identify(described, case.files[0], size_identifies=agreed) and not same
+    same = any(is_same_file(described, other, size_identifies=agreed) for other in others)
+    return is_same_file(described, case.files[0], size_identifies=agreed) and not same
 
 
 def _may_conclude(evaluator: Evaluator, verdict: Verdict, case: Case) -> bool:

@@ -164,7 +164,7 @@ def test_on_demand_renewal_waits_for_the_scheduled_renewal(
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination, running=True)
     injected = proxy.inject("renew_lease", Fault.HOLD_REPLY)
-    lease = bind_role(lossy, LeaseRenewer()).hold(job.id, get_attempt_id(job), lambda: None, time.monotonic())
+    lease = bind_role(lossy, LeaseRenewer()).start_renewing(job.id, get_attempt_id(job), lambda: None, time.monotonic())
     injected.wait()  # The scheduled renewal is in progress.
 
     on_demand = local_worker.call(lambda: run_as("worker", lease.renew_now))
@@ -222,7 +222,7 @@ def record_calls(order: list[str], label: str, method: Callable[..., Any]) -> Ca
 def test_finished_lease_is_neither_renewed_nor_reported_lost(recipient: Recipient) -> None:
     job = ExportFactory.create(destination=recipient.destination, running=True)
     lost = threading.Event()
-    lease = bind_role("worker", LeaseRenewer()).hold(job.id, uuid.uuid4(), lost.set, time.monotonic())
+    lease = bind_role("worker", LeaseRenewer()).start_renewing(job.id, uuid.uuid4(), lost.set, time.monotonic())
     lease.finish()
 
     assert run_as("worker", lease.renew) is None
@@ -232,7 +232,7 @@ def test_finished_lease_is_neither_renewed_nor_reported_lost(recipient: Recipien
 def test_lost_lease_is_reported_once(recipient: Recipient) -> None:
     job = ExportFactory.create(destination=recipient.destination, running=True)
     losses: list[Any] = []
-    lease = bind_role("worker", LeaseRenewer()).hold(
+    lease = bind_role("worker", LeaseRenewer()).start_renewing(
         job.id, uuid.uuid4(), lambda: losses.append(None), time.monotonic() - 60
     )
 

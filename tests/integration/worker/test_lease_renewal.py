@@ -44,7 +44,7 @@ class LeaseHolder:
     def hold(self, job: ExportJob) -> HeldLease:
         """Start renewing a claimed job's lease."""
         assert job.attempt_id is not None
-        lease = self.renewer.hold(job.id, job.attempt_id, lambda: self.lost.append(job), time.monotonic())
+        lease = self.renewer.start_renewing(job.id, job.attempt_id, lambda: self.lost.append(job), time.monotonic())
         self.leases.append(lease)
         return lease
 
@@ -160,7 +160,7 @@ def test_on_demand_lease_renewal_returns_whether_the_attempt_owns_the_job(recipi
     ExportJob.objects.filter(id=lost.id).update(attempt_id=None, status="Queued")
     renewer = bind_role("worker", LeaseRenewer())
     for job, owned in ((own, True), (lost, False)):
-        lease = renewer.hold(job.id, get_attempt_id(job), lambda: None, time.monotonic())
+        lease = renewer.start_renewing(job.id, get_attempt_id(job), lambda: None, time.monotonic())
         assert run_as("worker", lease.renew_now) is owned
         lease.finish()
 

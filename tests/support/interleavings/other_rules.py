@@ -3,7 +3,7 @@
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 
-from exports.states import REPLACEABLE_FAILURES, Authorization, PublishingRecord, Role, Status
+from exports.states import REPLACEABLE_FAILURES, Authorization, PublishingResult, Role, Status
 from tests.support.interleavings.exports import HOLD, OURS, Hold, Job, Woken
 from tests.support.interleavings.row_rules import RULES
 from tests.support.interleavings.rules import (
@@ -147,10 +147,10 @@ class RecordPublishing:
         """
         job = view.job(call.target)
         if job.attempt != call.attempt or job.status is not Status.DELIVERING:
-            return PublishingRecord.NOT_OWNER.value, {}
+            return PublishingResult.NOT_OWNER.value, {}
         if call.deadline_seconds < 1e9:
-            return PublishingRecord.DEADLINE_OVER.value, {}
-        return PublishingRecord.RECORDED.value, {publishing_of(call.attempt): True, **evidence_by(call)}
+            return PublishingResult.DEADLINE_OVER.value, {}
+        return PublishingResult.RECORDED.value, {publishing_of(call.attempt): True, **evidence_by(call)}
 
 
 def evidence_by(call: Call) -> Change:

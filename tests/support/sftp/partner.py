@@ -68,15 +68,15 @@ class TestPartner:
 
 
 @dataclass(frozen=True)
-class _WithSecret(connections.Partner):
-    """A test partner whose SFTP sessions use a given credential and are not pooled."""
+class _WithSecret(connections.SessionPool):
+    """A `SessionPool` that connects with a given credential and never reuses a session."""
 
     secret: Secret = field(default_factory=Secret)
 
     def open(self, stop: StopSignal | None = None) -> SftpSession:
         return connections.connect(self.contract, self.secret, stop)
 
-    def keep(self, session: SftpSession) -> None:
+    def release(self, session: SftpSession) -> None:
         session.close()
 
 
@@ -157,7 +157,7 @@ class Export:
             case,
             self.attempt_id,
             lambda: BytesIO(self.content),
-            partner=_WithSecret(uuid.uuid4(), contract, secret=self.partner.secret),
+            pool=_WithSecret(uuid.uuid4(), contract, secret=self.partner.secret),
             recorder=self.recorder,
             progress=lambda _: None,
         )
