@@ -94,9 +94,8 @@ def reconcile_outcome(decision: Decision, justification: str = "") -> DecisionRe
     if (job.status, job.attempt_id) != (Status.OUTCOME_UNKNOWN, decision.attempt_id):
         return DecisionResult.ALREADY_DECIDED
     verdict = evaluate_for_user(job)
-    if (
-        verdict is None or STATUS_BY_CONCLUSION.get(verdict.conclusion) is not decision.status
-    ) and not justification.strip():
+    is_proven = verdict is not None and STATUS_BY_CONCLUSION.get(verdict.conclusion) is decision.status
+    if not is_proven and not justification.strip():
         return DecisionResult.AGAINST_EVIDENCE
     if verdict is None:
         proved = "The evidence cannot be evaluated."

@@ -9,6 +9,7 @@ from django.db.models import Max, Q
 
 from exports import metrics
 from exports.contracts.contract import Contract
+from exports.delivery.delivery_connection import GRACE_SECONDS
 from exports.delivery.session import SftpSession
 from exports.delivery.temporary_files import parse_temporary_name
 from exports.delivery.verdicts.evidence import Reply
@@ -51,4 +52,5 @@ def _has_ended(attempt_id: UUID, contract: Contract, destination: Destination) -
     events = attempt_events.filter(job_id__in=jobs)
     needed = Q(job__attempt_id=attempt_id, job__status__in=(Status.RUNNING, Status.DELIVERING, Status.OUTCOME_UNKNOWN))
     last = events.exclude(needed).aggregate(at=Max("recorded_at"), now=Max(ClockTimestamp()))
-    return last["at"] is not None and last["now"] - last["at"] > timedelta(seconds=contract.deadline_seconds + 60)
+    min_age = timedelta(seconds=contract.deadline_seconds + GRACE_SECONDS)
+    return last["at"] is not None and last["now"] - last["at"] > min_age

@@ -106,7 +106,8 @@ def poll_destination(destination_id: UUID) -> None:
     destination = Destination.objects.filter(_is_due(), id=destination_id).annotate(now=ClockTimestamp()).first()
     if destination is None or (contract := find_contract(destination.active_contract_id)) is None:
         return
-    if _extend_hold(outage, destination.now) if outage else _claim(destination):
+    is_claimed = _extend_hold(outage, destination.now) if outage else _claim(destination)
+    if is_claimed:
         _poll(destination, contract, outage, destination.now)
 
 

@@ -13,7 +13,7 @@ from typing import NoReturn
 from config.dev.broker import Broker
 from config.dev.directory import CONSOLE_PORTS, SETTINGS_FILE, StackDirectory, is_ready, listen_on_free_port
 from config.dev.postgres import DATABASE, Postgres
-from config.dev.processes import DevstackError, Process, wait_until, write_private
+from config.dev.processes import DevstackError, Process, sleep_or_stop, wait_until, write_private
 from config.env import URL_VARIABLE, VARIABLES, Environment, read_environment, read_variable
 from config.local_installation import format_env_file, load_defaults, read_env_file
 from config.process_group import EXIT_SECONDS
@@ -63,7 +63,7 @@ def run_installation(path: Path, report: Report) -> NoReturn:
             report(f"Log       {service.log}")
             report(f"\n{setup_output}Serving until Ctrl-C.")
             while True:
-                wait_until(lambda: False, POLL_SECONDS)
+                sleep_or_stop(POLL_SECONDS)
                 processes.raise_if_exited()
         finally:
             processes.stop(["serve"], export_settings.drain_seconds + EXIT_SECONDS)

@@ -65,6 +65,11 @@ def wait_until(condition: Callable[[], bool], seconds: float) -> bool:
     return True
 
 
+def sleep_or_stop(seconds: float) -> None:
+    """Sleep for `seconds`, or raise ShutdownRequestedError as soon as a stop signal is received."""
+    wait_until(lambda: False, seconds)
+
+
 def write_private(file: Path, text: str) -> None:
     """Atomically write a file that only the current user can read."""
     temporary = file.with_name(f".{file.name}.new")

@@ -11,7 +11,7 @@ from config.dev.broker import Broker
 from config.dev.directory import SETTINGS_FILE, StackDirectory
 from config.dev.partner import PartnerServer
 from config.dev.postgres import ADMIN, DATABASE, Postgres
-from config.dev.processes import DevstackError, wait_until, write_private
+from config.dev.processes import DevstackError, sleep_or_stop, write_private
 from config.env import URL_VARIABLE
 from config.local_installation import format_env_file
 from exports.credentials import new_key
@@ -111,7 +111,7 @@ class Stack:
         Raise ShutdownRequestedError on a stop signal, or DevstackError if a child process exits.
         """
         while True:
-            wait_until(lambda: False, _POLL_SECONDS)
+            sleep_or_stop(_POLL_SECONDS)
             self.processes.raise_if_exited()
 
 

@@ -24,7 +24,7 @@ def dismiss_export(job_id: UUID, *, recorded_by: str, reason: str, undo: bool = 
         False if the export's status cannot be dismissed, or the export is already in the requested state.
     """
     job = ExportJob.objects.get(id=job_id)
-    if Status(job.status) not in DISMISSIBLE_STATUSES or is_dismissed(job_id) is not undo:
+    if Status(job.status) not in DISMISSIBLE_STATUSES or is_dismissed(job_id) != undo:
         return False
     Dismissal.objects.create(job_id=job_id, is_undone=undo, reason=reason, recorded_by=recorded_by)
     return True

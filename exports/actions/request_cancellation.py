@@ -8,7 +8,7 @@ from __future__ import annotations
 import logging
 from dataclasses import dataclass
 from enum import StrEnum
-from typing import TYPE_CHECKING, assert_never
+from typing import TYPE_CHECKING, NoReturn, assert_never
 
 import psycopg.errors
 from django.db import DatabaseError, InterfaceError, transaction
@@ -215,7 +215,7 @@ def _record(request: CancellationInput, found: ExportJob, outcome: CancellationO
     return recorded
 
 
-def _raise_changed_under_lock(request: CancellationInput, outcome: CancellationOutcome) -> None:
+def _raise_changed_under_lock(request: CancellationInput, outcome: CancellationOutcome) -> NoReturn:
     # The update cannot fail while the row is locked. The outcome would be false, so roll back.
     logger.critical("cancellation_not_recorded", extra=_get_log_fields(request) | {"outcome": outcome.value})
     raise ChangedUnderLockError(f"export {request.job_id} changed under its row lock; nothing was recorded")

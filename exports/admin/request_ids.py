@@ -8,8 +8,7 @@ from django.utils.crypto import salted_hmac
 
 REQUEST_NUMBER = "request"
 """The name of the query parameter that distinguishes a new request from a retry of an earlier request."""
-MAX_REQUEST_NUMBER = 1_000
-"""The exclusive upper limit of the request number in the query string."""
+MAX_REQUEST_NUMBER_DIGITS = 3
 
 
 def request_id_for(request: HttpRequest, action: str, subject: object) -> UUID:
@@ -35,4 +34,4 @@ def next_request_query(request: HttpRequest) -> str:
 
 def _request_number(request: HttpRequest) -> int:
     number = request.GET.get(REQUEST_NUMBER, "")
-    return int(number) if number.isascii() and number.isdigit() and len(number) < len(str(MAX_REQUEST_NUMBER)) else 1
+    return int(number) if number.isascii() and number.isdigit() and len(number) <= MAX_REQUEST_NUMBER_DIGITS else 1

@@ -65,7 +65,6 @@ def handle(error: Exception, context: dict[str, Any]) -> Response | None:
     response = exception_handler(error, context)
     if response is None:
         return None
-    body = {"code": CODES[response.status_code]}
     if isinstance(error, exceptions.ValidationError):
         fields = dict(error.detail) if isinstance(error.detail, dict) else {"non_field_errors": error.detail}
         response.data = {
@@ -75,7 +74,8 @@ def handle(error: Exception, context: dict[str, Any]) -> Response | None:
         }
     else:
         details = {404: NOT_FOUND, 429: THROTTLED}
-        response.data = body | {"detail": details.get(response.status_code) or response.data["detail"]}
+        detail = details.get(response.status_code) or response.data["detail"]
+        response.data = {"code": CODES[response.status_code], "detail": detail}
     return response
 
 

@@ -93,10 +93,11 @@ def read_field(tenant_id: UUID, settings: ImportSettings) -> Table:
         nonlocal line
         after = ""
         while page := list(values.filter(external_id__gt=after)[:BATCH_SIZE]):
-            for after, value in page:
+            for external_id, value in page:
                 line += 1
                 if value:
-                    yield line, [after, "" if settings.deletes_field else value]
+                    yield line, [external_id, "" if settings.deletes_field else value]
+            after = page[-1][0]
 
     return Table([EXTERNAL_ID, field.key], read_rows(), lambda: 100 * line // max(total, line, 1))
 

@@ -54,7 +54,7 @@ class Table:
         footer: list[int] = []
         while self.may_have_footer and last_rows:
             line, cells = last_rows[-1]
-            is_remark = bool(footer) and len(cells) == 1 < len(self.header)  # such as the report's title
+            is_remark = bool(footer) and len(cells) == 1 and len(self.header) > 1  # such as the report's title
             if not is_remark and not self._is_footer(cells, id_index):
                 break
             footer.append(line)

@@ -52,7 +52,7 @@ class Keyset:
 
     def ordering(self, *, backwards: bool = False) -> tuple[str, ...]:
         """Return the arguments for `order_by()`, reversed if `backwards` is true."""
-        return tuple(f"-{name}" if self.descending is not backwards else name for name in self.columns)
+        return tuple(f"-{name}" if self.descending != backwards else name for name in self.columns)
 
     def page(self, rows: QuerySet[Any], size: int, cursor: str | None = None) -> Page:
         """Return up to `size` rows at the cursor, or raise InvalidCursorError."""
@@ -72,7 +72,7 @@ class Keyset:
         if not self.partitions:
             return list(ordered[:limit])
         found = [row for partition in self.partitions for row in ordered.filter(partition)[:limit]]
-        return sorted(found, key=attrgetter(*self.columns), reverse=self.descending is not backwards)[:limit]
+        return sorted(found, key=attrgetter(*self.columns), reverse=self.descending != backwards)[:limit]
 
     def _page(self, rows: list[Any], *, after: bool, before: bool) -> Page:
         return Page(
@@ -86,7 +86,7 @@ class Keyset:
 
         It includes a range on the first column, so that PostgreSQL can use an index scan.
         """
-        comparison = "lt" if self.descending is not position.backwards else "gt"
+        comparison = "lt" if self.descending != position.backwards else "gt"
         is_past = Q()
         for column, value in zip(self.columns, position.values, strict=True):
             is_past |= Q((f"{column}__{comparison}", value))

@@ -150,7 +150,7 @@ def wake_next(destination_id: UUID) -> None:
     This function is called when an attempt ends.
     """
     if sql.execute(_IS_FULL, {"destination_id": destination_id})[0][0]:
-        _wake(destination_id, 1, "infinity", None)
+        _wake(destination_id, batch=1, woken_before="infinity", job_id=None)
 
 
 @dataclass(frozen=True, slots=True)

@@ -31,7 +31,7 @@ from config.dev.demo.partners import (
 )
 from config.dev.demo.receivers import MailServer, WebhookReceiver
 from config.dev.directory import CONSOLE_PORTS, LOOPBACK, is_ready, listen_on_free_port
-from config.dev.processes import DevstackError, ShutdownRequestedError, wait_until, write_private
+from config.dev.processes import DevstackError, ShutdownRequestedError, sleep_or_stop, wait_until, write_private
 from config.dev.stack import Stack
 from config.processes import PROCESSES, build_environment
 
@@ -290,7 +290,7 @@ def run_sample(stack: Stack, sample: Sample, address: str, seeded: Mapping[str, 
         call(f"{row['id']}/cancellation-requests/", {"request_id": str(uuid.uuid4()), "reason": "wrong list"})
     while row["status"] not in {*_FINAL_STATUSES, sample.status} and time.monotonic() < started_at + _EXPORT_SECONDS:
         stack.processes.raise_if_exited()
-        wait_until(lambda: False, _POLL_SECONDS)
+        sleep_or_stop(_POLL_SECONDS)
         row = call(f"{row['id']}/")
     problem = find_problem(sample, row, stack.directory.path / "partner" / sample.destination.split()[0].lower())
     left = f"{row['expected_file_bytes']:,} bytes as recorded" if row["status"] in _SENT_STATUSES else "nothing"
