@@ -48,10 +48,12 @@ def deliver_missing_files(
     missing = find_missing_files(case)
     contract = case.contract
     directly = contract.publishing is Publishing.DIRECT
+    # The data file is never among the missing files, so an empty stream stands in for its content.
     for file in list_local_files(contract, case.files, io.BytesIO):
         final = file.expected.name
         if file.expected in missing and (before := session.inspect(final)).found in (Found.ABSENT, Found.HIDDEN):
-            # Every retry adds evidence, so the evidence count makes the temporary name unique.
+            # Every retry adds evidence, so the evidence count makes the temporary name unique. The offset keeps it
+            # apart from the attempt's own uploads, which are numbered from 1.
             file.temporary = make_temporary_name(contract, final, attempt_id, 1_000 + len(case.evidence))
             planned = FileToPublish(temporary="" if directly else file.temporary, final=final, before=before)
             record = AboutToPublish(files=(planned,), directly=directly, host_key=session.host_key)

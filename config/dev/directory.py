@@ -102,7 +102,7 @@ class StackDirectory:
     def env_file(self) -> Path:
         """The file with the servers' connection settings.
 
-        It is deleted at startup and rewritten once they are ready.
+        The file is deleted at startup, and written again once the servers are ready.
         """
         return self.path / "env"
 

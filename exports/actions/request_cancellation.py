@@ -32,7 +32,7 @@ RETRY_AFTER_SECONDS = 1
 
 
 class ChangedUnderLockError(ExportError):
-    """The job changed under its row lock; nothing was recorded."""
+    """The export changed under its row lock; nothing was recorded."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

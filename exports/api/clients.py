@@ -71,7 +71,7 @@ class StrictJSONParser(BaseParser):
             raise TooLargeError
         try:
             body = json.loads(raw.decode("utf-8"), parse_constant=_reject_constant, object_pairs_hook=_unique_keys)
-            json.dumps(body, ensure_ascii=False).encode("utf-8")
+            json.dumps(body, ensure_ascii=False).encode("utf-8")  # Raises ValueError for a lone surrogate.
         except (ValueError, RecursionError) as error:
             raise ParseError("The body is not JSON in UTF-8.") from error
         return body

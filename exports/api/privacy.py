@@ -129,6 +129,6 @@ def _choose_contacts(kind: str, matches: list[Match]) -> list[int] | None:
     if kind == RequestKind.OBJECTION:
         return [each.contact.id for each in matches]
     if not matches or any(each.has_id for each in matches):
-        return []
+        return []  # record_request() adds the contact with the given ID.
     first, *others = matches
     return [first.contact.id] if not others and (first.has_address or first.contact.deleted_at) else None

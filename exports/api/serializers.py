@@ -272,7 +272,7 @@ class DestinationSerializer(serializers.ModelSerializer[Destination]):
 
 
 class EventSerializer(serializers.ModelSerializer[ExportAttemptEvent]):
-    """An event of an export attempt. In a `DeliveryEvidence` event, `detail` is a string of versioned JSON."""
+    """An event of an export attempt. In a `DeliveryEvidence` event, `detail` is a JSON object encoded as a string."""
 
     class Meta:
         model = ExportAttemptEvent

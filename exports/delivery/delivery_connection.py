@@ -188,7 +188,8 @@ class DeliveryConnection:
             clean_up: Called with the session, if one was ever opened.
             reconnect: Whether to replace a broken session for the clean-up.
         """
-        if reconnect and self._deadline and self.session.is_broken and not self._shutdown.is_set():
+        has_started = self._deadline > 0
+        if reconnect and has_started and self.session.is_broken and not self._shutdown.is_set():
             with suppress(ConnectError):
                 self._session = self._pool.open()
         if self._session is not None:

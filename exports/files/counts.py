@@ -16,7 +16,7 @@ class BuildCounts(BaseModel):
     selected: int = 0
     """The number of unsuppressed contacts that match all conditions.
 
-    A delta file includes only the changed contacts.
+    For a delta, this includes unchanged contacts, which are not in the file.
     """
     before_narrowing: int | None = None
     """The number of contacts that the contract selects before the export's own filters apply.

@@ -19,7 +19,7 @@ from exports.sql import execute
 from exports.states import FieldType
 
 SUPPRESSED: Final = sql.SQL("SELECT exports_suppressed_contacts({tenant})")
-"""The SQL query for the internal IDs of a tenant's suppressed contacts."""
+"""The SQL query for the numbers of a tenant's suppressed contacts."""
 
 # Indexes find the suppressed contacts and those with invalid values, so this does not scan the store a second time.
 _STATISTICS: Final = sql.SQL("""

@@ -243,9 +243,9 @@ class ExportRejection(StatementOwned):
 
 
 class ExportedContacts(models.Model):
-    """A chunk of the bitmap that records which contacts an export file contains. Append-only.
+    """One part of the bitmap that records which contacts an export file contains. Append-only.
 
-    Chunks can be saved before the delivery is authorized. Ignore them unless the attempt also has an `AuthorizedFile`.
+    Parts can be saved before the delivery is authorized. Ignore them unless the attempt also has an `AuthorizedFile`.
     """
 
     pk = models.CompositePrimaryKey("part", "attempt_id")

@@ -29,7 +29,7 @@ class PrivacyRequest(models.Model):
     subject_hash = models.BinaryField()
     """The concatenated keyed hashes of the submitted contact ID and email address. Used to recognize a retry."""
     contact_ids = ArrayField(models.BigIntegerField(), default=list)
-    """The internal IDs of the contacts that were confirmed to be the person in this request."""
+    """The numbers of the contacts that were confirmed to be the person in this request."""
     created_by = models.TextField()
     created_at = models.DateTimeField(db_default=ClockTimestamp())
     process_at = models.DateTimeField(db_default=ClockTimestamp(), null=True)

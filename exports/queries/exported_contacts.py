@@ -28,5 +28,5 @@ def list_contact_numbers(job: ExportJob, *, start: int, limit: int) -> list[int]
         for bit in range(8)
         if byte >> bit & 1
     )
-    # Number 0 stands for removal rows, which are not contacts.
+    # Contact numbers start at 1.
     return list(islice((number for number in numbers if number >= max(start, 1)), limit))

@@ -242,6 +242,7 @@ def _extend_refused() -> None:
     Otherwise the hold could expire during one long upload.
     """
     now = ClockTimestamp()
+    # A lease that expires after this time was renewed within the last one and a half renewal intervals.
     recently_renewed = now + timedelta(seconds=get_settings().lease_seconds - 1.5 * get_settings().renew_seconds)
     retrying = ExportJob.objects.filter(
         status=Status.DELIVERING, destination_id=OuterRef("destination_id"), lease_expires_at__gt=recently_renewed

@@ -240,6 +240,11 @@ class AttemptWrites:
         )
 
     def _append(self, detail: str, statement: Callable[[], bool], *, may_exist: bool = False) -> bool:
+        """Run a statement that stores the evidence `detail`, and return whether the record is known to be stored.
+
+        A result of None is retried. It means that the response was lost and the record was not found.
+        """
+
         def write() -> bool | None:
             if may_exist and reread():
                 return True

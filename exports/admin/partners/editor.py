@@ -148,6 +148,7 @@ class StepView(EditorMixin, ConsoleView):
         if command := request.POST.get("edit"):
             edited = {name: formset.edit(command) for name, formset in form.formsets.items()}
             terms = form.terms | edited
+            # A row that was just added is blank and would fail validation, so the preview leaves it out.
             return self.render_form(self.get_form(terms), form.terms if command.endswith("-add") else terms)
 
         if self.save(form):
@@ -170,6 +171,7 @@ class StepView(EditorMixin, ConsoleView):
 
         It contains either `preview` or `problem`. If the filter conditions are valid, it also contains `count`.
         """
+        # `count` is not called here, so that the query runs only if the template shows the total.
         context: dict[str, Any] = {"total": Contact.objects.filter(tenant=self.destination.tenant).count}
         show_contacts = self.request.user.has_perm("exports.view_contact")
         try:

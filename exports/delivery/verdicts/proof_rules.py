@@ -107,10 +107,12 @@ def _is_invisible(facts: Facts) -> bool:
 
 
 def _both_gone(facts: Facts) -> bool:
+    """Return whether the final name was free before publishing, and neither file name exists afterwards."""
     return facts.before is Before.FREE and facts.after is After.GONE and facts.temporary is Temporary.GONE
 
 
 def _as_before(facts: Facts) -> bool:
+    """Return whether the final name is still free, or still belongs to the same file as before publishing."""
     free = facts.before is Before.FREE and facts.after is After.GONE
     return free or facts.after is After.AS_BEFORE
 
