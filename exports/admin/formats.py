@@ -10,10 +10,11 @@ from django.utils.formats import date_format
 from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 
+from exports.files.columns import FORMULA_STARTS
+
 MINUTE = timedelta(minutes=1)
 HOUR = timedelta(hours=1)
 DAY = timedelta(days=1)
-FORMULA_PREFIXES = ("=", "+", "-", "@", "\t", "\r")
 
 
 def format_duration(duration: timedelta) -> str:
@@ -76,4 +77,4 @@ def count_text(rows: QuerySet[Any], limit: int) -> str:
 
 def escape_formula(value: object) -> object:
     """Prevent a spreadsheet from evaluating a CSV cell as a formula."""
-    return f"'{value}" if isinstance(value, str) and value.startswith(FORMULA_PREFIXES) else value
+    return f"'{value}" if isinstance(value, str) and value.startswith(tuple(FORMULA_STARTS)) else value

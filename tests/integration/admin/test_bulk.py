@@ -214,12 +214,13 @@ def test_bulk_action_ignores_exports_of_other_tenants(operator: RoleClient, dest
     assert "No exports were selected." in text_of(nothing)
 
 
-def test_results_csv_escapes_formulas(operator: RoleClient, destination: Destination) -> None:
+@pytest.mark.parametrize("formula", ["=1+1", "\uff1d1+1"], ids=["ascii", "full-width"])
+def test_results_csv_escapes_formulas(operator: RoleClient, destination: Destination, formula: str) -> None:
     path = plan(operator, "cancel", ExportFactory.create(destination=destination))
-    operator.post(path, {"reason": "=1+1"})
+    operator.post(path, {"reason": formula})
     run_bulk_actions()
 
-    assert download_results(operator, path)[0]["reason"] == "'=1+1"
+    assert download_results(operator, path)[0]["reason"] == f"'{formula}"
 
 
 def test_exception_in_a_bulk_action_fails_only_one_item_and_allows_a_retry(
