@@ -170,8 +170,11 @@ class RedeliverView(BaseWebhookView):
 
     @cached_property
     def event(self) -> FeedEvent:
-        """The event identified by the URL. It must belong to the webhook's tenant."""
-        return get_object_or_404(FeedEvent, tenant=self.webhook.tenant_id, number=self.kwargs["number"])
+        """The event identified by the URL. It must belong to the webhook's tenant and must not await its first try."""
+        # Sending an event ahead of its turn would move the cursor past the unsent events before it.
+        last_tried = max([self.webhook.cursor, *(attempt["number"] for attempt in self.webhook.recent_attempts)])
+        events = FeedEvent.objects.filter(tenant=self.webhook.tenant_id, number__lte=last_tried)
+        return get_object_or_404(events, number=self.kwargs["number"])
 
     def get_title(self) -> str:
         """Return a title that names the event."""

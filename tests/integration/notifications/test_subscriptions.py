@@ -79,6 +79,15 @@ def test_administrator_creates_webhook_and_redelivers_event(
     assert [event["id"] for event in receiver.events] == [receiver.events[0]["id"]] * 2
 
 
+def test_event_that_is_still_waiting_cannot_be_redelivered(administrator: RoleClient, tenant: Tenant) -> None:
+    webhook = SubscriptionFactory.create(tenant=tenant, url="https://example.org/")
+    for number in (1, 2):
+        FeedEvent.objects.create(tenant=tenant, kind=FeedKind.FAILED, number=number)
+
+    assert administrator.post(f"{PAGES}{webhook.pk}/again/2/").status_code == 404
+    assert not webhook.refused.exists(), "sending event 2 first would move the cursor past event 1"
+
+
 def test_invalid_subscription_shows_error_message(administrator: RoleClient, tenant: Tenant, settings: Any) -> None:
     inaccessible = DestinationFactory.create()
     settings.EXPORTS = type(settings.EXPORTS)(second_factor=False)
@@ -103,14 +112,14 @@ def test_email_subscription_requires_email_address(tenant: Tenant) -> None:
 
 
 def test_inaccessible_subscriptions_return_404(viewer: RoleClient, administrator: RoleClient, tenant: Tenant) -> None:
+    other_tenant = TenantFactory.create()
+    FeedEvent.objects.create(tenant=tenant, kind=FeedKind.FAILED, number=1)
+    FeedEvent.objects.create(tenant=other_tenant, kind=FeedKind.FAILED, number=2)
     by_email = SubscriptionFactory.create(
         tenant=tenant, by_email=True, user=UserFactory.create(tenants=[tenant], email="bob@example.org")
     )
     webhook = SubscriptionFactory.create(tenant=tenant, url="https://example.org/")
-    inaccessible = SubscriptionFactory.create(tenant=TenantFactory.create(), url="https://example.org/")
-
-    FeedEvent.objects.create(tenant=tenant, kind=FeedKind.FAILED, number=1)
-    FeedEvent.objects.create(tenant=inaccessible.tenant, kind=FeedKind.FAILED, number=2)
+    inaccessible = SubscriptionFactory.create(tenant=other_tenant, url="https://example.org/")
 
     def get_statuses(browser: RoleClient, subscription: Subscription) -> set[int]:
         pages = ("change/", "secret/", "again/1/")
