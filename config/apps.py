@@ -9,12 +9,12 @@ ROLES_WITHOUT_CONSOLE = frozenset({"owner", "worker", "acknowledger", "dispatche
 
 
 class ConsoleAdminConfig(SimpleAdminConfig):
-    """The app configuration for the project's admin site. Only processes that serve admin pages load them."""
+    """The app configuration for the console's admin site. Its pages are loaded only in processes that serve them."""
 
     default_site = "exports.admin.site.ConsoleSite"
 
     def ready(self) -> None:
-        """Load the console's pages if this process serves them, and arrange for migrations to create user roles.
+        """Load the console's pages if this process serves them, and create the user roles after each migration run.
 
         Other processes skip the pages, because loading them takes a third of the startup time.
         """

@@ -45,8 +45,8 @@ def _get_client(url: str, master_name: str) -> Redis:
 class SharedCache(BaseCache):
     """A Redis cache that falls back to process memory while Redis is down, full or read-only.
 
-    The fallback holds only the writes that Redis rejected. It is read first, because a full Redis still serves stale
-    values, which would disable the lock-out.
+    The in-memory fallback stores only the writes that Redis rejected. Reads check the fallback first, because a full
+    Redis still serves stale values, which would disable the sign-in lock-out.
 
     If Redis rejects a deletion, the key is hidden from this process for five minutes. The deletion is retried whenever
     the key is read.

@@ -2,9 +2,10 @@
 
 Daemonizing, log storage and starting at boot are left to the service manager, such as systemd or a container engine.
 
-Children come from the standard library's fork server: a fresh interpreter that has imported the libraries but never
-sees a secret. They share that memory, and each receives its own credentials through a pipe after the fork.
-A general-purpose supervisor would start a new interpreter for each process, which needs about 50% more memory.
+Child processes are forked from the standard library's fork server: a fresh interpreter that has imported the libraries
+but never sees a secret. The children share that interpreter's memory, and each receives its own credentials through a
+pipe after the fork. A general-purpose supervisor would start a new interpreter for each process, which needs about 50%
+more memory.
 """
 
 import ctypes

@@ -1,6 +1,8 @@
-"""Startup checks for every process type. Django's system checks stop neither gunicorn nor Celery.
+"""Startup checks for every process type.
 
-An unreachable database does not prevent a start; the database checks then run before the first connection is used.
+Django's system checks are not enough, because they do not prevent gunicorn or Celery from starting.
+
+A process still starts if the database is unreachable. The database checks then run before the first connection is used.
 """
 
 import gc
@@ -31,13 +33,12 @@ IS_PRIVILEGED = "SELECT 1 FROM pg_roles WHERE rolname = 'exports_owner' AND pg_h
 
 
 def check(process: str) -> None:
-    """Print every configuration error and exit with EXIT_MISCONFIGURED if there is one.
+    """If the configuration has errors, print them all and exit with EXIT_MISCONFIGURED.
 
     This raises SystemExit because Celery logs and ignores ordinary exceptions from signal handlers.
 
     Args:
         process: "web", "worker", "beat", or the name of a management command.
-
     """
     problems = list(_find_settings_problems(process))
     if process != "beat":

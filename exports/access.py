@@ -130,8 +130,8 @@ SCOPE_PERMISSIONS: dict[ClientScope, str] = {
 def get_grantable_scopes(user: User) -> list[ClientScope]:
     """Return the API scopes that a user may grant.
 
-    Granting a scope for personal data requires the matching permission. Otherwise users could gain access to contacts
-    by issuing a token.
+    To grant a scope that gives access to personal data, the user needs the matching console permission. Otherwise users
+    could gain access to contacts by issuing a token.
     """
     return [scope for scope in ClientScope if user.has_perm(SCOPE_PERMISSIONS.get(scope, "exports.change_client"))]
 

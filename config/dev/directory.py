@@ -41,7 +41,7 @@ def is_listening(port: int) -> bool:
 def is_ready(host: str, port: int) -> bool:
     """Return whether the web process at this address reports that all servers and processes are up.
 
-    A database rewind is ignored, because the installation must be running before the rewind can be reviewed.
+    An unreviewed database restore or failover is ignored, because it can be reviewed only while the installation runs.
     """
     with (
         contextlib.suppress(OSError, ValueError),
@@ -117,8 +117,8 @@ class StackDirectory:
     ) -> int:
         """Start a server, preferably on its previous port, and return the port.
 
-        A failed start is retried on another port. Another program may have taken the port, and after a crash
-        PostgreSQL cannot start until its old sessions have exited.
+        A failed start is retried on another port. A start can fail because another program has taken the port, or
+        because the sessions of a crashed PostgreSQL server have not yet exited.
 
         Args:
             name: The name of the process and of its log file.

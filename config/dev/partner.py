@@ -49,7 +49,8 @@ class PartnerServer:
     def add_account(self, name: str, stat_delay_seconds: float = 0) -> PartnerAccount:
         """Return the account `name` (letters, digits and hyphens), creating it if necessary.
 
-        `stat_delay_seconds` delays the check for an export's file, so that a user has time to stop the export.
+        `stat_delay_seconds` delays the server's response when a worker checks whether an export's file exists, so that
+        a user has time to stop the export.
         """
         key = self._get_key(f"{name}.key")
         password = self._directory.get_password(f"partner {name}")

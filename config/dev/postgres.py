@@ -110,10 +110,11 @@ class Postgres:
         return f"postgresql://{role}:{self._directory.get_password(role)}@{LOOPBACK}:{self.port}/{database}"
 
     def _create_root(self, root: Path, account: dict[str, Any]) -> None:
-        """Create DIR/postgres.
+        """Create the PostgreSQL server's directory, DIR/postgres.
 
-        If the server's account cannot access that path, as in a private home directory, it becomes a symbolic link
-        to a new directory in /var/tmp. A real installation uses /var/lib, because old files in /var/tmp are deleted.
+        If the server's account cannot access that path, as in a private home directory, DIR/postgres becomes a symbolic
+        link to a new directory in /var/tmp. A real installation uses /var/lib instead, because old files in /var/tmp
+        are deleted.
         """
         if root.is_symlink() and not root.exists():
             directory = self._directory.path

@@ -129,7 +129,10 @@ def plan(
 
 
 def confirm(action: BulkAction, reason: str, proposal: dict[str, Any] | None = None) -> None:
-    """Confirm and queue a bulk action. `proposal` is input for the handler, shared by all items. Idempotent."""
+    """Confirm and queue a bulk action. Idempotent.
+
+    If `proposal` is given, it is stored on every item as input for the action's handler.
+    """
     unconfirmed = BulkAction.objects.filter(id=action.id, confirmed_at=None)
     with transaction.atomic():
         if unconfirmed.update(confirmed_at=ClockTimestamp(), reason=reason) and proposal:
@@ -137,7 +140,7 @@ def confirm(action: BulkAction, reason: str, proposal: dict[str, Any] | None = N
 
 
 def retry_busy(action: BulkAction) -> None:
-    """Requeue the items of a bulk action whose outcome was `BUSY` or `ERROR`."""
+    """Requeue each item that ended with the outcome `BUSY` or `ERROR`, so that the bulk action processes it again."""
     if action.items.filter(outcome__in=(BUSY, ERROR)).update(outcome=None):
         BulkAction.objects.filter(id=action.id).update(finished_at=None)
 

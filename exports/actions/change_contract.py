@@ -35,14 +35,13 @@ def store_credential(destination: Destination, secret: Secret, created_by: str) 
 def propose_contract(
     destination: Destination, contract: Contract, *, expected_version: int, reason: str, proposed_by: str
 ) -> DestinationContract | None:
-    """Record a contract as the version after `expected_version` and request its connection test.
+    """Propose a new contract version, numbered `expected_version` + 1, and request a connection test for it.
 
     The test is deferred until approval if it would send a stored credential to a changed server. A repeated request
     returns the same version. The caller must check the user's permission.
 
     Returns:
         The version, or None if another version was proposed in the meantime.
-
     """
     terms = contract.model_dump(mode="json")
     with transaction.atomic(durable=True):

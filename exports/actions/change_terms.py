@@ -48,7 +48,8 @@ class Changed:
 class NotChanged:
     """Returned when a change of destination is rejected. `job` is the export's current state.
 
-    The export is no longer queued, has a different version, is a replacement, or cannot use the destination.
+    A change is rejected if the export is no longer queued, has a different version, is a replacement, or cannot use the
+    destination.
     """
 
     job: ExportJob

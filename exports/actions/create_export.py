@@ -100,7 +100,7 @@ def create_export(
         job_id: The idempotency key, which becomes the export's ID. Generated if omitted.
         selection: Narrows the export; see `build_selection()`.
         not_before: The earliest start. A past time has no effect, so that a late retry is still valid.
-        from_console: Whether the partner's cancellation window for the console applies.
+        from_console: Whether the request came from the console. This determines which cancellation window applies.
 
     Raises:
         SelectionError: The selection does not suit the partner or the tenant's fields. Nothing was written.
@@ -132,7 +132,7 @@ def create_export(
 
 
 def get_cancellation_window(destination: Destination, *, from_console: bool = False) -> int:
-    """Return the delay in seconds before a new export starts, which gives users time to cancel it.
+    """Return how many seconds a new export waits before it starts, so that users have time to cancel it.
 
     If the destination has no active contract, return the default.
     """

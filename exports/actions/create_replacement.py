@@ -1,8 +1,9 @@
 """Creates a replacement for an export that failed or whose outcome is unknown.
 
 A replacement is a new export that reuses the original's delivery key (invariant I8). A named user must approve it, and
-the original never changes. The SQL statement checks the original's status under a row lock. The approver supplies any
-facts that the records cannot show, and these facts are saved with the reason.
+the original never changes. The SQL statement checks the original's status under a row lock. If the records cannot rule
+out a duplicate delivery, the approver answers questions about that risk. The answers are saved with the reason for the
+replacement.
 """
 
 from __future__ import annotations
@@ -97,9 +98,9 @@ class ReplacementRefused:
 
 @dataclass(frozen=True, slots=True)
 class ReplacementExists:
-    """Returned when the export already has a replacement that rules out another.
+    """Returned when an export cannot be replaced because it already has a replacement.
 
-    That replacement is in progress, was delivered, or found the original export's file on the server.
+    The existing replacement is in progress, was delivered, or found the original export's file on the server.
     """
 
     job_id: UUID | None

@@ -1,4 +1,4 @@
-"""Starts scheduled exports. Each due time creates at most one export, even with concurrent workers."""
+"""Starts scheduled exports. At most one export is created for each scheduled run, even with concurrent workers."""
 
 import logging
 import time

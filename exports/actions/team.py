@@ -1,7 +1,8 @@
 """Manage console users: first-run setup, invitations and changes of access.
 
-No user can grant a permission or a tenant that they do not have. An owner (a Django superuser) has all of them.
-Every change runs under one lock, is checked against the granting user's current access, and is audited.
+Users can grant only the permissions and tenant access that they have themselves. An owner (a Django superuser) has
+every permission and access to every tenant. Every change runs under one lock, is checked against the granting user's
+current access, and is audited.
 """
 
 from collections.abc import Collection, Iterator
@@ -105,8 +106,8 @@ def may_grant(user: User, access: Access) -> bool:
 def may_manage(user: User, member: User) -> bool:
     """Return whether `user` may change the access of `member`.
 
-    A new role applies in all of the member's tenants, and a new tenant to all of their roles. The user must
-    therefore be able to grant everything that the member already has.
+    A member's roles apply in all of their tenants, so adding a role or a tenant also extends their existing access. The
+    user must therefore be able to grant everything that the member already has.
     """
     return may_grant(user, Access.of_user(member)) and (user.is_superuser or not member.user_permissions.exists())
 
@@ -196,8 +197,8 @@ def accept_invitation(token: str, user: User) -> None:
     """Create the invited user with the invitation's roles and tenants, or raise InvalidLinkError.
 
     If the link was copied instead of emailed, the inviter could have opened it. Unless the inviter is an owner, the
-    account then gets no email address. This keeps the account from blocking other invitations to that address, and from
-    being matched by single sign-on.
+    account then gets no email address. Without an address, the account cannot block other invitations to that address
+    or be matched by single sign-on.
     """
     with lock_team():
         link = read_invitation_token(token)

@@ -31,7 +31,7 @@ INCOMPLETE_FORM = gettext_lazy("This page is incomplete. Nothing was changed. Re
 
 
 class FormStep(Enum):
-    """The step of a form that has a confirmation page."""
+    """The steps of a form with a confirmation page: filling in the form, reviewing it and executing the action."""
 
     FILL_IN = auto()
     REVIEW = auto()

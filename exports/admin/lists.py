@@ -72,7 +72,7 @@ class KeysetChangeList(ChangeList):
         self.paginator = Paginator(self.page.rows, self.list_per_page)
 
     def get_ordering(self, request: HttpRequest, queryset: Any) -> list[Any]:  # noqa: ARG002 - the framework's signature
-        """Return the ordering defined by `keyset`. No other ordering is supported by an index."""
+        """Return the ordering defined by `keyset`. Other orderings are not offered, because they have no index."""
         return list(self.model_admin.keyset.ordering())
 
 

@@ -1,10 +1,10 @@
-"""Restricts the counts of matching contacts that are shown to users who may not view contacts.
+"""Decides whether a user who may not view contacts can see how many contacts match a selection.
 
 A count can reveal a value: "email is X and birthday is before 1980" matches either one contact or none. Hiding small
 counts would not help, because the difference between two large counts reveals the same information.
 
-A count is therefore withheld if its selection identifies a person. Counts of other unapproved selections are recorded
-in the audit log and limited in number.
+A count is therefore withheld if its selection identifies a person. Any other count that goes beyond the approved
+contract's conditions is recorded in the audit log, and each user has a daily limit of such counts.
 """
 
 import json
@@ -39,7 +39,7 @@ def authorize_count(user: User, query: ContactQuery, approved: Contract | None) 
     Args:
         user: The user who would see the count.
         query: The selection to count.
-        approved: The partner's active contract. Its own conditions can always be counted.
+        approved: The partner's active contract. A count that uses only this contract's conditions is always allowed.
 
     Returns:
         A message that explains why the count is withheld, or an empty string if it may be shown.

@@ -18,7 +18,7 @@ Row = dict[str, Any]
 
 
 class TypedSelect(forms.Select):
-    """A select widget that tags each option with the contact field types that it supports.
+    """A select widget that tags each option with the types of contact field to which the option applies.
 
     rows.js uses the tags to hide the options that do not apply to the chosen field.
     """

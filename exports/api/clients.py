@@ -109,7 +109,7 @@ class ClientViewSet(GenericViewSet[Any]):
 
     Attributes:
         required_scopes: The token scope that each action requires.
-        throttle_scopes: The throttle scope of each action that is not counted as an ordinary write.
+        throttle_scopes: Maps an action to its own rate limit. Other write actions share the limit "write".
         queries: The query string serializer of each action. Other actions accept no query parameters.
         query: The validated query parameters of the current request.
     """

@@ -76,7 +76,7 @@ class ImportProblemSerializer(serializers.Serializer[Any]):
 
 
 class ImportSerializer(serializers.ModelSerializer[ContactImport]):
-    """A contact import. The counts are a preview in the status `Waiting`, and final in the status `Completed`."""
+    """A contact import. Its counts are a preview while the status is `Waiting`, and final once it is `Completed`."""
 
     tenant = serializers.SlugField(source="tenant.slug")
     status = serializers.CharField(help_text=f"One of {', '.join(ImportStatus.values)}.")
@@ -175,7 +175,7 @@ class ImportViewSet(ClientViewSet):
     def confirm(self, _request: Request, import_id: str) -> Response:
         """Confirm a waiting import that was created through the API.
 
-        If the import's effect has changed since the preview, it must be confirmed again.
+        If the import would now make different changes than its preview showed, you must confirm it again.
         """
         record = self._find(import_id, source=ImportSource.API)
         digest = self.read_body(ImportConfirmation)["preview_digest"]

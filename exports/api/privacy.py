@@ -67,7 +67,7 @@ class PrivacyRequestViewSet(ClientViewSet):
 
     @schema.operation("read_privacy_request", {200: PrivacyRequestDetailSerializer, **schema.LOOKUP_ERRORS}, REQUEST_ID)
     def retrieve(self, _request: Request, request_id: str) -> Response:
-        """Read a privacy request with its notices and disclosure list."""
+        """Read a privacy request, with its notices to partners and the exports that contained the person's data."""
         return Response(self._represent(as_uuid(request_id)))
 
     @schema.operation("find_person", {200: PersonSerializer, **schema.WRITE_ERRORS}, TenantQuery, request=SubjectBody)
@@ -122,9 +122,10 @@ class PrivacyRequestViewSet(ClientViewSet):
 
 
 def _choose_contacts(kind: str, matches: list[Match]) -> list[int] | None:
-    """Choose the contacts for a privacy request that does not list any.
+    """Choose the contacts that a privacy request applies to, when the client has not listed them.
 
-    Return None if the client must choose. An erasure cannot be undone, so it needs a single unambiguous contact.
+    Return None if the client must choose. An erasure cannot be undone, so a contact is chosen for it only if the match
+    is unambiguous.
     """
     if kind == RequestKind.OBJECTION:
         return [each.contact.id for each in matches]

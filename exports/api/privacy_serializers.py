@@ -122,7 +122,7 @@ class PrivacyRequestSerializer(serializers.Serializer[Any]):
 
 
 class PrivacyRequestDetailSerializer(PrivacyRequestSerializer, DisclosureListSerializer):
-    """A recorded request with its disclosure list."""
+    """A recorded privacy request, with the exports that contained the person's data."""
 
     pending_removals = serializers.ListField(
         child=serializers.UUIDField(), help_text="Destinations whose removal row an erasure is waiting for."

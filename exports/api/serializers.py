@@ -122,7 +122,7 @@ class AnswerBody(StrictSerializer):
 class AnswersBody(StrictSerializer):
     """The approver's answers about the risk that a replacement delivers a file twice.
 
-    If the answers leave that risk open, `why_nevertheless` must give a justification.
+    Unless the answers rule out that risk, `why_nevertheless` must give a justification.
     """
 
     original_may_still_upload = AnswerBody()
@@ -285,7 +285,7 @@ class FoundStatusField(serializers.CharField):
 
 
 class CancellationRequestSerializer(serializers.ModelSerializer[CancellationRequest]):
-    """A cancellation request, the export's state at that time, and the recorded outcome."""
+    """A cancellation request, with its recorded outcome and the export's state when the request arrived."""
 
     request_id = serializers.UUIDField(source="id", read_only=True)
     job_id = serializers.UUIDField(read_only=True)
@@ -333,7 +333,7 @@ class FeedQuery(StrictSerializer):
 
 
 class FeedDataSerializer(serializers.Serializer[Any]):
-    """The objects that an event refers to; null where not applicable."""
+    """The objects that an event refers to. A field is null if it does not apply to the event."""
 
     tenant_id = serializers.UUIDField()
     destination_id = serializers.UUIDField(allow_null=True)

@@ -197,7 +197,7 @@ def _propose(destination: Destination, contract: Contract, latest_number: int, *
 def _choose_secret(spec: Mapping[str, Any]) -> Secret:
     """Return the credential for a destination's authentication method.
 
-    The methods "password" and "key" use only that credential. Any other method uses both.
+    The method "password" uses only the password, and "key" only the private key. Any other method uses both.
     """
     return Secret(
         password="" if spec["method"] == "key" else spec["password"],

@@ -26,7 +26,8 @@ class Command(BaseCommand):
     def handle(self, *_: Any, names: list[str], **__: Any) -> None:
         """Serve until SIGINT or SIGTERM.
 
-        If only one process is named, it replaces the current process, so that no parent keeps the master secret.
+        If only one process is named, that process replaces the current one, so that no parent process is left holding
+        the master secret.
         """
         if not set(names) <= PROCESSES.keys() or len(set(names)) < len(names):
             raise CommandError(f"Choose from these processes, each at most once: {', '.join(PROCESSES)}.")

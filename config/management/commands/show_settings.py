@@ -1,4 +1,4 @@
-"""The command that exports one process's settings, for a machine that must not have the master secret."""
+"""The command that prints one process's settings, for use on a machine that must not have the master secret."""
 
 from argparse import ArgumentParser
 from typing import Any

@@ -144,7 +144,8 @@ class SyncFormView(SyncMixin, ConsoleFormView):
     def form_valid(self, form: SyncForm) -> HttpResponse:
         """Save the sync.
 
-        If the change may affect the imported data, start a run so that the user can review its mapping and preview.
+        If the change may affect the imported data, start a run so that the user can review the column mapping and the
+        preview.
         """
         if not self.kwargs:
             form.instance.tenant = self.tenant

@@ -81,7 +81,8 @@ def _list_allowed_actions(request: HttpRequest) -> list[ExportAction]:
 def find_actions(request: HttpRequest, job: ExportJob, names: Container[str] | None = None) -> dict[str, ExportAction]:
     """Return the actions that the user can currently take on an export, keyed by name and sorted by `ORDER`.
 
-    Lists pass the `names` that they need, because checking another action may cost a query for each row.
+    If `names` is given, only those actions are checked. List pages use this, because checking an action can cost one
+    query for each row.
     """
     actions = [action for action in _list_allowed_actions(request) if names is None or action.name in names]
     offered = {action.name: action for action in actions if action.is_offered(job)}

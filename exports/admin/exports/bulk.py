@@ -168,7 +168,7 @@ def bulk_view(request: HttpRequest, action_id: UUID) -> HttpResponseBase:
 
 
 def _require_all_tenants(request: HttpRequest, action: BulkAction) -> None:
-    """Raise PermissionDenied if the user has lost access to a tenant since planning the action."""
+    """Raise PermissionDenied if the bulk action includes an export of a tenant that the user can no longer access."""
     if tenant_scope(request).narrow(action.items.all(), "job__tenant_id").count() < action.items.count():
         raise PermissionDenied
 
@@ -259,7 +259,7 @@ class Result(NamedTuple):
 
 
 def _list_results(request: HttpRequest, action: BulkAction, limit: int | None = None) -> list[Result]:
-    """Return a bulk action's results for the exports of the user's tenants. Successful results come last."""
+    """Return a bulk action's result for each export that the user may access. Successful results come last."""
     items = tenant_scope(request).narrow(action.items.all(), "job__tenant_id")
     ordered = items.alias(is_done=Q(outcome__in=SUCCESSFUL_OUTCOMES, outcome__isnull=False)).order_by(
         "is_done", "outcome", "id"

@@ -39,7 +39,7 @@ STATUS_LABELS: Final = {key: badge.label for key, badge in BADGES.items()} | {ke
 
 
 class ExportFilterForm(DateRangeForm):
-    """The form that filters the export list. Tabs and links from other pages set its hidden fields.
+    """The form that filters the export list. Its hidden fields are set by the list's tabs and by links on other pages.
 
     The filter fails closed, because bulk actions use it: an invalid value matches nothing, and an unknown parameter
     raises BadRequest.

@@ -123,7 +123,7 @@ class ReplaceForm(ActionForm):
 
     @property
     def proposal(self) -> dict[str, Any]:
-        """The answers to the risk questions and the chosen overwrite agreement, as in `BulkActionItem.proposal`."""
+        """The answers to the risk questions and the chosen overwrite agreement, as JSON for a `BulkActionItem`."""
         answers = self.get_answers()
         return {"answers": asdict(answers) if answers else None, "agreement": self.cleaned_data["agreement"] or None}
 

@@ -29,7 +29,7 @@ class Entry:
 
     @property
     def by(self) -> str:
-        """The name of the user, API client or schedule that acted. It is empty for background processes."""
+        """The name of the user, API client or schedule that caused this entry; empty for a background process."""
         return name_actor(self.actor) if self.actor.startswith(("user:", "client:", "schedule:")) else ""
 
 

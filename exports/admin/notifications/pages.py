@@ -170,7 +170,10 @@ class RedeliverView(BaseWebhookView):
 
     @cached_property
     def event(self) -> FeedEvent:
-        """The event identified by the URL. It must belong to the webhook's tenant and must not await its first try."""
+        """The event identified by the URL.
+
+        Raises Http404 if the event belongs to another tenant, or if sending to this webhook has not reached it yet.
+        """
         # Sending an event ahead of its turn would move the cursor past the unsent events before it.
         last_tried = max([self.webhook.cursor, *(attempt["number"] for attempt in self.webhook.recent_attempts)])
         events = FeedEvent.objects.filter(tenant=self.webhook.tenant_id, number__lte=last_tried)

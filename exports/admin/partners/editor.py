@@ -1,4 +1,4 @@
-"""The contract editor: three steps that edit the user's own draft, and a fourth that proposes it."""
+"""The contract editor. In the first three steps, a user edits their own draft. In the fourth, they propose it."""
 
 from contextlib import suppress
 from functools import cached_property
@@ -125,9 +125,9 @@ class EditorMixin(PartnerMixin):
 class StepView(EditorMixin, ConsoleView):
     """The base view for a step of the contract editor. The clicked button determines what happens to the input.
 
-    - `preview` and `edit` (add, move or remove a row) render it again without saving.
-    - `goto` saves it, valid or not, and opens another step or the partner's page.
-    - Continue saves it, and opens the next step if it is valid.
+    - `preview` and `edit` (add, move or remove a row) redisplay the input without saving it.
+    - `goto` saves the input, even if it is invalid, and opens another step or the partner's page.
+    - The Continue button saves the input, and opens the next step if the input is valid.
     """
 
     def get_form(self, terms: dict[str, Any], data: QueryDict | None = None, **kwargs: Any) -> StepForm:

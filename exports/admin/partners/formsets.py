@@ -43,7 +43,7 @@ class ColumnForm(RowForm):
         self.add_field_picker(extra)
 
     def from_row(self, row: Row) -> dict[str, Any]:
-        """Convert a column to input values.
+        """Convert a contract's column to the values of the form's inputs.
 
         Constants and change markers have no contact field, so the field picker shows their format instead.
         """

@@ -94,7 +94,7 @@ class RequestView(RequestMixin, ConsoleView):
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         """Add the privacy request's contacts, notices and disclosure records to the context.
 
-        Also add the removals that have yet to be sent to partners in delta files.
+        Also add the partners that have yet to receive a delta file that removes the person.
         """
         shown = self.privacy_request
         mentions = DestinationContract.objects.filter(id__in=shown.mentioned_in)
@@ -161,7 +161,7 @@ class LiftView(ActionView):
 
 
 class EraseView(ActionView):
-    """The page that erases the data of a person who previously only objected to being exported."""
+    """The page that turns a person's objection into an erasure request, which deletes their data."""
 
     permission_required = "exports.add_privacyrequest"
     form_class = forms.Form
@@ -217,13 +217,13 @@ class DismissNoticeView(DismissView):
 
 
 class DismissRemovalView(DismissView):
-    """The page that lets an erasure finish without sending a partner the delta row that removes the person."""
+    """The page that lets an erasure finish before a delta file has removed the person from a partner's list."""
 
     submit_label = gettext_lazy("Dismiss removal row")
     effect = gettext_lazy("The person's key is deleted, so no delta will remove the person from this partner's list.")
 
     def form_valid(self, form: ReasonForm) -> HttpResponse:
-        """Stop waiting to send this partner the delta row that removes the erased contact."""
+        """Let the erasure finish without waiting for a delta file to remove the person from this partner's list."""
         actor = actor_name(self.request.user)
         requests.dismiss_removal(self.privacy_request, self.destination, actor, form.cleaned_data["reason"])
         return super().form_valid(form)

@@ -35,8 +35,8 @@ class SearchForm(forms.Form):
 class ContactNumbersField(forms.TypedMultipleChoiceField):
     """A form field for a list of contact numbers. `record_request` validates the numbers.
 
-    The field has no fixed choices, so that the form can be submitted twice. After an erasure, the erased contacts would
-    no longer be among the choices.
+    The field has no fixed choices, because a repeated submission of an erasure would then be invalid: the erased
+    contacts would no longer be among the choices.
     """
 
     def valid_value(self, value: str) -> bool:

@@ -45,8 +45,8 @@ class ExportAttemptEventAdmin(ConsoleAdmin):
     ) -> tuple[QuerySet[Any], bool]:
         """Search events by export ID.
 
-        Without a search term, users who are restricted to some tenants see only events among the newest
-        `MAX_SCANNED_EVENTS`.
+        Without a search term, only the newest `MAX_SCANNED_EVENTS` events are considered, unless the user may access
+        all tenants.
         """
         if search_term.strip():
             return queryset.filter(job_id=as_uuid(search_term.strip())), False

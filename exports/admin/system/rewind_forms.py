@@ -59,7 +59,8 @@ class DecisionsForm(forms.Form):
     def get_decisions(self) -> Iterator[tuple[ReviewItem, Decision]]:
         """Yield (item, decision) for each item of the rewind review that the user has decided.
 
-        The default decision in the field `others` applies only to rows that were displayed.
+        The field `others` sets a default decision for the items that were displayed but left blank. A default of
+        sending applies only to items whose file is known to be absent from the partner's server.
         """
         others = self.cleaned_data["others"]
         for item, field in self.rows():

@@ -35,7 +35,7 @@ def has_second_factor(user: AbstractBaseUser | AnonymousUser) -> bool:
     """Return whether the user meets the second factor requirement.
 
     The user needs an authenticator app or a passkey, unless the requirement is turned off. The session needs no further
-    check, because sign-in always asks for a configured second factor.
+    check, because sign-in always asks for the second factor if the user has one.
     """
     if not get_settings().second_factor:
         return True

@@ -42,7 +42,7 @@ def may_change(request: HttpRequest, client: Client) -> bool:
 
 
 def audit_client(request: HttpRequest, action: str, client: Client, detail: str) -> None:
-    """Record an action in the audit log of each of the client's tenants."""
+    """Record an action on an API client in the audit log, with one entry for each of the client's tenants."""
     for tenant in client.tenants.all():
         audit(request, action, client, detail, tenant_id=tenant.id)
 
@@ -72,7 +72,10 @@ class ClientForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the ty
 
 
 class BaseClientView(ConsoleFormView):
-    """A form page about one API client. It returns 404 if the client serves none of the user's tenants."""
+    """The base class for form pages about one API client.
+
+    The page returns 404 unless the client and the user have a tenant in common.
+    """
 
     permission_required = "exports.change_client"
 
@@ -116,7 +119,7 @@ class AddClientView(ConsoleFormView):
 
 @method_decorator(reauthentication_required, name="post")
 class ClientView(BaseClientView):
-    """Shows an API client and its tokens. Users who pass `may_change()` can edit it."""
+    """Shows an API client and its tokens. The user can edit the client if `may_change()` allows it."""
 
     permission_required = "exports.view_client"
     template_name = "admin/exports/client.html"
@@ -205,7 +208,8 @@ class TokenForm(ActionForm):
 class IssueTokenView(BaseClientView):
     """The page that issues an API token and shows it once.
 
-    A token that may replace exports acts in the name of the approver who issued it, never another user.
+    If the token may replace exports, the user who issues it must be an approver. Its replacements are always attributed
+    to that user.
     """
 
     form_class = TokenForm
@@ -213,7 +217,7 @@ class IssueTokenView(BaseClientView):
     submit_label = gettext_lazy("Issue token")
 
     def has_permission(self) -> bool:
-        """Require the user to have at least the API client's access, because the page reveals the client's token."""
+        """Require the user to have all the access that the API client has, because the page reveals its token."""
         return super().has_permission() and may_change(self.request, self.client)
 
     def get_form(self, form_class: Any = None) -> Any:
@@ -307,7 +311,7 @@ class ClientAdmin(ConsoleAdmin):
         ]
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[Any]:
-        """Return each client once, with the time of its last request."""
+        """Annotate each API client with the time of its last request."""
         clients: QuerySet[Any] = super().get_queryset(request).annotate(used_at=Max("tokens__used_at"))
         return clients
 

@@ -119,7 +119,7 @@ class MemberView(BaseMemberView):
 class RemoveMemberView(BaseMemberView):
     """Removes a member from the current user's tenants.
 
-    The member's roles do not matter, except that only an owner can remove an owner.
+    A member can be removed whatever their roles, but only an owner can remove another owner.
     """
 
     permission_required = "exports.delete_membership"

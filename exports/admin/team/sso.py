@@ -21,7 +21,7 @@ logger = logging.getLogger(__name__)
 class SingleSignOnAdapter(DefaultSocialAccountAdapter):
     """Links each user to at most one OpenID Connect identity (subject).
 
-    The identity is matched by verified email address at the first sign-in.
+    At its first sign-in, an identity is linked to the user who has its verified email address.
 
     SOCIALACCOUNT_EMAIL_AUTHENTICATION is not used, because it would give the account to every later identity with the
     same address. It would also remove the password, which the user needs while the provider is down.
