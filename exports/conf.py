@@ -1,7 +1,8 @@
 """The application's settings.
 
-Each field of `ExportSettings` is the only declaration of a setting. `config.env` reads it from the environment variable
-`EXPORT_<NAME>` (or its alias) and validates it against its annotation; its docstring becomes docs/settings.md.
+Each setting is declared only once, as a field of `ExportSettings`. `config.env` reads the value from the environment
+variable `EXPORT_<NAME>` (or its alias), and validates it against the field's annotation. docs/settings.md is generated
+from the fields' docstrings.
 """
 
 from collections.abc import Iterator

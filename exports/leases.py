@@ -29,7 +29,7 @@ def claim_next(due: QuerySet[RowT], **changes: object) -> RowT | None:
 
     Args:
         due: The rows that need work, in order of priority.
-        **changes: The field values that mark a row as claimed. They must exclude the row from `due`.
+        **changes: The field values that mark a row as claimed. With these values, the row must no longer match `due`.
 
     Returns:
         The updated row, or None if no row is available.

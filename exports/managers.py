@@ -72,7 +72,7 @@ class ExportJobManager(StatementManager[Model]):
     ) -> WriteResult:
         """Create an export with its delivery key, creation request and first wake-up.
 
-        The export is held until `not_before`, and for at least `window_seconds`.
+        The export does not start until `not_before` has been reached and `window_seconds` have passed.
 
         Raises:
             IntegrityError: The ID or the delivery key is already in use.
@@ -330,7 +330,7 @@ class ExportJobManager(StatementManager[Model]):
     def wake_waiting(
         self, *, destination_id: UUID, batch: int, woken_before: datetime | str, job_id: UUID | None
     ) -> list[UUID]:
-        """Write wake-ups for a destination's queued exports, longest wait first, and return their IDs.
+        """Wake a destination's queued exports, starting with the longest waiting, and return the exports' IDs.
 
         Args:
             destination_id: The destination whose hold ended or that has a free slot.

@@ -25,10 +25,11 @@ class PeriodicJob:
 
     Attributes:
         name: The name in logs. For a job with a queue, this is also the name of its Celery task.
-        function: The dotted path of the function, so that only the processes that run it import it.
+        function: The function's dotted path. A path is used so that only processes that run the job import it.
         seconds: The interval between runs.
         queue: If set, beat sends the job to this queue, and one worker runs it.
-        threads_in: The kinds of process that each run the job in a thread: "web", or the role of a Celery worker.
+        threads_in: The process kinds ("web", or a Celery worker's role) in which every process runs the job in a thread
+            of its own.
     """
 
     name: str

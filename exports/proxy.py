@@ -33,7 +33,7 @@ class Proxy:
     password: str = field(repr=False)
 
     def open_tunnel(self, connection: socket.socket, address: str, port: int) -> None:
-        """Turn a connection to the proxy into a tunnel to an IP address and port, or raise ProxyError."""
+        """Request a tunnel to `address` and `port` over an open connection to the proxy, or raise ProxyError."""
         try:
             if self.scheme == "socks5":
                 self._authenticate_socks(connection)

@@ -13,8 +13,8 @@ from uuid import UUID, uuid5
 def derive_delivery_key(job_id: UUID) -> str:
     """Return the delivery key of an original export.
 
-    The key depends only on the export's ID, so a request that is retried after a database restore gets the same key,
-    and finds its file at the partner instead of sending a second one (invariant I8).
+    The key depends only on the export's ID, so a request that is retried after a database restore gets the same key.
+    The export then finds its file on the partner's server instead of sending a second one (invariant I8).
     """
     return str(uuid5(job_id, "delivery-key"))
 

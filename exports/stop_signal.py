@@ -1,7 +1,7 @@
 """The in-process signal that stops an attempt.
 
-It is set when the lease is lost, a stop is requested, or the drain timeout passes. The signal only saves time: delivery
-authorization rejects a stopped or superseded attempt regardless (invariants I3 and I4).
+It is set when the lease is lost, a stop is requested, or the drain timeout passes. The signal is only an optimization.
+Even without it, a stopped or superseded attempt would be refused delivery authorization (invariants I3 and I4).
 """
 
 import logging

@@ -1,6 +1,7 @@
 """Collects partners' acknowledgments and rejections as evidence (invariant I6).
 
-To prove a delivery, a response must be unambiguous, be in that delivery's folder, and appear after the delivery.
+A response file proves a delivery only if it refers unambiguously to that delivery, is in the delivery's folder, and
+appeared after the delivery.
 """
 
 import re
@@ -60,8 +61,8 @@ class AwaitedResponse:
 def find_unacknowledged(destination_id: UUID) -> list[ExportJob]:
     """Return the exports that the partner may still acknowledge or reject.
 
-    Exports with an unknown outcome are always included. A completed export is included while its contract version still
-    allows a response.
+    Exports with an unknown outcome are always included. A completed export is included until the partner's final
+    response arrives, or the contract's time limit for responses passes.
     """
     version_ids: dict[tuple[int, bool], list[str]] = defaultdict(list)
     for version_id in DestinationContract.objects.filter(destination_id=destination_id).values_list("id", flat=True):

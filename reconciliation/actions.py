@@ -66,7 +66,8 @@ class DecisionResult(Enum):
 class Decision:
     """A user's decision about the outcome of an attempt.
 
-    It applies only if the export still has `found_status` and the number of evidence records that the user saw.
+    The decision is applied only if the export is still as the user saw it: its status is `found_status`, and its
+    attempt has `evidence_count` evidence records.
     """
 
     tenant_id: UUID
@@ -85,7 +86,7 @@ def reconcile_outcome(decision: Decision, justification: str = "") -> DecisionRe
     """Change an unknown outcome to `Completed`, or to `Failed` with the reason `NotDelivered`.
 
     Args:
-        decision: The new status, and the state that the user based it on.
+        decision: The new status, and the export's state as the user saw it.
         justification: Required if the evidence does not prove the new status. It is appended to the reason.
     """
     job = find_export(decision.tenant_id, decision.job_id)
@@ -160,7 +161,7 @@ def append_record(job_id: UUID, attempt_id: UUID, record: UserEvidence) -> bool:
 
 
 def find_other_replacement(job: ExportJob) -> ExportJob | None:
-    """Return another replacement for the export that this export replaces.
+    """Given a replacement export, return another replacement of the same original export, if there is one.
 
     Only a replacement that is in progress or may have been delivered is returned.
     """

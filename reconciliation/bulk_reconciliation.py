@@ -27,7 +27,7 @@ class Group(StrEnum):
     It depends on the export's evidence and on the partner's list of received files.
 
     Attributes:
-        NAMED: The list has the file's name, but does not prove its content.
+        NAMED: The list has the file's name, but does not prove that the partner received the right content.
         MISSING: The list does not have the file's name.
         UNCLEAR: The list is ambiguous or contradicts the evidence, or the outcome is no longer unknown.
     """

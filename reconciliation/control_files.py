@@ -1,4 +1,4 @@
-"""Delivers control files that are missing at a partner although the data file arrived."""
+"""Delivers the missing control files when a partner has received a data file without them."""
 
 import io
 from collections.abc import Callable, Iterator

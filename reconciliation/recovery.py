@@ -83,8 +83,8 @@ def recover() -> dict[str, int]:
     """Process every expired attempt once.
 
     Returns:
-        The number of attempts for each `Result`, and `unfinished`, which is 1 if the run timed out or lost its
-        database connection.
+        The number of attempts for each `Result`. The additional key `unfinished` is 1 if the run timed out or lost its
+        database connection, and otherwise 0.
     """
     run = _Run()
     try:

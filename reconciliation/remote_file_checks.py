@@ -1,9 +1,9 @@
 """Checks partners' servers for the files of interrupted attempts, and records the results as evidence.
 
-Control files that a partner has reported missing are delivered first.
+If a partner has reported that control files are missing, they are delivered before the check.
 
 Each destination is checked in its own thread, so that an unresponsive server does not delay the others. If a check
-outlasts the recovery run that started it, the next run uses its evidence.
+outlasts the recovery run that started it, the next run uses the check's results.
 """
 
 import logging

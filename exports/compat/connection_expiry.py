@@ -1,7 +1,8 @@
 """Expires a single Django database connection, through the undocumented attribute `close_at`.
 
-A connection whose rewind check was incomplete must serve the current task but not the next. `CONN_MAX_AGE` applies to
-all connections, and `close()` would fail the query that opened the connection. Django is pinned to one feature release.
+If a connection could not be fully checked for a database restore or failover, it must be closed after the current task.
+`CONN_MAX_AGE` applies to all connections, and calling `close()` would break the query for which the connection was
+opened. Django is pinned to one feature release.
 
 Contract test: tests/integration/resilience/test_connection_expiry.py.
 """

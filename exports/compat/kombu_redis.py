@@ -1,7 +1,7 @@
 """Exposes the Redis client of a kombu channel, which is not part of kombu's transport-independent API.
 
-Reason: the high-water mark and broker-loss detection must reach the same server as the messages. A separate client
-would have to duplicate kombu's handling of Sentinel and TLS.
+Reason: the checks that detect lost database transactions and lost broker messages store keys in Redis, and must use the
+same server as the messages. A separate client would have to duplicate kombu's handling of Sentinel and TLS.
 
 Contract tests: tests/integration/queue/test_broker.py. Upper bound: kombu in requirements/base.in.
 """

@@ -1,4 +1,4 @@
-"""Renames, converts and deletes fields. None of this is allowed once a contract uses the field (invariant I11).
+"""Renames, converts and deletes contact fields, provided that no contract uses them (invariant I11).
 
 A conversion or deletion rewrites stored values, so it runs as an import that reads the field's current values.
 """

@@ -23,7 +23,10 @@ class ContactDataError(ExportError):
 
 
 def get_fields(tenant_id: UUID) -> dict[str, ContactField]:
-    """Return a tenant's fields by key, in order. The first is the external ID, an unsaved text field at position 0."""
+    """Return a tenant's contact fields in order, keyed by field key.
+
+    The first field is the external ID, represented by an unsaved text field at position 0.
+    """
     external_id = ContactField(tenant_id=tenant_id, key=EXTERNAL_ID, label="ID", type=FieldType.TEXT, position=0)
     stored = ContactField.objects.filter(tenant_id=tenant_id)
     return {field.key: field for field in (external_id, *stored)}

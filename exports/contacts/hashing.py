@@ -1,4 +1,4 @@
-"""Keyed hashes, which recognize an ID or email address after the value itself has been deleted."""
+"""Keyed hashes, by which an ID or email address can be recognized after the value itself has been deleted."""
 
 import secrets
 from hashlib import blake2b

@@ -34,7 +34,8 @@ class ImportLease:
     A thread renews the lease on a separate database connection, because the import's own transaction is uncommitted.
 
     Attributes:
-        owned: Selects the import only while this attempt owns it. Every status change is fenced by this condition.
+        owned: A queryset that contains the import only while this attempt owns it. Every status change goes through
+            this queryset, so an attempt that has lost its lease changes nothing.
     """
 
     def __init__(self, record: ContactImport, on_progress: Progress | None = None) -> None:

@@ -93,7 +93,10 @@ def dismiss_import(record: ContactImport, dismissed_by: str) -> bool:
 
 
 def fail_open_imports(tenant_id: UUID, reason: str) -> None:
-    """Fail a tenant's unfinished imports and delete their files. Queued imports without a file are kept."""
+    """Mark a tenant's unfinished imports as failed, and delete their files.
+
+    Queued imports that have no file are left unchanged.
+    """
     unfinished = ContactImport.objects.filter(tenant_id=tenant_id)
     finish_imports(unfinished.exclude(status=ImportStatus.QUEUED, size=None), ImportStatus.FAILED, detail=reason)
 

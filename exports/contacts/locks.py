@@ -1,7 +1,7 @@
 """The two advisory locks of a tenant's contact store. Each lasts until the transaction ends, and blocks no reader.
 
-A transaction that needs both takes the field lock first. Waiting for either raises OperationalError after the database
-role's lock timeout.
+A transaction that needs both takes the field lock first. OperationalError is raised if a lock is not acquired within
+the database role's lock timeout.
 """
 
 import time

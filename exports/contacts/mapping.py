@@ -83,7 +83,10 @@ def resolve_settings(record: ContactImport, table: Table) -> ImportSettings:
 
 
 def validate_columns(settings: ImportSettings, fields: Mapping[str, ContactField]) -> None:
-    """Raise ContactDataError if columns map to an unknown field, or compete for one field."""
+    """Raise ContactDataError if a column is mapped to an unknown field, or several columns to the same field.
+
+    Email and phone fields are an exception: several columns may be mapped to such a field.
+    """
     types = {key: field.type for key, field in fields.items() if key != EXTERNAL_ID} | settings.field_types
     for key, count in Counter(filter(None, settings.columns.values())).items():
         if key not in types:
@@ -166,7 +169,7 @@ def _get_earlier_imports(record: ContactImport) -> QuerySet[ContactImport]:
 
 
 def _recall_settings(record: ContactImport, header: Sequence[str]) -> ImportSettings:
-    """Return the settings of the recent import whose columns are most like `header`."""
+    """Return the settings of whichever recent import has the most columns in common with `header`."""
     stored = _get_earlier_imports(record).values_list("settings", flat=True)[:REMEMBERED_IMPORTS]
     candidates = [each for each in map(ImportSettings.model_validate, stored) if each.id_column in header]
     return max(candidates, key=lambda each: len({*each.columns, each.id_column} & set(header)), default=AUTOMATIC)

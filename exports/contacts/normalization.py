@@ -55,7 +55,10 @@ _COUNTRY_ALIASES: Final = {
 
 
 class DateOrder(StrEnum):
-    """How to read a date that ends with the year. Dates that begin with the year are always accepted."""
+    """The order of year, month and day in imported dates.
+
+    Dates that begin with the year are always accepted. With `YMD`, dates that end with the year are invalid.
+    """
 
     YMD = "ymd"
     DMY = "dmy"

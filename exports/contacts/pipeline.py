@@ -1,8 +1,8 @@
 """Imports rows into a tenant's contacts in two steps: first find the changed rows, then save them.
 
-Each contact stores a hash of the row that it was imported from. The scan discards the rows with an unchanged hash and
-spools the others to a temporary file. A daily import therefore costs little more than reading the file, and locks the
-contacts only briefly. Memory use is a few batches, plus a few bits per contact.
+Each contact stores a hash of the row that it was imported from. The first step discards the rows with an unchanged hash
+and spools the others to a temporary file. A daily import therefore costs little more than reading the file, and locks
+the contacts only briefly. Memory use is limited to a few batches of rows, plus a few bits per contact.
 """
 
 import json
@@ -76,9 +76,10 @@ class Report:
         self.add_problem("skipped", line, f"Skipped: {reason}.")
 
     def reject(self, line: int, reason: str) -> None:
-        """Record an unreadable row.
+        """Count an unreadable row as skipped, and record it as a problem.
 
-        The row may belong to an existing contact, which a full import would then delete as missing.
+        Unlike a row that is skipped on purpose, it may belong to an existing contact. A full import would then delete
+        that contact as missing.
         """
         self.counts["skipped"] += 1
         self.add_problem("unreadable", line, f"Unreadable: {reason}.")
@@ -95,11 +96,11 @@ class Pipeline:
 
     Call `scan` while holding the field lock, then call `apply` inside `changing_contacts`.
 
-    Other writers can change a contact between the two steps. The import overwrites such a change only if the scan
-    found that contact's row changed, invalid or missing.
+    Other writers can change a contact between the two steps. The import overwrites such a change only if the scan found
+    that the contact's row in the table was changed, invalid or missing.
 
     Args:
-        settings: Resolved settings, whose fields all exist.
+        settings: The complete import settings. Every field that they name must already exist.
         is_full: Whether contacts that are missing from the table are deleted.
         checkpoint: Called after each batch with the rows read and the percentage done. It raises to abort the import.
     """

@@ -41,7 +41,9 @@ def split_terms(text: str) -> list[str]:
 
 
 def search_contacts(tenant_id: UUID, text: str, limit: int) -> list[Contact]:
-    """Return up to `limit` contacts: first exact matches of an ID or address, then those that match all words.
+    """Search a tenant's contacts, and return up to `limit` of them.
+
+    Exact matches of an ID or email address come first, followed by the contacts that match all words of `text`.
 
     Exact matches use keyed hashes, so they include deleted contacts and former addresses.
     """

@@ -165,7 +165,8 @@ class ContactWriter:
     def _skip_erased(self, rows: list[_ContactRow], results: dict[str, Saved]) -> list[_ContactRow]:
         """Filter out the rows that would re-create an erased person, and set their results to ERASED.
 
-        An existing contact that has an erased address is only suppressed, so it is still updated.
+        A row for an existing contact is kept even if it has an erased person's email address. Such a contact is
+        excluded from exports, but is still updated.
         """
         additions = {
             row["external_id"]: [row["id_hash"], *row["email_hashes"]]

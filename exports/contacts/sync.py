@@ -1,7 +1,7 @@
 """Streams the result of a read-only query from a company's PostgreSQL, MySQL or MariaDB server.
 
-Driver options are fixed here, and the connection goes to an address that passed the SSRF check. A result that ends
-early is an error, never a shorter table.
+Users cannot set driver options, and the connection goes to an address that passed the SSRF check. A truncated result
+raises an error, so that it is never imported as if it were complete.
 """
 
 import csv

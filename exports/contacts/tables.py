@@ -123,8 +123,8 @@ def open_table(file: IO[bytes], settings: ImportSettings) -> Table:
 def _find_header(rows: Sequence[Row], settings: ImportSettings) -> int:
     """Return the index of the header row.
 
-    Unless the settings specify a line, this is the first row with several known headers. The fallback is the first row
-    that is as wide as the table.
+    Unless the settings specify a line, this is the first row with several recognized column names. The fallback is the
+    first row that is as wide as the table.
     """
     filled = [_get_filled(cells) for _, cells in rows]
     if not any(filled):

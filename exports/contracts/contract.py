@@ -125,7 +125,7 @@ class Contract(DeliveryTerms, FileTerms, SelectionTerms, ConnectionTerms):
     def final_name(self, delivery_key: str, file_time: datetime | None = None, number: int = 1) -> str:
         """Return the file name that the contract's pattern produces.
 
-        The time defaults to now and the sequence number to the first number, which is useful for an example name.
+        `file_time` defaults to now and `number` to 1, which is convenient for showing an example name.
         """
         local_time = (file_time or datetime.now(UTC)).astimezone(ZoneInfo(self.time_zone))
         return name_patterns.format_name(self.file_name, delivery_key, local_time, number)

@@ -33,7 +33,7 @@ class Publishing(StrEnum):
 
 
 class ExistenceCheck(StrEnum):
-    """How the server lets us check whether a file exists."""
+    """The method used to check whether a file exists on the partner's server."""
 
     STAT = "stat"
     LIST = "list"
@@ -41,7 +41,7 @@ class ExistenceCheck(StrEnum):
 
 
 class ControlContent(StrEnum):
-    """The content of a control file: nothing, a sha256sum line, the number of data rows, or name, size and hash."""
+    """The content of a control file: nothing, a sha256sum line, the row count, or a summary (name, size and hash)."""
 
     EMPTY = "empty"
     CHECKSUM = "checksum"
@@ -64,7 +64,10 @@ class IfNameTaken(StrEnum):
 
 
 class ControlFile(ContractPart):
-    """A small file published after the data file; some partners wait for one (DDEX, Adobe)."""
+    """A small file that is published after the data file to mark it as complete.
+
+    Some partners, such as Adobe and users of the DDEX standards, wait for this file before they read the data file.
+    """
 
     suffix: Annotated[str, AfterValidator(checks.check_suffix)]
     """Added to the data file's name."""
@@ -150,12 +153,12 @@ class DeliveryTerms(Terms):
 
     @property
     def can_fence(self) -> bool:
-        """Whether removing an interrupted attempt's temporary files prevents that attempt from publishing its file."""
+        """Whether a later attempt can stop an interrupted attempt from publishing, by removing its temporary files."""
         return self.may_remove and self.publishing is Publishing.RENAME
 
     @property
     def overwrites(self) -> bool:
-        """Whether a standing agreement allows each file to overwrite the previous one."""
+        """Whether the contract allows each file to overwrite the previous file of the same name."""
         return self.if_name_taken is IfNameTaken.OVERWRITE
 
     def find_conflicts(self) -> Iterator[tuple[str, str]]:

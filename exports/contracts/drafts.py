@@ -89,7 +89,10 @@ def find_problems(terms: Mapping[str, Any]) -> list[tuple[str, str]]:
 
 
 def make_preview_contract(terms: Mapping[str, Any]) -> Contract:
-    """Return a contract without connection terms, which is enough for a preview. Raises ValidationError."""
+    """Build a contract from only the selection and file terms, for use in a preview.
+
+    Raise ValidationError if those terms are invalid.
+    """
     return Contract.model_construct(**dict(_parse(SelectionTerms, terms)), **dict(_parse(FileTerms, terms)))
 
 

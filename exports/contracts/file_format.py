@@ -94,7 +94,10 @@ class FileTerms(Terms):
 
     @property
     def quotes_all(self) -> bool:
-        """Whether every value is quoted. Spreadsheets need this, as they may assume another delimiter."""
+        """Whether every value is quoted.
+
+        This is always true for spreadsheet-safe files, because a spreadsheet may assume a different delimiter.
+        """
         return self.quote_all or self.spreadsheet_safe
 
     @property

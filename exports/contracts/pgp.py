@@ -154,7 +154,7 @@ def describe_keys(text: str) -> Iterator[str]:
 
 
 def find_expiry(text: str) -> datetime | None:
-    """Return when the last PGP key expires, or None if that is more than EXPIRY_WARNING_PERIOD away."""
+    """Return the latest expiry time of the PGP keys, or None if it is more than EXPIRY_WARNING_PERIOD away."""
     last = max((key.expires_at for key in read_keys(text)), default=_NEVER)
     return last if last < datetime.now(UTC) + EXPIRY_WARNING_PERIOD else None
 

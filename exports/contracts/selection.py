@@ -88,7 +88,10 @@ class Column(ContractPart):
 
     @property
     def words(self) -> list[str]:
-        """The column's labels: (true, false) for a boolean, or (added, changed, removed) for a change marker."""
+        """The words that the column can contain.
+
+        They stand for (true, false) in a boolean column, and for (added, changed, removed) in a change marker.
+        """
         return self.value.split("/")
 
     @model_validator(mode="before")

@@ -64,8 +64,8 @@ def find_differences(connection: Connection[Any]) -> list[str]:
 def apply_grants(connection: Connection[Any]) -> list[str]:
     """Repair the privileges of the application's roles and PUBLIC, and return the differences found.
 
-    The connection must be the owner's. Roles and tables that do not exist yet are skipped. Privileges of unrelated
-    roles are reported but not revoked.
+    The connection must use the table owner's role. Roles and tables that do not exist yet are skipped. Privileges of
+    unrelated roles are reported but not revoked.
     """
     with connection.transaction():
         if not (differences := find_differences(connection)):

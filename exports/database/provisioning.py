@@ -2,8 +2,8 @@
 
 Provisioning is idempotent, and can run both before and after migrations.
 
-This is not a migration because the table owner may not create roles. The administrator needs CREATEROLE but does not
-have to be a superuser, as on managed PostgreSQL services.
+Provisioning cannot be a migration, because the table owner may not create roles. The administrator needs CREATEROLE but
+does not have to be a superuser, so provisioning also works on managed PostgreSQL services.
 """
 
 import logging

@@ -1,12 +1,13 @@
-"""Detects a database that went back in time, and freezes all exports until a user has reviewed it.
+"""Detects a database rewind (a loss of committed transactions), and freezes all exports until a user reviews it.
 
 Every invariant assumes that a committed transaction stays committed. After a restore, or a failover to a lagging
-replica, a delivered or canceled export is queued again. Four signals reveal this:
+replica, a delivered or canceled export can appear as queued again. Four signals reveal a rewind:
 
 * the system identifier changes when the data is loaded into another cluster;
 * the WAL timeline changes with a promotion or a point-in-time recovery;
 * the OID of `export_jobs` changes when a dump is restored;
-* the time of the last check is older than its copy in Redis, the high-water mark, when a disk snapshot is restored.
+* after a disk snapshot is restored, the database's time of the last check is older than the copy of that time in Redis
+  (the high-water mark).
 
 The check runs on every new connection, before the application can use it. Workers repeat it every second to keep the
 mark current.
@@ -62,7 +63,7 @@ class Mark(BaseModel):
 
 
 def check_on_connect(connection: BaseDatabaseWrapper, **_: object) -> None:
-    """Check a new database connection for lost transactions (receiver of `connection_created`).
+    """Check on each new connection whether the database has lost transactions (receiver of `connection_created`).
 
     If the check raises an exception, the connection is closed. The check writes to the database, so it always fails on
     a standby. This ensures that no unchecked connection is open when a standby is promoted.
@@ -81,10 +82,11 @@ def check_on_connect(connection: BaseDatabaseWrapper, **_: object) -> None:
 
 
 def check_for_rewind() -> bool:
-    """Freeze all exports if the database went back in time, and advance the high-water mark.
+    """Freeze all exports if the database has lost committed transactions, and advance the high-water mark.
 
-    The mark is read before the database and written after the commit, so it is never ahead of an intact database,
-    however many processes run this concurrently.
+    The mark is the time of the last check, as stored in Redis. It is read before the database is queried, and written
+    after the commit. It is therefore never ahead of an intact database, even if many processes run this check
+    concurrently.
 
     Returns:
         False if the check is incomplete, because Redis is unreachable or the database has not been migrated.

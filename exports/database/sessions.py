@@ -1,7 +1,8 @@
 """Track, time out and terminate PostgreSQL sessions.
 
-A connection can be lost while its write waits for a lock. A re-read would find the write missing, although it can
-still commit later. The old session must therefore be terminated before a re-read is trusted (invariant I6).
+A connection can be lost while its session waits for a lock in order to write. Re-reading the row would show no change,
+although the write can still commit later. The old session must therefore be terminated before a re-read is trusted
+(invariant I6).
 """
 
 from contextlib import closing
@@ -85,7 +86,7 @@ def get_session(using: str) -> DatabaseSession | None:
 
 
 def end_session(old: DatabaseSession | None, using: str) -> bool:
-    """Terminate a previous session from this thread's new connection.
+    """Use this thread's new connection to terminate the database session `old`.
 
     Returns:
         True if the old session can no longer commit. False if that is uncertain, because the session did not exit in
@@ -105,7 +106,7 @@ def end_session(old: DatabaseSession | None, using: str) -> bool:
 
 
 def is_transaction_pooler(**parameters: Any) -> bool:
-    """Return whether the libpq parameters lead to a pooler in transaction or statement mode.
+    """Return whether these libpq parameters connect to a pooler that runs in transaction or statement mode.
 
     Such poolers break session settings, session locks and `end_session`. To detect one, a second connection opens a
     transaction while the first is idle, and the backend PIDs are compared.

@@ -1,6 +1,7 @@
-"""The connection test: authenticate, write, stat, read, rename and remove at a partner's server.
+"""The connection test, which authenticates to a partner's server and tries each file operation on test files.
 
-The test files contain random data and have temporary names, which the partner has agreed to ignore.
+The operations are write, stat, read, rename and remove. The test files contain random data and have temporary names,
+which the partner has agreed to ignore.
 """
 
 import hashlib

@@ -87,13 +87,13 @@ _pool_lock: Final = threading.Lock()
 
 @dataclass(frozen=True)
 class SessionPool:
-    """Provides pooled sessions to a partner's server under one contract version."""
+    """A pool of SFTP sessions for a partner's server. Sessions are reused only within one contract version."""
 
     contract_id: UUID
     contract: Contract
 
     def open(self, stop: StopSignal | None = None) -> SftpSession:
-        """Return a pooled session or open a new session, or raise ConnectError.
+        """Return a session from the pool, or open a new session. Raise ConnectError if connecting fails.
 
         The server may have dropped a pooled session unnoticed, so the caller must be prepared to reconnect.
         """

@@ -1,4 +1,4 @@
-"""The connection of one delivery, which reconnects with backoff until the delivery's deadline."""
+"""Manages a delivery's SFTP connection, reconnecting with backoff until the delivery's deadline."""
 
 import threading
 import time
@@ -82,7 +82,7 @@ class DeliveryRecorder(Protocol):
 
 
 class DeliveryConnection:
-    """Provides one delivery with a working session, and enforces the delivery's deadline."""
+    """Manages the SFTP session of one delivery: reconnects after failures, and enforces the delivery's deadline."""
 
     def __init__(self, contract: Contract, pool: SessionPool, recorder: DeliveryRecorder) -> None:
         self._contract: Final = contract
@@ -103,7 +103,7 @@ class DeliveryConnection:
         return self._session
 
     def open(self, stop: StopSignal) -> SftpSession:
-        """Open the SFTP session that is used before the delivery is authorized.
+        """Open an SFTP session for preparing the delivery, before the delivery is authorized.
 
         Raise ConnectError if connecting fails, or BuildStoppedError if `stop` is set.
         """
@@ -162,7 +162,7 @@ class DeliveryConnection:
     def publishing(self) -> Iterator[None]:
         """Keep the session open during the block, even if the worker is shutting down.
 
-        The server's responses to publish requests are needed to prove which files were published.
+        Closing the session could lose the server's responses, which prove which files were published.
         """
         self._is_publishing = True
         try:

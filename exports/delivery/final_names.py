@@ -1,4 +1,4 @@
-"""Gives the files of one delivery their final names, and observes the result."""
+"""Publishes a delivery's files under their final names, and then checks which files are on the server."""
 
 import time
 from collections.abc import Callable, Sequence

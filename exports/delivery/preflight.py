@@ -23,8 +23,8 @@ class PartnerRefusedError(ExportError):
 class EarlierFile:
     """A temporary file or trash folder left by an earlier attempt.
 
-    That attempt can still use the file until the monotonic time `harmless_at`. `folder` is None if the current delivery
-    cannot remove the file.
+    Until the monotonic time `harmless_at`, that attempt could still publish the file or move a file into the folder.
+    `folder` is None if the current delivery cannot remove the file.
     """
 
     name: str
@@ -41,9 +41,9 @@ class EarlierFile:
 def remove_earlier_files(
     session: SftpSession, contract: Contract, files: Sequence[EarlierFile], stop: StopSignal
 ) -> None:
-    """Prevent earlier attempts from publishing by removing their temporary files (invariants I8 and I12).
+    """Remove the temporary files of earlier attempts, so that those attempts cannot publish (invariants I8 and I12).
 
-    If a file cannot be removed, wait until the deadline of its attempt has passed.
+    If a file cannot be removed, wait until the deadline of the attempt that created it has passed.
 
     Raises:
         BuildStoppedError: `stop` was set during a wait.
@@ -58,8 +58,8 @@ def remove_earlier_files(
 def require_visibility(contract: Contract, results: Collection[StatResult]) -> None:
     """Raise PartnerRefusedError if the delivery folder cannot be checked as the contract requires.
 
-    A failed stat request is always an error. Hidden files are an error if the contract reuses file names or needs
-    visible files as proof of delivery.
+    A failed stat request is always an error. A server that hides its files causes an error only if the contract reuses
+    file names, or relies on finding the file as proof of delivery.
     """
     for result in results:
         if result.found is Found.NO_RESPONSE:

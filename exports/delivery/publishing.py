@@ -1,7 +1,11 @@
-"""Delivers the files of one attempt: upload under temporary names, verify, record the intent, then rename.
+"""Delivers the files of one export attempt to the partner's server.
 
-A rename moves a file, so repeating it cannot publish the file twice, and the temporary name shows whether it happened.
-If the connection breaks, the delivery continues over a new connection.
+The files are uploaded under temporary names and verified. The attempt then records that it is about to publish them,
+and renames them.
+
+Repeating a rename cannot publish a file twice, because a successful rename removes the temporary name. Checking for
+that name therefore shows whether the rename happened. If the connection breaks, the delivery continues over a new
+connection.
 """
 
 import time
@@ -108,7 +112,8 @@ class PartnerDelivery:
         empty temporary file.
 
         Returns:
-            None if the delivery may proceed, or a verdict if a name is taken or the original was delivered.
+            None if the delivery may proceed, or a verdict if a final name is taken or the export being replaced was
+            delivered after all.
 
         Raises:
             ConnectError: There is no stable connection.
@@ -136,8 +141,8 @@ class PartnerDelivery:
         """Try once to upload, verify and publish the remaining files. Call only after authorization.
 
         Returns:
-            The verdict, which the caller records together with `last_evidence`; or None if the try failed and the
-            caller must call again. The next call pauses first, and may come from another thread.
+            The verdict, which the caller must record together with `last_evidence`. None means that this try failed and
+            the caller must call again. The next call pauses first, and may come from another thread.
         """
         try:
             if self._last_error is None:
@@ -242,7 +247,7 @@ class PartnerDelivery:
         return self._may_try_again(remaining, results)
 
     def _complete(self, session: SftpSession) -> dict[str, StatResult]:
-        """Finish all uploads, and return the stat results of the final names."""
+        """Finish all uploads, and return a stat result for each file's final name."""
         files = self._unpublished
         if self._directly:
             observed = session.stat_many([file.expected.name for file in files])
@@ -258,7 +263,7 @@ class PartnerDelivery:
         return observed
 
     def _remove_old_control_files(self, session: SftpSession, observed: dict[str, StatResult]) -> dict[str, StatResult]:
-        """Remove the previous delivery's control files in reverse order, and return their new stat results."""
+        """Remove the previous delivery's control files in reverse order, and return an `ABSENT` result for each."""
         names = [file.name for file in reversed(self._case.files[1:]) if observed[file.name].found is Found.PRESENT]
         for name in names:
             remove_control_file(session, self._contract, name, self._attempt_id, self._recorder)

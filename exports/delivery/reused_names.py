@@ -22,8 +22,8 @@ def stat_final_names(session: SftpSession, contract: Contract, name: str) -> set
 def find_existing_responses(session: SftpSession, contract: Contract, name: str) -> dict[str, StatResult]:
     """Return existing acknowledgment and rejection files for the data file `name`, keyed by path.
 
-    Call this before publishing. If the contract reuses file names, such leftovers are likely, so a path that cannot be
-    checked is assumed to exist.
+    Call this before publishing. If the contract reuses file names, earlier deliveries are likely to have left such
+    files, so a file that cannot be checked is assumed to exist.
 
     Raises:
         RetryableError: The connection was lost.
@@ -50,8 +50,8 @@ def remove_control_file(
     """Remove an earlier delivery's control file by moving it to a trash folder (invariant I12).
 
     SFTP has no conditional removal, so a frozen worker could resume and remove a later export's file. Instead, the
-    attempt creates a trash folder, confirms its ownership, and moves the file there. A later export removes the folder
-    before it publishes, which makes a late move fail.
+    attempt creates a trash folder, confirms that it still owns the export, and moves the file into that folder. A later
+    export removes the folder before it publishes, so a worker that resumes afterwards can no longer move a file.
 
     Raises:
         RetryableError: A request failed.

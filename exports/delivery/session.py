@@ -107,7 +107,10 @@ class SftpSession:
         return {name: self._requests.begin_open(self._path(name, folder)) for name in names}
 
     def close_unread(self, opened: Iterable[Callable[[], bytes]]) -> None:
-        """Close unused handles from `open_early`. An open file occupies disk space even after its removal."""
+        """Close the unused file handles that `open_early` returned.
+
+        While a handle is open, the file occupies disk space on the server, even after it has been removed.
+        """
         for wait in opened:
             with suppress(StatusError, ConnectionLostError):
                 self._requests.begin_close(wait())
@@ -277,7 +280,7 @@ class SftpSession:
     def flush(self) -> None:
         """Send the buffered SFTP requests without waiting for their responses.
 
-        An example is the request that closes a file after a download.
+        For example, the request that closes a downloaded file may still be in the buffer.
         """
         with suppress(ConnectionLostError):  # Reported by `is_broken`.
             self._channel.flush()
@@ -387,7 +390,8 @@ _open_sessions: Final[set[SftpSession]] = set()
 def _watch_deadlines() -> PeriodicThread:
     """Start the thread that closes SFTP sessions whose deadline has passed.
 
-    All sessions share the thread, because starting a timer for each deadline would take as long as an SFTP request.
+    All sessions share the thread, because starting a timer for each deadline would cost as much time as a whole SFTP
+    request.
     """
     return PeriodicThread("partner-deadlines", _close_overdue, DEADLINE_POLL_SECONDS).start()
 

@@ -40,8 +40,8 @@ class CollectedOnCloseError(Exception):
 class File:
     """One file of a delivery, and the state of its upload.
 
-    `open` opens the local content or raises OSError. Once `is_checked` is set, the file is never uploaded again: if the
-    temporary file disappears after that, it was renamed.
+    `open` opens the local content or raises OSError. `is_checked` is set once the upload has been verified. The file is
+    then never uploaded again, because a temporary file that disappears afterwards must have been renamed.
     """
 
     expected: ExpectedFile
@@ -82,7 +82,8 @@ class TemporaryFiles:
     ) -> tuple[dict[str, StatResult], ServerResponse | None]:
         """Create an empty temporary file on the server for the data file.
 
-        Return the stat results of all final file names, and the server's response if the file could not be created.
+        Return a pair: the stat result of each final file name, and the server's response if the creation failed
+        (otherwise None).
         """
         file = files[0]
         file.temporary = self._allocate_name(file)
@@ -226,8 +227,9 @@ class TemporaryFiles:
     def _diagnose_missing(self, session: SftpSession, file: File) -> StatResult:
         """Determine why an uploaded file is missing after it was closed.
 
-        The server may show new files late, the quota may be exceeded, or the partner may have collected the file. If a
-        one-byte probe file stays on the server, the cause was the quota.
+        The server may show new files late, the quota may be exceeded, or the partner may have collected the file. To
+        distinguish the last two causes, a one-byte probe file is uploaded. If it stays on the server, the cause was the
+        quota.
         """
         observed = self._poll_until_found(session, file.temporary)
         if observed.found is not Found.ABSENT:
@@ -279,7 +281,8 @@ def make_temporary_name(contract: Contract, final_name: str, attempt_id: UUID, n
 def parse_temporary_name(contract: Contract, name: str) -> UUID | None:
     """Return the attempt ID in a temporary name, or None if `name` is not a temporary name.
 
-    Any final name is accepted, because it may come from an earlier contract version.
+    A temporary name includes the file's final name. That part is not checked against the contract's pattern, because it
+    may come from an earlier contract version.
     """
     before, after = map(re.escape, contract.temporary_name.split("{name}"))
     found = re.fullmatch(rf"{before}[A-Za-z0-9._-]+\.({_UUID})\.[0-9]+{after}", name, re.ASCII)

@@ -1,7 +1,8 @@
 """Updates a destination's delta baseline (invariant I12).
 
 The baseline is the set of contact keys that the partner has, according to the files sent so far. These functions only
-flag files, so they are fast for any size of list. The next build or retention run deletes rows.
+set flags on `DeltaFile` records, so they are fast however many contacts the partner has. Obsolete baseline rows are
+deleted by the next build or retention run.
 """
 
 from uuid import UUID
@@ -44,7 +45,7 @@ def apply_contract_change(
 def resend_all(destination_id: UUID) -> None:
     """Make the next delta resend every selected contact.
 
-    That delta also removes the keys in the baseline that are no longer selected.
+    That delta also removes the contacts that the partner has but the contract no longer selects.
     """
     _flag_files(destination_id, needs_resend=True)
 

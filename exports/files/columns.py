@@ -72,11 +72,11 @@ def compose_cell(column: Column, fields: Fields, contract: Contract) -> sql.Comp
     """Return the SQL for a cell's exact text, before CSV quoting.
 
     The expression reads `external_id`, `originals` and `normalized` from the alias `contact`. Every format except
-    `as_stored` writes an invalid value as empty. A change marker yields its word for "added".
+    `as_stored` writes an invalid value as empty. For a change marker column, the text is the column's word for an added
+    contact.
 
     Raises:
         SelectionError: The field is unknown, or the format does not suit its type.
-
     """
     if not column.has_contact_data:
         text = column.words[0] if column.format is ColumnFormat.CHANGE else column.value

@@ -1,7 +1,8 @@
 """Compose the SQL that builds a delta: the rows that bring the partner's list up to date (invariant I12).
 
-Deltas compare row hashes, not timestamps, so a change that commits late is never missed. Contacts are matched with the
-baseline by their key exactly as it is written, because that is all the partner sees.
+Deltas compare row hashes, not timestamps, so a change that commits late is never missed. A contact is matched to the
+baseline (the keys that the partner already has) by its key exactly as written in the file, because the partner sees
+only that text.
 """
 
 from typing import Final
@@ -94,7 +95,8 @@ def compose_comparison(query: ContactQuery, attempt_id: UUID) -> sql.Composed:
 
     The statement stores the delta's keys in `delta_rows` and returns counts in the column `statistics`.
 
-    Contacts with an empty key are left out. Of those that share a key, the one with the lowest number is sent.
+    Contacts with an empty key are left out. If several contacts share a key, only the one with the lowest contact
+    number is sent.
     """
     contract = query.contract
     cells = [compose_cell(column, query.fields, contract) for column in contract.columns]

@@ -1,8 +1,8 @@
 """Chooses remote file names and allocates their sequence numbers (invariant I8).
 
-A name is generated from the current contract until an export is authorized for delivery. Later exports with the same
-delivery key reuse that export's name. Allocation takes no locks, so a frozen worker cannot block other workers. The
-unique indexes of `file_names` resolve races.
+Until an export is authorized for delivery, its file name is generated from the current contract. After that, the name
+is fixed, and later exports with the same delivery key reuse it. Allocation takes no locks, so a frozen worker cannot
+block other workers. The unique indexes of `file_names` resolve races.
 """
 
 from datetime import date, datetime, time

@@ -47,8 +47,8 @@ class Preview:
 def preview_file(query: ContactQuery, *, show_contacts: bool, show_count: bool = True) -> Preview:
     """Preview an export file before compression and encryption. For a delta contract, preview the initial file.
 
-    Without `show_contacts`, or if no contact matches, the preview contains one fictitious contact. Without
-    `show_count`, no contacts are read, and a header or trailer shows a count of zero.
+    If `show_contacts` is false or no contact matches, the preview contains one fictitious contact. If `show_count` is
+    false, no contacts are read, and a header or trailer shows a count of zero.
 
     Raises:
         SelectionError: The selection does not fit the tenant's fields.

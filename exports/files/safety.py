@@ -47,7 +47,7 @@ class Finding(BaseModel):
     field: str = ""
 
     def covers(self, other: Self) -> bool:
-        """Return whether accepting this failed safety check also accepts `other`, a failure from a later build."""
+        """Return whether a user's acceptance of this finding also applies to `other`, a finding from a later build."""
         if (self.check, self.field) != (other.check, other.field):
             return False
         if self.check is Check.INVALID_VALUES:
@@ -85,8 +85,8 @@ def run_checks(
     Args:
         terms: The contract's thresholds.
         counts: The build's statistics.
-        rows: The number of rows in the file. A delta without changes has none, which is not a finding.
-        previous_size: The size of the contract's selection at the last delivery, or None before the first.
+        rows: The number of rows in the file. A delta without changes has no rows, which does not fail any check.
+        previous_size: How many contacts the contract selected at the last delivery, or None if there was none.
         now: The current time.
     """
     if counts.selected == 0 and not terms.send_empty:

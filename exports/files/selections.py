@@ -39,7 +39,7 @@ def build_selection(
 
     Args:
         tenant_id: The tenant whose contacts are selected.
-        request_id: With the same request ID, equal conditions and IDs give the selection the same ID.
+        request_id: Used to derive the selection's ID, so that a retry with the same content gets the same ID.
         conditions: Conditions in addition to the contract's.
         external_ids: The CRM's IDs, or None for no list. Their order and duplicates do not matter.
     """

@@ -66,7 +66,7 @@ class BulkAction(models.Model):
 class BulkActionItem(models.Model):
     """One export in a bulk action, with its outcome. Items run in ID order.
 
-    `proposal` is the per-export decision that was shown to the user, if the action has one.
+    Some actions store a `proposal`: the decision for this export that the user was shown before confirming.
     """
 
     id = models.BigAutoField(primary_key=True)

@@ -19,7 +19,8 @@ class ExportJob(StatementOwned):
     """An export of a tenant's contacts to a destination.
 
     The constraints and indexes are defined in SQL, in the first migration. `version` increases whenever the destination
-    is changed. An expired lease allows a takeover, but only the committed takeover ends the attempt (invariant I3).
+    is changed. Once an attempt's lease has expired, recovery may take the attempt over. The attempt ends only when that
+    takeover commits (invariant I3).
     """
 
     id = models.UUIDField(primary_key=True)
@@ -89,7 +90,10 @@ class ExportJob(StatementOwned):
 
 
 class Delivery(StatementOwned):
-    """A delivery key, which an export shares with its replacements. The immutable row names the original export."""
+    """A delivery key, which an export shares with its replacements.
+
+    Each row refers to the original export and never changes.
+    """
 
     pk = models.CompositePrimaryKey("tenant_id", "delivery_key")
     tenant = unconstrained_foreign_key("exports.Tenant")

@@ -65,8 +65,9 @@ class Interval(models.IntegerChoices):
 class Subscription(models.Model):
     """A subscription of a user or an external system to some of a tenant's events.
 
-    Events up to `cursor` have been sent, and events up to `newest` are due. `lease_expires_at` excludes other senders
-    and serves as the current sender's fencing token.
+    `cursor` and `newest` are event numbers. Events up to `cursor` have been sent, and later events up to `newest` are
+    waiting to be sent. `lease_expires_at` keeps other workers from sending at the same time, and serves as the current
+    worker's fencing token.
     """
 
     tenant = models.ForeignKey("exports.Tenant", on_delete=models.PROTECT, related_name="+")

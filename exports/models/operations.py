@@ -13,8 +13,9 @@ from exports.states import AUTOMATIC_HOLDS, HoldCause
 class Hold(models.Model):
     """A recorded reason why queued exports wait (invariant I5).
 
-    A hold applies to an export, a destination or a tenant, or to all exports if none of these is set. It expires at
-    `until`. After it ends, its exports are woken, and `released_at` is set when all wake-ups have been written.
+    A hold applies to an export, a destination or a tenant, or to all exports if none of these is set. The hold expires
+    at `until`. After the hold ends, the exports that it held are woken, and `released_at` is set when all wake-ups have
+    been written.
     """
 
     id = models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False)

@@ -96,11 +96,11 @@ class Suppression(models.Model):
 
 
 class PrivacyNotice(models.Model):
-    """A notice that informs one partner of a privacy request that affects the exports in `export_ids`.
+    """A notice that informs one partner of a privacy request. `export_ids` lists the exports that the notice covers.
 
     The notice's content is never stored.
 
-    A notice is open until it is sent or dismissed. An open notice with a `problem` is an operator task.
+    A notice is open until it is sent or dismissed. If an open notice has a `problem`, an operator must handle it.
     """
 
     id = models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False)

@@ -59,10 +59,11 @@ class DatabaseRewind(models.Model):
 
 
 class RewindScan(models.Model):
-    """A search of a partner's server, after a database restore or failover, for files not recorded as delivered.
+    """A search of a partner's server for files that the database does not record as delivered.
 
-    `files` holds their names, and only grows: a partner may collect a file between two searches. `finished_at` is None
-    while a search is requested. `error` explains why the latest search is incomplete.
+    A search is requested after a database restore or failover. `files` lists the names found. Names are never removed
+    from it, because a partner may collect a file between two searches. `finished_at` is None while a search is pending.
+    `error` explains why the latest search is incomplete.
     """
 
     id = models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False)

@@ -11,8 +11,9 @@ class Selection(models.Model):
 
     The contract's own filter still applies.
 
-    Exports and schedules refer to a selection by ID, which keeps personal values out of the append-only tables.
-    A row changes only through erasure, or when a field is renamed or deleted. That never widens the selection.
+    Exports and schedules refer to a selection by ID, which keeps personal values out of the append-only tables. A
+    selection changes only when a person is erased, or a field is renamed or deleted. Such a change never makes it
+    select more contacts.
     """
 
     id = models.UUIDField(primary_key=True)

@@ -77,7 +77,8 @@ class DeltaFile(models.Model):
 class DeltaRow(models.Model):
     """One contact key in a delta file.
 
-    The baseline consists of the latest row for each key, counting only files that may have arrived.
+    These rows form the partner's baseline (the keys that it already has). For each key, the baseline uses the latest
+    row among the files that may have arrived.
     """
 
     pk = models.CompositePrimaryKey("file_id", "position")

@@ -54,7 +54,9 @@ SELECT count(*) FROM numbered
 
 
 def number_events() -> int:
-    """Assign numbers to committed events and return their count, or 0 if another process is already doing so.
+    """Assign numbers to newly committed events, and return how many were numbered.
+
+    Return 0 if another process is already numbering events.
 
     The lock is taken in a separate statement, so that the next statement's snapshot includes all earlier numbers.
     """

@@ -57,7 +57,7 @@ def continue_erasure(request: PrivacyRequest) -> bool:
 
 
 def find_pending_removals(request: PrivacyRequest) -> list[Destination]:
-    """Return the partners that still need a delta file to remove an erased person from their list.
+    """Return the partners that have yet to receive a delta file that removes the erased person from their list.
 
     The person's key is kept until that file has been delivered.
     """

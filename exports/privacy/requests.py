@@ -32,7 +32,8 @@ def record_request(request: PrivacyRequest, subject: Subject, confirmed: Collect
     Args:
         request: An unsaved request with its ID, tenant, kind, reference and author.
         subject: The ID and address to suppress, whether or not such a contact exists.
-        confirmed: Numbers of the matches that are this person. The contact with the subject's ID is always included.
+        confirmed: The numbers of the matching contacts that were confirmed to be this person. The contact with the
+            subject's ID is always included.
 
     Returns:
         False if this is a replay of a recorded request.

@@ -26,7 +26,7 @@ class PersonalValues:
     Args:
         tenant_id: The person's tenant.
         numbers: The numbers of the person's contacts.
-        hashes: Keyed hashes of the person's IDs and addresses, including those that no contact has.
+        hashes: Keyed hashes of the person's IDs and addresses, even if no contact has that ID or address.
     """
 
     def __init__(self, tenant_id: UUID, numbers: Collection[int], hashes: Collection[bytes]) -> None:

@@ -64,7 +64,8 @@ class Match:
 def find_matches(tenant_id: UUID, subject: Subject) -> list[Match]:
     """Return the contacts that may be the person in a privacy request.
 
-    These are the contact with the subject's ID, and all contacts that have or had its address or the subject's address.
+    The result includes the contact with the subject's ID. It also includes every contact that has or once had the
+    subject's email address, or an email address of that first contact.
 
     Raises:
         SubjectError: The subject is invalid, or more than MAX_MATCHES contacts have the given address.

@@ -41,8 +41,8 @@ STUCK_AFTER = timedelta(minutes=2)
 def find_attention(scope: TenantScope, limit: int = MAX_EXPORTS) -> list[UUID]:
     """Return the IDs of up to `limit` exports that need a user's decision.
 
-    These are open failures and unknown outcomes (oldest first), exports held by a safety check, and exports whose
-    outcome is contradicted by later evidence.
+    Exports with a failed or unknown outcome that were neither replaced nor dismissed come first, oldest first. They are
+    followed by exports held by a safety check, and exports whose outcome is contradicted by later evidence.
     """
     guards = Hold.objects.filter(
         cause=HoldCause.GUARD, ended_at=None, job_id=OuterRef("id"), version=OuterRef("version")

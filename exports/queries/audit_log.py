@@ -57,7 +57,7 @@ def read_audit_log(scope: TenantScope, condition: Q, *, actor: str, category: st
         condition: A filter on the fields of `LogLine`.
         actor: The name of a user or API client, or empty for all.
         category: A `Category` value, or empty for all.
-        limit: Also bounds the rows read from each table.
+        limit: The maximum number of entries to return, and of rows to read from each table.
     """
     lines = []
     for source_category, source in _list_sources():

@@ -248,10 +248,11 @@ def _classify_stat(stat: evidence.StatResult, expected: ExpectedFile | None) -> 
 
 
 def contradicts(job: ExportJob, event: ExportAttemptEvent, record: evidence.Evidence) -> bool:
-    """Return whether evidence that arrived after an export's outcome was recorded contradicts that outcome.
+    """Return whether a late evidence record contradicts an export's recorded outcome.
 
-    Any sign of delivery by a superseded attempt is a contradiction. The later absence of a file is not a contradiction,
-    because partners remove the files that they collect.
+    A record is late if it was added after the outcome. Any sign that an earlier attempt delivered a file is a
+    contradiction. The later absence of a file is not a contradiction, because partners remove the files that they
+    collect.
     """
     side = classify_evidence(record, read_expected_file(job))
     if event.attempt_id != job.attempt_id:

@@ -45,8 +45,8 @@ def visible_exports(scope: TenantScope) -> QuerySet[Any]:
 def find_export(scope: TenantScope, job_id: UUID | None, *, actor: str) -> ExportJob | None:
     """Return an export, or None if it is missing or belongs to a tenant outside `scope`.
 
-    Both cases run the same query, so timing does not reveal whether the ID exists. Only the access log, which names
-    `actor`, distinguishes them.
+    Both cases run the same query, so timing does not reveal whether the ID exists. The two cases differ only in the
+    access log entry, which also records `actor`.
     """
     rows = ExportJob.objects.select_related("tenant", "destination")
     job = rows.filter(id=job_id).first() if job_id else None
@@ -62,8 +62,8 @@ def find_export(scope: TenantScope, job_id: UUID | None, *, actor: str) -> Expor
 def search_exports(rows: QuerySet[Any], text: str, scope: TenantScope) -> QuerySet[Any]:
     """Filter exports by a search term.
 
-    The term is matched as an ID, a delivery key or a file name, and the results include replacements. Otherwise it is
-    matched as part of a partner's name.
+    The term is first matched as an ID, a delivery key or a file name, and the results include the replacements of
+    matching exports. If nothing matches, the term is matched as part of a partner's name.
     """
     ids = _find_originals(_extract_keys(text), scope) | _find_by_file_name(text.strip().rpartition("/")[2], scope)
     found = _UUID.search(text)

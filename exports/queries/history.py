@@ -127,7 +127,7 @@ class History:
 
     @property
     def replacement(self) -> ExportJob | None:
-        """Another export that replaces the same original and is in progress or may have been delivered, if any."""
+        """A replacement of this export or of its original, if one is in progress or may have been delivered."""
         return next((job for job in self.related if job.replaces_job_id and job.status not in UNDELIVERED), None)
 
     @cached_property

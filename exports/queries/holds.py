@@ -62,10 +62,12 @@ _HOLDS: Final = """
 
 
 def find_holds(jobs: Iterable[ExportJob]) -> dict[UUID, ActiveHold]:
-    """Return the narrowest active hold of each held export, by export ID.
+    """Return the active hold on each held export, keyed by export ID.
+
+    If several holds apply to an export, the one with the narrowest scope is returned.
 
     Args:
-        jobs: Exports loaded with their destinations. They may be unsaved, to predict whether a new export would wait.
+        jobs: Exports loaded with their destinations. Pass an unsaved export to predict whether a new export would wait.
     """
     waiting = {job.id: job for job in jobs if job.status in (Status.QUEUED, Status.DELIVERING)}
     if not waiting:

@@ -42,8 +42,8 @@ class Keyset:
 
     It has one or two columns, sorted in the same direction. The last column must be unique.
 
-    `partitions` is a set of disjoint conditions, of which each row must match one. The partitions are read separately
-    and then merged, because an index can return only one partition in order.
+    `partitions` is an optional set of conditions, and each row must match exactly one of them. The partitions are read
+    separately and then merged, because an index returns rows in order only within one partition.
     """
 
     columns: tuple[str, ...]

@@ -62,8 +62,7 @@ def list_possible_versions(destination: Destination, rewind: DatabaseRewind) -> 
 def list_missed_runs(schedule: Schedule, rewind: DatabaseRewind) -> list[datetime]:
     """Return the times of the schedule's missed runs, oldest first.
 
-    A run was missed if it was due before the database rewind stopped all exports, but the database has no record of the
-    run.
+    A run counts as missed if it was due before the database rewind was detected, but the database has no record of it.
     """
     first = schedule.next_run_at
     if first is None or first > rewind.detected_at:
@@ -192,7 +191,7 @@ class Review:
 
     @cached_property
     def sequences(self) -> list[NumberSequence]:
-        """The sequences that supply the numbers in future file names."""
+        """The number sequences that the partners' future file names will use."""
         return [sequence for partner in self.partners.values() for sequence in self._find_sequences(partner)]
 
     @property
@@ -232,9 +231,9 @@ class Review:
             yield NumberSequence(partner.destination, contract, day, is_daily, recorded, max(found, default=0))
 
     def _find_past_days(self, partner: PartnerState, contract: Contract) -> set[date]:
-        """Return the past dates for which a future file could reuse the sequence number of a lost file.
+        """Return the past dates whose sequence numbers a future file could reuse after a database rewind.
 
-        This can happen because a delayed export keeps its original date.
+        A future file can be named after a past date, because a delayed export keeps its original date.
         """
         zone = ZoneInfo(contract.time_zone)
         first = timezone.localdate(self.rewind.lost_from, zone)

@@ -1,7 +1,7 @@
 """Heartbeats of processes and queues, timestamped by the database's clock.
 
-A worker records a heartbeat for itself and for each queue from which it received a task. Beat sends tasks to every
-queue, so a stale queue heartbeat reveals a consumer that is alive but no longer receives messages.
+A worker records a heartbeat for itself and for each queue from which it received a task. Celery beat sends tasks to
+every queue, so a stale queue heartbeat reveals a consumer that is alive but no longer receives messages.
 """
 
 import os

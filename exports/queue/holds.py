@@ -2,9 +2,10 @@
 
 See invariant I5.
 
-Users pause a destination or tenant, or freeze all exports. The system holds a destination that is unreachable, refuses
-files or is at its concurrency limit, and an export that fails a safety check. A worker acknowledges the wake-up of a
-held export without changing the export. The database function `exports_holds_on` defines which holds apply.
+Users pause a destination or tenant, or freeze all exports. The system puts a destination on hold if it is unreachable,
+refuses files or is at its concurrency limit. It puts a single export on hold if the export fails a safety check. A
+worker acknowledges the wake-up of a held export without changing the export. The database function `exports_holds_on`
+defines which holds apply.
 """
 
 import logging
@@ -101,7 +102,7 @@ def record_connection_error(destination_id: UUID, contract: Contract, error: Exc
 def hold_full(destination_id: UUID, created_by: str) -> None:
     """Open a `Full` hold on a destination that has reached its concurrency limit.
 
-    While the hold is open, each attempt wakes the next export when it ends.
+    While the hold is open, the next waiting export is woken whenever an attempt ends.
     """
     reason = "The limit of concurrent exports is reached."
     hold_destination(destination_id, HoldCause.FULL, reason, created_by)
@@ -145,7 +146,7 @@ def end_refused_hold(destination_id: UUID, ended_by: str) -> None:
 
 
 def wake_next(destination_id: UUID) -> None:
-    """Wake the export that has waited longest because of a destination's concurrency limit.
+    """If exports are waiting because of a destination's concurrency limit, wake the one that has waited longest.
 
     This function is called when an attempt ends.
     """
@@ -172,8 +173,8 @@ def run() -> WakeResult:
 def run_once() -> WakeResult:
     """End expired holds, and wake the exports that are no longer held.
 
-    Each destination gets at most as many wake-ups as it has free slots, and a `Full` hold if more exports are waiting.
-    A hold is marked as released only after its exports are woken, so that a crash repeats the work.
+    Each destination gets at most one wake-up per free slot. If more exports are waiting, a `Full` hold is opened. A
+    hold is marked as released only after its exports are woken, so that the next run repeats the work after a crash.
     """
     _extend_refused()
     holds = Hold.objects.all()
@@ -195,9 +196,10 @@ def run_once() -> WakeResult:
 
 
 def wake_all() -> int:
-    """Wake queued exports at every destination that is not held, and return how many.
+    """Wake the queued exports of every destination that is not on hold, and return how many were woken.
 
-    Exports beyond a destination's concurrency limit get a `Full` hold instead, which wakes them one by one.
+    If a destination has more exports than its concurrency limit allows, a `Full` hold is opened, and the remaining
+    exports are woken one by one as slots become free.
     """
     destinations = _find_wakeable().annotate(now=ClockTimestamp())
     return sum(_wake_destination(destination, destination.now) for destination in destinations)
@@ -279,8 +281,8 @@ def _find_waiting(hold: Hold, before: datetime | None) -> QuerySet[Destination]:
 def _count_free_slots(destination: Destination, since: datetime) -> int:
     """Return how many more exports may start at a destination.
 
-    Running exports occupy a slot, as do queued exports woken after `since`. A destination that is disabled or has no
-    valid contract has no limit, because no export will start there.
+    Running exports occupy a slot, as do queued exports woken after `since`. If the destination is disabled or has no
+    valid contract, MAX_BATCH_SIZE is returned, because none of its exports will start and occupy a slot.
     """
     contract = find_contract(destination.active_contract_id) if destination.is_enabled else None
     if contract is None:

@@ -1,4 +1,4 @@
-"""Decides whether a queued export may start. Evaluated before the claim.
+"""Decides whether a queued export may start. The policy is evaluated before a worker claims the export.
 
 A duplicate wake-up repeats the evaluation, so a policy must have no side effects. To add your own rules, set
 EXPORT_POLICY to a class that implements `Policy`.

@@ -1,7 +1,8 @@
 """The safety net for lost wake-ups: writes a new wake-up for each export that has been queued too long (invariant I5).
 
-Wherever a message was lost, the export's `woken_at` becomes stale. Each batch is one conditional statement that skips
-locked rows, which the next sweep picks up. A redundant wake-up is harmless, because only one claim can succeed.
+No matter where a message was lost, the loss shows as an old `woken_at` on the export. Each batch is one conditional
+statement. It skips locked rows and leaves them to the next sweep. A redundant wake-up is harmless, because only one
+claim can succeed.
 """
 
 import logging

@@ -56,10 +56,10 @@ class ConnectError(ExportError):
 
 
 class SftpConnection:
-    """A connection to an SFTP server. Call either `open` or `fetch_host_key`, once.
+    """A connection to an SFTP server. Each instance allows a single call to either `open` or `fetch_host_key`.
 
     Args:
-        timeout_seconds: The limit for connecting as a whole, and afterwards for each response.
+        timeout_seconds: The time limit for the whole connection setup, and afterwards for each response.
         allowed_networks: The private networks that `host` may resolve to.
         proxy_url: The outbound proxy, or an empty string to connect directly.
     """

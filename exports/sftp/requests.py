@@ -143,7 +143,7 @@ class Requests:
 
         Args:
             opened: The result of `begin_open`.
-            size: The size of the file, if known. This saves the final read.
+            size: The size of the file, if known. With the size, no extra read is needed to detect the end of the file.
         """
         digest = hashlib.sha256()
         for block in self._download(opened, size):

@@ -5,9 +5,9 @@ its contract. Application code calls these statements through the managers in `e
 
 Planner hints
 -------------
-A session caches the plans of prepared statements and trigger functions. The queue can grow from nothing to thousands
-of rows before ANALYZE runs again, so a plan that was chosen for an empty queue must also suit a full one. More indexes
-cannot ensure that: the right ones exist, but stale statistics make a wrong plan look cheaper. Two hints prevent it:
+A session caches the plans of prepared statements and trigger functions. The queue can grow from nothing to thousands of
+rows before ANALYZE runs again, so a plan that was chosen for an empty queue must also suit a full one. Adding indexes
+would not help: the right ones exist, but stale statistics make a wrong plan look cheaper. Two hints prevent such plans:
 
 - Statements that find a row by ID compare `status || ''`, which no index matches. With a plain `status`, the planner
   prefers a partial index such as that of queued exports, expects it to be empty, and scans the queue for every claim.

@@ -1,6 +1,7 @@
 """Runs an attempt through preparation and delivery, and records its outcome.
 
-After authorization, stop requests have no effect, and a lost lease ends the delivery only if it has not yet published.
+Once the delivery is authorized, stop requests have no effect. Losing the lease then ends the delivery only if the
+attempt has not yet published its files.
 """
 
 import logging

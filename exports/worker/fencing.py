@@ -1,7 +1,8 @@
-"""Fencing: prevent earlier attempts from publishing after a later attempt (invariants I8 and I12).
+"""Fencing, which stops an earlier attempt from publishing once a later attempt has begun (invariants I8 and I12).
 
-A worker can freeze between recording "about to publish" and its rename, lose its lease, and resume much later. Removing
-its temporary files leaves it nothing to rename. Where that is impossible, the later attempt waits out its deadline.
+A worker can freeze after recording `AboutToPublish` but before renaming its file, lose its lease, and resume much
+later. The later attempt therefore removes that worker's temporary files, which leaves nothing to rename. If the files
+cannot be removed, the later attempt waits until the earlier attempt's deadline has passed.
 """
 
 import time
@@ -61,11 +62,14 @@ class _EarlierAttempt:
 
 
 def begin_fencing(attempt: Attempt) -> list[EarlierFile]:
-    """Begin to prevent earlier attempts from publishing, and return their remaining remote files.
+    """Begin to fence earlier attempts (prevent them from publishing), and return the remote files that they left.
 
-    Files under another SFTP account are handled here. The delivery must remove each returned file or wait for its
-    deadline. A replacement fences the attempts for its delivery key. A sequential export fences all attempts at its
-    destination. The first export after a switch to a non-sequential contract fences the last sequential attempt.
+    The delivery must remove each returned file, or wait until the deadline of the attempt that left it. For files in
+    another SFTP account, this function attempts the removal itself.
+
+    A replacement fences the attempts that have the same delivery key. If the contract is sequential (files must arrive
+    in order), an export fences all earlier attempts at its destination. The first export after a switch to a
+    non-sequential contract fences the last sequential attempt.
     """
     earlier: list[_EarlierAttempt] = []
     if attempt.contract.is_sequential or attempt.read(partial(_was_sequential, attempt.contract_id)):

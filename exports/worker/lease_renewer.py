@@ -1,7 +1,7 @@
 """Renews the leases of all attempts in a process, using one thread and one connection (invariant I3).
 
-A renewal that raises is retried. A renewal that updates no row means that recovery took the attempt over, which stops
-its preparation but never an upload.
+A renewal that raises an exception is retried. If a renewal updates no row, recovery has taken the attempt over. The
+attempt is then stopped if it is still preparing, but an upload is never interrupted.
 """
 
 import logging
@@ -109,9 +109,9 @@ class HeldLease:
         return False
 
     def expect_end(self) -> None:
-        """Note that the attempt is about to end.
+        """Record that the attempt is about to end, so that a refused lease renewal is not reported as a lost lease.
 
-        Ending the attempt makes lease renewals fail, so from now on a refused renewal is not reported as a lost lease.
+        Renewals are always refused once the attempt has ended.
         """
         self._end_expected = True
 

@@ -1,7 +1,7 @@
 """The steps up to delivery authorization: build the file, run the safety checks, connect and authorize.
 
-No contact data has been sent yet, so one conditional write records any failure. An attempt that has lost its lease
-does not write to the job row.
+No contact data is sent in these steps, so any failure can be recorded with a single conditional write. An attempt that
+has lost its lease does not write to the job row.
 """
 
 import logging

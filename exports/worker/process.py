@@ -15,9 +15,9 @@ from exports.worker.stop_watcher import StopWatcher
 class Drain:
     """Tracks the graceful shutdown of a worker after SIGTERM.
 
-    Claims stop immediately. Builds and uploads continue for EXPORT_DRAIN_SECONDS. After that, unauthorized attempts are
-    released, and uploads that have not begun publishing end as not delivered. A released attempt does not count toward
-    the attempt limit.
+    The worker immediately stops claiming exports. Builds and uploads continue for EXPORT_DRAIN_SECONDS. After that,
+    attempts whose delivery is not yet authorized are released, and uploads that have not begun publishing end as not
+    delivered. A released attempt does not count toward the attempt limit.
     """
 
     def __init__(self) -> None:

@@ -134,7 +134,8 @@ class AttemptWrites:
     def _reread_authorization(self) -> Authorization:
         """Read the export's row to determine whether the delivery was authorized.
 
-        If the row shows no reason for a refusal, the result is `LEASE_LAPSED`, so that the caller renews and retries.
+        If the delivery was not authorized and the row shows no reason why, the result is `LEASE_LAPSED`. The caller
+        then renews the lease and retries.
         """
         row = self._read_job()
         if row is None or row.attempt_id != self.attempt_id:
@@ -242,7 +243,7 @@ class AttemptWrites:
     def _append(self, detail: str, statement: Callable[[], bool], *, may_exist: bool = False) -> bool:
         """Run a statement that stores the evidence `detail`, and return whether the record is known to be stored.
 
-        A result of None is retried. It means that the response was lost and the record was not found.
+        If the database's response is lost and the record cannot be found afterwards, the statement is retried.
         """
 
         def write() -> bool | None:

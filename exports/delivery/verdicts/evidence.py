@@ -1,7 +1,7 @@
-"""The evidence of a delivery: observations by its attempt, later checks, and the partner's responses (invariant I6).
+"""Evidence records about a delivery: what the attempt observed, later checks and partner responses (invariant I6).
 
-Each record is stored as JSON in a `DeliveryEvidence` event. A record never changes a status; a verdict evaluates all
-records together.
+Each record is stored as JSON in a `DeliveryEvidence` event. Adding a record never changes the export's status. The
+outcome is derived from all the records together.
 """
 
 from datetime import datetime
@@ -174,7 +174,7 @@ class LaterCheck(EvidenceRecord):
 
 
 class Fenced(EvidenceRecord):
-    """An evidence record stating that a later export began to prevent this attempt from publishing.
+    """An evidence record stating that a later export has begun to fence this attempt (prevent it from publishing).
 
     From then on, changes on the partner's server may have been caused by the later export.
     """

@@ -167,8 +167,8 @@ def read_facts(case: Case, expected: ExpectedFile) -> Facts:
 def _discount_after_fence(case: Case) -> Iterator[Evidence]:
     """Yield an attempt's evidence records, omitting observations that a later export may have affected.
 
-    The later export that fences this attempt removes its temporary files. It may also publish another file under the
-    same name.
+    A later export fences this attempt by removing the attempt's temporary files. That export may also publish another
+    file under the same name.
     """
     unknown = StatResult(found=Found.NO_RESPONSE)
     is_reusable = case.contract.has_reusable_name
@@ -210,7 +210,7 @@ def _read_after(
 ) -> After:
     """Return what was found under a file's final name after publishing, using the most conclusive observation.
 
-    Once our file has been observed, it counts as delivered even if the partner later collects it.
+    Once the expected file has been seen on the server, it counts as delivered even if the partner later collects it.
     """
     before = planned[0].before if planned else None
     found = [_compare(each, before, expected, may_be_partial=may_be_partial) for each in observed]

@@ -1,7 +1,7 @@
 """The rules that derive a verdict from a delivery's evidence.
 
-The first matching rule decides the outcome of each file, and `Completed` requires all files. The partner's
-acknowledgments and statements take precedence over the rules.
+Each file's outcome is decided by the first rule that matches. A delivery is `Completed` only if all of its files
+arrived. The partner's acknowledgments and statements take precedence over the rules.
 """
 
 from collections.abc import Callable, Mapping
@@ -58,7 +58,7 @@ class Proof(StrEnum):
 
 
 class Evaluator(StrEnum):
-    """The party that evaluates a delivery's evidence. The party determines which outcomes may be recorded."""
+    """The process or user that evaluates a delivery's evidence. Not every evaluator may record every outcome."""
 
     ATTEMPT = "attempt"
     RECOVERY = "recovery"
@@ -107,7 +107,7 @@ def _is_invisible(facts: Facts) -> bool:
 
 
 def _both_gone(facts: Facts) -> bool:
-    """Return whether the final name was free before publishing, and neither file name exists afterwards."""
+    """Return whether the final name was free before publishing, and both it and the temporary name are absent now."""
     return facts.before is Before.FREE and facts.after is After.GONE and facts.temporary is Temporary.GONE
 
 
@@ -201,7 +201,7 @@ def evaluate(case: Case, evaluator: Evaluator) -> Verdict:
 
 
 def evaluate_files(case: Case) -> Verdict:
-    """Apply the rules to all files of a delivery. `Completed` requires that every file arrived."""
+    """Apply the proof rules to each file of a delivery. The verdict is `Completed` only if every file arrived."""
     verdict = apply_rules(read_facts(case, case.files[0]))
     if verdict.conclusion is Conclusion.NOT_DELIVERED:
         return _explain_not_delivered(case, verdict)
@@ -307,8 +307,8 @@ def _identifies(case: Case, statement: PartnerStatement) -> bool:
 def _may_conclude(evaluator: Evaluator, verdict: Verdict, case: Case) -> bool:
     """Return whether `evaluator` is allowed to record this verdict as the outcome of a delivery.
 
-    Recovery may not base an outcome on a server's refusal or a partner's statement. An acknowledgment completes an
-    export automatically only if the contract allows that.
+    Recovery may not base an outcome on a server's refusal or a partner's statement. The poll that collects
+    acknowledgments may mark an export as `Completed` only if the contract allows that.
     """
     completed = verdict.conclusion is Conclusion.COMPLETED
     match evaluator:
