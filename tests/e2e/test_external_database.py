@@ -73,7 +73,7 @@ def find_in_memory(process: psutil.Process, values: dict[str, str]) -> set[str]:
 
 @pytest.fixture(scope="module")
 def servers() -> Iterator[Stack]:
-    """Run a PostgreSQL server that requires TLS and limits `admin` and the application's roles to one database."""
+    """Run a PostgreSQL server on which `admin` and the application's roles can use only one database, over TLS."""
     programs = sorted(Path("/usr/lib/postgresql").glob("*/bin/postgres")) or skip_or_fail(
         "PostgreSQL with TLS is missing"
     )

@@ -7,7 +7,7 @@ from tests.support.routing import role
 
 
 def run_audit(alias: str = "auditor", rules: Sequence[Rule] = RULES) -> list[Finding]:
-    """Return the findings of the audit rules, queried under the role of `alias`."""
+    """Run the audit rules under the database role of `alias`, and return their findings."""
     with role(alias):
         return list(audit(rules))
 

@@ -22,7 +22,8 @@ from tests.support.waiting import wait_until
 def build_file(tenant: Tenant, *, stop: StopSignal | None = None, **changes: Any) -> ExportFile:
     """Build an export file under the worker's database role.
 
-    Keyword arguments go to `build` if it accepts them. The remaining arguments set contract fields.
+    `job_id`, `attempt_id`, `name`, `progress`, `conditions` and `numbers` are passed to `build()`. All other keyword
+    arguments set contract terms.
     """
     build_arguments = {
         name: changes.pop(name)
@@ -96,7 +97,7 @@ class RunningBuild:
 
 
 def wait_until_blocked(running: RunningBuild, holder: psycopg.Connection[Any], admin_url: str) -> None:
-    """Wait until the build is blocked by a lock of the connection `holder`."""
+    """Wait until the build is blocked by a lock held by the connection `holder`."""
     with psycopg.connect(admin_url, autocommit=True) as admin:
         pid = running.find_server_process(admin)
         query = "SELECT %s = ANY (pg_blocking_pids(%s))"

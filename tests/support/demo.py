@@ -32,7 +32,7 @@ class Demo:
 
 @contextmanager
 def running_demo() -> Iterator[Demo]:
-    """Run the demo during the block, which starts once the sample exports are ready. Remove the demo afterwards."""
+    """Start the demo, wait until its sample exports are ready, and yield it. Remove the demo when the block exits."""
     directory = Path(tempfile.mkdtemp(prefix="contact-exports-demo-"))
     command = RunningCommand("manage.py", "demo", directory)
     try:

@@ -58,7 +58,10 @@ class Series:
 
     @contextmanager
     def freeze(self, point: str = "delivery.before_publish", job: ExportJob | None = None) -> Iterator[ExportJob]:
-        """Pause a worker at a failpoint during the block, and yield its export after marking it `OutcomeUnknown`."""
+        """Pause a worker at a failpoint for the duration of the block.
+
+        The worker's export is marked as `OutcomeUnknown`, as recovery would do, and then yielded.
+        """
         job = job or ExportFactory.create(destination=self.recipient.destination)
         with paused_at(point) as pause:
             worker = self.local_worker.start(job)

@@ -90,7 +90,7 @@ def _call_and_disconnect(work: Callable[[], Result], using: str) -> Result:
 
 
 class Pause:
-    """A failpoint action that blocks the first thread to arrive until `resume()` is called."""
+    """A failpoint action that blocks the first thread to reach the failpoint. `resume()` unblocks the thread."""
 
     def __init__(self, point: str) -> None:
         self.point = point
@@ -114,7 +114,10 @@ class Pause:
 
 @contextmanager
 def paused_at(point: str) -> Iterator[Pause]:
-    """Pause the first thread that reaches a failpoint until the block exits or `resume()` is called."""
+    """Pause the first thread that reaches a failpoint.
+
+    The thread continues when `resume()` is called or the block exits.
+    """
     pause = Pause(point)
     failpoints.arm(point, pause)
     try:

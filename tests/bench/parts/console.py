@@ -60,7 +60,7 @@ class PageTiming:
 def run(bench: Bench) -> Iterator[Figure]:
     """Benchmark the console pages, and count the queries that scan a whole table.
 
-    Each page's figure is the 95th percentile of its response times, for the user with the slowest responses.
+    Each page is measured as several users. Its figure is the 95th percentile of the slowest user's response times.
     """
     admin.autodiscover()  # the console is not loaded in a worker process
     jobs = SIZE_FACTOR * bench.sizes.finished_jobs

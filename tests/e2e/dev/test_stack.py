@@ -1,4 +1,4 @@
-"""The embedded development servers stop completely and keep their data.
+"""The embedded development servers leave no process behind when they stop, and keep their data.
 
 The tests cover different system users and different kinds of shutdown.
 """

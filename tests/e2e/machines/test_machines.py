@@ -95,7 +95,7 @@ def test_no_export_is_lost_or_duplicated_in_a_network_partition_with_clock_skew(
 
 
 def has_resumed(another: set[UUID], requested: set[UUID], pid: int, before: set[UUID]) -> bool:
-    """Return whether the worker has claimed a new export.
+    """Return whether the worker process `pid` has claimed a new export.
 
     `before` contains the IDs of the exports that the worker claimed earlier. As a side effect, the IDs in
     `another` are added to `requested`.

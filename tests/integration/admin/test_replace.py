@@ -106,7 +106,8 @@ def test_replacement_form_omits_questions_answered_by_recorded_evidence(
 def doubtful(failed: ExportJob) -> ExportJob:
     """Return a failed export whose replacement may have reached the partner.
 
-    The replacement began to publish its file. A user then marked it as `Failed` without proof of non-delivery.
+    The replacement began to publish its file. A user then marked the replacement as `Failed` without proof of
+    non-delivery.
     """
     attempt = ExportFactory.create(original=failed, delivering=True)
     transitions.append_evidence(attempt, transitions.about_to_publish(attempt))

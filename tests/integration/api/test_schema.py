@@ -71,7 +71,7 @@ def document(address: str) -> OpenApiSchema:
 
 @pytest.fixture
 def client(tenant: Tenant) -> Caller:
-    """Create an API client with every scope and an approver's token."""
+    """Create an API client that has every scope. Its token is issued by a user who may approve replacements."""
     return CallerFactory.create(
         tenants=[tenant],
         scopes=ClientScope.values,

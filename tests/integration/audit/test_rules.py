@@ -1,4 +1,4 @@
-"""The audit accepts valid export histories, and detects a violation of each condition of each rule.
+"""The audit accepts valid export histories. For every condition of every audit rule, it detects a violation.
 
 Each violation is injected into a valid export and then rolled back. The injection uses the table owner's role,
 which bypasses grants and triggers.

@@ -27,7 +27,7 @@ HALF_DELIVERING = """
 
 @pytest.fixture(autouse=True)
 def superuser(stack: Stack, transactional_db: None) -> Iterator[psycopg.Connection]:  # noqa: ARG001 - needs the database
-    """Fill the tables with triggers disabled, and yield the superuser connection that was used."""
+    """Fill the export tables while triggers are disabled, and yield the superuser connection that filled them."""
     url = stack.postgres.url(database=connections["default"].settings_dict["NAME"])
     with psycopg.connect(url, autocommit=True) as session:
         session.execute("SET session_replication_role = replica")

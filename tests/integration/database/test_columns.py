@@ -1,4 +1,4 @@
-"""Tests which export columns each database role may update, in each status and during each status change."""
+"""Tests for the export columns that each database role may update, in each status and during each status change."""
 
 import uuid
 from typing import Any

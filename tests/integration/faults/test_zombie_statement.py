@@ -1,7 +1,8 @@
 """A worker loses its connection while its write is waiting for a lock.
 
-The server's session survives as a zombie, and could commit after the worker has reread the row. The worker
-therefore terminates the old session first. A negative control shows the late commit without that protection.
+The worker's session stays alive on the server (a zombie), and could commit after the worker has reread the row. The
+worker therefore terminates the old session first. A negative control shows that the write commits late if the session
+is not terminated.
 """
 
 from __future__ import annotations

@@ -19,9 +19,9 @@ CLAIM = STATEMENTS["claim"].text
 
 
 def claim_concurrently(text: str) -> list[str]:
-    """Claim two exports in overlapping transactions, and return both results.
+    """Use the SQL in `text` to claim two exports in overlapping transactions, and return both results.
 
-    Their destination has a concurrency limit of one.
+    Both exports have the same destination, whose concurrency limit is one.
     """
     destination = DestinationFactory.create(approved=True)
     first = ExportFactory.create(destination=destination)

@@ -1,6 +1,7 @@
-"""A failed safety check holds an export before delivery authorization.
+"""If a safety check fails, the export is put on hold before its delivery is authorized.
 
-Releasing the hold accepts only the findings that the user was shown.
+A user who releases the hold accepts only the failures that were shown. If the next build fails a check differently, the
+export can be put on hold again.
 """
 
 from datetime import UTC, datetime, timedelta

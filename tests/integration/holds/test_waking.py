@@ -1,4 +1,4 @@
-"""When a hold ends, its exports are woken up to the destination's concurrency limit (invariant I5)."""
+"""When a hold ends, its exports are woken, but no more than the concurrency limit allows (invariant I5)."""
 
 from datetime import timedelta
 from typing import Any

@@ -1,4 +1,4 @@
-"""Removing any one condition from the proof rules must fail a unit test."""
+"""Mutation tests: if any one condition is removed from the proof rules, at least one unit test must fail."""
 
 import ast
 import os

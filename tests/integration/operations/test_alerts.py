@@ -56,7 +56,10 @@ def find_promtool() -> str:
 
 
 def check_firing(directory: Path, scrapes: Iterable[tuple[str, int]], expected: set[str]) -> None:
-    """Replay each (metrics text, minutes) pair in turn, and assert that exactly the expected alerts then fire."""
+    """Replay a series of Prometheus scrapes, and assert that exactly the expected alerts are firing at the end.
+
+    Each item of `scrapes` is the text of the metrics and the number of minutes for which it is repeated.
+    """
     phases = [(_samples(text), minutes * SCRAPES_PER_MINUTE) for text, minutes in scrapes]
     interval = f"{60 // SCRAPES_PER_MINUTE}s"
     series = [

@@ -1,4 +1,4 @@
-"""`manage.py reencrypt_credentials` moves stored credentials to the newest key."""
+"""`manage.py reencrypt_credentials` re-encrypts the stored credentials with the newest key."""
 
 import io
 from collections.abc import Sequence

@@ -1,4 +1,4 @@
-"""Only the retention role deletes expired records, and the audit still passes afterwards."""
+"""Only the retention database role can delete expired records. The audit still passes after they are deleted."""
 
 import pytest
 from django.db import DatabaseError, connections
@@ -31,7 +31,11 @@ def backdate(job: ExportJob, days: int) -> None:
 
 
 def get_retained(job: ExportJob) -> tuple[bool, set[bool]]:
-    """Return whether the disclosure list exists, and whether the evidence records still have their text."""
+    """Return what remains of an export's records after the retention job.
+
+    The result is a pair: whether the list of exported contacts exists, and a set of booleans that show whether the
+    evidence records still have their text.
+    """
     events = ExportAttemptEvent.objects.filter(job_id=job.id, kind=EventKind.DELIVERY_EVIDENCE)
     has_list = ExportedContacts.objects.filter(attempt_id=get_attempt_id(job)).exists()
     return has_list, {detail is not None for detail in events.values_list("detail", flat=True)}

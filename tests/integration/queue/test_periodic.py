@@ -1,4 +1,4 @@
-"""Every worker runs the per-host periodic jobs itself."""
+"""Each worker runs its host's periodic jobs, such as the spool clean-up, without Celery beat."""
 
 import os
 import uuid

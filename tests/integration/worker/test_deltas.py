@@ -51,7 +51,7 @@ TWO = "000002"
 
 @pytest.fixture
 def series(partner: PartnerAccount, local_worker: LocalWorker) -> Series:
-    """Return a `Series` for a partner that receives deltas. The first delta, with two contacts, is delivered."""
+    """Return a `Series` for a partner that receives deltas and already has the first delta, with two contacts."""
     series = Series(partner, local_worker, **TERMS)
     assert export(series) == ["000000,person0@example.org,new", "000001,person1@example.org,new"]
     return series

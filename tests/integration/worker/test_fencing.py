@@ -1,4 +1,4 @@
-"""A worker that fences an earlier attempt uses the folder and deadline from the earlier attempt's contract."""
+"""A worker fences an earlier attempt using the folder and deadline in that attempt's contract, not its own."""
 
 import time
 from datetime import timedelta

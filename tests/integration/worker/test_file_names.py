@@ -1,4 +1,7 @@
-"""Tests for file name patterns and sequence numbers. A delivery key has only one file name (invariant I8)."""
+"""Tests for file name patterns and sequence numbers.
+
+All exports with the same delivery key use the same file name (invariant I8).
+"""
 
 import secrets
 from datetime import UTC, date, datetime, timedelta

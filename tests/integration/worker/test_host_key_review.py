@@ -1,4 +1,4 @@
-"""A changed host key holds exports until one user has verified the key and another has approved it."""
+"""After a host key changes, exports wait until one user has verified the new key and another has approved it."""
 
 from datetime import timedelta
 

@@ -1,7 +1,7 @@
 """Check that the clients' HTTP responses agree with each other, with the database and with the delivered files.
 
-Each response implies a set of states that the export could have had during the request. Consecutive responses
-must be reachable in that order, ending with the export's final state in the database.
+Each response implies a set of states that the export could have had during the request. The export must be able to pass
+through those states in the order of the responses, and end in its final state in the database.
 """
 
 from __future__ import annotations
@@ -72,7 +72,7 @@ class Observation:
         return cls(frozenset({state}), row["attempt_count"], row["version"], str(row["destination_id"]))
 
     def may_become(self, later: Observation) -> bool:
-        """Return whether an export in this observed state can be in the state `later` afterwards."""
+        """Return whether an export could have moved from this observed state to the state `later`."""
         for old, new in ((self.attempts, later.attempts), (self.version, later.version)):
             if old is not None and new is not None and new < old:
                 return False
@@ -93,7 +93,7 @@ class Observation:
 
 @dataclass(frozen=True, slots=True)
 class Response:
-    """The result of one HTTP attempt. Times are Unix timestamps from the same clock as the database's.
+    """The result of one try of an HTTP request. Times are Unix timestamps from the clock that the database uses.
 
     `request` is the idempotency key that retries share. Reads have no key.
     """

@@ -114,7 +114,7 @@ def _store_password(destination: Destination, password: str | None) -> uuid.UUID
 
 
 class ScheduleFactory(DjangoModelFactory[Schedule]):
-    """Creates a yearly export schedule whose run is due and is not yet too late to start."""
+    """Creates a yearly export schedule with a run that is due and may still be started."""
 
     class Meta:
         model = Schedule

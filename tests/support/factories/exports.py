@@ -32,7 +32,8 @@ class _Target:
 class ExportFactory(Factory[ExportJob]):
     """Creates an export, which is queued unless a trait or `status` selects another state.
 
-    The roles use separate connections, so the test needs `django_db(transaction=True, databases=ALIASES)`.
+    Each step runs under its production database role on a separate connection, so the test needs
+    `django_db(transaction=True, databases=ALIASES)`.
 
     Args:
         original: The export to replace. The replacement inherits its destination and delivery key.

@@ -126,7 +126,10 @@ class WireProxy(Relay):
         return sum(map(statement(name), list(self.statements)))
 
     def find(self, text: str) -> InjectedFault | None:
-        """Count an SQL statement toward each pending fault that matches it. Return the fault to inject now, if any."""
+        """Return the fault to inject for this SQL statement, if any.
+
+        Each call advances the countdown of the pending faults that match the statement.
+        """
         with self._faults_lock:
             for injected in [each for each in self._faults if each.matches(text)]:
                 injected.countdown -= 1

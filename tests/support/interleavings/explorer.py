@@ -159,7 +159,7 @@ class ScheduleRun:
         actor.ended = True
 
     def _wait_for_statements(self, *, until_response: bool = False) -> None:
-        """Wait until each running SQL statement has returned or is blocked, and check the model's prediction."""
+        """Wait until each running SQL statement has returned or is blocked, and compare the results with the model."""
         deadline = time.monotonic() + STEP_TIMEOUT_SECONDS
         while pending := [actor for actor in self._actors if actor.is_blocked]:
             assert time.monotonic() < deadline, f"{self.outcome}: no progress"

@@ -129,7 +129,8 @@ class Harness:
     def inspect(self, ending: Hashable) -> tuple[dict[str, Facts], list[str]]:
         """Return each export's database state, keyed by export name, and any invariant violations.
 
-        The audit is skipped if it has already passed for the same `ending`, because such runs leave identical rows.
+        The audit is skipped if it has already passed for the same `ending`, because runs with the same ending leave
+        identical rows.
         """
         self._schedule_count += 1
         if self._schedule_count % _VACUUM_EVERY == 0:

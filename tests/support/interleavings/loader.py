@@ -1,7 +1,7 @@
 """Generate the SQL that loads the initial database state of an interleaving test.
 
 Each state includes two bystander exports, which no transaction should change. One has the same state as the export
-under test, and the other has an unknown outcome. A statement that fails to filter by ID changes a bystander, and so
+under test, and the other has an unknown outcome. A statement that does not filter by ID would change a bystander, which
 fails the test.
 """
 

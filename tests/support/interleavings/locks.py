@@ -47,7 +47,7 @@ class Transactions:
         return f"{self.committed} {self.open}"
 
     def start(self, name: str, step: StatementCall) -> None:
-        """Record which rows a starting SQL statement can see and which locks the statement needs."""
+        """Start an SQL statement in the model: record which rows it can see and which locks it needs."""
         mine = self.open[name]
         mine.snapshot = self.committed
         mine.required_locks = MODELS[step.statement].required_locks(self._view(name), step.call)

@@ -38,7 +38,8 @@ class Correct(Rule):
     def required_locks(self, view: View, call: Call) -> list[Lock]:
         """Return the locks that a correction needs, starting with the export's row.
 
-        Correcting a replacement to `Completed` also locks an entry in the unique index on replacements.
+        If the export is a replacement and its outcome is being corrected to `Completed`, the statement also locks an
+        entry in the unique index on replacements.
         """
         job = view.job(call.target)
         locks = super().required_locks(view, call)

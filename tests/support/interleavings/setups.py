@@ -66,7 +66,7 @@ class Setup:
 
 
 def _after_many(history: History, attempts: int) -> History:
-    """Return an export history in which `attempts` attempts released their lease and one more attempt is running."""
+    """Return an export history with `attempts` attempts that released their lease, followed by a running attempt."""
     for _ in range(attempts):
         history = history.claimed().requeued(released=True)
     return history.claimed()

@@ -63,7 +63,8 @@ def claimed_by(pid: int) -> set[uuid.UUID]:
 def verify_deliveries(requested: set[uuid.UUID], recipient: Recipient, *, max_interrupted: int) -> int:
     """Check the requested exports against the delivered files, and return the number of unknown outcomes.
 
-    Up to `max_interrupted` exports may be unknown or not delivered. All others must be completed.
+    Up to `max_interrupted` exports may have an unknown outcome or have failed as not delivered. All others must be
+    completed.
     """
     jobs = {job.id: job for job in ExportJob.objects.all()}
     assert jobs.keys() == requested

@@ -307,8 +307,8 @@ class Product:
     def correct(self, job_id: UUID, *, is_delivered: bool) -> str:
         """Request a correction of an export's outcome, and return the export's resulting status.
 
-        The application may refuse in only two cases. Either the correction would result in a second delivered
-        replacement, or another file has the same name and content, so the partner cannot identify the delivery.
+        The application may refuse in only two cases: if two replacements of one export would then count as delivered,
+        or if the partner cannot identify the delivery because another file has the same name and content.
         """
         correct = decisions.correct_to_delivered if is_delivered else decisions.correct
         result = correct(get_export(job_id))

@@ -356,11 +356,13 @@ class Oracle(RuleBasedStateMachine):
 def run_oracle(servers: Servers, *, steps: int, first_seed: int, shrinks: bool = False) -> Counter[str]:
     """Run at least `steps` random operations, and return how often each operation took effect.
 
-    Each history has its own seed, counting up from `first_seed`, so that a failing history can be repeated alone.
-    With several examples per seed, Hypothesis would spend most of its time on near-copies of one history.
+    The operations are split into independent sequences, called histories. Each history has its own seed, counting up
+    from `first_seed`, so that a failing history can be repeated alone. If one seed generated several histories,
+    Hypothesis would spend most of its time on near-copies of one of them.
 
     Raises:
-        AssertionError: An invariant was violated. The message begins with its number; the notes list the steps.
+        AssertionError: An invariant was violated. The message begins with the invariant's number, and the exception's
+            notes list the steps.
     """
     counts: Counter[str] = Counter()
     options = settings(

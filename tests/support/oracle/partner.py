@@ -45,7 +45,7 @@ class Export:
 
     @property
     def counts_as_received(self) -> bool:
-        """Whether the company must assume that the partner has the file."""
+        """Whether the export's status means that the partner must be assumed to have the file."""
         return self.status in ("Completed", "OutcomeUnknown")
 
     @property
@@ -217,5 +217,5 @@ class Partner:
             assert not forgotten, f"I14: no record shows that the partner holds {forgotten}"
 
     def _was_sent(self, cells: Row) -> set[str]:
-        """Return the IDs of the contacts for which the partner was sent a row with all the given values."""
+        """Return the IDs of the contacts whose row in any file sent to this partner had all the given values."""
         return {who for each in self.exports for who, row in each.rows.items() if cells.items() <= row.items()}

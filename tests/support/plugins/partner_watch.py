@@ -65,7 +65,10 @@ def read_journal(journal: Path) -> list[Event]:
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_sessionfinish(session: pytest.Session) -> None:
-    """Check the logged file operations, and report violations to the xdist controller or fail the run."""
+    """Check the logged file operations, and fail the run if there are violations.
+
+    An xdist worker passes its violations to the controller instead.
+    """
     config = session.config
     stack = config.stash.get(STACK, None)
     events = [*SEEN, *(read_journal(stack.partner.journal) if stack is not None else [])]

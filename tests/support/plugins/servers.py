@@ -56,7 +56,7 @@ def _are_unit_tests(paths: list[str]) -> bool:
 
 
 def start_servers(config: pytest.Config) -> None:
-    """Start the servers, create the database roles, and register their removal at the end of the run."""
+    """Start the servers and create the database roles. The servers are removed at the end of the test run."""
     signal.signal(signal.SIGTERM, _interrupt)
     remove_abandoned_stacks()
     programs = os.environ.get("EXPORT_TEST_POSTGRES_BIN")

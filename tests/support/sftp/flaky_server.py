@@ -29,8 +29,8 @@ _COLLECT_INTERVAL_SECONDS = 0.002
 class Behaviour:
     """The faults and the request log of a flaky server.
 
-    `chance` is the probability that a request drops the connection. The hooks `before` and `after` receive the name of
-    each request.
+    `chance` is the probability that the server drops the connection during a request. The hooks `before` and `after`
+    receive the name of each request.
     """
 
     chance: float = 0.0
@@ -166,7 +166,7 @@ async def _stop(server: Any) -> None:
 
 @contextmanager
 def collect_files_immediately(root: Path) -> Iterator[Counter[str]]:
-    """Remove each published file within milliseconds, and yield a counter of the removed names."""
+    """Simulate a partner that removes each published file within milliseconds. Yield a counter of the file names."""
     taken: Counter[str] = Counter()
     is_over = threading.Event()
 

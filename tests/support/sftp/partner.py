@@ -50,14 +50,20 @@ class TestPartner:
             session.close()
 
     def put(self, name: str, content: bytes) -> None:
-        """Create a file over SFTP. Writing to `root` would bypass the directory cache of some servers."""
+        """Create a file over SFTP.
+
+        Writing directly to the local folder `root` would bypass the directory cache of some servers.
+        """
         with self.session() as session:
             file = session.create(name)
             assert isinstance(file, OpenFile), file
             assert session.write(file, BytesIO(content), len(content))().reply is Reply.ACCEPTED
 
     def read(self, name: str) -> bytes | None:
-        """Read a file over SFTP. Reading from `root` would miss writes that the server has cached."""
+        """Read a file over SFTP.
+
+        Reading directly from the local folder `root` would miss writes that the server has cached.
+        """
         with self.with_terms(may_read=True).session() as session:
             return session.read(name, "", 10_000_000)
 
@@ -177,7 +183,7 @@ class Export:
         return verdict
 
     def deliver_until_held(self) -> Verdict:
-        """Run the delivery until it records a hold (a reason to wait), and return the delivery's verdict.
+        """Run the delivery until it puts the partner's exports on hold, and return the delivery's verdict.
 
         The delivery is then shut down, so that it does not retry until its deadline.
         """

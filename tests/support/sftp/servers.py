@@ -180,7 +180,7 @@ def run_proftpd(directory: Path, *lines: str, modules: tuple[str, ...] = ()) -> 
 
 @contextmanager
 def run_rclone(directory: Path, *options: str) -> Iterator[TestPartner]:
-    """Run `rclone serve sftp`. This server overwrites files on rename and ignores exclusive creation."""
+    """Run `rclone serve sftp`. This server overwrites files on rename and ignores the flag for exclusive creation."""
     program = require_program("rclone")
     key = make_key()
     port = free_port()

@@ -95,7 +95,7 @@ def test_waiting_for_the_stop_signal_ends_when_it_is_set_or_after_the_timeout() 
 
 
 def race(stop: StopSignal, calls: list[int]) -> None:
-    """Set the stop signal with each stop reason and register three callbacks, from six concurrent threads."""
+    """Start six threads at once: three set the stop signal, each with a different reason, and three add callbacks."""
     start = threading.Barrier(6)
 
     def setting(reason: StopReason) -> None:
