@@ -130,7 +130,7 @@ def installation(servers: Stack) -> Iterator[Installation]:
     assert [process for process in children if process.is_running()] == []
 
 
-def test_export_is_delivered_logged_and_counted(installation: Installation, tmp_path: Path) -> None:
+def test_installation_delivers_an_export(installation: Installation, tmp_path: Path) -> None:
     partner = installation.servers.partner.add_account("partner")
     seeded = seed_partner(installation.environment, partner, tmp_path)
 

@@ -89,7 +89,7 @@ def test_migrations_create_every_group() -> None:
 
 
 @pytest.mark.parametrize("group", EXPECTED)
-def test_each_role_adds_only_its_declared_permissions_to_those_of_a_viewer(group: str) -> None:
+def test_role_has_exactly_the_viewer_permissions_plus_its_own(group: str) -> None:
     viewer_permissions = permissions("Export viewers")
 
     assert permissions(group) - viewer_permissions == EXPECTED[group]

@@ -55,6 +55,6 @@ def test_all_log_events_have_constant_snake_case_names() -> None:
     "line",
     ['log.info("No grants for %s", who)', 'log.info(f"swept {n}")', 'log.info("Swept")', "log.warning(message)"],
 )
-def test_log_event_names_with_sentences_or_interpolated_values_are_detected(line: str) -> None:
+def test_event_name_check_detects_sentences_and_interpolated_values(line: str) -> None:
     assert find_violations(f'import logging\nlog = logging.getLogger("x")\n{line}\n') == [3]
     assert find_violations('import logging\nlog = logging.getLogger("x")\nlog.info("swept", extra={"n": 1})\n') == []

@@ -9,7 +9,7 @@ import pytest
 from exports.periodic import PeriodicThread
 
 
-def test_failed_run_of_a_periodic_thread_is_logged_and_repeated(caplog: pytest.LogCaptureFixture) -> None:
+def test_periodic_thread_continues_after_a_failed_run(caplog: pytest.LogCaptureFixture) -> None:
     runs = threading.Semaphore(0)
 
     def work() -> None:

@@ -132,7 +132,7 @@ def export(page: Page, partner: TestPartner) -> bytes:
     return file.read_bytes()
 
 
-def test_new_installation_exports_consenting_contacts_before_and_after_a_restart(
+def test_new_installation_delivers_exports_before_and_after_a_restart(
     chromium: Browser, directory: Path, tmp_path: Path
 ) -> None:
     port = find_free_port()

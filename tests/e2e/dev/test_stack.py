@@ -31,7 +31,7 @@ def read_row(directory: Path) -> object:
 
 
 @pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGHUP])
-def test_stop_signal_stops_all_servers_and_exits_with_zero(directory: Path, number: signal.Signals) -> None:
+def test_devstack_shuts_down_cleanly_on_a_stop_signal(directory: Path, number: signal.Signals) -> None:
     with serving(directory) as run:
         connections = [found for each in find_processes(directory) for found in each.net_connections("tcp")]
         listening = {each.laddr for each in connections if each.status == psutil.CONN_LISTEN}
@@ -42,7 +42,7 @@ def test_stop_signal_stops_all_servers_and_exits_with_zero(directory: Path, numb
     assert not any(is_listening(address.port) for address in listening)
 
 
-def test_restart_after_sigkill_stops_orphans_and_keeps_data_and_ports(directory: Path) -> None:
+def test_devstack_restarts_cleanly_after_sigkill(directory: Path) -> None:
     with serving(directory) as run:
         write_row(directory)
         url = get_database_url(directory)
@@ -115,9 +115,7 @@ def test_stack_in_private_directory_leaves_parent_permissions_unchanged(private_
     assert get_modes() == before
 
 
-def test_missing_symlinked_database_directory_is_reported_instead_of_recreated(
-    private_directory: Path, nobody: dict[str, Any]
-) -> None:
+def test_devstack_reports_a_missing_database_directory(private_directory: Path, nobody: dict[str, Any]) -> None:
     assert nobody
     with serving(private_directory):
         database = (private_directory / "postgres").resolve()

@@ -111,7 +111,7 @@ def test_only_the_inviter_sees_the_invitation_link(owner: User, administrator: U
     assert "vera@" not in text_of(outsider.get("/admin/team/"))
 
 
-def test_account_has_no_email_address_if_invitation_link_was_shared_manually(
+def test_copied_invitation_link_creates_an_account_without_an_email_address(
     administrator: User, tenant: Tenant, mail_server: MailServer
 ) -> None:
     other = TenantFactory.create()
@@ -161,7 +161,7 @@ def test_unconfirmed_account_cannot_get_more_access_than_its_inviter(
     assert User.objects.get(email="vera@example.com").memberships.get().tenant == other
 
 
-def test_unconfirmed_account_can_be_deactivated_after_inviter_leaves(
+def test_unconfirmed_account_can_be_deactivated_after_its_inviter_loses_access(
     owner: User, administrator: User, tenant: Tenant
 ) -> None:
     accept(invite(administrator, tenant).context["link"])

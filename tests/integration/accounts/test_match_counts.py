@@ -54,9 +54,7 @@ def test_editor_hides_match_count_if_a_condition_identifies_a_person(browser: Ro
             assert page.context["live"]["count"] is None
 
 
-def test_match_count_of_a_filter_for_one_person_is_hidden_until_the_contract_is_submitted(
-    browser: RoleClient, editor_url: str
-) -> None:
+def test_draft_contract_hides_the_match_count_for_a_single_person(browser: RoleClient, editor_url: str) -> None:
     fill(browser, f"{editor_url}selection/", **condition("email", ANNA["email"]))
     assert browser.get(f"{editor_url}review/").context["effect"] == "Counted once submitted"
 
@@ -83,9 +81,7 @@ def test_match_count_for_specific_people_requires_permission_to_view_contacts(
 
 
 @pytest.mark.usefixtures("editor_url")
-def test_match_counts_for_general_filters_are_audited_and_limited_per_day(
-    browser: RoleClient, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_match_counts_have_a_daily_limit(browser: RoleClient, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(match_counts, "MAX_SELECTIONS_PER_DAY", 2)
 
     def count(city: str) -> object:

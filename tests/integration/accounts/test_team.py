@@ -65,7 +65,7 @@ def test_administrator_cannot_edit_a_user_with_more_access(administrator: User, 
         assert Access.of_user(member) == before
 
 
-def test_administrator_removes_a_user_only_from_their_tenants(administrator: User, tenant: Tenant) -> None:
+def test_administrator_cannot_remove_a_user_from_other_tenants(administrator: User, tenant: Tenant) -> None:
     other = TenantFactory.create()
     olga = UserFactory.create(tenants=[tenant, other], role=OPERATORS)
 
@@ -101,7 +101,7 @@ def test_team_pages_hide_other_tenants(administrator: User, tenant: Tenant) -> N
 
 
 @pytest.mark.parametrize("role", GROUPS)
-def test_team_pages_require_their_permission(role: str, tenant: Tenant) -> None:
+def test_team_pages_reject_unauthorized_roles(role: str, tenant: Tenant) -> None:
     browser = sign_in_as(role, tenant)
     member = f"/admin/team/{UserFactory.create(tenants=[tenant]).id}/"
     tenants = "/admin/exports/tenant/"

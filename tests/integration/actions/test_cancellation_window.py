@@ -42,7 +42,7 @@ def test_replacement_from_the_console_waits_until_the_cancellation_window_ends(*
 
 
 @pytest.mark.parametrize("seconds", [0, 300])
-def test_replacement_created_through_the_api_uses_the_apis_cancellation_window(seconds: int) -> None:
+def test_api_replacement_uses_the_api_cancellation_window(seconds: int) -> None:
     destination = DestinationFactory.create(approved=True, terms={"cancellation_seconds": seconds})
     original = ExportFactory.create(destination=destination, failed=True)
     approver = UserFactory.create(tenants=[destination.tenant], role=APPROVERS)

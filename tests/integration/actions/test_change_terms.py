@@ -127,7 +127,7 @@ def edited(destination: Destination) -> ExportJob:
 
 
 @pytest.mark.parametrize("prepare", [valid_histories.running, cancelled, edited])
-def test_edit_of_an_outdated_export_version_is_rejected_and_returns_the_current_state(
+def test_edit_is_rejected_if_the_export_version_is_outdated(
     destination: Destination, other_destination: Destination, prepare: Callable[[Destination], ExportJob]
 ) -> None:
     job = prepare(destination)
@@ -172,7 +172,7 @@ def test_replacement_destination_cannot_be_changed(destination: Destination, oth
 
 
 @pytest.mark.parametrize("case", ["missing", "another tenant's"])
-def test_edit_of_missing_or_other_tenants_export_is_not_found(
+def test_edit_treats_an_inaccessible_export_as_not_found(
     destination: Destination, other_destination: Destination, case: str
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -254,7 +254,7 @@ def test_export_edit_returns_busy_if_the_connection_is_lost_before_the_update(
 
 
 @pytest.mark.parametrize("differs", [{"changed_by": "user:bob"}, {"reason": "another reason"}], ids=["who", "why"])
-def test_concurrent_edit_is_not_mistaken_for_success_after_a_lost_connection(
+def test_edit_detects_a_competing_change_after_a_lost_connection(
     destination: Destination, other_destination: Destination, admin_url: str, differs: dict[str, str]
 ) -> None:
     job = ExportFactory.create(destination=destination)

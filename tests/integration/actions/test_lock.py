@@ -158,7 +158,7 @@ def test_cancellation_inside_outer_transaction_raises_an_error(
     assert (CancellationRequest.objects.count(), reload(job).status) == (0, Status.QUEUED)
 
 
-def test_workers_claim_waits_while_a_cancellation_holds_the_row_lock(
+def test_claim_waits_while_a_cancellation_holds_the_row_lock(
     destination: Destination, holder: psycopg.Connection[Any]
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -176,7 +176,7 @@ def try_claim(job: ExportJob, destination: Destination) -> Claim:
     return ExportJob.objects.db_manager("worker").claim(**claim_arguments(job, destination))
 
 
-def test_worker_could_claim_an_export_during_cancellation_without_the_row_lock(
+def test_claim_would_succeed_during_a_cancellation_without_the_row_lock(
     destination: Destination, holder: psycopg.Connection[Any]
 ) -> None:
     """Negative control: without the row lock, a worker can claim the export after its status has been read."""
@@ -190,7 +190,7 @@ def test_worker_could_claim_an_export_during_cancellation_without_the_row_lock(
     assert reload(job).status == Status.RUNNING
 
 
-def test_row_lock_of_a_cancellation_does_not_block_recording_delivery_evidence(
+def test_cancellation_lock_does_not_block_evidence_inserts(
     destination: Destination, holder: psycopg.Connection[Any]
 ) -> None:
     job = ExportFactory.create(destination=destination, running=True)
@@ -223,7 +223,7 @@ def _evidence(job: ExportJob) -> dict[str, Any]:
 
 
 @pytest.mark.parametrize("status", ["Queued", "Running"])
-def test_cancellation_logs_a_critical_error_and_rolls_back_if_the_locked_export_changes(
+def test_cancellation_rolls_back_if_the_locked_export_changes(
     destination: Destination, status: str, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
 ) -> None:
     job = (

@@ -144,9 +144,7 @@ def test_cancellation_request_ids_are_independent_across_tenants() -> None:
 
 
 @pytest.mark.parametrize("case", ["missing", "another tenant's"])
-def test_cancelling_an_inaccessible_export_is_logged_and_reported_as_not_found(
-    case: str, caplog: pytest.LogCaptureFixture
-) -> None:
+def test_cancellation_treats_an_inaccessible_export_as_not_found(case: str, caplog: pytest.LogCaptureFixture) -> None:
     job = ExportFactory.create()
     inaccessible = ExportFactory.create()
     requested_id = uuid.uuid4() if case == "missing" else inaccessible.id

@@ -37,9 +37,7 @@ def create_held_export(destination: Destination) -> ExportJob:
 
 
 @pytest.mark.usefixtures("healthy_processes")
-def test_attention_list_is_ordered_oldest_first_and_counted(
-    operator: RoleClient, approved_destination: Destination
-) -> None:
+def test_attention_list_shows_the_oldest_export_first(operator: RoleClient, approved_destination: Destination) -> None:
     destination = approved_destination
     other_destination = DestinationFactory.create(approved=True)
     waiting = [
@@ -61,7 +59,7 @@ def test_attention_list_is_ordered_oldest_first_and_counted(
     assert "Needs attention 2 Schedules" in text_of(operator.get("/admin/"))
 
 
-def test_replaced_or_dismissed_export_leaves_the_attention_list_until_that_is_undone(
+def test_attention_list_omits_exports_while_they_are_replaced_or_dismissed(
     operator: RoleClient, approved_destination: Destination
 ) -> None:
     replaced = failed(approved_destination)
@@ -155,7 +153,7 @@ def is_routine(detail: str) -> bool:
         return bool(cursor.fetchone()[0])
 
 
-def test_only_ordinary_kinds_of_delivery_evidence_are_classified_as_routine() -> None:
+def test_only_expected_evidence_kinds_are_routine() -> None:
     kinds = {each.model_fields["kind"].default for each in get_args(seen.Evidence)}
     routine = {kind for kind in kinds if is_routine(json.dumps({"text": "", "kind": kind}))}
 
@@ -182,7 +180,7 @@ def test_attention_list_uses_constant_number_of_queries(staff: RoleClient, appro
     assert counts[0] == counts[1]
 
 
-def test_reconciled_export_needs_attention_if_a_refused_rename_is_recorded_later(
+def test_reconciled_export_needs_attention_after_contradicting_evidence(
     staff: RoleClient, destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=destination, unknown=True)

@@ -82,7 +82,7 @@ def test_pagination_lists_each_audit_entry_once(tenant: Tenant, monkeypatch: pyt
     assert list_actions(admin, at=admin.get(LOG).context["page"].following) == ["a"]
 
 
-def test_audit_log_includes_exports_of_schedules_and_api_clients(destination: Destination) -> None:
+def test_audit_log_shows_that_a_schedule_or_api_client_started_an_export(destination: Destination) -> None:
     admin = sign_in_as("Export administrators", destination.tenant)
     ExportFactory.create(destination=destination, created_by=ScheduleFactory.create(destination=destination).actor)
     ExportFactory.create(destination=destination, created_by="client:crm")

@@ -91,7 +91,7 @@ def test_bulk_cancel_records_an_outcome_for_each_matching_export(
     assert {row["reason"] for row in rows} == {"the wrong list"}
 
 
-def test_bulk_action_takes_the_most_urgent_exports_first_up_to_a_limit(
+def test_oversized_bulk_action_keeps_the_most_urgent_exports(
     operator: RoleClient, destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("exports.admin.exports.bulk.MAX_EXPORTS", 3)
@@ -168,7 +168,7 @@ def test_bulk_dismissal_removes_failures_from_attention_list(operator: RoleClien
     assert list_export_ids(operator, attention="yes") == []
 
 
-def test_bulk_replacement_is_idempotent_and_names_the_approver(destination: Destination, tenant: Tenant) -> None:
+def test_bulk_replacement_creates_each_replacement_once(destination: Destination, tenant: Tenant) -> None:
     ruth = sign_in_as("Export replacement approvers", tenant, username="ruth")
     jobs = [ExportFactory.create(destination=destination, failed=True) for _ in range(2)]
     path = plan(
@@ -223,7 +223,7 @@ def test_results_csv_escapes_formulas(operator: RoleClient, destination: Destina
     assert download_results(operator, path)[0]["reason"] == f"'{formula}"
 
 
-def test_exception_in_a_bulk_action_fails_only_one_item_and_allows_a_retry(
+def test_bulk_action_continues_after_one_item_raises_an_exception(
     operator: RoleClient, destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     jobs = [ExportFactory.create(destination=destination) for _ in range(3)]

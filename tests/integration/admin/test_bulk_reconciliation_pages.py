@@ -40,7 +40,7 @@ def outcomes(*jobs: ExportJob) -> list[str]:
     return [str(found[job.id]) for job in jobs]
 
 
-def test_bulk_reconciliation_records_outcomes_that_are_proven_or_confirmed_by_the_user(
+def test_bulk_reconciliation_records_only_proven_or_confirmed_outcomes(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     listed, named, missing, other = (
@@ -70,7 +70,7 @@ def test_bulk_reconciliation_records_outcomes_that_are_proven_or_confirmed_by_th
     assert "Recorded as delivered" in text_of(staff.get(path))
 
 
-def test_file_that_the_partner_lists_as_empty_cannot_be_recorded_as_delivered(
+def test_bulk_reconciliation_does_not_accept_an_empty_file_as_delivered(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, unknown=True)
@@ -96,7 +96,7 @@ def test_bulk_reconciliation_rejects_exports_of_more_than_one_partner(
     assert not BulkActionItem.objects.exclude(proposal={}).exists()
 
 
-def test_listed_file_with_a_reused_name_proves_delivery_only_if_its_hash_is_unique(
+def test_bulk_reconciliation_requires_a_unique_hash_if_a_file_name_is_reused(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     approved_destination = DestinationFactory.create(
@@ -114,7 +114,7 @@ def test_listed_file_with_a_reused_name_proves_delivery_only_if_its_hash_is_uniq
     assert outcomes(*twins, distinct) == ["Skipped", "Skipped", "Completed"]
 
 
-def test_bulk_reconciliation_fails_all_exports_if_the_partner_received_nothing(
+def test_bulk_reconciliation_marks_exports_as_failed_if_the_partner_received_nothing(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     jobs = [ExportFactory.create(destination=approved_destination, unknown=True) for _ in range(2)]

@@ -124,7 +124,7 @@ def test_resubmitted_cancel_form_records_one_request(operator: RoleClient, desti
     assert "You have already made this request." in text_of(back)
 
 
-def test_cancellations_from_a_new_form_or_another_user_are_recorded_separately(
+def test_each_new_cancel_form_records_a_separate_request(
     operator: RoleClient, destination: Destination, tenant: Tenant
 ) -> None:
     job = ExportFactory.create(destination=destination, running=True)

@@ -75,7 +75,7 @@ def test_revoking_one_token_keeps_the_others_valid(ada: RoleClient, tenant: Tena
     assert ada.post(revoke).status_code == 404
 
 
-def test_resubmitted_form_issues_one_token(ada: RoleClient, tenant: Tenant) -> None:
+def test_submitting_the_token_form_twice_issues_one_token(ada: RoleClient, tenant: Tenant) -> None:
     path = get_url(CallerFactory.create(tenants=[tenant]), "tokens/issue")
     sent = {**fields_of(ada.get(path)), "days": "7"}
 
@@ -148,9 +148,7 @@ def test_api_replacement_requires_token_bound_to_an_approver(ada: RoleClient, de
     assert f"API client {caller.name}" in text_of(ada.get(f"/admin/exports/exportjob/{replacement['id']}/change/"))
 
 
-def test_administrator_of_only_some_of_a_clients_tenants_is_limited_to_revoking_tokens(
-    ada: RoleClient, tenant: Tenant
-) -> None:
+def test_administrator_needs_all_tenants_of_a_client_except_to_revoke_tokens(ada: RoleClient, tenant: Tenant) -> None:
     caller = CallerFactory.create(tenants=[tenant, TenantFactory.create()])
 
     assert ada.get(get_url(caller)).status_code == 200

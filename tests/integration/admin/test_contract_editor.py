@@ -76,7 +76,7 @@ def submit(browser: RoleClient, destination: Destination) -> DestinationContract
     return destination.contracts.latest("version")
 
 
-def test_adding_partner_is_idempotent_and_does_not_preselect_host_key(ann: RoleClient) -> None:
+def test_submitting_the_partner_form_twice_adds_one_partner(ann: RoleClient) -> None:
     data = fields_of(ann.get(ADD)) | {"name": "Post", "host": "sftp.example", "port": "2222"}
 
     assert [ann.post(ADD, data).status_code for _ in range(2)] == [302, 302]
@@ -139,7 +139,7 @@ def test_contract_filters_and_columns_are_validated_against_the_field_types(
     assert ann.post(url(destination, "selection"), {"goto": "change"}).status_code == 400
 
 
-def test_every_term_survives_the_editor_unchanged(ann: RoleClient, destination: Destination) -> None:
+def test_contract_editor_preserves_unedited_terms(ann: RoleClient, destination: Destination) -> None:
     ContactFieldFactory.create(tenant=destination.tenant, key="consent", type="boolean")
     contract = activate(
         destination,
@@ -187,7 +187,7 @@ def test_contract_editor_can_move_add_and_remove_columns(ann: RoleClient, destin
     assert [column["field"] for column in submit(ann, destination).terms["columns"]] == ["phone", "email"]
 
 
-def test_preview_counts_contacts_left_out_for_invalid_values(ann: RoleClient, destination: Destination) -> None:
+def test_preview_counts_contacts_that_are_excluded_by_invalid_values(ann: RoleClient, destination: Destination) -> None:
     activate(destination, filters=GERMAN)
     for country in ("DE", "FR", "Atlantis"):
         ContactFactory.create(tenant=destination.tenant, country=country)
@@ -208,7 +208,7 @@ def test_columns_can_be_filled_from_a_pasted_header_row_or_a_preset(ann: RoleCli
     assert (contract.columns[0].format, contract.delimiter, len(contract.filters)) == ("sha256", ",", 1)
 
 
-def test_preview_applies_the_filter_and_requires_permission_to_show_contacts(destination: Destination) -> None:
+def test_contract_preview_shows_matching_contacts_only_with_permission(destination: Destination) -> None:
     user = UserFactory.create(tenants=[destination.tenant], role="Export viewers")
     user.user_permissions.add(Permission.objects.get(codename="add_destinationcontract"))
     for name, country in (("anna", "Germany"), ("marie", "FR")):
@@ -297,7 +297,7 @@ def test_stored_credential_is_not_sent_to_new_server_before_approval(
     assert get_active_version_id(destination) == open_tests.get().contract_id == second.id
 
 
-def test_new_credential_is_tested_only_at_the_server_it_was_entered_for(
+def test_new_credential_is_tested_only_at_its_intended_server(
     ann: RoleClient, bob: RoleClient, destination: Destination
 ) -> None:
     contract = activate(destination)
@@ -310,9 +310,7 @@ def test_new_credential_is_tested_only_at_the_server_it_was_entered_for(
     assert not submit(bob, destination).connection_tests.exists()
 
 
-def test_generated_ssh_key_is_displayed_but_not_used_until_the_contract_is_approved(
-    ann: RoleClient, destination: Destination
-) -> None:
+def test_generated_ssh_key_becomes_active_only_after_approval(ann: RoleClient, destination: Destination) -> None:
     contract = activate(destination)
     assert "This is a public key" in text_of(fill(ann, url(destination), private_key=OTHER_KEY))
 
@@ -357,7 +355,7 @@ def test_filter_on_a_renamed_field_is_reported_instead_of_dropped(ann: RoleClien
         assert "no field city" in text_of(fill(ann, url(destination, step), reason="x"))
 
 
-def test_declined_first_contract_prefills_the_editor_only_for_its_author(
+def test_editor_prefills_a_declined_first_contract_only_for_its_author(
     ann: RoleClient, bob: RoleClient, destination: Destination
 ) -> None:
     decline(propose(destination, contract=make_contract(folder="/typo")))

@@ -48,7 +48,7 @@ def test_pagination_works_in_both_directions(
     assert viewer.get(f"{EXPORTS}?at=nonsense", follow=True).status_code == 400
 
 
-def test_search_finds_export_by_id_key_or_file_name(
+def test_search_finds_an_export_by_any_of_its_identifiers(
     viewer: RoleClient, destination: Destination, tenant: Tenant
 ) -> None:
     ExportFactory.create(destination=destination)
@@ -149,7 +149,7 @@ def test_csv_download_is_refused_rather_than_truncated(
 
 
 @pytest.mark.parametrize("model_name", ["destination", "tenant"])
-def test_filter_link_works_for_a_value_omitted_from_the_dropdown(
+def test_filter_link_works_even_if_the_dropdown_omits_its_value(
     viewer: RoleClient, destination: Destination, monkeypatch: pytest.MonkeyPatch, model_name: str
 ) -> None:
     job = ExportFactory.create(destination=destination)

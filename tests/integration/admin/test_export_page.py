@@ -232,7 +232,7 @@ def test_long_timeline_is_truncated_without_extra_queries(
     assert "Only the newest 20 events are shown." in text
 
 
-def test_limit_on_history_rows_applies_to_each_export_separately(
+def test_history_row_limit_applies_to_each_export_separately(
     destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     jobs = ExportFactory.create_batch(2, destination=destination, unknown=True)
@@ -264,7 +264,7 @@ class FailingPolicy(policy.BuiltInPolicy):
     ("policy_class", "message"),
     [(SundayPolicy, "On hold: Nothing goes out on a Sunday. Nothing has been sent."), (FailingPolicy, "Waiting.")],
 )
-def test_export_page_shows_a_custom_policys_hold_and_tolerates_policy_errors(
+def test_export_page_explains_the_wait_under_a_custom_policy(
     policy_class: type[policy.Policy],
     message: str,
     viewer: RoleClient,

@@ -64,9 +64,7 @@ def test_paused_exports_wait_until_they_are_resumed(
     assert OutboxMessage.objects.filter(job_id=job.id).count() == 2
 
 
-def test_pause_is_idempotent_and_can_be_repeated_after_resuming(
-    administrator: RoleClient, destination: Destination
-) -> None:
+def test_pause_form_creates_one_hold_per_pause(administrator: RoleClient, destination: Destination) -> None:
     form = {**fields_of(administrator.get(pause_url(destination))), "reason": "The partner moves."}
     for _ in range(2):
         assert administrator.post(pause_url(destination), form).status_code == 302
@@ -79,7 +77,7 @@ def test_pause_is_idempotent_and_can_be_repeated_after_resuming(
     assert Hold.objects.get(ended_at=None).reason == "It moves again."
 
 
-def test_freezing_pauses_the_exports_of_all_tenants_and_shows_a_banner(
+def test_freeze_pauses_the_exports_of_all_tenants(
     administrator: RoleClient, viewer: RoleClient, destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -116,7 +114,7 @@ def test_freezing_all_exports_requires_membership_of_all_active_tenants(administ
     )
 
 
-def test_released_safety_hold_appears_in_timeline(operator: RoleClient, tenant: Tenant) -> None:
+def test_timeline_shows_the_release_of_a_safety_hold(operator: RoleClient, tenant: Tenant) -> None:
     job = ExportFactory.create(destination=DestinationFactory.create(approved=True, tenant=tenant))
     run_as("worker", hold_for_review, job, [Finding(check=Check.NO_CONTACTS)], "worker-1")
     hold = Hold.objects.get()
@@ -146,7 +144,7 @@ def test_administrator_can_end_connection_hold_but_not_concurrency_hold(
     assert find_hold(job) == NO_CONTRACT
 
 
-def test_ending_a_hold_twice_shows_the_first_decision(
+def test_ending_a_hold_again_shows_the_original_reason(
     administrator: RoleClient, tenant: Tenant, destination: Destination
 ) -> None:
     hold = Hold.objects.create(destination=destination, reason="A pause.", created_by="user:ann")

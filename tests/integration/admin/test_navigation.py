@@ -40,7 +40,7 @@ def test_tenant_switcher_rejects_other_tenants_and_external_redirects(viewer: Ro
     assert viewer.post(f"{SWITCH}?next=//evil.example/", {"_tenant": ""})["Location"] == "/admin/"
 
 
-def test_sidebar_hides_forbidden_entries_and_unneeded_tenant_switcher(viewer: RoleClient) -> None:
+def test_sidebar_shows_only_entries_that_the_user_can_use(viewer: RoleClient) -> None:
     text = text_of(viewer.get("/admin/"))
 
     assert "Schedules" in text
@@ -61,9 +61,7 @@ def test_open_form_keeps_its_tenant_after_a_switch_in_another_tab() -> None:
 
 
 @pytest.mark.usefixtures("healthy_processes")
-def test_number_of_exports_needing_attention_is_loaded_separately_and_cached(
-    viewer: RoleClient, destination: Destination
-) -> None:
+def test_sidebar_caches_the_attention_count_after_loading_it(viewer: RoleClient, destination: Destination) -> None:
     propose(destination)
     assert b'data-load="/admin/attention/count/"' in viewer.get(EXPORTS).content
 

@@ -31,7 +31,7 @@ def overview(browser: RoleClient) -> str:
     return text_of(browser.get("/admin/")).partition("Times in UTC")[2]
 
 
-def test_overview_reports_failure_but_not_healthy_exports(
+def test_overview_reports_failed_exports_but_not_healthy_ones(
     viewer: RoleClient, approved_destination: Destination
 ) -> None:
     ExportFactory.create(destination=approved_destination, completed=True)
@@ -100,7 +100,7 @@ def test_component_outage_is_shown_with_its_impact(missing: list[str], message: 
     assert message in text_of(viewer.get("/admin/health/"))
 
 
-def test_overview_counts_match_the_lists_they_link_to(viewer: RoleClient, approved_destination: Destination) -> None:
+def test_overview_numbers_agree_with_the_linked_lists(viewer: RoleClient, approved_destination: Destination) -> None:
     for destination in (approved_destination, DestinationFactory.create()):
         ExportFactory.create(destination=destination)
         ExportFactory.create(destination=destination)

@@ -101,7 +101,7 @@ def test_partner_and_client_pages_require_administrator_of_the_tenant(group: str
     assert count_rows() == before
 
 
-def test_missing_and_other_tenants_records_return_identical_404() -> None:
+def test_partner_pages_treat_records_of_other_tenants_as_missing() -> None:
     mine = TenantFactory.create()
     inaccessible = create_records(TenantFactory.create())
     browser = sign_in_as(ADMINISTRATORS, mine)

@@ -68,9 +68,7 @@ def test_declining_a_contract_requires_a_reason(bob: RoleClient, destination: De
     assert get_active_version_id(destination) is None
 
 
-def test_failed_connection_test_prevents_approval_and_offers_the_new_host_key(
-    ann: RoleClient, bob: RoleClient, destination: Destination
-) -> None:
+def test_failed_connection_test_prevents_approval(ann: RoleClient, bob: RoleClient, destination: Destination) -> None:
     version = propose(destination, is_tested=False)
     problem = "The server shows another key."
     ConnectionTest.objects.update(

@@ -147,7 +147,7 @@ def test_help_text_describes_evidence_required_for_correction(
     assert fill(staff, get_url(job, "correct"), **CORRECTION).status_code == (302 if size_identifies else 409)
 
 
-def test_outcome_can_be_corrected_only_once_and_only_by_a_different_user(
+def test_correction_form_rejects_repeated_and_self_approved_corrections(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, completed_without_proof=True)
@@ -190,7 +190,7 @@ def test_correcting_an_outcome_to_delivered_requires_proof(
     assert status_of(job) == Status.COMPLETED
 
 
-def test_replacement_can_be_corrected_to_a_failure_because_the_original_was_delivered(
+def test_correction_form_accepts_original_delivered_as_a_failure_reason(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     replacement = replacement_of(failed(approved_destination))

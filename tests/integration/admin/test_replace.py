@@ -68,7 +68,7 @@ def test_replacing_an_unsent_export_needs_only_a_reason_and_is_idempotent(
 
 
 @pytest.mark.parametrize("later", ["statement", "blanked"])
-def test_new_evidence_adds_duplicate_warning_to_replacement_form(
+def test_replacement_form_warns_of_a_duplicate_after_new_evidence(
     approver: RoleClient, destination: Destination, later: str
 ) -> None:
     attempt = transitions.finish(
@@ -88,7 +88,7 @@ def test_new_evidence_adds_duplicate_warning_to_replacement_form(
     assert replacements_of(attempt) == []
 
 
-def test_replacement_form_omits_questions_answered_by_recorded_evidence(
+def test_replacement_form_takes_answers_from_the_recorded_evidence(
     approver: RoleClient, destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=destination, publish_timed_out=True)
@@ -194,7 +194,7 @@ def test_delivered_export_cannot_be_replaced(approver: RoleClient, destination: 
     assert replacements_of(ended) == []
 
 
-def test_replacing_a_replacement_targets_the_original(approver: RoleClient, failed: ExportJob) -> None:
+def test_second_replacement_refers_to_the_original_export(approver: RoleClient, failed: ExportJob) -> None:
     fill(approver, get_url(failed), **REPLACEMENT_ANSWERS)
     (first,) = replacements_of(failed)
     ExportJob.objects.db_manager("worker").reject(job_id=first.id, checked_version=1, reasons=("no",))

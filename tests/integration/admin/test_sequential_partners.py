@@ -102,7 +102,7 @@ def test_export_to_a_sequential_partner_can_be_run_again_but_not_replaced(series
     assert "cannot be replaced" in text_of(user.get(f"{EXPORTS}{job.id}/replace/"))
 
 
-def test_export_page_shows_that_it_is_waiting_for_the_partner_to_collect_a_file(series: Series) -> None:
+def test_export_page_shows_that_the_previous_file_is_uncollected(series: Series) -> None:
     series.change_contract(file_name="people.csv")
     series.deliver()
     job = series.run()

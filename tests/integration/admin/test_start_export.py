@@ -59,7 +59,7 @@ def test_reviewed_export_is_created_once(operator: RoleClient, approved_destinat
     assert (job.destination_id, job.created_by) == (approved_destination.id, "user:olga")
 
 
-def test_resubmitting_with_another_partner_creates_another_export(
+def test_start_form_creates_a_separate_export_for_each_partner(
     operator: RoleClient, approved_destination: Destination
 ) -> None:
     other = DestinationFactory.create(tenant=approved_destination.tenant)

@@ -85,7 +85,7 @@ def submit_conflicting(operator: RoleClient, job: ExportJob, review_page: Any) -
 
 
 @pytest.mark.parametrize("same_target", [False, True])
-def test_conflicting_partner_change_shows_the_other_edit(
+def test_partner_change_form_reports_a_concurrent_edit(
     operator: RoleClient, destination: Destination, other_destination: Destination, *, same_target: bool
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -102,7 +102,7 @@ def test_conflicting_partner_change_shows_the_other_edit(
     assert reload(job).destination_id == target.id
 
 
-def test_changing_the_partner_of_a_started_or_cancelled_export_shows_its_status(
+def test_partner_change_form_reports_that_the_export_is_no_longer_queued(
     operator: RoleClient, destination: Destination, other_destination: Destination
 ) -> None:
     started = ExportFactory.create(destination=destination)
@@ -136,7 +136,7 @@ def test_changing_the_partner_of_a_locked_export_offers_a_retry(
     assert reload(job).version == 2
 
 
-def test_page_explains_why_partner_cannot_be_changed(
+def test_partner_change_page_explains_why_no_change_is_possible(
     operator: RoleClient, destination: Destination, tenant: Tenant
 ) -> None:
     waiting = ExportFactory.create(destination=destination)

@@ -30,9 +30,7 @@ def nothing_was_written() -> bool:
     return not any(table.objects.exists() for table in tables)
 
 
-def test_creating_an_export_also_writes_its_delivery_row_request_row_and_outbox_message(
-    caller: Caller, tenant: Tenant
-) -> None:
+def test_new_export_is_stored_with_its_related_rows(caller: Caller, tenant: Tenant) -> None:
     response = caller.post(build_body(DestinationFactory.create(approved=True, tenant=tenant)))
 
     body = response.json()
@@ -80,7 +78,7 @@ def test_repeated_creation_request_returns_the_same_export(caller: Caller, desti
     assert ExportJob.objects.count() == OutboxMessage.objects.count() == 1
 
 
-def test_repeated_creation_request_returns_the_export_with_later_edits(
+def test_repeated_creation_request_returns_the_current_state_of_the_export(
     caller: Caller, destination: Destination, tenant: Tenant
 ) -> None:
     request = build_body(destination, uuid.uuid4())
@@ -103,7 +101,7 @@ def test_repeated_creation_request_returns_the_export_with_later_edits(
     assert TermsChange.objects.count() == 1
 
 
-def test_repeating_a_creation_request_with_the_edited_destination_returns_409(
+def test_repeated_creation_request_must_name_the_original_destination(
     caller: Caller, destination: Destination, tenant: Tenant
 ) -> None:
     request_id = uuid.uuid4()

@@ -34,7 +34,7 @@ def test_destination_list_is_limited_to_client_tenants(tenant: Tenant) -> None:
     assert list_destinations(CallerFactory.create(tenants=[tenant], scopes=["cancel"])).status_code == 403
 
 
-def test_exports_have_partner_name_contact_count_and_end_time(caller: Caller, destination: Destination) -> None:
+def test_export_response_includes_the_summary_fields(caller: Caller, destination: Destination) -> None:
     done = ExportFactory.create(destination=destination, completed=True)
     canceled = ExportFactory.create(destination=destination)
     rejected = ExportFactory.create(destination=destination)

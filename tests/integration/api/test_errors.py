@@ -151,7 +151,7 @@ def test_inactive_client_returns_401(caller: Caller) -> None:
     assert_error(caller.get(), 401, "NotAuthenticated")
 
 
-def test_malformed_missing_and_inaccessible_ids_return_identical_404(caller: Caller, destination: Destination) -> None:
+def test_api_returns_the_same_404_for_every_unusable_id(caller: Caller, destination: Destination) -> None:
     inaccessible = ExportFactory.create(destination=destination)
     stranger = CallerFactory.create()
     paths = ["x/", f"{uuid.uuid4()}/", f"{inaccessible.id}/", "%00/", "-1/", "..%2f/"]
@@ -219,7 +219,7 @@ def test_unavailable_database_returns_503_with_retry_after(caller: Caller, desti
     assert not ExportJob.objects.exists()
 
 
-def test_error_response_after_a_commit_does_not_claim_that_nothing_changed(
+def test_error_after_a_commit_does_not_claim_a_rollback(
     caller: Caller, destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def lose_the_database(jobs: list[ExportJob]) -> Any:

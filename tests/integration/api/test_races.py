@@ -126,7 +126,7 @@ def test_export_creation_succeeds_if_the_database_response_is_lost_after_commit(
     assert response.json()["id"] == str(ExportJob.objects.get().id)
 
 
-def test_lost_database_write_returns_503_with_the_export_id_for_a_retry(
+def test_creation_can_be_retried_after_a_lost_database_write(
     caller: Caller, destination: Destination, proxy: WireProxy
 ) -> None:
     proxy.inject("create_export", Fault.DROP_REQUEST)
@@ -150,7 +150,7 @@ def test_repeated_creation_request_returns_200_despite_a_lost_database_response(
     assert caller.post(body, alias=LOSSY).status_code == 200
 
 
-def test_api_alias_connects_as_api_role() -> None:
+def test_api_database_connection_uses_the_api_role() -> None:
     with role("api"), connections["api"].cursor() as cursor:
         cursor.execute("SELECT current_user")
 

@@ -91,7 +91,7 @@ def test_repeated_request_returns_same_replacement(caller: Caller, failed: Expor
     assert count_replacements() == 1
 
 
-def test_replacing_a_replacement_replaces_its_original(caller: Caller, failed: ExportJob) -> None:
+def test_second_replacement_refers_to_the_original_export(caller: Caller, failed: ExportJob) -> None:
     first = post_replacement(caller, failed).json()["id"]
     ExportJob.objects.db_manager("worker").reject(job_id=uuid.UUID(first), checked_version=1, reasons=("no",))
 
@@ -115,7 +115,7 @@ def test_replacement_requires_active_approver_of_tenant(tenant: Tenant, failed: 
     assert count_replacements() == 0
 
 
-def test_token_cannot_replace_after_approver_loses_access(
+def test_replacement_is_refused_after_the_approver_loses_access(
     caller: Caller, approver: User, tenant: Tenant, failed: ExportJob
 ) -> None:
     Membership.objects.filter(user=approver, tenant=tenant).delete()
@@ -141,9 +141,7 @@ def test_other_tenants_export_is_treated_as_missing(caller: Caller, approver: Us
     assert responses[0].content == responses[1].content
 
 
-def test_error_for_an_export_that_cannot_be_replaced_includes_its_status(
-    caller: Caller, destination: Destination
-) -> None:
+def test_not_replaceable_error_includes_the_export_status(caller: Caller, destination: Destination) -> None:
     body = assert_error(
         post_replacement(caller, ExportFactory.create(destination=destination, completed=True)), 409, "NotReplaceable"
     )

@@ -53,7 +53,7 @@ def test_audit_command_prints_a_violation_and_exits_with_status_1() -> None:
     assert last == "violations: 1"
 
 
-def test_duplicate_delivery_explained_by_a_correction_is_a_notice_and_not_a_violation() -> None:
+def test_audit_reports_a_notice_if_a_correction_reveals_a_duplicate_delivery() -> None:
     replacement = replaced(DestinationFactory.create(approved=True))
     assert replacement.replaces_job_id is not None
     original = correct(get_export(replacement.replaces_job_id), Status.COMPLETED)

@@ -92,9 +92,7 @@ def test_login_lockout_is_shared_through_redis_sentinel(servers: Stack, settings
         assert is_locked_out()
 
 
-def test_cache_key_appears_deleted_while_its_failed_deletion_awaits_a_retry(
-    servers: Stack, caplog: pytest.LogCaptureFixture
-) -> None:
+def test_cache_hides_a_key_until_its_deletion_succeeds(servers: Stack, caplog: pytest.LogCaptureFixture) -> None:
     cache.set("failures", 4)
     with Redis.from_url(servers.broker.url()) as redis:
         redis.replicaof("127.0.0.1", 1)  # A replica serves reads and rejects writes.

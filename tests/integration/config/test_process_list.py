@@ -26,9 +26,7 @@ pytestmark = [
 ]
 
 
-def test_bulk_action_process_runs_a_confirmed_action_and_exits_with_its_parent(
-    stack: Stack, spool: Path, recipient: Recipient
-) -> None:
+def test_bulk_process_runs_confirmed_actions(stack: Stack, spool: Path, recipient: Recipient) -> None:
     jobs = [ExportFactory.create(destination=recipient.destination) for _ in range(3)]
     omar = UserFactory.create(username="omar")
     action = run_as(

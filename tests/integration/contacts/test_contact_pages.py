@@ -48,9 +48,7 @@ def test_mapping_recognizes_abbreviated_german_headers(manager: RoleClient) -> N
     assert (suggested["id_column"], suggested["column_1"]) == ("Kundennr.", "notes")
 
 
-def test_upload_is_imported_after_confirmation_and_its_mapping_is_remembered(
-    manager: RoleClient, tenant: Tenant
-) -> None:
+def test_uploaded_file_is_imported_only_after_confirmation(manager: RoleClient, tenant: Tenant) -> None:
     url = upload(manager, CRM_FILE)
     suggested = fields_of(manager.get(f"{url}mapping/"))
     assert [suggested[f"column_{n}"] for n in range(1, 6)] == [
@@ -109,7 +107,7 @@ def test_failed_import_is_on_the_overview_until_dismissed(manager: RoleClient) -
     assert "Line 3" not in text_of(manager.get("/admin/"))
 
 
-def test_field_can_be_renamed_and_converted_until_a_contract_uses_it(manager: RoleClient, tenant: Tenant) -> None:
+def test_field_key_and_type_can_change_until_a_contract_uses_the_field(manager: RoleClient, tenant: Tenant) -> None:
     for key, status in [("joined", 302), ("joined", 400), ("external_id", 400), ("No Key", 400)]:
         assert fill(manager, "/admin/fields/new/", label="Joined", key=key).status_code == status
     content = "id,joined\n1,05.06.2007\n2,\n"
@@ -134,9 +132,7 @@ def test_field_can_be_renamed_and_converted_until_a_contract_uses_it(manager: Ro
     assert "is used by contracts" in ContactImport.objects.latest("created_at").detail
 
 
-def test_deleting_a_field_removes_its_values_and_makes_imports_ignore_its_column(
-    manager: RoleClient, tenant: Tenant
-) -> None:
+def test_deleting_a_field_removes_its_values_permanently(manager: RoleClient, tenant: Tenant) -> None:
     content = "id,city,nickname\n1,Bonn,bunny\n2,Ulm,\n"
     import_text(tenant, content, "--full", "--add-fields")
 
@@ -177,7 +173,7 @@ def test_upload_without_a_header_is_rejected_and_not_stored(manager: RoleClient)
     assert not ContactImport.objects.exists()
 
 
-def test_search_finds_only_the_tenants_matching_contacts(manager: RoleClient, tenant: Tenant) -> None:
+def test_contact_search_finds_matches_only_within_the_tenant(manager: RoleClient, tenant: Tenant) -> None:
     def search(text: str) -> list[int]:
         return [contact.id for contact, _ in manager.post("/admin/contacts/", {"q": text}).context["rows"]]
 
@@ -203,7 +199,7 @@ def test_contact_list_is_paginated(manager: RoleClient, tenant: Tenant) -> None:
     assert [str(row[0]) for row in manager.get("/admin/contacts/", {"at": cursor}).context["rows"]] == ["ü_/~ 50"]
 
 
-def test_viewing_contacts_is_logged_without_their_values(
+def test_contact_pages_log_access_without_contact_values(
     manager: RoleClient, tenant: Tenant, caplog: pytest.LogCaptureFixture
 ) -> None:
     contact = ContactFactory.create(tenant=tenant, email="zoe@example.org", country="Germany", birthday="soon")

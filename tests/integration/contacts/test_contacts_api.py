@@ -61,7 +61,7 @@ def test_import_is_idempotent(caller: Caller, tenant: Tenant) -> None:
     assert call(caller, "GET imports/").json()["results"] == [result]
 
 
-def test_omitted_json_key_is_kept_by_a_merge_and_cleared_by_a_full_import(caller: Caller, tenant: Tenant) -> None:
+def test_only_a_full_import_clears_omitted_json_keys(caller: Caller, tenant: Tenant) -> None:
     first = '{"id": 1, "consent": true}\n{"id": 2, "consent": true}\nnot json\n{"id": 3, "consent": []}\n'
     second = '{"id": 1}\n{"id": 2, "consent": null}\n'
     result = import_body(caller, first, "unknown_columns=add", JSON_LINES)

@@ -62,9 +62,7 @@ def run_now(manager: RoleClient) -> ContactImport:
     return ContactImport.objects.latest("created_at")
 
 
-def test_database_sync_runs_on_schedule_after_its_columns_are_mapped_once(
-    manager: RoleClient, tenant: Tenant, crm: CrmDatabase
-) -> None:
+def test_scheduled_sync_reuses_the_saved_column_mapping(manager: RoleClient, tenant: Tenant, crm: CrmDatabase) -> None:
     preview_and_confirm(manager, set_up(manager, crm, cron_line="0 5 1 1 *"))
     assert read_values(tenant, "notes")["1"] == '🚀 "a",\nb'
     assert read_values(tenant, "birthday", normalized=True)["1"] == "1984-02-29"

@@ -101,7 +101,7 @@ def test_import_parses_only_changed_rows(tenant: Tenant) -> None:
             assert "0 added, 2 changed, 1 unchanged" in import_text(tenant, make_csv("123"))
 
 
-def test_import_settings_are_remembered_and_changing_them_reparses_rows(tenant: Tenant) -> None:
+def test_import_uses_the_most_recent_settings(tenant: Tenant) -> None:
     content = "Nr,Born\n1,05.06.2007\n"
     assert "Line 2: Invalid value in: birthday." in import_text(
         tenant, content, "--map=nr=external_id", "--map=Born=birthday"
@@ -133,7 +133,7 @@ def test_invalid_values_are_counted_on_every_import(tenant: Tenant) -> None:
         assert (get_latest().invalid, len(get_latest().problems)) == (2_100, 100)
 
 
-def test_deleted_contact_leaves_tombstone_and_keeps_its_number_on_reimport(tenant: Tenant, settings: Any) -> None:
+def test_deleted_contact_keeps_its_number_when_it_is_imported_again(tenant: Tenant, settings: Any) -> None:
     other = ContactFactory.create()
     import_text(tenant, make_csv("12345"))
     contact = ContactFactory.create(tenant=tenant, external_id="5", email="moved@example.org", city="Bonn")
@@ -160,7 +160,7 @@ def test_deleted_contact_leaves_tombstone_and_keeps_its_number_on_reimport(tenan
         ("123456", make_csv("12345") + "6", "unreadable rows", "12345"),
     ],
 )
-def test_import_with_risky_deletions_waits_for_confirmation_and_sends_a_notification(
+def test_import_with_risky_deletions_waits_for_confirmation(
     tenant: Tenant, before: str, content: str, reason: str, after: str
 ) -> None:
     import_text(tenant, make_csv(before))
@@ -176,7 +176,7 @@ def test_import_with_risky_deletions_waits_for_confirmation_and_sends_a_notifica
     assert (get_latest().sample, ContactImportChunk.objects.count()) == ([], 0)
 
 
-def test_import_that_allows_deletions_supersedes_unconfirmed_import(tenant: Tenant) -> None:
+def test_allow_deletions_option_supersedes_an_unconfirmed_import(tenant: Tenant) -> None:
     import_text(tenant, make_csv("12"))
     with pytest.raises(CommandError):
         import_text(tenant, make_csv("1"), "--full")
@@ -225,7 +225,7 @@ def test_import_with_the_check_option_shows_a_preview_without_saving(tenant: Ten
     assert "consent" not in get_fields(tenant.id)
 
 
-def test_running_import_reports_progress_and_can_be_canceled_before_it_commits(tenant: Tenant) -> None:
+def test_running_import_can_be_canceled_before_it_commits(tenant: Tenant) -> None:
     visible = []
 
     def cancel(rows: int, percent: int) -> None:
@@ -305,7 +305,7 @@ background.run_queued_imports()
 """
 
 
-def test_killed_import_changes_nothing_and_is_retried_before_later_imports(tenant: Tenant) -> None:
+def test_killed_import_is_retried_before_later_imports(tenant: Tenant) -> None:
     import_text(tenant, make_csv("12345"))
     queue(tenant, make_csv("12346"), mode="full")
 
@@ -320,7 +320,7 @@ def test_killed_import_changes_nothing_and_is_retried_before_later_imports(tenan
     assert get_ids(tenant) == "123467"
 
 
-def test_abandoned_or_repeatedly_interrupted_import_fails_and_its_file_is_deleted(tenant: Tenant) -> None:
+def test_import_fails_if_it_is_abandoned_or_repeatedly_interrupted(tenant: Tenant) -> None:
     queue(tenant, make_csv("1"), status="Waiting", created_at=timezone.now() - timedelta(days=8))
     queue(tenant, make_csv("2"), status="Running", lease_expires_at=timezone.now(), interruptions=2)
 
@@ -330,7 +330,7 @@ def test_abandoned_or_repeatedly_interrupted_import_fails_and_its_file_is_delete
     assert (get_ids(tenant), ContactImportChunk.objects.count()) == ("", 0)
 
 
-def test_import_reads_every_chunk_of_a_stored_file_and_fails_if_a_chunk_is_missing(tenant: Tenant) -> None:
+def test_import_requires_every_chunk_of_its_stored_file(tenant: Tenant) -> None:
     content = "id,notes\n" + "".join(f"{number},{'é' * 200_000}\n" for number in range(6))
     damaged = queue(tenant, content)
     ContactImportChunk.objects.filter(contact_import=damaged, index=2).delete()

@@ -34,9 +34,7 @@ def export(recipient: Recipient, local_worker: LocalWorker) -> list[str]:
     return recipient.file_path(deliver(recipient, local_worker)).read_text().splitlines()[1:]
 
 
-def test_messy_imported_contacts_reach_the_partner_filtered_and_formatted(
-    partner: PartnerAccount, local_worker: LocalWorker
-) -> None:
+def test_export_filters_and_formats_messy_imported_contacts(partner: PartnerAccount, local_worker: LocalWorker) -> None:
     recipient = RecipientFactory.create(
         account=partner,
         contacts=0,
@@ -101,9 +99,7 @@ def test_erasure_deletes_uploaded_files_and_blocks_reimport(partner: PartnerAcco
     assert export(recipient, local_worker) == ["2", "3"]
 
 
-def test_adding_a_field_does_not_change_which_fields_earlier_exports_disclosed(
-    partner: PartnerAccount, local_worker: LocalWorker
-) -> None:
+def test_new_field_does_not_appear_in_earlier_disclosures(partner: PartnerAccount, local_worker: LocalWorker) -> None:
     recipient = RecipientFactory.create(account=partner, contacts=0, terms={"columns": ["external_id"]})
     import_text(recipient.tenant, "id\n1\n")
     first = deliver(recipient, local_worker)

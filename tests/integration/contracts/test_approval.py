@@ -86,7 +86,7 @@ def test_first_contract_approval_enqueues_waiting_exports(destination: Destinati
     assert Destination.objects.get(id=destination.id).wake_requested_at is None
 
 
-def test_contract_cannot_be_approved_by_the_author_of_any_pending_version(destination: Destination) -> None:
+def test_author_of_any_pending_version_cannot_approve_the_contract(destination: Destination) -> None:
     first = propose(destination, ANN)
     assert confirm(first, ANN) is ApprovalResult.SAME_PERSON
     second = propose(destination, BOB)
@@ -99,7 +99,7 @@ def test_contract_cannot_be_approved_by_the_author_of_any_pending_version(destin
 
 
 @pytest.mark.parametrize("decide", [confirm, decline])
-def test_author_can_approve_later_contracts_once_their_own_is_approved_or_declined(
+def test_author_can_approve_other_versions_once_their_proposal_is_decided(
     destination: Destination, decide: Any
 ) -> None:
     decide(propose(destination, ANN), CID)
@@ -107,7 +107,7 @@ def test_author_can_approve_later_contracts_once_their_own_is_approved_or_declin
     assert confirm(propose(destination, BOB), ANN) is ApprovalResult.RECORDED
 
 
-def test_self_approval_requires_setting_and_is_recorded(destination: Destination) -> None:
+def test_contract_decision_records_whether_it_was_self_approved(destination: Destination) -> None:
     propose(destination, ANN)
     second = propose(destination, BOB)
 
@@ -156,7 +156,7 @@ def test_approval_decision_is_final_and_idempotent(destination: Destination, dec
     assert ContractDecision.objects.get().decided_by == BOB
 
 
-def test_new_contract_draft_starts_from_the_active_version_after_a_proposal_is_declined(
+def test_draft_starts_from_the_active_version_after_a_proposal_is_declined(
     destination: Destination,
 ) -> None:
     first = propose(destination)
@@ -196,7 +196,7 @@ def test_contract_proposal_cannot_use_credential_of_another_destination(destinat
         try_to_propose(destination, contract=make_contract(credential_id=other.id))
 
 
-def test_contract_lookup_caches_valid_versions_and_returns_none_for_invalid_versions(destination: Destination) -> None:
+def test_contract_lookup_returns_only_valid_versions(destination: Destination) -> None:
     version = propose(destination)
     outdated = DestinationContract.objects.create(
         destination=destination, version=2, terms={"host": ""}, reason="old", created_by=ANN
@@ -254,7 +254,7 @@ def test_second_of_two_concurrent_contract_proposals_is_refused(destination: Des
     assert DestinationContract.objects.get().created_by == ANN
 
 
-def test_lock_held_during_contract_approval_does_not_block_export_creation(destination: Destination) -> None:
+def test_contract_approval_lock_does_not_block_export_creation(destination: Destination) -> None:
     with session("api") as connection:
         connection.autocommit = False
         connection.execute("SELECT 1 FROM destinations WHERE id = %s FOR NO KEY UPDATE", [destination.id])

@@ -52,7 +52,7 @@ def insert_request(row: Row) -> tuple[str, list[Any]]:
 
 
 @pytest.mark.parametrize("role", NON_OWNER_ROLES)
-def test_only_api_role_creates_exports_and_only_as_queued(sandbox: Sandbox, role: str) -> None:
+def test_new_export_must_be_inserted_as_queued_by_the_api_role(sandbox: Sandbox, role: str) -> None:
     sandbox.grant_all()
     results = {status: sandbox.attempt(role, *insert_job(job(status))) for status in Status}
     allowed = {Status.QUEUED} if role == Role.API else set()

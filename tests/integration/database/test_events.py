@@ -131,7 +131,7 @@ def test_status_change_rejects_an_event_from_another_attempt_or_export(sandbox: 
 
 
 @pytest.mark.parametrize("kind", ["Finished", "ResolvedByRecovery"])
-def test_recovery_cannot_mark_an_export_as_failed_once_publishing_may_have_begun(sandbox: Sandbox, kind: str) -> None:
+def test_recovery_cannot_fail_an_export_that_has_a_publish_intent(sandbox: Sandbox, kind: str) -> None:
     row = job(Status.DELIVERING)
     sandbox.seed(row)
     record = (
@@ -146,7 +146,7 @@ def test_recovery_cannot_mark_an_export_as_failed_once_publishing_may_have_begun
     assert sandbox.update(Role.WORKER, row, changes, [publishing, end], check_deferred=True) == allowed
 
 
-def test_status_change_accepts_an_event_from_a_savepoint_that_was_not_rolled_back(sandbox: Sandbox) -> None:
+def test_status_change_accepts_an_event_from_a_released_savepoint(sandbox: Sandbox) -> None:
     row = job(Status.DELIVERING)
     sandbox.seed(row)
     steps: list[Step] = [

@@ -42,7 +42,7 @@ def partner(tmp_path: Path, behaviour: Behaviour) -> Iterator[TestPartner]:
         yield running
 
 
-def test_frozen_worker_cannot_publish_its_file_after_the_export_was_replaced(partner: TestPartner) -> None:
+def test_frozen_worker_cannot_publish_after_its_export_is_replaced(partner: TestPartner) -> None:
     """The original export pauses just before it renames its file.
 
     During the pause, a replacement export is delivered and the partner collects that file.
@@ -183,7 +183,7 @@ def test_rename_between_two_existence_checks_is_not_mistaken_for_a_lost_file(
     assert behaviour.requests.count("rename") == 1
 
 
-def test_lost_rename_request_is_retried_and_each_try_is_recorded(partner: TestPartner, behaviour: Behaviour) -> None:
+def test_retried_rename_records_a_new_publish_intent(partner: TestPartner, behaviour: Behaviour) -> None:
     renames = itertools.count()
 
     async def drop_first(request: str, files: FlakyFiles) -> None:
@@ -237,7 +237,7 @@ def test_accepted_rename_is_not_repeated_if_the_temporary_name_remains(
 
 
 @pytest.mark.parametrize("offered", [True, False])
-def test_only_atomic_renames_are_retried_if_the_partner_collects_files_immediately(
+def test_immediate_pickup_allows_retries_only_for_atomic_renames(
     partner: TestPartner, behaviour: Behaviour, monkeypatch: pytest.MonkeyPatch, *, offered: bool
 ) -> None:
     if not offered:
@@ -289,7 +289,7 @@ def test_partner_is_paused_if_it_collects_temporary_files(partner: TestPartner, 
     assert not behaviour.published
 
 
-def test_quota_error_is_assumed_if_the_server_deletes_a_large_file_when_it_is_closed(
+def test_hold_suggests_a_quota_problem_if_the_server_discards_the_upload(
     partner: TestPartner, behaviour: Behaviour
 ) -> None:
     """Some servers accept every request of an upload that exceeds the quota, then delete the file."""

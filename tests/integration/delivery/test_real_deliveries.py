@@ -64,7 +64,7 @@ def test_replacement_overwrites_the_existing_file_if_the_partner_has_agreed(part
     assert original.delivered == replacement.content
 
 
-def test_overwriting_a_file_has_an_unknown_outcome_unless_the_file_is_read_back(partner: TestPartner) -> None:
+def test_overwrite_has_an_unknown_outcome_if_the_file_is_not_read_back(partner: TestPartner) -> None:
     original = Export(partner)
     partner.put(original.file.name, b"damaged")
     assert original.replace(may_overwrite=True).deliver().conclusion is Conclusion.OUTCOME_UNKNOWN
@@ -123,7 +123,7 @@ def test_overwriting_replaces_the_marker_file_and_leaves_no_trash_folder(partner
     assert list(partner.root.glob(".trash.*")) == []
 
 
-def test_moving_a_file_to_the_trash_folder_fails_if_another_session_removed_the_folder(partner: TestPartner) -> None:
+def test_session_cannot_move_a_file_to_a_removed_trash_folder(partner: TestPartner) -> None:
     partner.put("later.ready", b"later")
     with partner.session() as frozen, partner.session() as later:
         assert later.remove_trash("missing", "").reply is Reply.ACCEPTED
@@ -133,7 +133,7 @@ def test_moving_a_file_to_the_trash_folder_fails_if_another_session_removed_the_
     assert partner.read("later.ready") == b"later"
 
 
-def test_overwriting_a_marker_file_opens_a_hold_if_the_server_forbids_mkdir(tmp_path: Path) -> None:
+def test_marker_overwrite_is_held_if_the_server_forbids_mkdir(tmp_path: Path) -> None:
     with run_openssh(tmp_path, "ForceCommand internal-sftp -P mkdir") as partner:
         partner.put("people.csv.ready", b"old")
         export = Export(partner.with_terms(**OVERWRITE_WITH_MARKER), may_overwrite=True)

@@ -70,7 +70,7 @@ def test_reading_the_file_back_proves_delivery_if_the_server_hides_files(tmp_pat
     assert read_folder(partner) == {export.file.name: export.content}
 
 
-def test_file_is_not_sent_if_its_delivery_could_not_be_verified(tmp_path: Path) -> None:
+def test_file_is_not_sent_if_delivery_would_be_unverifiable(tmp_path: Path) -> None:
     with run_openssh(tmp_path, HIDES_FILES) as partner:
         with pytest.raises(PartnerRefusedError, match="could not be proved"):
             Export(partner).deliver()
@@ -140,7 +140,7 @@ def test_generated_key_authenticates(tmp_path: Path, key_type: KeyType) -> None:
 
 
 @pytest.mark.parametrize("key_format", ["openssh", "rfc4716", "pkcs8-pem"])
-def test_public_key_pasted_as_credential_is_identified(key_format: str) -> None:
+def test_public_key_is_rejected_as_a_credential(key_format: str) -> None:
     with pytest.raises(InvalidCredentialError, match="This is a public key"):
         get_public_key(Secret(private_key=make_key().export_public_key(key_format).decode()))
 

@@ -44,7 +44,9 @@ MARKER_MISSING = PartnerStatement(
 
 
 @pytest.mark.parametrize("point", ["acknowledge.after", "build.after", "authorize.before"])
-def test_frozen_worker_cannot_authorize_after_recovery_requeues(point: str, spool: Path, recipient: Recipient) -> None:
+def test_frozen_worker_cannot_authorize_delivery_of_a_requeued_export(
+    point: str, spool: Path, recipient: Recipient
+) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     with run_in_child("deliver", job.id, f"{point}=stop") as worker:
         worker.wait_until_frozen()
@@ -72,7 +74,7 @@ def test_frozen_worker_delivers_if_its_expired_lease_was_not_recovered(point: st
 
 
 @pytest.mark.parametrize("point", ["authorize.after", "delivery.before_write", "delivery.after_close"])
-def test_worker_frozen_during_upload_does_not_publish_after_recovery(
+def test_frozen_worker_does_not_publish_its_upload_after_recovery(
     point: str, spool: Path, recipient: Recipient
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -140,7 +142,7 @@ def test_suspended_worker_does_not_publish_after_a_replacement_export_is_deliver
 
 
 @pytest.mark.parametrize(("publishing", "content"), [("rename", "checksum"), ("direct", "empty")])
-def test_missing_marker_file_is_sent_once_when_requested_after_a_crash(
+def test_poll_sends_a_marker_file_once_after_it_is_reported_missing(
     partner: PartnerAccount, publishing: str, content: str
 ) -> None:
     recipient = RecipientFactory.create(

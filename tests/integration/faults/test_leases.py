@@ -193,7 +193,7 @@ def test_renewal_after_the_final_write_does_not_report_a_lost_lease(
 
 
 @pytest.mark.parametrize("end", ["finished", "stopped"])
-def test_renewals_stop_between_the_final_write_and_file_cleanup(
+def test_worker_stops_lease_renewals_between_the_final_write_and_file_cleanup(
     end: str, recipient: Recipient, local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)

@@ -127,7 +127,7 @@ def test_cancellation_with_a_lost_commit_response_returns_the_recorded_outcome(
     assert CancellationRequest.objects.count() == 1
 
 
-def test_caller_gets_an_unknown_result_until_its_committed_cancellation_can_be_read_back(
+def test_cancellation_result_is_unknown_until_the_database_is_reachable_again(
     proxy: WireProxy, lossy_api: str, recipient: Recipient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("exports.database.lost_response.REREAD_SECONDS", 0.3)

@@ -91,7 +91,7 @@ def test_export_runs_once_if_its_claim_is_dropped_during_an_outage(
     assert recipient.list_files() == [recipient.file_path(job).name]
 
 
-def test_recovery_requeues_an_export_whose_claim_response_was_lost_in_a_database_outage(
+def test_recovery_requeues_an_export_after_a_lost_claim_response(
     proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -115,7 +115,7 @@ def test_recovery_requeues_an_export_whose_claim_response_was_lost_in_a_database
     assert recipient.list_files() == [recipient.file_path(job).name]
 
 
-def test_worker_uploads_nothing_if_recovery_resolves_its_attempt_after_a_lost_response(
+def test_worker_uploads_nothing_if_recovery_has_resolved_its_attempt(
     proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -149,7 +149,7 @@ def resolve_as_unknown(job: ExportJob) -> None:
 @pytest.mark.parametrize(
     "lost", [*product(["record_publishing", "finish_delivery"], [Fault.CUT_REPLY, Fault.DROP_REQUEST])]
 )
-def test_lost_write_during_delivery_duplicates_no_file_or_event(
+def test_export_is_delivered_once_despite_a_lost_database_write(
     lost: tuple[str, Fault], proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)

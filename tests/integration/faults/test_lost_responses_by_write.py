@@ -61,7 +61,7 @@ def test_dropped_write_is_retried_or_reported_as_not_applied(
 
 
 @each_write
-def test_result_of_a_write_is_reported_as_unknown_if_the_row_cannot_be_reread(
+def test_write_result_is_unknown_if_the_row_cannot_be_reread(
     write: AttemptWrite, proxy: WireProxy, lossy: str, recipient: Recipient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(lost_response, "REREAD_SECONDS", 0.3)
@@ -105,7 +105,7 @@ def end_outage(proxy: WireProxy, accepted_before: int, refused: threading.Event)
 
 @each_write
 @pytest.mark.usefixtures("short_timeouts")
-def test_write_without_a_response_times_out_and_rereads_the_row(
+def test_write_is_confirmed_after_its_response_times_out(
     write: AttemptWrite, proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     context = write.prepare(recipient, lossy)

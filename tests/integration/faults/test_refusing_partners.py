@@ -140,9 +140,7 @@ def test_exports_wait_for_a_missing_folder_and_resume_when_it_returns(
         assert {path.name for path in server.root.iterdir()} == {recipient.file_path(job).name for job in jobs}
 
 
-def test_hold_on_an_unreachable_partner_ends_even_if_the_probe_file_cannot_be_deleted(
-    tmp_path: Path, partner: PartnerAccount
-) -> None:
+def test_outage_hold_ends_even_if_the_probe_file_cannot_be_deleted(tmp_path: Path, partner: PartnerAccount) -> None:
     with run_openssh(tmp_path, "ForceCommand internal-sftp -P remove") as server:
         job = ExportFactory.create(destination=create_recipient(server, partner).destination)
         run_as("worker", holds.hold_destination, job.destination_id, HoldCause.UNREACHABLE, "No such file", "worker")

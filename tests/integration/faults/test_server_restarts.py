@@ -42,7 +42,7 @@ def restart(stack: Stack) -> Iterator[Callable[[], None]]:
 
 
 @each_write
-def test_write_blocked_during_a_database_restart_is_retried_or_reported_as_not_applied(
+def test_blocked_write_has_a_definite_result_after_a_database_restart(
     write: AttemptWrite, restart: Callable[[], None], recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     context = write.prepare(recipient, "worker")

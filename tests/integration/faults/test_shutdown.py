@@ -116,9 +116,7 @@ SINGLE_ATTEMPT = {
 
 
 @pytest.mark.soak
-def test_worker_restarts_during_a_long_build_do_not_count_as_attempts(
-    stack: Stack, spool: Path, recipient: Recipient
-) -> None:
+def test_attempt_limit_ignores_worker_restarts_during_a_build(stack: Stack, spool: Path, recipient: Recipient) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     environment = worker_environment(stack.broker.url(), spool, **SINGLE_ATTEMPT)
     with ExitStack() as processes, ExitStack() as blocked:

@@ -63,7 +63,7 @@ def test_proxy_forwards_both_query_protocols_and_copy(
     assert effects(direct) == [1, 2, 3]
 
 
-def test_response_dropped_by_the_proxy_raises_an_error_although_the_statement_commits(
+def test_proxy_can_drop_the_response_to_a_committed_statement(
     proxy: WireProxy, stack: Stack, direct: psycopg.Connection
 ) -> None:
     injected = proxy.inject(containing("INSERT INTO effects"), Fault.CUT_REPLY)
@@ -73,7 +73,7 @@ def test_response_dropped_by_the_proxy_raises_an_error_although_the_statement_co
     assert effects(direct) == [1]
 
 
-def test_request_dropped_by_the_proxy_raises_an_error_and_commits_nothing(
+def test_proxy_can_drop_a_request_before_it_reaches_the_database(
     proxy: WireProxy, stack: Stack, direct: psycopg.Connection
 ) -> None:
     injected = proxy.inject(containing("INSERT INTO effects"), Fault.DROP_REQUEST)
@@ -95,7 +95,7 @@ def test_proxy_injects_the_fault_at_the_nth_matching_statement(
     assert effects(direct) == [1]
 
 
-def test_session_commits_after_its_client_is_disconnected(
+def test_proxy_can_disconnect_a_client_while_its_statement_continues(
     proxy: WireProxy, stack: Stack, direct: psycopg.Connection
 ) -> None:
     with closing(psycopg.connect(stack.postgres.url())) as holder:
@@ -112,7 +112,7 @@ def test_session_commits_after_its_client_is_disconnected(
     assert effects(direct) == [1]
 
 
-def test_proxy_in_black_hole_mode_discards_the_response_and_keeps_the_connection_open(
+def test_proxy_can_discard_a_response_without_closing_the_connection(
     proxy: WireProxy, stack: Stack, direct: psycopg.Connection
 ) -> None:
     injected = proxy.inject(containing("INSERT INTO effects"), Fault.BLACK_HOLE)

@@ -90,7 +90,7 @@ def test_empty_selection_writes_only_the_optional_header(tenant: Tenant) -> None
     assert (without.rows, read(without), without.bytes) == (0, b"", 0)
 
 
-def test_file_is_ordered_and_excludes_other_tenants(tenant: Tenant) -> None:
+def test_file_lists_only_the_contacts_of_its_tenant_in_id_order(tenant: Tenant) -> None:
     for key in ("b", "c", "a"):
         ContactFactory.create(tenant=tenant, external_id=key, country="DE")
     ContactFactory.create(tenant=TenantFactory.create(slug="other"), external_id="theirs")

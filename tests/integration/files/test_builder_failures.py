@@ -107,7 +107,7 @@ def test_build_error_omits_the_message_of_an_unexpected_exception(tenant: Tenant
     assert list(spool.iterdir()) == []
 
 
-def test_second_build_of_an_attempt_keeps_the_existing_file(tenant: Tenant) -> None:
+def test_second_build_does_not_overwrite_the_file_of_the_same_attempt(tenant: Tenant) -> None:
     ids: dict[str, Any] = {"job_id": uuid.uuid4(), "attempt_id": uuid.uuid4()}
     first = build_file(tenant, **ids)
 
@@ -200,7 +200,7 @@ def refill(holder: psycopg.Connection[Any], tenant: Tenant) -> None:
         holder.execute("INSERT INTO contacts (tenant_id, external_id, id_hash) VALUES (%s, %s, %s)", values)
 
 
-def test_build_sees_rows_reloaded_while_it_waited_for_the_lock(
+def test_build_includes_the_rows_of_a_concurrent_reload(
     tenant: Tenant, holder: psycopg.Connection[Any], admin_url: str
 ) -> None:
     refill(holder, tenant)
@@ -214,7 +214,7 @@ def test_build_sees_rows_reloaded_while_it_waited_for_the_lock(
     assert file.rows == 2
 
 
-def test_sql_copy_misses_rows_of_a_concurrent_reload_unless_the_table_is_locked_first(
+def test_copy_would_miss_reloaded_rows_without_the_table_lock(
     tenant: Tenant, holder: psycopg.Connection[Any], admin_url: str
 ) -> None:
     refill(holder, tenant)

@@ -115,7 +115,7 @@ def test_build_fails_if_a_column_format_does_not_fit_the_field_type(tenant: Tena
         build_file(tenant, columns=({"field": "notes", "format": "yyyy-mm-dd"},))
 
 
-def test_preview_equals_the_file_and_hides_contacts_on_request(tenant: Tenant) -> None:
+def test_preview_has_the_same_format_as_the_file(tenant: Tenant) -> None:
     ContactFactory.create(tenant=tenant, external_id="real", birthday="2001-12-31")
     columns = ("external_id", {"field": "birthday", "header": "100%", "format": "dd/mm/yyyy"})
     terms: dict[str, Any] = {"columns": columns, "delimiter": ";", "quote_all": True, "trailer_record": "END {rows}"}

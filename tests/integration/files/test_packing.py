@@ -194,7 +194,7 @@ def test_key_expires_with_its_last_encryption_subkey(partner: GnuPG) -> None:
     assert find_expiry(partner.run("--armor", "--export", fingerprint).decode()) is None
 
 
-def test_signed_file_needs_a_signing_key_and_passes_verification(
+def test_build_signs_the_file_once_a_signing_key_is_configured(
     tenant: Tenant, partner: GnuPG, key: str, settings: Any
 ) -> None:
     with run_gnupg() as sender:

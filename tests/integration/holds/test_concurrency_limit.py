@@ -42,7 +42,7 @@ def claim_concurrently(text: str) -> list[str]:
         return [result for (result,) in results + waiting.result()]
 
 
-def test_second_concurrent_claim_waits_and_finds_destination_full() -> None:
+def test_only_one_concurrent_claim_gets_the_last_slot() -> None:
     assert claim_concurrently(CLAIM) == [Claim.CLAIMED, Claim.FULL]
 
 
@@ -79,7 +79,7 @@ def test_claim_respects_lock_timeout() -> None:
             )
 
 
-def test_exports_to_other_destinations_neither_use_concurrency_slots_nor_block_a_claim() -> None:
+def test_concurrency_limit_applies_to_each_destination_separately() -> None:
     destination = DestinationFactory.create(approved=True)
     elsewhere = DestinationFactory.create(approved=True)
     ExportFactory.create(destination=elsewhere, delivering=True)

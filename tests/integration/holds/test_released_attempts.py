@@ -41,7 +41,7 @@ def release(hold: Hold) -> None:
     )
 
 
-def test_freezing_exports_during_a_build_releases_the_attempt_and_sends_no_file(
+def test_attempt_is_released_if_exports_are_frozen_during_its_build(
     local_worker: LocalWorker, recipient: Recipient
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -135,7 +135,7 @@ def test_safety_checks_run_again_after_terms_change(local_worker: LocalWorker, p
     assert Hold.objects.get(version=2).cause == HoldCause.GUARD
 
 
-def test_unreachable_partner_is_held_with_the_connection_error(
+def test_outage_hold_records_the_connection_error(
     local_worker: LocalWorker, recipient: Recipient, partner: PartnerAccount
 ) -> None:
     terms = recipient.contract.terms

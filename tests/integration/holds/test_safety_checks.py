@@ -53,7 +53,7 @@ def test_safety_check_compares_size_with_last_delivery(local_worker: LocalWorker
 
 
 @uses_database
-def test_export_is_held_again_for_invalid_values_only_if_their_rate_increases(
+def test_invalid_values_cause_another_hold_only_if_their_rate_increases(
     local_worker: LocalWorker, partner: PartnerAccount
 ) -> None:
     recipient = RecipientFactory.create(account=partner, contacts=3)

@@ -89,7 +89,7 @@ def test_held_exports_are_neither_woken_nor_swept() -> None:
     assert [reload(job).sweep_count for job in (waiting, due)] == [0, 1]
 
 
-def test_ending_a_hold_wakes_each_export_once_without_raising_its_sweep_count() -> None:
+def test_ending_a_hold_wakes_each_export_once() -> None:
     destination = DestinationFactory.create(approved=True)
     jobs = [create_overdue_export(destination) for _ in range(3)]
     end(pause(destination))
@@ -121,14 +121,14 @@ def test_wake_ups_are_limited_to_free_concurrency_slots() -> None:
         assert sum(were_woken(*jobs)) == number
 
 
-def test_next_export_is_woken_only_if_the_concurrency_limit_made_it_wait() -> None:
+def test_next_export_is_not_woken_without_a_concurrency_hold() -> None:
     destination = DestinationFactory.create(approved=True)
     job = create_overdue_export(destination)
     run_as("worker", wake_next, destination.id)
     assert were_woken(job) == [False]
 
 
-def test_export_held_by_concurrency_limit_is_woken_after_30_seconds_if_a_slot_is_free() -> None:
+def test_held_export_is_woken_after_30_seconds_if_a_concurrency_slot_is_free() -> None:
     destination = DestinationFactory.create(approved=True, terms={"max_running": 1})
     job = ExportFactory.create(destination=destination)
     for _ in range(3):
@@ -195,7 +195,7 @@ def test_locked_export_is_woken_only_after_the_row_lock_is_released() -> None:
     assert wake().woken == 1
 
 
-def test_exports_are_woken_when_the_hold_for_a_partner_outage_expires() -> None:
+def test_exports_are_woken_when_an_outage_hold_expires() -> None:
     destination = DestinationFactory.create(approved=True)
     job = create_overdue_export(destination)
     run_as("worker", hold_destination, destination.id, HoldCause.UNREACHABLE, "Timed out", "worker:test")

@@ -155,7 +155,7 @@ class CorrectionRace:
         return [end.sqlstate or (end.rows[0][0] if end.rows else None) for end in ends]
 
 
-def test_locking_replacement_before_original_does_not_deadlock(harness: Harness) -> None:
+def test_no_deadlock_occurs_if_the_replacement_is_locked_first(harness: Harness) -> None:
     race = CorrectionRace(harness)
     corrected, result = race.run(race.lock, race.authorize, race.correct)
     assert corrected == str(uid("original.1"))
@@ -172,7 +172,7 @@ def test_authorization_deadlocks_if_it_locks_the_original_export_before_the_repl
     assert DEADLOCK in race.run(race.lock, REVERSED, race.correct)
 
 
-def test_sql_variant_that_reads_the_clock_early_differs_from_the_real_statement() -> None:
+def test_early_clock_variant_differs_from_the_real_statement() -> None:
     assert "read_at AS evaluated_at" in EARLY_CLOCK
     assert EARLY_CLOCK.count("clock_timestamp()") == 1
     assert replace(STATEMENTS["authorize_delivery"], text=EARLY_CLOCK) != STATEMENTS["authorize_delivery"]

@@ -161,7 +161,7 @@ def test_invalid_cursor_returns_400(tenant: Tenant, after: str) -> None:
     assert list(response.json()["fields"]) == ["after"]
 
 
-def test_late_export_is_reported_once_unless_held(tenant: Tenant, destination: Destination) -> None:
+def test_late_export_is_reported_once_unless_it_is_on_hold(tenant: Tenant, destination: Destination) -> None:
     late, fresh, held, guarded = [
         ExportFactory.create(destination=target)
         for target in (destination, destination, DestinationFactory.create(tenant=tenant), destination)

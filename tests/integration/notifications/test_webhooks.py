@@ -151,7 +151,7 @@ class EndlessHeaderHandler(RedirectHandler):
         (EndlessHeaderHandler, "timed out"),
     ],
 )
-def test_redirect_error_or_timeout_schedules_retry(  # noqa: PLR0917 - parameters and fixtures
+def test_webhook_is_retried_after_a_redirect_an_error_or_a_timeout(  # noqa: PLR0917 - parameters and fixtures
     handler: Any,
     message: str,
     tenant: Tenant,
@@ -221,9 +221,7 @@ class SelectiveHandler(BaseHTTPRequestHandler):
         self.end_headers()
 
 
-def test_event_refused_by_a_webhook_is_retried_separately_until_the_event_expires(
-    tenant: Tenant, destination: Destination
-) -> None:
+def test_refused_event_does_not_block_later_events(tenant: Tenant, destination: Destination) -> None:
     first, poison, last = (ExportFactory.create(destination=destination) for _ in range(3))
     SelectiveHandler.refused = {str(poison.id)}
     with WebhookReceiver(SelectiveHandler) as receiver:
@@ -403,7 +401,7 @@ def test_event_is_resent_if_sender_dies_before_recording(
     assert [event["id"] for event in receiver.events] == [receiver.events[0]["id"]] * 2
 
 
-def test_webhook_lease_blocks_a_second_sender_and_an_expired_sender_records_nothing(
+def test_only_the_lease_holder_records_a_webhook_attempt(
     webhook: Subscription, destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     cancel(ExportFactory.create(destination=destination))

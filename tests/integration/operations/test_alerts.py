@@ -201,7 +201,7 @@ def create_refused_hold() -> None:
     )
 
 
-def test_gauge_for_partner_errors_includes_the_message_from_the_server(scrape: Scrape) -> None:
+def test_partner_error_gauge_includes_the_server_message(scrape: Scrape) -> None:
     create_refused_hold()
     assert 'error="No space left on device"} 1' in scrape()
 

@@ -25,7 +25,7 @@ def counters() -> CounterSnapshot:
     return CounterSnapshot()
 
 
-def test_delivered_export_is_counted_at_every_step(
+def test_delivery_increments_the_metrics_of_every_step(
     recipient: Recipient, local_worker: LocalWorker, counters: CounterSnapshot
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -48,7 +48,7 @@ def test_delivered_export_is_counted_at_every_step(
     assert counters.increase("delivered_bytes_total") == size
 
 
-def test_rejected_export_is_counted_by_reason(
+def test_metrics_count_rejections_by_reason(
     recipient: Recipient, local_worker: LocalWorker, counters: CounterSnapshot
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -62,7 +62,7 @@ def test_rejected_export_is_counted_by_reason(
     assert counters.increase("claims_total", result="Claimed") == 0
 
 
-def test_connection_error_is_counted_by_kind(
+def test_metrics_count_connection_errors_by_kind(
     recipient: Recipient, local_worker: LocalWorker, counters: CounterSnapshot
 ) -> None:
     terms = recipient.contract.terms | {"port": 1}
@@ -74,7 +74,7 @@ def test_connection_error_is_counted_by_kind(
     assert counters.increase("terminal_writes_total", status="Running", reason="", result="Applied") == 1
 
 
-def test_takeover_and_lost_renewal_are_counted(recipient: Recipient, counters: CounterSnapshot) -> None:
+def test_metrics_count_takeovers_and_lost_leases(recipient: Recipient, counters: CounterSnapshot) -> None:
     export = ExportFactory.create(destination=recipient.destination, running=True)
     ExportJob.objects.filter(id=export.id).update(lease_expires_at=ClockTimestamp())
 
@@ -87,7 +87,7 @@ def test_takeover_and_lost_renewal_are_counted(recipient: Recipient, counters: C
 
 
 @pytest.mark.usefixtures("empty_broker")
-def test_sweeps_and_dispatches_are_counted(recipient: Recipient, counters: CounterSnapshot) -> None:
+def test_metrics_count_sweeps_and_dispatches(recipient: Recipient, counters: CounterSnapshot) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     run_as("dispatcher", dispatcher.run_once, 10)
     ExportJob.objects.filter(id=job.id).update(woken_at="2020-01-01T00:00:00Z", sweep_count=2)

@@ -91,7 +91,9 @@ def scrape(port: int) -> str:
 
 @pytest.mark.processes
 @pytest.mark.usefixtures("empty_broker")
-def test_counters_are_served_and_port_conflict_is_not_fatal(stack: Stack, spool: Path, recipient: Recipient) -> None:
+def test_worker_serves_metrics_while_the_dispatcher_has_a_port_conflict(
+    stack: Stack, spool: Path, recipient: Recipient
+) -> None:
     port = find_free_port()
     taken = find_free_port()
     worker = worker_environment(stack.broker.url(), spool, EXPORT_METRICS_PORT=str(port))

@@ -141,7 +141,7 @@ def test_database_dump_contains_no_personal_data_after_erasure(
     assert PrivacyRequest.objects.get().status == "Completed"
 
 
-def test_erasure_completes_when_a_user_dismisses_the_pending_removal_at_a_partner(
+def test_erasure_completes_after_its_pending_removal_is_dismissed(
     stack: Stack, partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms=DELTAS)
@@ -159,9 +159,7 @@ def test_erasure_completes_when_a_user_dismisses_the_pending_removal_at_a_partne
     assert find_in_dump(stack) == set()
 
 
-def test_erasure_removes_personal_values_from_drafts_and_lists_the_affected_contracts(
-    recipient: Recipient, partner: PartnerAccount
-) -> None:
+def test_erasure_removes_personal_values_from_contract_drafts(recipient: Recipient, partner: PartnerAccount) -> None:
     import_person(recipient)
     phones = {"field": "phone", "operator": "one_of", "values": [PERSON["phone"], "+49 30 1234567"]}
     ContractFactory.create(destination=recipient.destination, account=partner, active=True, terms={"filters": [phones]})

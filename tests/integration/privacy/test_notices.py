@@ -68,9 +68,7 @@ def test_privacy_notice_uses_the_values_and_formats_that_the_partner_received(
     assert collect_notices(recipient) == []
 
 
-def test_privacy_notice_to_a_postal_partner_requires_the_name_and_street_of_the_contact(
-    partner: PartnerAccount, local_worker: LocalWorker
-) -> None:
+def test_postal_privacy_notice_requires_a_name_and_street(partner: PartnerAccount, local_worker: LocalWorker) -> None:
     postal = {"family_name": "Weiß", "street": "Hof 1", "city": "Ulm"}
     recipient = RecipientFactory.create(
         account=partner, terms={"columns": [*postal, "notes"], "notices_to": "/privacy"}
@@ -94,7 +92,7 @@ def test_partner_gets_a_privacy_notice_for_an_export_that_is_still_being_deliver
         assert len(collect_notices(recipient)) == 1
 
 
-def test_correcting_an_export_to_completed_creates_a_privacy_notice_or_an_operator_task(
+def test_privacy_requests_are_processed_again_after_a_correction_to_completed(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"columns": ["email"], "notices_to": "/privacy"})
@@ -166,7 +164,7 @@ class Unavailable(BaseHTTPRequestHandler):
         self.send_error(503)
 
 
-def test_privacy_notices_to_a_failing_partner_cause_only_one_request_per_run(
+def test_worker_sends_a_failing_partner_only_one_privacy_notice_per_run(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     with WebhookReceiver(Unavailable) as receiver:

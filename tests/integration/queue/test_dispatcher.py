@@ -53,9 +53,7 @@ def get_queued_ids(broker: redis.Redis) -> list[uuid.UUID]:
     return [message.message_id for message in get_queued_messages(broker)]
 
 
-def test_wake_ups_are_published_with_their_outbox_ids_and_marked_as_published(
-    recipient: Recipient, empty_broker: redis.Redis
-) -> None:
+def test_dispatcher_publishes_each_wake_up_with_its_outbox_id(recipient: Recipient, empty_broker: redis.Redis) -> None:
     jobs = [ExportFactory.create(destination=recipient.destination) for _ in range(3)]
     rows = {row.message_id: row.job_id for row in OutboxMessage.objects.all()}
 
@@ -110,7 +108,7 @@ def test_wake_up_is_published_again_after_broker_timeout(
     assert [message.job_id for message in get_queued_messages(empty_broker)].count(job.id) == 1
 
 
-def test_wake_up_published_twice_keeps_its_id_and_the_export_runs_once(
+def test_export_runs_once_if_its_wake_up_is_published_twice(
     recipient: Recipient, empty_broker: redis.Redis, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -160,7 +158,9 @@ def test_concurrent_dispatchers_publish_each_wake_up_once(
     assert get_unpublished_ids() == set()
 
 
-def test_late_commit_with_earlier_timestamp_is_not_skipped(recipient: Recipient, empty_broker: redis.Redis) -> None:
+def test_dispatcher_publishes_wake_ups_that_commit_out_of_order(
+    recipient: Recipient, empty_broker: redis.Redis
+) -> None:
     late_id = uuid.uuid4()
     with psycopg.connect(**connections["api"].get_connection_params()) as late:
         late.execute(STATEMENTS["create_export"].text, create_export_parameters(recipient, late_id))

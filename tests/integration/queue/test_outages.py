@@ -44,7 +44,7 @@ def test_worker_started_during_outage_works_once_broker_returns(
         worker.until(lambda: reload(job).status == Status.COMPLETED)
 
 
-def test_worker_finishes_export_and_exits_on_sigterm_during_outage(
+def test_worker_shuts_down_gracefully_during_a_broker_outage(
     stack: Stack, spool: Path, recipient: Recipient, relay: Relay
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)

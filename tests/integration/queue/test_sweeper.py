@@ -41,7 +41,7 @@ def publish(job: ExportJob) -> None:
     OutboxMessage.objects.db_manager("dispatcher").mark_published(message_ids=get_wake_up_ids(job))
 
 
-def test_only_exports_woken_over_30_minutes_ago_are_swept(destination: Destination) -> None:
+def test_sweeper_wakes_an_export_again_only_after_30_minutes(destination: Destination) -> None:
     lost = ExportFactory.create(destination=destination)
     control = ExportFactory.create(destination=destination)
     backdate_wake_up(lost, seconds=31 * MINUTE)
@@ -76,7 +76,7 @@ def test_export_claimed_during_sweep_is_not_woken(destination: Destination) -> N
     assert (reload(job).status, len(get_wake_up_ids(job))) == (Status.RUNNING, 1)
 
 
-def test_export_claimed_just_before_sweep_is_not_woken(destination: Destination) -> None:
+def test_sweeper_skips_an_export_that_was_just_claimed(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     backdate_wake_up(job, seconds=31 * MINUTE)
 

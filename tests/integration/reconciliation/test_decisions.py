@@ -40,7 +40,7 @@ def test_reconciliation_keeps_the_recovery_event(status: Status) -> None:
     assert {EventKind.RESOLVED_BY_RECOVERY, EventKind.RECONCILED} <= set(get_event_kinds(job))
 
 
-def test_committed_decision_is_reported_as_recorded_after_all_connections_are_lost(admin_url: str) -> None:
+def test_committed_decision_succeeds_even_if_all_connections_are_lost(admin_url: str) -> None:
     job = ExportFactory.create(unknown=True)
 
     def lose_connections() -> None:
@@ -76,7 +76,7 @@ def test_database_requires_a_failure_reason_if_and_only_if_status_is_failed(stat
         )
 
 
-def test_correction_records_actor_and_reason_and_cannot_be_repeated() -> None:
+def test_correction_is_recorded_only_once() -> None:
     job = ExportFactory.create(completed_without_proof=True)
     assert decisions.correct(job, evidence_ref="ticket 8", reason="late evidence") is DecisionResult.RECORDED
     event = get_event(job, EventKind.CORRECTED)
@@ -97,7 +97,7 @@ def test_worker_and_api_roles_cannot_reconcile_or_correct(alias: str, monkeypatc
             direct.execute("UPDATE export_jobs SET status = 'Completed' WHERE id = %s", [unknown.id])
 
 
-def test_reconciling_without_proof_requires_a_justification_and_records_it() -> None:
+def test_reconciling_without_proof_requires_a_justification() -> None:
     job = ExportFactory.create(unknown=True)
     assert decisions.reconcile(job, justification=" ") is DecisionResult.AGAINST_EVIDENCE
     assert reload(job).status == Status.OUTCOME_UNKNOWN
@@ -180,7 +180,7 @@ def test_export_of_another_tenant_is_not_found() -> None:
     assert not add_evidence(other_tenant_id, job.id, get_attempt_id(job), decisions.proof(job))
 
 
-def test_correcting_your_own_reconciliation_requires_self_approval_and_is_recorded() -> None:
+def test_user_cannot_correct_their_own_reconciliation_without_self_approval() -> None:
     job = ExportFactory.create(unknown=True)
     decisions.reconcile(job)
     completed = reload(job)

@@ -18,7 +18,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
 @pytest.mark.parametrize("size", [200, pytest.param(5_000, marks=pytest.mark.soak)])
-def test_expired_attempts_of_all_kinds_are_taken_over_in_one_run(
+def test_recovery_takes_over_all_kinds_of_expired_attempts_in_one_run(
     reachable: Destination,
     partner: PartnerAccount,
     record_property: Callable[[str, object], None],

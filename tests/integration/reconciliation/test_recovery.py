@@ -144,7 +144,7 @@ def test_recovery_uses_the_contract_version_of_the_claim(reachable: Destination,
     assert recover().completed == 1
 
 
-def test_invalid_contract_makes_outcome_unknown_immediately(destination: Destination) -> None:
+def test_recovery_reports_an_unknown_outcome_if_the_contract_is_invalid(destination: Destination) -> None:
     DestinationContract.objects.filter(id=get_contract_version(destination).id).update(terms={})
     job = crash_before_publish(destination)
     expire_lease(job)
@@ -205,7 +205,7 @@ def hanging(silent: SilentPartner, monkeypatch: pytest.MonkeyPatch) -> Destinati
     )
 
 
-def test_hanging_server_gets_one_connection_and_blocks_no_other_export(
+def test_unresponsive_server_does_not_block_recovery_of_other_exports(
     reachable: Destination, partner: PartnerAccount, hanging: Destination, silent: SilentPartner
 ) -> None:
     stuck = crash_before_publish(hanging)

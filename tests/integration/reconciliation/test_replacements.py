@@ -123,7 +123,7 @@ def test_completed_replacement_prevents_another_replacement() -> None:
     assert decisions.replacement(original) == ReplacementExists(job.id)
 
 
-def test_second_replacement_is_refused_if_the_first_found_that_the_original_was_delivered() -> None:
+def test_second_replacement_is_refused_if_the_original_proved_to_be_delivered() -> None:
     destination = DestinationFactory.create(approved=True)
     original = ExportFactory.create(destination=destination, unknown=True)
     job = transitions.fail(start_replacement(original, destination), FailureReason.ORIGINAL_DELIVERED)
@@ -173,14 +173,14 @@ def _correction(job: ExportJob) -> dict[str, Any]:
     }
 
 
-def test_replacing_a_replacement_targets_the_original() -> None:
+def test_second_replacement_refers_to_the_original_export() -> None:
     destination = DestinationFactory.create(approved=True)
     original = ExportFactory.create(destination=destination, unknown=True)
     first = transitions.fail(start_replacement(original, destination), FailureReason.BUILD_FAILED)
     assert replace_export(first).replaces_job_id == original.id
 
 
-def test_replacement_inherits_delivery_key_and_destination_and_records_its_justification() -> None:
+def test_replacement_inherits_the_delivery_key_and_destination() -> None:
     original = ExportFactory.create(unknown=True)
     job = replace_export(original)
     assert (job.delivery_key, job.destination_id) == (original.delivery_key, original.destination_id)
@@ -227,7 +227,7 @@ def test_overwrite_requires_an_agreement_for_the_destination() -> None:
     assert replace_export(original, overwrite_agreement_ref="A-1").overwrite_agreement_ref == "A-1"
 
 
-def test_replacement_request_is_idempotent_and_rejects_id_reuse() -> None:
+def test_replacement_request_is_idempotent_only_for_the_same_user() -> None:
     original = ExportFactory.create(unknown=True)
     request = decisions.build_replacement_request(original)
     first = run_as("api", create_replacement, request)
@@ -280,7 +280,7 @@ def test_replacement_is_not_authorized_after_original_is_reconciled_as_completed
     assert transitions.authorize(job, destination) is Authorization.ORIGINAL_COMPLETED
 
 
-def test_authorization_waits_for_concurrent_correction_and_is_refused() -> None:
+def test_authorization_is_refused_after_waiting_for_a_concurrent_correction() -> None:
     destination = DestinationFactory.create(approved=True)
     original = _reconciled_to_failed(destination)
     job = start_replacement(original, destination)
@@ -293,7 +293,7 @@ def test_authorization_waits_for_concurrent_correction_and_is_refused() -> None:
     assert authorizing.result() is Authorization.ORIGINAL_COMPLETED
 
 
-def test_correction_waits_for_concurrent_authorization_and_succeeds() -> None:
+def test_correction_succeeds_after_waiting_for_a_concurrent_authorization() -> None:
     destination = DestinationFactory.create(approved=True)
     original = _reconciled_to_failed(destination)
     job = start_replacement(original, destination)

@@ -70,7 +70,7 @@ def test_canceling_a_requeued_export_records_its_status_and_attempt_count(
     assert get_event_kinds(job) == ["Claimed", "RequeuedByRecovery"]
 
 
-def test_attempt_is_refused_authorization_as_not_owner_after_a_concurrent_requeue(destination: Destination) -> None:
+def test_authorization_is_refused_after_a_concurrent_requeue(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination, running=True)
     expire_lease(job)
     with session("worker") as taking_over:
@@ -161,7 +161,7 @@ def test_recovery_skips_an_attempt_whose_lease_is_renewed_after_the_scan(
     assert [kind for kind in get_event_kinds(job) if kind != EventKind.DELIVERY_EVIDENCE] == before
 
 
-def test_requeuing_waits_for_a_concurrent_lease_renewal_and_is_then_refused(destination: Destination) -> None:
+def test_requeue_is_refused_after_a_concurrent_lease_renewal(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination, running=True)
     expire_lease(job)
     with session("worker") as worker:
@@ -174,7 +174,7 @@ def test_requeuing_waits_for_a_concurrent_lease_renewal_and_is_then_refused(dest
     assert get_event_kinds(job) == ["Claimed"]
 
 
-def test_export_fails_as_not_delivered_after_a_crash_between_authorization_and_publishing(
+def test_recovery_fails_an_authorized_export_that_has_no_publish_intent(
     destination: Destination,
 ) -> None:
     job = ExportFactory.create(destination=destination, delivering=True)
@@ -260,7 +260,7 @@ def test_expired_attempt_with_stop_request_is_stopped(destination: Destination) 
     assert get_event_kinds(job) == ["Claimed", "StoppedByRecovery"]
 
 
-def test_expired_last_attempt_fails_with_attempts_exhausted(destination: Destination) -> None:
+def test_export_fails_when_the_lease_of_its_last_attempt_expires(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     for _ in range(4):
         claim(reload(job), destination)
@@ -310,7 +310,7 @@ def test_export_fails_after_fifty_released_attempts(destination: Destination) ->
     assert (reload(job).failure_reason, reload(job).attempt_count) == (FailureReason.ATTEMPTS_EXHAUSTED, 50)
 
 
-def test_late_evidence_of_superseded_attempt_is_stored_without_status_change(destination: Destination) -> None:
+def test_evidence_from_a_superseded_attempt_does_not_change_the_status(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination, running=True)
     expire_lease(job)
     recover()

@@ -53,7 +53,7 @@ def detect() -> list[str]:
 
 @pytest.mark.parametrize("is_synchronous", [False, True])
 @pytest.mark.parametrize("signal", ["system_identifier", "timeline", "table_oid", "high_water_mark"])
-def test_rewind_detection_ignores_only_timeline_changes_if_replication_is_synchronous(
+def test_timeline_change_is_not_a_rewind_under_synchronous_replication(
     signal: str, settings: Any, *, is_synchronous: bool
 ) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, synchronous_replication=is_synchronous)
@@ -119,7 +119,7 @@ def sentinel_url(stack: Stack, tmp_path: Path) -> Iterator[str]:
 
 @pytest.mark.processes
 @pytest.mark.parametrize("url_fixture", ["tls_url", "sentinel_url"])
-def test_starting_process_detects_a_database_rewind_and_updates_the_high_water_mark(
+def test_process_detects_a_database_rewind_at_startup(
     request: pytest.FixtureRequest, url_fixture: str, services: Services, empty_broker: redis.Redis
 ) -> None:
     broker = {"BROKER_URL": request.getfixturevalue(url_fixture), "BROKER_MASTER": MASTER_NAME}
@@ -169,7 +169,7 @@ def test_authorization_is_refused_after_in_place_restore() -> None:
 
 
 @pytest.mark.parametrize(("is_rewound", "status"), [(False, Status.FAILED), (True, Status.OUTCOME_UNKNOWN)])
-def test_missing_publish_intent_does_not_prove_failed_delivery_after_a_database_rewind(
+def test_outcome_is_unknown_after_a_rewind_even_without_a_publish_intent(
     recipient: Recipient, local_worker: LocalWorker, status: Status, *, is_rewound: bool
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)

@@ -133,7 +133,7 @@ def test_database_rewind_freezes_exports_before_any_file_is_sent(
 
 
 @pytest.mark.soak
-def test_failover_repeats_no_scheduled_run_and_reuses_no_sequence_number(
+def test_failover_does_not_publish_any_file_twice(
     stack: Stack, partner: PartnerAccount, recipient: Recipient, *, cluster: Cluster, services: Services, tmp_path: Path
 ) -> None:
     ContractFactory.create(

@@ -54,7 +54,7 @@ def run_queued(local_worker: LocalWorker) -> None:
         local_worker.run(job)
 
 
-def test_only_new_exports_and_those_the_reviewer_released_are_sent_after_a_database_rewind(
+def test_export_from_before_a_rewind_is_sent_only_if_the_reviewer_releases_it(
     recipient: Recipient, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
     recorded, sent, cancelled, wanted = (ExportFactory.create(destination=recipient.destination) for _ in range(4))
@@ -105,7 +105,7 @@ def test_cancellation_warns_if_the_export_predates_a_database_rewind(
     assert ("nothing was sent" in page) is not predates_rewind
 
 
-def test_scheduled_runs_lost_in_a_database_rewind_start_only_if_the_reviewer_chooses(
+def test_reviewer_decides_which_scheduled_runs_start_after_a_rewind(
     recipient: Recipient, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
     schedule = ScheduleFactory.create(destination=recipient.destination)
@@ -129,7 +129,7 @@ def test_scheduled_runs_lost_in_a_database_rewind_start_only_if_the_reviewer_cho
     assert schedule.runs.filter(outcome=RunOutcome.MISSED).count() == 2
 
 
-def test_retrying_a_request_lost_in_a_database_rewind_sends_no_duplicate_file(
+def test_retried_request_sends_no_duplicate_file_after_a_rewind(
     recipient: Recipient, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
     during_freeze = uuid4()
@@ -150,7 +150,7 @@ def test_retrying_a_request_lost_in_a_database_rewind_sends_no_duplicate_file(
     assert [file.read_bytes() for file in recipient.inbox.iterdir()] == [b"", b""]
 
 
-def test_rewind_reviewer_cannot_release_an_export_whose_file_was_ever_found_at_the_partner(
+def test_reviewer_cannot_release_an_export_once_a_scan_has_found_its_file(
     recipient: Recipient, administrator: RoleClient
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -164,7 +164,7 @@ def test_rewind_reviewer_cannot_release_an_export_whose_file_was_ever_found_at_t
         assert "File found" in text_of(finish(administrator))
 
 
-def test_file_numbering_continues_and_delta_baseline_is_reset_after_a_database_rewind(
+def test_delta_after_a_rewind_has_a_new_sequence_number_and_all_contacts(
     partner: PartnerAccount, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
     delta = {"only_changes": True, "key_column": "external_id", "columns": ["external_id", "email"]}
@@ -225,7 +225,7 @@ def test_rewind_scan_infers_delivered_files_from_response_files_and_control_file
     assert scan.error == ""
 
 
-def test_rewind_scan_uses_the_name_patterns_of_contracts_that_are_in_use_or_proposed(
+def test_rewind_scan_ignores_the_name_patterns_of_unused_contracts(
     recipient: Recipient, partner: PartnerAccount
 ) -> None:
     running = ExportFactory.create(destination=recipient.destination, running=True)
@@ -254,7 +254,7 @@ def test_rewind_scan_connects_to_a_new_partner_server_only_after_approval(recipi
     assert RewindScan.objects.get().files == ["moved-1.csv"]
 
 
-def test_file_found_after_a_database_rewind_is_reported_as_a_possible_disclosure(
+def test_rewind_scan_findings_are_reported_as_possible_disclosures(
     recipient: Recipient, administrator: RoleClient
 ) -> None:
     name = f"contacts-{uuid4()}.csv"
@@ -338,7 +338,7 @@ def test_review_of_a_database_rewind_requires_an_administrator_of_all_tenants() 
     assert find_open_rewind() is None
 
 
-def test_rewind_review_is_forbidden_without_access_to_inactive_tenants_too() -> None:
+def test_rewind_review_requires_access_even_to_inactive_tenants() -> None:
     administrator = sign_in_as("Export administrators", TenantFactory.create())
     TenantFactory.create(is_active=False)
     rewind_database()

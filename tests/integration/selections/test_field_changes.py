@@ -100,9 +100,7 @@ def test_erasure_removes_personal_values_from_filters_even_if_the_contact_was_de
     assert Selection.objects.get().conditions[0]["values"] == []
 
 
-def test_pending_field_deletion_does_not_delete_another_field_that_reuses_its_key(
-    german: GermanList, manager: RoleClient
-) -> None:
+def test_pending_field_deletion_fails_if_another_field_reuses_the_key(german: GermanList, manager: RoleClient) -> None:
     preview_url = fill(manager, get_field_url(german, "city", "delete/")).url
     run_imports()
     fill(manager, get_field_url(german, "city"), key="town")

@@ -170,7 +170,7 @@ def test_schedule_edit_applies_to_later_runs_only(german: GermanList) -> None:
     assert german.receive(run_schedule()) == ["ann", "bob", "cy"]
 
 
-def test_saving_schedule_with_deleted_contacts_does_not_widen_its_selection(german: GermanList) -> None:
+def test_schedule_selection_does_not_widen_after_its_contacts_are_deleted(german: GermanList) -> None:
     german.change_contract(send_empty=True)
     browser = sign_in_as("Export administrators", german.tenant)
     page = fill(browser, ADD_SCHEDULE, at="06:00", external_ids="ann")["Location"]
@@ -189,7 +189,7 @@ def test_selection_example_in_the_integration_guide_works(german: GermanList) ->
     assert german.receive(german.create(**json.loads(example))) == ["ann"]
 
 
-def test_erasure_removes_only_that_person_from_selection(german: GermanList) -> None:
+def test_erasure_removes_only_the_erased_person_from_a_selection(german: GermanList) -> None:
     addresses = ["ann@example.org", "CY@Example.org", "stranger@example.org"]
     by_email = {"field": "email", "operator": "one_of", "values": addresses}
     by_id = {"field": "external_id", "operator": "one_of", "values": ["ann", "cy"]}

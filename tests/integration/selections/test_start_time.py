@@ -115,9 +115,7 @@ def test_send_now_action_does_not_override_a_pause(german: GermanList, operator:
     assert german.run(job).status == Status.QUEUED
 
 
-def test_start_time_still_applies_after_a_partner_change_and_under_a_custom_policy(
-    german: GermanList, settings: Any
-) -> None:
+def test_start_time_still_applies_after_a_partner_change(german: GermanList, settings: Any) -> None:
     job = german.create(not_before=TOMORROW.isoformat())
     other = DestinationFactory.create(tenant=german.tenant)
     ContractFactory.create(destination=other, account=german.account, active=True)

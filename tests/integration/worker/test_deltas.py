@@ -99,7 +99,7 @@ def test_suppressed_contact_gets_one_removal_row_without_data(series: Series) ->
     assert export(series) == []
 
 
-def test_delta_row_for_a_removed_contact_has_only_its_key_the_change_marker_and_constants(series: Series) -> None:
+def test_removal_row_contains_no_contact_data_except_the_key(series: Series) -> None:
     columns = (
         {"value": "acme", "header": "Source", "format": "constant"},
         {"field": "email", "format": "sha256"},
@@ -166,9 +166,7 @@ def test_rows_of_delta_with_unknown_outcome_are_sent_again(series: Series) -> No
 
 
 @pytest.mark.parametrize("cause", ["rejection", "correction"])
-def test_rows_of_a_rejected_or_corrected_delta_are_resent_even_after_baseline_compaction(
-    series: Series, cause: str
-) -> None:
+def test_rows_are_sent_again_after_their_delta_is_rejected_or_corrected(series: Series, cause: str) -> None:
     series.change_contract(rejection_name="{name}.nak")
     save(series, ZERO, email="new@example.org")
     delete(series.recipient.tenant, ONE)
@@ -256,7 +254,7 @@ def test_late_committed_change_appears_in_next_delta(series: Series) -> None:
     assert export(series) == ["000000,late@example.org,changed"]
 
 
-def test_delta_baseline_is_compacted_and_is_deleted_when_the_contract_stops_using_deltas(series: Series) -> None:
+def test_retention_deletes_unneeded_delta_baseline_rows(series: Series) -> None:
     for number in range(4):
         save(series, ONE, email=f"{number}@example.org")
         export(series)
@@ -287,7 +285,7 @@ def test_key_of_an_erased_contact_is_kept_until_the_partner_acknowledges_the_rem
     assert export(series) == []
 
 
-def test_contact_key_is_erased_immediately_if_its_removal_at_the_partner_is_dismissed(series: Series) -> None:
+def test_dismissing_a_pending_removal_erases_the_contact_key_immediately(series: Series) -> None:
     assert erase_keys(Contact.objects.get(external_id=ONE).id, series.recipient.destination.id) == []
     assert [row.key for row in DeltaRow.objects.all()] == [ZERO]
 

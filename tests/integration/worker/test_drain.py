@@ -132,7 +132,7 @@ def test_drain_timeout_honours_a_pending_stop_request(
 
 
 @pytest.mark.parametrize("point", ["build.after", "connect.after"])
-def test_built_file_is_not_authorized_after_the_drain_timeout(
+def test_delivery_is_not_authorized_after_the_drain_timeout(
     point: str, short_drain: Path, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)

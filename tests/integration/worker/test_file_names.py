@@ -95,7 +95,7 @@ def test_contract_change_does_not_restart_file_numbering(series: Series, other_a
     assert deliver_created_at(series) == "new_c_20260131_003.csv"
 
 
-def test_file_of_a_scheduled_run_is_named_after_the_due_time(series: Series) -> None:
+def test_scheduled_export_uses_its_due_time_in_the_file_name(series: Series) -> None:
     series.change_contract(file_name="c_{unix}.csv")
     due_at = datetime.now(UTC) - timedelta(minutes=30)
     schedule = ScheduleFactory.create(
@@ -173,9 +173,7 @@ def test_sequence_number_never_decreases(series: Series) -> None:
     assert series.deliver().expected_file_name == "c_08.csv"
 
 
-def test_replacement_on_a_new_account_keeps_the_file_name_and_fences_the_original_attempt(
-    series: Series, other_account: PartnerAccount
-) -> None:
+def test_replacement_keeps_the_file_name_on_a_new_sftp_account(series: Series, other_account: PartnerAccount) -> None:
     with series.freeze() as original:
         series.change_contract(other_account, file_name="new_{nnn}.csv")
         series.deliver(replace_export(original))

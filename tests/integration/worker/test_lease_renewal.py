@@ -66,7 +66,7 @@ def wait_for_renewals(job: ExportJob, count: int) -> None:
 
 
 @pytest.mark.parametrize("status", [Status.RUNNING, Status.DELIVERING])
-def test_lease_is_renewed_while_running_and_delivering(
+def test_lease_is_renewed_while_the_attempt_is_active(
     status: Status, recipient: Recipient, holder: LeaseHolder
 ) -> None:
     job = ExportFactory.create(

@@ -94,7 +94,7 @@ def test_file_has_header_and_trailer_records_and_custom_booleans(
     ]
 
 
-def test_control_files_replace_the_extension_and_hold_the_row_count(
+def test_control_files_have_the_configured_names_and_content(
     local_worker: LocalWorker, partner: PartnerAccount
 ) -> None:
     controls = [{"suffix": ".cnt", "content": "row_count"}, {"suffix": ".fin", "replaces_extension": True}]

@@ -84,7 +84,7 @@ def test_receipt_describes_the_delivered_file_after_a_contract_change(
     assert {outsider.get(f"{EXPORTS}{job.id}/{page}/").status_code for page in ("receipt", "contacts")} == {404}
 
 
-def test_changed_host_key_is_named_as_the_cause(
+def test_export_page_shows_that_the_host_key_changed(
     recipient: Recipient, local_worker: LocalWorker, partner: PartnerAccount
 ) -> None:
     ContractFactory.create(

@@ -78,7 +78,7 @@ def test_worker_measures_lease_expiry_from_the_time_it_sent_the_claim(
 
 
 @pytest.mark.parametrize("status", [status for status in Status if status is not Status.QUEUED])
-def test_message_for_an_export_that_is_not_queued_is_only_acknowledged(
+def test_worker_discards_the_message_if_the_export_is_not_queued(
     status: Status, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -110,7 +110,7 @@ def test_policy_rejection_is_recorded_with_its_reasons(recipient: Recipient, loc
     assert local_worker.message.acknowledged == 1
 
 
-def test_policy_rejection_is_not_counted_or_logged_if_cancellation_wins_the_race(
+def test_policy_rejection_is_not_reported_if_the_export_is_canceled_first(
     recipient: Recipient, local_worker: LocalWorker, caplog: pytest.LogCaptureFixture
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -127,9 +127,7 @@ def test_policy_rejection_is_not_counted_or_logged_if_cancellation_wins_the_race
     assert "export_rejected" not in caplog.messages
 
 
-def test_held_export_stays_queued_and_its_message_is_acknowledged(
-    recipient: Recipient, local_worker: LocalWorker
-) -> None:
+def test_worker_acknowledges_the_message_of_a_held_export(recipient: Recipient, local_worker: LocalWorker) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     Hold.objects.create(destination=recipient.destination, reason="a pause", created_by=ACTOR)
 

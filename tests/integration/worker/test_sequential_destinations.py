@@ -57,7 +57,7 @@ def list_waiting() -> list[Any]:
     return list(holds.order_by("created_at").values_list("job_id", flat=True))
 
 
-def test_exports_wait_until_file_with_same_name_is_collected(series: Series) -> None:
+def test_exports_wait_until_the_partner_collects_the_file_with_the_same_name(series: Series) -> None:
     file = series.path(series.deliver())
     waiting = []
     for _ in range(3):
@@ -89,7 +89,7 @@ def test_export_is_held_if_a_file_name_conflict_arises_during_the_build(series: 
     assert (list_waiting(), series.recipient.list_files()) == ([job.id], ["people.csv"])
 
 
-def test_export_waiting_for_its_file_name_does_not_block_exports_with_other_names(series: Series) -> None:
+def test_file_name_conflict_does_not_block_exports_with_other_names(series: Series) -> None:
     series.change_contract(file_name="c_{yyyy}{mm}{dd}.csv")
     first = ExportFactory.create(destination=series.recipient.destination)
     second = ExportFactory.create(destination=series.recipient.destination)
@@ -103,7 +103,7 @@ def test_export_waiting_for_its_file_name_does_not_block_exports_with_other_name
     assert (list_waiting(), len(series.recipient.list_files())) == ([second.id], 2)
 
 
-def test_overwriting_removes_the_old_marker_file_first_and_accepts_identical_content(series: Series) -> None:
+def test_overwriting_removes_the_old_marker_file_first(series: Series) -> None:
     series.change_contract(**OVERWRITE, **MARKER)
     marker = series.path(series.deliver(), ".ready")
     had_marker = []
@@ -119,7 +119,7 @@ def test_overwriting_removes_the_old_marker_file_first_and_accepts_identical_con
     assert series.recipient.list_files() == ["people.csv", "people.csv.ready"]
 
 
-def test_worker_suspended_during_an_upload_does_not_remove_a_newer_marker_file(series: Series) -> None:
+def test_suspended_upload_does_not_remove_a_newer_marker_file(series: Series) -> None:
     series.change_contract(**OVERWRITE, **MARKER)
     with series.freeze("delivery.before_write"):
         series.deliver()
@@ -128,7 +128,7 @@ def test_worker_suspended_during_an_upload_does_not_remove_a_newer_marker_file(s
 
 
 @pytest.mark.parametrize("is_fenced", [True, False], ids=["fenced", "negative control"])
-def test_worker_suspended_before_removing_a_marker_file_does_not_remove_a_newer_marker(
+def test_fencing_stops_a_suspended_worker_from_removing_a_newer_marker_file(
     series: Series, monkeypatch: pytest.MonkeyPatch, *, is_fenced: bool
 ) -> None:
     move_to_trash = SftpSession.move_to_trash
@@ -194,7 +194,7 @@ def test_delta_file_dates_follow_delivery_order(series: Series) -> None:
 
 @pytest.mark.parametrize("is_reconciled", [False, True])
 @pytest.mark.parametrize("terms", [{"immediate_pickup": True}, OVERWRITE, DELTAS], ids=["wait", "overwrite", "deltas"])
-def test_worker_suspended_before_renaming_its_file_is_fenced(
+def test_fencing_stops_a_suspended_worker_from_renaming_its_file(
     series: Series, terms: dict[str, Any], *, is_reconciled: bool
 ) -> None:
     series.change_contract(**terms)
@@ -232,7 +232,7 @@ def test_earlier_attempt_is_fenced_after_folder_change(series: Series) -> None:
 
 
 @pytest.mark.parametrize("terms", [{"may_remove": False}, {"publishing": "direct"}], ids=["no removal", "direct"])
-def test_export_waits_until_the_deadline_of_an_earlier_attempt_that_cannot_be_fenced(
+def test_export_waits_for_the_deadline_if_an_earlier_attempt_cannot_be_fenced(
     series: Series, terms: dict[str, Any]
 ) -> None:
     series.change_contract(**DELTAS, **terms)
@@ -310,7 +310,7 @@ def test_acknowledgment_of_a_reused_file_name_counts_only_if_it_contains_the_fil
     assert (reload(first).status, reload(second).status) == (Status.OUTCOME_UNKNOWN, status)
 
 
-def test_acknowledgment_completes_an_export_that_overwrote_a_file_without_reading_it_back(series: Series) -> None:
+def test_acknowledgment_resolves_the_unknown_outcome_of_an_overwrite(series: Series) -> None:
     series.change_contract(may_read=False, **OVERWRITE, **ACKNOWLEDGED)
     for status in (Status.COMPLETED, Status.OUTCOME_UNKNOWN, Status.OUTCOME_UNKNOWN):
         job = series.run()

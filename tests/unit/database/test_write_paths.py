@@ -103,7 +103,7 @@ def test_only_registered_statements_write_protocol_tables() -> None:
     assert writing <= STATEMENTS.keys()
 
 
-def test_migrations_neither_import_statements_nor_write_protocol_tables() -> None:
+def test_migrations_do_not_write_to_protocol_tables() -> None:
     for file in PROJECT.glob("*/migrations/*.py"):
         text = file.read_text(encoding="utf-8")
         assert "exports.sql" not in text, file
@@ -143,6 +143,6 @@ def test_statement_that_changes_the_destination_also_increments_the_export_versi
 
 
 @pytest.mark.parametrize("name", sorted(STATEMENTS))
-def test_statement_that_queues_export_writes_wake_up(name: str) -> None:
+def test_statement_that_queues_an_export_also_writes_a_wake_up(name: str) -> None:
     if re.search(r"\bwoken_at\s*=", STATEMENTS[name].text) or "created AS" in STATEMENTS[name].text:
         assert re.search(r"INSERT INTO outbox", STATEMENTS[name].text), name

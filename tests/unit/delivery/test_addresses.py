@@ -72,7 +72,7 @@ def test_resolving_a_host_returns_only_allowed_addresses(monkeypatch: pytest.Mon
     assert resolve("partner.example", 22, (), 5) == ["8.8.8.8"]
 
 
-def test_error_from_resolving_a_host_includes_the_rejected_address(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_address_error_names_the_rejected_address(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(socket, "getaddrinfo", fake_resolver("10.0.0.1"))
     with pytest.raises(AddressError, match=r"10\.0\.0\.1.*EXPORT_ALLOWED_NETWORKS"):
         resolve("partner.example", 22, (), 5)

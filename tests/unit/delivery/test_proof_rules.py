@@ -166,13 +166,13 @@ def test_ambiguous_evidence_is_ignored_only_if_recorded_after_fencing(
         (Reply.ACCEPTED, OURS, UNKNOWN),
     ],
 )
-def test_overwriting_an_identical_file_counts_as_delivered_only_if_accepted_and_read_back(
+def test_overwrite_of_an_identical_file_needs_an_accepted_rename_and_a_hash_as_proof(
     reply: Reply, after: StatResult, outcome: Conclusion
 ) -> None:
     assert conclude(plan(OURS_BY_CONTENT), result(reply, after), if_name_taken=IfNameTaken.OVERWRITE) is outcome
 
 
-def test_missing_file_counts_as_picked_up_only_if_checked_within_an_hour() -> None:
+def test_missing_file_proves_pickup_only_within_an_hour() -> None:
     gone: list[Evidence] = [plan(), result(Reply.NO_RESPONSE, ABSENT, ABSENT, seconds=3_600)]
     late: list[Evidence] = [plan(), result(Reply.NO_RESPONSE, ABSENT, ABSENT, seconds=3_601)]
 
@@ -257,7 +257,7 @@ def test_partner_response_decides_the_outcome_unless_other_evidence_contradicts_
         (Evaluator.USER, [NotPublished(reason=NotPublishedReason.NAME_TAKEN)], {}, UNKNOWN),
     ],
 )
-def test_each_evaluator_of_delivery_evidence_reaches_only_its_allowed_conclusions(
+def test_evidence_evaluator_reaches_only_its_allowed_conclusions(
     evaluator: Evaluator, evidence: list[Evidence], changes: dict[str, object], outcome: Conclusion
 ) -> None:
     assert conclude(*evidence, evaluator=evaluator, **changes) is outcome

@@ -29,7 +29,7 @@ def test_starting_graceful_shutdown_twice_keeps_the_first_deadline() -> None:
     assert drain.ends_at == ends_at
 
 
-def test_drain_callback_runs_if_registered_late_but_not_if_unregistered(settings: Any) -> None:
+def test_drain_timeout_runs_only_registered_callbacks(settings: Any) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, drain_seconds=0.05)
     drain = Drain()
     unregistered = threading.Event()

@@ -83,7 +83,7 @@ def test_callback_can_use_the_signal_without_a_deadlock() -> None:
     assert calls == [StopReason.STOP_REQUESTED]
 
 
-def test_waiting_for_the_stop_signal_ends_when_it_is_set_or_after_the_timeout() -> None:
+def test_wait_returns_whether_the_stop_signal_is_set() -> None:
     stop = StopSignal()
     assert stop.wait(0.01) is False
 
