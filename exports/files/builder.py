@@ -327,7 +327,10 @@ def _translate_error(error: Exception, contract: Contract, row: int) -> ExportEr
     """Convert an exception to a build error. The original message is dropped, because it may contain contact data."""
     if isinstance(error, _QueryError) and error.sqlstate == _UNTRANSLATABLE_CHARACTER:
         character = _find_character(error.message)
-        return ExportBuildError(f"Row {row} contains {character}, which {contract.encoding} cannot represent.")
+        return ExportBuildError(
+            f"Row {row} contains {character}, which {contract.encoding} cannot represent. "
+            "To find the contact, preview a new export."
+        )
     cause = error.__cause__ if isinstance(error, django.db.Error) else error
     if isinstance(cause, psycopg.Error | _QueryError):
         state = cause.sqlstate or ""

@@ -12,10 +12,12 @@ from exports.contacts.normalization import normalize
 from exports.contracts.file_format import Encoding
 from exports.files.conditions import EXAMPLES, Fields
 from exports.files.layout import begin_file, compose_copy, end_file
-from exports.files.source import ContactQuery
+from exports.files.source import ContactQuery, ContactReference
 from exports.states import FieldType
 
 MAX_ROWS: Final = 3
+MAX_LISTED_CONTACTS: Final = 10
+"""The maximum number of contacts that a preview lists for each problem."""
 EXAMPLE_KEY: Final = "…"
 """A placeholder delivery key for previews. The real key differs for each export."""
 
@@ -42,6 +44,10 @@ class Preview:
     """Whether the preview shows a fictitious contact instead of real contacts."""
     unmatched_invalid: int | None
     """The number of contacts that are excluded only because they have an invalid value in a filtered field."""
+    has_unencodable: bool
+    """Whether a selected contact has a character that the contract's encoding cannot represent."""
+    unencodable_contacts: list[ContactReference]
+    """Examples of such contacts, if the user may view contacts."""
 
 
 def preview_file(query: ContactQuery, *, show_contacts: bool, show_count: bool = True) -> Preview:
@@ -68,7 +74,16 @@ def preview_file(query: ContactQuery, *, show_contacts: bool, show_count: bool =
     name = contract.final_name(EXAMPLE_KEY, now)
     content = begin_file(contract, name, now.date(), count) + rows + end_file(contract, name, now.date(), count)
     unmatched_invalid = query.count_unmatched_invalid() if show_count else None
-    return Preview(name, content.decode(), count if show_count else None, is_sample, unmatched_invalid)
+    unencodable = query.find_unencodable(MAX_LISTED_CONTACTS) if count else []
+    return Preview(
+        file_name=name,
+        text=content.decode(),
+        count=count if show_count else None,
+        is_sample=is_sample,
+        unmatched_invalid=unmatched_invalid,
+        has_unencodable=bool(unencodable),
+        unencodable_contacts=unencodable if show_contacts else [],
+    )
 
 
 def _compose_sample(fields: Fields) -> sql.Composed:

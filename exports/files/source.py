@@ -5,13 +5,14 @@ COPY takes no parameters, so values are composed as literals. Execute these quer
 
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
-from typing import Final, Self
+from typing import Final, NamedTuple, Self
 from uuid import UUID
 
 from psycopg import sql
 
 from exports.contacts.fields import get_fields, is_invalid_sql
 from exports.contracts.contract import Contract
+from exports.contracts.file_format import Encoding
 from exports.contracts.selection import Column, ColumnFormat, Condition
 from exports.files.columns import compose_cell
 from exports.files.conditions import Fields, compose_condition, get_field
@@ -34,6 +35,16 @@ SELECT ({selected}) AS selected,
        (SELECT revision FROM contact_stores WHERE tenant_id = {tenant}) AS revision
 FROM contacts contact
 WHERE contact.has_invalid AND {in_scope} AND {matches_or_invalid} AND contact.id NOT IN ({suppressed})""")
+
+
+_REFERENCE: Final = sql.SQL("contact.external_id, contact.id")
+
+
+class ContactReference(NamedTuple):
+    """A contact's ID in the CRM, and its contact number."""
+
+    external_id: str
+    number: int
 
 
 @dataclass(frozen=True)
@@ -98,6 +109,16 @@ class ContactQuery:
         ((count,),) = execute(query.as_string(), prepare=False)
         return int(count)
 
+    def find_unencodable(self, limit: int) -> list[ContactReference]:
+        """Return up to `limit` selected contacts whose rows the contract's encoding cannot represent."""
+        if self.contract.encoding in {Encoding.UTF_8, Encoding.UTF_8_SIG}:
+            return []
+        # The other encodings have one byte per character, and include ASCII.
+        non_ascii = bytes(range(128, 256)).decode(self.contract.encoding, errors="ignore")
+        cells = sql.SQL(", ").join(compose_cell(column, self.fields, self.contract) for column in self.contract.columns)
+        query = sql.SQL("{} AND array_to_string(ARRAY[{}], '') ~ {}")
+        return _find_contacts(query.format(self.select(_REFERENCE), cells, f"[^\x01-\x7f{non_ascii}]"), limit)
+
     def statistics(self, *, count_selected: bool) -> sql.Composed:
         """Return a SELECT statement that computes the build's statistics as one row.
 
@@ -149,3 +170,9 @@ class ContactQuery:
             if field.type != FieldType.TEXT
         ]
         return sql.SQL("jsonb_strip_nulls(jsonb_build_object(){})").format(sql.Composed(entries))
+
+
+def _find_contacts(select: sql.Composable, limit: int) -> list[ContactReference]:
+    # The query is unordered, so that PostgreSQL can stop at the limit.
+    rows = execute(sql.SQL("{} LIMIT {}").format(select, limit).as_string(), prepare=False)
+    return sorted(ContactReference(*row) for row in rows)

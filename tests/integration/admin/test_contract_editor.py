@@ -1,5 +1,6 @@
 """The contract editor without JavaScript: drafts, rows, previews, and the protection of stored credentials."""
 
+import re
 from typing import Any
 
 import pytest
@@ -9,7 +10,15 @@ from exports.actions.change_contract import store_credential
 from exports.conf import get_settings
 from exports.contracts.contract import Contract
 from exports.credentials import Secret, decrypt
-from exports.models import ConnectionTest, ContractDraft, Destination, DestinationContract, DestinationSecret, Tenant
+from exports.models import (
+    ConnectionTest,
+    Contact,
+    ContractDraft,
+    Destination,
+    DestinationContract,
+    DestinationSecret,
+    Tenant,
+)
 from exports.sftp.connection import ConnectError, ConnectFailure
 from exports.sftp.keys import get_public_key
 from tests.support.console.pages import fields_of, fill, sign_in_as, signed_in, text_of
@@ -68,6 +77,11 @@ def rows(prefix: str, *inputs: dict[str, str]) -> dict[str, str]:
 
 def columns(*keys: str) -> dict[str, str]:
     return rows("columns", *({"field": key, "format": "as_stored"} for key in keys))
+
+
+def list_linked_contacts(page: Any) -> list[str]:
+    numbers = re.findall(r'href="/admin/contacts/(\d+)/"', page.content.decode())
+    return [str(Contact.objects.get(id=number).external_id) for number in numbers]
 
 
 def submit(browser: RoleClient, destination: Destination) -> DestinationContract:
@@ -193,6 +207,35 @@ def test_preview_counts_contacts_that_are_excluded_by_invalid_values(ann: RoleCl
         ContactFactory.create(tenant=destination.tenant, country=country)
 
     assert "1 contact is left out because" in text_of(ann.get(url(destination, "selection")))
+
+
+@pytest.mark.parametrize(
+    ("encoding", "expected"), [("latin-1", ["euro", "turkish"]), ("windows-1252", ["turkish"]), ("utf-8", [])]
+)
+def test_previews_list_contacts_that_the_encoding_cannot_represent(
+    ann: RoleClient, destination: Destination, encoding: str, expected: list[str]
+) -> None:
+    activate(destination, filters=GERMAN, columns=("given_name", "email"), encoding=encoding)
+    for external_id, name, country in (
+        ("german", "Jürgen\n[ÿ]", "DE"),
+        ("euro", "5 €", "DE"),
+        ("turkish", "Ayşe", "DE"),
+        ("unselected", "Łukasz", "PL"),
+    ):
+        ContactFactory.create(
+            tenant=destination.tenant, external_id=external_id, given_name=name, country=country, city="Łódź"
+        )
+    owner = signed_in(UserFactory.create(is_superuser=True))
+
+    for page in (
+        owner.get(url(destination, "file")),
+        fill(owner, "/admin/exports/exportjob/start/", destination=str(destination.id)),
+    ):
+        assert list_linked_contacts(page) == expected
+        assert ("An export that includes them fails." in text_of(page)) == bool(expected)
+    restricted = ann.get(url(destination, "file"))
+    assert ("An export that includes them fails." in text_of(restricted)) == bool(expected)
+    assert "turkish" not in restricted.content.decode()
 
 
 def test_columns_can_be_filled_from_a_pasted_header_row_or_a_preset(ann: RoleClient, destination: Destination) -> None:

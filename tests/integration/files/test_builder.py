@@ -79,7 +79,9 @@ def test_unencodable_character_is_reported_with_its_row_number(tenant: Tenant, *
     with pytest.raises(ExportBuildError) as raised:
         build_file(tenant, encoding="latin-1", header=header)
 
-    assert str(raised.value) == "Row 4322 contains “李” (U+674E), which latin-1 cannot represent."
+    assert str(raised.value) == (
+        "Row 4322 contains “李” (U+674E), which latin-1 cannot represent. To find the contact, preview a new export."
+    )
 
 
 def test_empty_selection_writes_only_the_optional_header(tenant: Tenant) -> None:
