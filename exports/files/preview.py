@@ -44,6 +44,8 @@ class Preview:
     """Whether the preview shows a fictitious contact instead of real contacts."""
     unmatched_invalid: int | None
     """The number of contacts that are excluded only because they have an invalid value in a filtered field."""
+    invalid_contacts: list[ContactReference]
+    """Examples of such contacts, if the user may view contacts."""
     has_unencodable: bool
     """Whether a selected contact has a character that the contract's encoding cannot represent."""
     unencodable_contacts: list[ContactReference]
@@ -74,6 +76,7 @@ def preview_file(query: ContactQuery, *, show_contacts: bool, show_count: bool =
     name = contract.final_name(EXAMPLE_KEY, now)
     content = begin_file(contract, name, now.date(), count) + rows + end_file(contract, name, now.date(), count)
     unmatched_invalid = query.count_unmatched_invalid() if show_count else None
+    invalid = query.find_unmatched_invalid(MAX_LISTED_CONTACTS) if show_contacts and unmatched_invalid else []
     unencodable = query.find_unencodable(MAX_LISTED_CONTACTS) if count else []
     return Preview(
         file_name=name,
@@ -81,6 +84,7 @@ def preview_file(query: ContactQuery, *, show_contacts: bool, show_count: bool =
         count=count if show_count else None,
         is_sample=is_sample,
         unmatched_invalid=unmatched_invalid,
+        invalid_contacts=invalid,
         has_unencodable=bool(unencodable),
         unencodable_contacts=unencodable if show_contacts else [],
     )

@@ -109,6 +109,15 @@ class ContactQuery:
         ((count,),) = execute(query.as_string(), prepare=False)
         return int(count)
 
+    def find_unmatched_invalid(self, limit: int) -> list[ContactReference]:
+        """Return up to `limit` of the contacts that `count_unmatched_invalid()` counts."""
+        query = sql.SQL("""
+            SELECT {} FROM contacts contact
+            WHERE contact.has_invalid AND {} AND {} AND ({}) IS NOT TRUE AND contact.id NOT IN ({})""")
+        suppressed = SUPPRESSED.format(tenant=self.tenant_id)
+        select = query.format(_REFERENCE, self._in_scope(), self._matches(or_invalid=True), self._matches(), suppressed)
+        return _find_contacts(select, limit)
+
     def find_unencodable(self, limit: int) -> list[ContactReference]:
         """Return up to `limit` selected contacts whose rows the contract's encoding cannot represent."""
         if self.contract.encoding in {Encoding.UTF_8, Encoding.UTF_8_SIG}:

@@ -209,6 +209,18 @@ def test_preview_counts_contacts_that_are_excluded_by_invalid_values(ann: RoleCl
     assert "1 contact is left out because" in text_of(ann.get(url(destination, "selection")))
 
 
+def test_preview_lists_contacts_left_out_for_invalid_values(ann: RoleClient, destination: Destination) -> None:
+    activate(destination, filters=GERMAN)
+    ContactFactory.create(tenant=destination.tenant, external_id="misspelled", country="Germny")
+    ContactFactory.create(tenant=destination.tenant, country="DE", email="n/a")
+    ContactFactory.create(tenant=destination.tenant, country="FR", email="n/a")
+    ContactFactory.create(country="Germny")
+    owner = signed_in(UserFactory.create(is_superuser=True))
+
+    assert list_linked_contacts(owner.get(url(destination, "selection"))) == ["misspelled"]
+    assert "misspelled" not in ann.get(url(destination, "selection")).content.decode()
+
+
 @pytest.mark.parametrize(
     ("encoding", "expected"), [("latin-1", ["euro", "turkish"]), ("windows-1252", ["turkish"]), ("utf-8", [])]
 )
