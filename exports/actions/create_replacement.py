@@ -299,7 +299,10 @@ def _format_reason(request: ReplacementRequest) -> str:
         ("reconciliation was tried", answers.reconciliation_was_tried),
         ("the partner deduplicates on the key", answers.partner_deduplicates),
     )
-    lines = [f"{text}: {'yes' if answer.yes else 'no'} ({answer.source})" for text, answer in statements]
+    lines = []
+    for text, answer in statements:
+        source = f" ({answer.source})" if answer.source else ""
+        lines.append(f"{text}: {'yes' if answer.yes else 'no'}{source}")
     if answers.why_nevertheless.strip():
         lines.append(f"nevertheless, because: {answers.why_nevertheless.strip()}")
     return "\n".join([request.reason.strip(), *lines])

@@ -50,9 +50,10 @@ class ReplaceForm(ActionForm):
     was_tried = _question(_("Was the partner asked whether the file arrived?"), _("If it arrived, do not replace it."))
     was_tried_source = short_text(_("Who was asked and when, or why not?"))
     deduplicates = _question(
-        _("Does the partner ignore duplicates?"), _("If both files arrive, only one is processed.")
+        _("Does the partner ignore duplicates?"),
+        _("Answer no unless you know that it would process only one of two copies."),
     )
-    deduplicates_source = short_text(_("Where is that documented?"))
+    deduplicates_source = conditional(short_text(_("If yes, where is that documented?")))
     why_nevertheless = conditional(long_text(_("Why is the risk of a duplicate acceptable?"), rows=2))
     agreement = forms.ChoiceField(
         label=_("Overwrite agreement"),
@@ -95,6 +96,10 @@ class ReplaceForm(ActionForm):
 
     def clean(self) -> dict[str, Any]:
         """Require a justification unless the answers rule out a duplicate delivery."""
+        if self.cleaned_data.get("deduplicates") == "yes" and self.cleaned_data.get("deduplicates_source") == "":
+            self.add_error(
+                "deduplicates_source", _("State where it is documented that the partner ignores duplicates.")
+            )
         answers = None if self.errors else self.get_answers()
         if answers and not answers.why_nevertheless and (objections := list_objections(self.original, answers)):
             self.add_error(

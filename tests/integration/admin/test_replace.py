@@ -115,6 +115,17 @@ def doubtful(failed: ExportJob) -> ExportJob:
     return failed
 
 
+def test_partner_that_does_not_ignore_duplicates_needs_a_justification_but_no_source(
+    approver: RoleClient, doubtful: ExportJob
+) -> None:
+    answers = REPLACEMENT_ANSWERS | {"deduplicates": "no", "deduplicates_source": ""}
+
+    assert "Explain why that risk is acceptable." in text_of(fill(approver, get_url(doubtful), **answers))
+    assert fill(approver, get_url(doubtful), **answers, why_nevertheless="they checked").status_code == 302
+
+    assert "deduplicates on the key: no\n" in str(replacements_of(doubtful)[-1].replacement_reason)
+
+
 @pytest.mark.parametrize("missing", REPLACEMENT_ANSWERS)
 def test_replacement_form_requires_every_answer_and_its_source(
     approver: RoleClient, doubtful: ExportJob, missing: str
