@@ -40,6 +40,11 @@ class OutcomeDetail:
         return cls(outcome, f"{reference}; {reason}")
 
     @property
+    def statuses(self) -> list[str]:
+        """The statuses in `outcome`. For a correction, these are the old and the new status."""
+        return self.outcome.split(" to ")
+
+    @property
     def reference(self) -> str:
         """The reference, such as a ticket number, that was cited when the outcome was reconciled or corrected."""
         return self.explanation.partition("; ")[0]

@@ -16,6 +16,7 @@ from django.utils.translation import gettext_lazy
 from exports.admin.formats import moment_tag, render_component
 from exports.admin.views import Notice
 from exports.models import AttemptProgress, CancellationRequest, DatabaseRewind, ExportJob, Hold, RewindScan
+from exports.outcome_detail import OutcomeDetail
 from exports.queries.evidence_text import (
     describe_contradiction,
     describe_proof,
@@ -348,3 +349,15 @@ def name_hold(hold: Hold) -> str:
             return _("Tenant {}").format(hold.tenant)
         case Scope.EVERYTHING:
             return _("All exports")
+
+
+def label_outcome(text: str) -> str:
+    """Return an event's stored detail with the console's status labels, such as "Delivered" for `Completed`.
+
+    Text that does not begin with an outcome is returned unchanged.
+    """
+    detail = OutcomeDetail.parse(text)
+    if not all(status in BADGES for status in detail.statuses):
+        return text
+    labels = " → ".join(str(BADGES[status].label) for status in detail.statuses)
+    return f"{labels}. {detail.explanation}"

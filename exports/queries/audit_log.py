@@ -34,6 +34,9 @@ class Category(TextChoices):
     OTHER = "other", _("Data and setup")
 
 
+_DECISIONS = {EventKind.RECONCILED: "Reconciled export", EventKind.CORRECTED: "Corrected export"}
+
+
 @dataclass(frozen=True, slots=True)
 class LogLine:
     """One entry of the audit log.
@@ -47,6 +50,11 @@ class LogLine:
     subject: str
     note: str | None
     export_id: UUID | None
+
+    @property
+    def records_outcome(self) -> bool:
+        """Whether `note` is the stored detail of a reconciliation or correction."""
+        return self.what in _DECISIONS.values()
 
 
 def read_audit_log(scope: TenantScope, condition: Q, *, actor: str, category: str, limit: int) -> list[LogLine]:
@@ -148,12 +156,11 @@ def _list_export_sources() -> Iterator[QuerySet[Any]]:
 
 
 def _list_reconciliation_sources() -> Iterator[QuerySet[Any]]:
-    decisions = {EventKind.RECONCILED: "Reconciled export", EventKind.CORRECTED: "Corrected export"}
     yield _select(
         models.ExportAttemptEvent.objects.filter(observed_by__startswith=USER),
         who="observed_by",
-        what=_label("kind", decisions, "Added evidence"),
-        note=Case(When(kind__in=list(decisions), then="detail")),
+        what=_label("kind", _DECISIONS, "Added evidence"),
+        note=Case(When(kind__in=list(_DECISIONS), then="detail")),
         **_OF_EXPORT,
     )
     yield _select(

@@ -15,6 +15,7 @@ from django.utils.translation import gettext as _
 from exports.admin.exports.action_page import export_url, render_export_page
 from exports.admin.formats import time_tag
 from exports.admin.forms import INCOMPLETE_FORM, ActionForm, hidden_uuid
+from exports.admin.status_text import label_outcome
 from exports.delivery.verdicts.evidence import PartnerStatement, decode
 from exports.delivery.verdicts.facts import Case
 from exports.delivery.verdicts.proof_rules import Conclusion, Evaluator, Verdict, evaluate
@@ -121,7 +122,8 @@ def _read_evidence(job: ExportJob) -> tuple[tuple[Side, str, datetime], ...]:
 
 def describe_decision(event: ExportAttemptEvent) -> SafeString:
     """Describe an earlier reconciliation or correction."""
-    return format_html("{} {}: {}", name_actor(event.observed_by), time_tag(event.recorded_at), event.detail or "")
+    detail = label_outcome(event.detail or "")
+    return format_html("{} {}: {}", name_actor(event.observed_by), time_tag(event.recorded_at), detail)
 
 
 def describe_consequences(

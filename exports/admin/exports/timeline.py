@@ -9,9 +9,8 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from exports.admin.formats import clock_tag, format_duration
-from exports.admin.status_text import BADGES, OUTCOMES, StatusText, label_hold
+from exports.admin.status_text import OUTCOMES, StatusText, label_hold, label_outcome
 from exports.models import ExportAttemptEvent
-from exports.outcome_detail import OutcomeDetail
 from exports.printable import make_printable
 from exports.queries.evidence_text import describe_evidence, name_actor
 from exports.queries.history import History
@@ -92,11 +91,7 @@ def _describe(event: ExportAttemptEvent, history: History) -> Entry:
             return Entry(at, _("Queued again; the attempt does not count"))
         case EventKind.DELIVERY_AUTHORIZED | EventKind.STOPPED:
             return Entry(at, str(TITLES[kind]))
-    note = make_printable(event.detail or "")
-    detail = OutcomeDetail.parse(note)
-    if detail.outcome in BADGES:
-        note = f"{BADGES[detail.outcome].label}. {detail.explanation}"
-    return Entry(at, str(TITLES[kind]), actor, note)
+    return Entry(at, str(TITLES[kind]), actor, label_outcome(make_printable(event.detail or "")))
 
 
 @dataclass(frozen=True, slots=True)

@@ -16,10 +16,10 @@ from exports.models import Destination, ExportAttemptEvent, ExportJob, Tenant
 from exports.states import EventKind, FailureReason, Status
 from reconciliation.actions import DecisionResult
 from tests.support import decisions, transitions
-from tests.support.console.pages import fields_of, fill, text_of
+from tests.support.console.pages import fields_of, fill, signed_in, text_of
 from tests.support.constants import ALIASES, CONTENT, SHA256
 from tests.support.database.sessions import Background, run, session, wait_until_blocked_by
-from tests.support.factories import DestinationFactory, ExportFactory
+from tests.support.factories import DestinationFactory, ExportFactory, UserFactory
 from tests.support.queries import reload
 from tests.support.routing import RoleClient
 
@@ -102,7 +102,7 @@ def test_reconciliation_is_recorded_once_with_user_and_reason(
         "Completed: ticket 7; the partner found the file [The evidence proves Completed.]"
     )
     assert "Only an unknown outcome can be reconciled." in text_of(second)
-    assert "rita now: Completed: ticket 7" in text_of(second)
+    assert "rita now: Delivered. ticket 7" in text_of(second)
     assert "Delivered. rita confirmed it: ticket 7." in text_of(staff.get(get_url(job, "change")))
 
 
@@ -145,6 +145,15 @@ def test_help_text_describes_evidence_required_for_correction(
     assert isinstance(record, seen.PartnerStatement)
     assert abs(record.observed_at - job.created_at) < timedelta(hours=1)  # the default is now, in the user's zone
     assert fill(staff, get_url(job, "correct"), **CORRECTION).status_code == (302 if size_identifies else 409)
+
+
+def test_pages_describe_a_correction_with_status_labels(staff: RoleClient, approved_destination: Destination) -> None:
+    job = ExportFactory.create(destination=approved_destination, completed_without_proof=True)
+    fill(staff, get_url(job, "correct"), **NOT_ARRIVED["correct"])
+    owner = signed_in(UserFactory.create(is_superuser=True))
+
+    for path in (get_url(job, "change"), get_url(job, "receipt"), "/admin/audit-log/"):
+        assert "Delivered → Failed. ticket 9; the partner never had it" in text_of(owner.get(path)), path
 
 
 def test_correction_form_rejects_repeated_and_self_approved_corrections(
