@@ -82,6 +82,18 @@ def test_failed_connection_test_prevents_approval(ann: RoleClient, bob: RoleClie
     assert ConnectionTest.objects.filter(finished_at=None).count() == 1
 
 
+def test_failed_connection_test_shows_its_error_once(ann: RoleClient, destination: Destination) -> None:
+    version = propose(destination, is_tested=False)
+    steps = [
+        {"name": "connect", "passed": True, "text": "Authenticated.", "seconds": 0},
+        {"name": "write", "passed": False, "text": "No file could be written.", "seconds": 0},
+    ]
+    report = {"steps": steps, "problem": "No file could be written. Check the folder."}
+    ConnectionTest.objects.update(finished_at=version.created_at, report=report)
+
+    assert "OK Authenticated. No file could be written. Check the folder." in text_of(ann.get(version_url(version)))
+
+
 def test_applying_connection_test_suggestions_creates_a_new_contract_version(
     ann: RoleClient, destination: Destination
 ) -> None:
