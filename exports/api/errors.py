@@ -20,6 +20,7 @@ RETRY_AFTER_SECONDS = 5
 """The suggested retry delay after a database error. A restart or failover normally takes a few seconds."""
 
 NOT_FOUND = "The resource does not exist, or this client cannot access it."
+MISSING_SLASH = "The path does not exist. Every path of the API ends with a slash."
 UNAVAILABLE = "The database is unavailable. Retry the request with the same IDs and version."
 THROTTLED = "The rate limit was exceeded. Nothing was changed; retry after Retry-After seconds."
 SERVER_ERROR = "An internal error occurred and has been logged."
@@ -80,8 +81,10 @@ def handle(error: Exception, context: dict[str, Any]) -> Response | None:
 
 
 @csrf_exempt  # it changes nothing, and API clients have no CSRF token
-def not_found(request: HttpRequest, **_: Any) -> JsonResponse:  # noqa: ARG001 - a view's signature
+def not_found(request: HttpRequest, **_: Any) -> JsonResponse:
     """Return a JSON 404 for an unknown path."""
+    if request.path.startswith("/api/") and not request.path.endswith("/"):
+        return _as_json(404, "NotFound", MISSING_SLASH)
     return _as_json(404, "NotFound", NOT_FOUND)
 
 

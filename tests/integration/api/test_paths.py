@@ -16,3 +16,8 @@ def test_unknown_path_returns_json_404(browser: RoleClient, path: str, method: s
     response = browser.generic(method, f"/api/v1/{path}")
 
     assert (response.status_code, response.json()["code"]) == (404, "NotFound")
+
+
+def test_path_without_trailing_slash_explains_the_404(browser: RoleClient) -> None:
+    assert "ends with a slash" in browser.post("/api/v1/exports").json()["detail"]
+    assert "ends with a slash" not in browser.post("/api/v1/unknown/").json()["detail"]
