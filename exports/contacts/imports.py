@@ -120,7 +120,7 @@ def run_import(record: ContactImport, file: IO[bytes] | None = None, on_progress
         except ImportStoppedError:
             logger.info("import_stopped", extra={"import_id": str(record.id)})
         except KeyboardInterrupt:
-            finish_imports(lease.owned, ImportStatus.CANCELED, detail=f"Canceled by {record.created_by}.")
+            finish_imports(lease.owned, ImportStatus.CANCELED, detail=f"Cancelled by {record.created_by}.")
             raise
         except Exception as error:  # noqa: BLE001 - recorded without its message, which may quote a contact
             if isinstance(error, Error):

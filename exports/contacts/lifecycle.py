@@ -80,7 +80,7 @@ def cancel_import(record: ContactImport, canceled_by: str) -> bool:
     A canceled import changes no contacts, even if it was running.
     """
     imports = ContactImport.objects.filter(id=record.id)
-    return finish_imports(imports, ImportStatus.CANCELED, detail=f"Canceled by {canceled_by}.")
+    return finish_imports(imports, ImportStatus.CANCELED, detail=f"Cancelled by {canceled_by.removeprefix('user:')}.")
 
 
 def dismiss_import(record: ContactImport, dismissed_by: str) -> bool:

@@ -38,7 +38,7 @@ class ImportStatus(models.TextChoices):
     WAITING = "Waiting", _("Needs confirmation")
     COMPLETED = "Completed", _("Completed")
     FAILED = "Failed", _("Failed")
-    CANCELED = "Canceled", _("Canceled")
+    CANCELED = "Canceled", _("Cancelled")
 
 
 PAUSED_STATUSES: Final = (ImportStatus.MAPPING, ImportStatus.WAITING)

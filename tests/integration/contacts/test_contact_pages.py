@@ -93,6 +93,9 @@ def test_confirming_an_import_does_nothing_if_its_column_mapping_has_changed(man
     assert "Import waiting" in text_of(manager.get("/admin/"))
     fill(manager, url, action="cancel")
     assert (ContactImport.objects.get().status, ContactImportChunk.objects.count()) == ("Canceled", 0)
+    shown = text_of(manager.get(url))
+    assert "Cancelled Cancelled by " in shown
+    assert "user:" not in shown
     assert manager.get(f"{url}mapping/")["Location"] == url
 
 
