@@ -1,8 +1,10 @@
 """Contact rows with CSV and Unicode edge cases, and an independent CSV writer for the expected output."""
 
+import io
 import random
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 
+import openpyxl
 from django.db import connection
 
 from exports.contacts.hashing import get_hasher
@@ -62,3 +64,12 @@ def csv_file(rows: Iterable[Row], *, header: Row | None = COLUMNS, delimiter: st
     lines = [] if header is None else [delimiter.join(header)]
     lines += [delimiter.join(csv_cell(value, delimiter) for value in row) for row in rows]
     return "".join(line + end for line in lines)
+
+
+def xlsx_file(rows: Iterable[Sequence[object]]) -> bytes:
+    """Return a workbook whose only sheet contains the given rows."""
+    workbook = openpyxl.Workbook()
+    for row in rows:
+        workbook.worksheets[0].append(list(row))
+    workbook.save(content := io.BytesIO())
+    return content.getvalue()
