@@ -22,7 +22,7 @@ from exports.contacts.import_settings import AUTOMATIC, ImportSettings
 from exports.contacts.lease import ImportLease, ImportStoppedError, Progress, lease_expiry
 from exports.contacts.lifecycle import finish_imports
 from exports.contacts.locks import is_lock_timeout, lock_fields, lock_store, wait_for_lock
-from exports.contacts.mapping import resolve_settings
+from exports.contacts.mapping import describe_missing_columns, resolve_settings
 from exports.contacts.pipeline import COUNTS, Pipeline, Report
 from exports.contacts.store import changing_contacts
 from exports.contacts.sync import download
@@ -145,6 +145,8 @@ def _run(record: ContactImport, file: IO[bytes] | None, lease: ImportLease) -> N
             _complete(record, lease, result)
             return
         transaction.set_rollback(True)
+    if file is not None and (missing := describe_missing_columns(record, settings, table.header)):
+        reason = f"{reason} {missing} Their fields will keep their old values.".strip()
     _pause(record, file, table, lease, status=ImportStatus.WAITING, detail=reason, confirmed_by="", **result)
 
 

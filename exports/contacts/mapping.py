@@ -77,8 +77,9 @@ def resolve_settings(record: ContactImport, table: Table) -> ImportSettings:
         types = suggest_types(table.header, table.sample)
         settings = with_new_fields(settings, {name: types[name] for name in unknown}, fields)
     validate_columns(settings, fields)
-    if not record.needs_review and not record.preview_digest:
-        _require_previous_columns(record, settings, fields)
+    is_unattended = not record.needs_review and not record.preview_digest
+    if is_unattended and (missing := describe_missing_columns(record, settings, table.header)):
+        raise ContactDataError(f"{missing} Restore them, or change the mapping to ignore them.")
     return settings
 
 
@@ -175,29 +176,28 @@ def _recall_settings(record: ContactImport, header: Sequence[str]) -> ImportSett
     return max(candidates, key=lambda each: len({*each.columns, each.id_column} & set(header)), default=AUTOMATIC)
 
 
-def _require_previous_columns(record: ContactImport, settings: ImportSettings, fields: Collection[str]) -> None:
-    """Raise ContactDataError if a column of the previous import is missing.
+def describe_missing_columns(record: ContactImport, settings: ImportSettings, header: Sequence[str]) -> str:
+    """Return a sentence that lists the mapped columns of the previous import that are missing, or "" if none is.
 
-    This applies to unattended full imports and syncs. Without the check, a field such as consent could silently go
-    stale.
+    Their fields keep their old values, so a field such as consent could go stale unnoticed. A sync is compared with its
+    last run, and a full import with the last full import. Otherwise, the import with the most similar header is used.
     """
-    if record.mode != ImportMode.FULL and not record.sync_id:
-        return
     earlier = _get_earlier_imports(record)
-    previous = (earlier if record.sync_id else earlier.filter(mode=ImportMode.FULL)).first()
-    if previous is None:
-        return
+    previous = None
+    if record.sync_id or record.mode == ImportMode.FULL:
+        previous = (earlier if record.sync_id else earlier.filter(mode=ImportMode.FULL)).first()
+    if previous is not None:
+        before = ImportSettings.model_validate(previous.settings)
+    elif record.needs_review:
+        before = _recall_settings(record, header)
+    else:
+        return ""  # An unattended merge may update only some of the fields.
     ignored = ImportSettings.model_validate(record.settings).columns
-    before = ImportSettings.model_validate(previous.settings)
-    lost = set(fields) - set(settings.columns.values())
+    lost = get_fields(record.tenant_id).keys() - settings.columns.values()
     missing = [name for name, key in before.columns.items() if key in lost and name not in ignored]
-    if record.sync_id and before.id_column != settings.id_column:
+    if record.sync_id and not record.needs_review and before.id_column != settings.id_column:
         missing.append(str(before.id_column))
-    if missing:
-        raise ContactDataError(
-            f"Columns of the previous import are missing: {', '.join(missing)}. "
-            "Restore them, or change the mapping to ignore them."
-        )
+    return f"Columns of the previous import are missing: {', '.join(missing)}." if missing else ""
 
 
 def _find_column(name: str, header: Sequence[str], columns: Mapping[str, str] | None = None) -> str:

@@ -247,3 +247,26 @@ def test_contact_pages_enforce_permission_and_tenant(manager: RoleClient) -> Non
         assert administrator.get(url).status_code == 403
     assert "theirs" not in text_of(manager.get("/admin/imports/")) + text_of(manager.get("/admin/"))
     assert "zoe@" not in text_of(administrator.get(f"/admin/imports/{record.id}/"))
+
+
+@pytest.mark.parametrize(("first_mode", "mode"), [("full", "full"), ("merge", "full"), ("merge", "merge")])
+def test_upload_preview_warns_if_a_column_of_the_previous_import_is_missing(
+    manager: RoleClient, tenant: Tenant, first_mode: str, mode: str
+) -> None:
+    warning = "Columns of the previous import are missing: Consent. Their fields will keep their old values."
+    preview_and_confirm(manager, upload(manager, "id,city,Consent\n1,Bonn,yes\n", first_mode))
+    url = upload(manager, "id,city,Postal consent\n1,Bonn,no\n", mode)
+
+    fill(manager, f"{url}mapping/")
+    run_imports()
+    assert warning in text_of(manager.get(url))
+
+    fill(manager, f"{url}mapping/", column_2="consent")
+    run_imports()
+    assert "are missing" not in text_of(manager.get(url))
+    fill(manager, url, action="confirm")
+    run_imports()
+    assert read_values(tenant, "consent") == {"1": "no"}
+
+    preview_and_confirm(manager, upload(manager, "id,city\n1,Ulm\n", mode))
+    assert read_values(tenant, "city") == {"1": "Ulm"}, "the warning does not prevent the import"
