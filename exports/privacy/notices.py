@@ -26,6 +26,7 @@ from exports.notifications.sending import sign
 from exports.printable import make_printable
 from exports.privacy.disclosures import find_disclosures
 from exports.privacy.identifiers import Identifiers, find_identifiers
+from exports.queries.rewinds import find_open_rewind
 
 logger = logging.getLogger(__name__)
 
@@ -65,6 +66,9 @@ def send_next_notice() -> bool:
     """Try to send the notice that has been due longest, and record the result. Return False if none is due."""
     unsent = PrivacyNotice.objects.filter(closed_at=None)
     due = unsent.filter(due_at__lte=ClockTimestamp())
+    if rewind := find_open_rewind():
+        # The rewind may have lost the lifting of an earlier request, or a change of the address for notices.
+        due = due.filter(request__created_at__gt=rewind.detected_at)
     notice = claim_next(due.order_by("due_at"), due_at=ClockTimestamp() + LEASE)
     if notice is None:
         return False

@@ -14,6 +14,7 @@ from django.utils import timezone
 from config.dev.partner import PartnerAccount
 from exports.actions import run_schedules
 from exports.models import CancellationRequest, DatabaseRewind, ExportJob, RewindScan, RunOutcome
+from exports.privacy.requests import lift_request
 from exports.queries.rewinds import find_open_rewind
 from exports.states import FailureReason, Status, derive_delivery_key
 from reconciliation.polling import poll_due_destinations
@@ -30,7 +31,7 @@ from tests.support.factories import (
     TenantFactory,
     UserFactory,
 )
-from tests.support.privacy import process_requests, suppress
+from tests.support.privacy import collect_notices, deliver, process_requests, suppress
 from tests.support.queries import get_terms, reload
 from tests.support.rewinds import REVIEW_URL, decide, finish, rewind_database
 from tests.support.routing import RoleClient, run_as
@@ -344,3 +345,23 @@ def test_rewind_review_requires_access_even_to_inactive_tenants() -> None:
     rewind_database()
 
     assert administrator.get(REVIEW_URL).status_code == 403
+
+
+def test_notices_for_requests_that_predate_a_database_rewind_wait_for_the_review(
+    partner: PartnerAccount, local_worker: LocalWorker, administrator: RoleClient
+) -> None:
+    def collect_ids() -> list[str]:
+        return [each["external_id"] for notice in collect_notices(recipient) for each in notice["identifiers"]]
+
+    recipient = RecipientFactory.create(account=partner, terms={"columns": ["external_id"], "notices_to": "/privacy"})
+    deliver(recipient, local_worker)
+    suppress(recipient.tenant, external_id="000001")
+    lifted = suppress(recipient.tenant, external_id="000002")
+    rewind_and_scan()
+    suppress(recipient.tenant, external_id="000003")
+
+    assert collect_ids() == ["000003"]
+
+    run_as("api", lift_request, lifted, "user:dora", "Lifted in the lost period.")
+    assert finish(administrator).status_code == 302
+    assert collect_ids() == ["000001"]
