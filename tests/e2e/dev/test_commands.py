@@ -2,6 +2,7 @@
 
 import contextlib
 import hashlib
+import json
 import os
 import re
 import shutil
@@ -14,9 +15,13 @@ import textwrap
 from pathlib import Path
 
 import pytest
+import requests
 
 from config.dev.demo.run import SAMPLES, find_problem
+from config.dev.directory import find_free_port, is_listening
 from config.dev.processes import PROJECT
+from config.local_installation import read_env_file
+from tests.support.installation import TIMEOUT_SECONDS, manage, run_service, wait_for
 from tests.support.plugins.servers import remove_abandoned_stacks
 from tests.support.servers.stack_process import STOP_SECONDS, RunningCommand, find_processes
 
@@ -35,6 +40,36 @@ def test_devstack_writes_usable_env_file_and_stops_on_sigint(directory: Path) ->
         subprocess.run(words, cwd=PROJECT, env={"PATH": os.defpath}, check=True, timeout=STOP_SECONDS)
     assert run.stop(signal.SIGINT) == 0, run.output
     assert find_processes(directory) == []
+
+
+def test_commands_find_a_local_installation_and_its_processes_need_only_its_env_file(
+    directory: Path, tmp_path: Path
+) -> None:
+    plan = {
+        "contacts_per_tenant": 0,
+        "tenants": {"acme": "Acme"},
+        "people": [],
+        "clients": [{"name": "crm", "tenant": "acme"}],
+        "destinations": [],
+    }
+    (tmp_path / "plan.json").write_text(json.dumps(plan))
+    (tmp_path / "crm.csv").write_text("id\n1\n")
+    located = {"DEMO_DIR": str(directory)}
+    port = find_free_port()
+
+    with run_service([sys.executable, "manage.py", "devstack", str(directory)], {}, tmp_path / "stack.log") as stack:
+        stack.wait_for("ready\n", TIMEOUT_SECONDS)
+        manage(located, "seed_demo", tmp_path / "plan.json", tmp_path / "answer.json")
+        assert "1 added" in manage(located, "import_contacts", tmp_path / "crm.csv", "--tenant", "acme")
+        assert isinstance(json.loads(manage(located, "clean_up", "--once")), dict)
+
+        command = [sys.executable, "manage.py", "runserver", "--noreload", f"127.0.0.1:{port}"]
+        with run_service(command, read_env_file(directory / "env"), tmp_path / "web.log") as web:
+            wait_for(web, lambda: is_listening(port))
+            token = json.loads((tmp_path / "answer.json").read_text())["tokens"]["crm"]
+            url = f"http://127.0.0.1:{port}/api/v1/exports/"
+            response = requests.get(url, headers={"Authorization": f"Token {token}"}, timeout=TIMEOUT_SECONDS)
+            assert response.json()["results"] == []
 
 
 def test_devstack_interrupted_during_migration_leaves_no_processes(directory: Path) -> None:

@@ -13,7 +13,8 @@ from drf_spectacular.generators import SchemaGenerator
 
 from exports.models import ClientScope, Destination, ExportJob, Tenant
 from tests.support.constants import EXPORTS_URL
-from tests.support.factories import Caller, CallerFactory
+from tests.support.factories import Caller, CallerFactory, ContactFactory, ExportFactory, ImportFactory
+from tests.support.privacy import suppress
 from tests.support.routing import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
@@ -90,3 +91,26 @@ def test_export_list_rejects_filters_in_the_request_body(caller: Caller, browser
 def test_schema_endpoint_accepts_only_format_parameter(browser: RoleClient) -> None:
     assert browser.get("/api/v1/schema/?format=json").status_code == 200
     assert browser.get("/api/v1/schema/?colour=red").status_code == 400
+
+
+def test_unknown_body_field_is_rejected_by_every_operation(document: Any, destination: Destination) -> None:
+    tenant = destination.tenant
+    headers = CallerFactory.create(tenants=[tenant], scopes=ClientScope.values).headers
+    ids = {
+        "exports": ExportFactory.create(destination=destination).id,
+        "imports": ImportFactory.create(tenant=tenant).id,
+        "contacts": ContactFactory.create(tenant=tenant).external_id,
+        "privacy-requests": suppress(tenant, external_id="C-none").id,
+    }
+    accepted = {}
+    for path, operations in document["paths"].items():
+        url = re.sub(r"([\w-]+)/\{\w+\}", lambda match: f"{match[1]}/{ids[match[1]]}", path)
+        for method in operations:
+            response = RoleClient().generic(
+                method.upper(), url, '{"colour": "red"}', "application/json", headers=headers
+            )
+            if response.status_code != 400:
+                accepted[f"{method} {path}"] = response.status_code
+
+    # An import's body is a file, and a token that no approver issued may not request a replacement at all.
+    assert accepted == {"post /api/v1/imports/": 415, "post /api/v1/exports/{job_id}/replacements/": 403}

@@ -15,8 +15,11 @@ from redis import Redis
 from rest_framework.throttling import ScopedRateThrottle
 
 from config.dev.stack import Stack
+from exports.states import Status
+from tests.support.console.pages import EXPORTS, fill, sign_in_as
 from tests.support.constants import ALIASES
 from tests.support.factories import CallerFactory, DestinationFactory, ExportFactory
+from tests.support.queries import reload
 from tests.support.routing import RoleClient
 from tests.support.servers.sentinel import run_sentinel
 
@@ -82,6 +85,9 @@ def test_cancellation_and_rate_limits_keep_working_when_redis_fails(
     assert caller.post({"request_id": str(uuid.uuid4())}, path).json()["outcome"] == "CanceledWhileQueued"
     assert caller.post({"request_id": str(uuid.uuid4())}, path).status_code == 429
     assert any(is_locked_out() for _ in range(ALLOWED_FAILURES + 1))
+    job = ExportFactory.create(destination=destination)
+    fill(sign_in_as("Export operators", destination.tenant), f"{EXPORTS}{job.id}/cancel/")
+    assert reload(job).status == Status.CANCELED
 
 
 def test_login_lockout_is_shared_through_redis_sentinel(servers: Stack, settings: Any, tmp_path: Path) -> None:
@@ -107,3 +113,15 @@ def test_cache_hides_a_key_until_its_deletion_succeeds(servers: Stack, caplog: p
 
         redis.set(cache.make_key("failures"), 1)
         assert cache.get("failures") == 1
+
+
+def test_rate_limit_is_shared_through_redis_sentinel(
+    servers: Stack, settings: Any, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setitem(ScopedRateThrottle.THROTTLE_RATES, "read", "1/min")
+    caller = CallerFactory.create()
+    assert caller.get().status_code == 200
+
+    with run_sentinel(servers, tmp_path) as url:
+        use_cache(settings, url)
+        assert caller.get().status_code == 429

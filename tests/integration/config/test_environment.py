@@ -1,7 +1,10 @@
 """Tests for TLS verification of Redis and mail servers, and for commands that need no configured installation."""
 
 import os
+import shutil
 import ssl
+import subprocess
+import sys
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -13,6 +16,7 @@ from django.core.mail import send_mail
 
 from config.cache import SharedCache
 from config.dev.demo.receivers import MailServer
+from config.dev.processes import PROJECT
 from config.dev.stack import Stack
 from config.env import read_environment
 from config.service_urls import mail_options
@@ -68,3 +72,20 @@ def test_clean_command_refuses_to_delete_a_real_installation(tmp_path: Path) -> 
     (tmp_path / "settings.env").touch()
     assert "real installation" in run_python({}, "-m", "config.dev.directory", tmp_path).stderr
     assert (tmp_path / "settings.env").exists()
+
+
+@pytest.mark.parametrize("arguments", [[], ["DEMO_DIR=run-data"]])
+def test_make_clean_keeps_the_data_of_make_run(tmp_path: Path, arguments: list[str]) -> None:
+    for name in ("config", "exports", "reconciliation", "tests", "site", "run-data"):
+        (tmp_path / name).mkdir()
+    kept = [tmp_path / "run-data" / name for name in ("passwords-and-ports.json", "settings.env")]
+    for file in kept:
+        file.write_text("{}")
+    shutil.copy(PROJECT / "Makefile", tmp_path)
+
+    command = ["make", "clean", f"PYTHON={sys.executable}", *arguments]
+    environment = {"PATH": os.environ["PATH"], "PYTHONPATH": str(PROJECT)}
+    result = subprocess.run(command, cwd=tmp_path, env=environment, capture_output=True, check=False, timeout=60)
+
+    assert all(file.exists() for file in kept)
+    assert b"real installation" in result.stderr if arguments else not (tmp_path / "site").exists()

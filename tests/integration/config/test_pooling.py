@@ -7,7 +7,9 @@ from pathlib import Path
 
 import pytest
 
+from config.dev.directory import find_free_port
 from config.dev.stack import Stack
+from config.processes import EXIT_MISCONFIGURED, PROCESSES
 from tests.support.database.scratch import manage, scratch_database
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.installation import run_python
@@ -22,7 +24,7 @@ pytestmark = [
     pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "dispatcher", "auditor"]),
 ]
 
-ROLES = ("api", "worker", "dispatcher", "auditor", "acknowledger", "migration", "admin")
+ROLES = ("api", "worker", "dispatcher", "auditor", "acknowledger", "retention", "migration", "admin")
 
 
 @pytest.fixture
@@ -70,6 +72,18 @@ def test_process_refuses_to_run_with_transaction_or_statement_pooling(
     assert "behind a pooler that shares sessions" in result.stderr
     assert "session mode" in result.stderr
     assert "Traceback" not in result.stderr
+
+
+@pytest.mark.parametrize("name", [name for name, process in PROCESSES.items() if process.roles])
+def test_every_process_in_the_process_list_refuses_transaction_pooling(
+    name: str, stack: Stack, spool: Path, pooler_directory: Path
+) -> None:
+    with pgbouncer(pooler_directory, stack.postgres.port, get_role_urls(), "transaction") as port:
+        environment = behind_pooler(stack, spool, PROCESSES[name].roles[0], port)
+        result = run_python(environment | {"WEB_BIND": f"127.0.0.1:{find_free_port()}"}, "manage.py", "serve", name)
+
+    assert result.returncode == EXIT_MISCONFIGURED
+    assert "behind a pooler that shares sessions" in result.stderr
 
 
 def test_provisioning_and_migration_work_with_session_pooling(

@@ -11,13 +11,14 @@ import pytest
 
 from config.dev.stack import Stack
 from exports.actions import bulk_action
-from exports.models import BulkAction
+from exports.models import BulkAction, Tenant
 from exports.states import Status
-from tests.support.factories import ExportFactory, Recipient, UserFactory
+from tests.support.contacts import read_values
+from tests.support.factories import CallerFactory, ExportFactory, Recipient, UserFactory
 from tests.support.installation import run_service, wait_for
 from tests.support.processes import worker_environment
 from tests.support.queries import reload
-from tests.support.routing import run_as
+from tests.support.routing import RoleClient, run_as
 
 pytestmark = [
     pytest.mark.processes,
@@ -65,3 +66,15 @@ def test_process_memory_is_unreadable_by_the_same_system_user(stack: Stack, spoo
         for pid in (service.pid, beat.ppid(), beat.pid):
             assert not can_open(f"/proc/{pid}/environ")
             assert not can_open(f"/proc/{pid}/mem")
+
+
+def test_imports_process_runs_a_file_that_the_web_process_received(stack: Stack, spool: Path, tenant: Tenant) -> None:
+    headers = CallerFactory.create(tenants=[tenant], scopes=["import"]).headers
+    url = RoleClient().post("/api/v1/imports/", "id,city\n1,Bonn\n", "text/csv", headers=headers)["Location"]
+    assert read_values(tenant, "city") == {}
+
+    command = [sys.executable, "manage.py", "serve", "imports", "beat"]
+    with run_service(command, worker_environment(stack.broker.url(), spool, "api"), spool.parent / "log") as service:
+        wait_for(service, lambda: RoleClient().get(url, headers=headers).json()["finished_at"])
+
+    assert read_values(tenant, "city") == {"1": "Bonn"}

@@ -43,6 +43,13 @@ def test_process_refuses_to_run_as_the_table_owner(command: str) -> None:
     assert_refused(command, "not as exports_owner", **as_owner)
 
 
+def test_celery_worker_refuses_to_run_under_the_owner_role() -> None:
+    result = run_python(os.environ | PRODUCTION | {"EXPORT_ROLE": "owner"}, "-m", "celery", "-A", "config", "worker")
+
+    assert result.returncode == EXIT_MISCONFIGURED, result.stderr
+    assert "Only migrations may log in as exports_owner" in result.stderr
+
+
 def test_command_refuses_to_run_as_the_database_superuser() -> None:
     assert_refused("sweep --once", "not as postgres", WORKER_DATABASE_URL=os.environ["ADMIN_DATABASE_URL"])
 

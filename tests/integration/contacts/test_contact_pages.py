@@ -1,10 +1,13 @@
 """Uploading, mapping and confirming imports, managing fields, and finding contacts in the console."""
 
+from datetime import date
+
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 
 from exports.contacts.fields import get_fields
 from exports.models import Contact, ContactImport, ContactImportChunk, Tenant
+from tests.support import samples
 from tests.support.console.pages import fields_of, fill, sign_in_as, text_of
 from tests.support.contacts import delete, import_text, preview_and_confirm, read_values, run_imports
 from tests.support.contracts import make_contract
@@ -270,3 +273,12 @@ def test_upload_preview_warns_if_a_column_of_the_previous_import_is_missing(
 
     preview_and_confirm(manager, upload(manager, "id,city\n1,Ulm\n", mode))
     assert read_values(tenant, "city") == {"1": "Ulm"}, "the warning does not prevent the import"
+
+
+def test_uploaded_workbook_is_mapped_previewed_and_imported(manager: RoleClient, tenant: Tenant) -> None:
+    content = samples.xlsx_file([["ID", "Birthday", "Score"], [1, date(2007, 6, 5), 1.5]])
+    response = manager.post("/admin/imports/new/", {"file": SimpleUploadedFile("crm.xlsx", content), "mode": "merge"})
+
+    preview_and_confirm(manager, response["Location"].removesuffix("mapping/"), decimal_separator=",")
+
+    assert [read_values(tenant, key, normalized=True)["1"] for key in ("birthday", "score")] == ["2007-06-05", "1.5"]

@@ -12,6 +12,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from datetime import timedelta
+from functools import partial
 from typing import Any
 from unittest.mock import patch
 
@@ -19,6 +20,7 @@ import pytest
 from django.core.management import CommandError, call_command
 from django.db import connection, connections
 from django.utils import timezone
+from tqdm import tqdm
 
 from exports.contacts import store
 from exports.contacts.fields import get_fields
@@ -28,6 +30,7 @@ from exports.contacts.lease import Progress
 from exports.contacts.lifecycle import cancel_import, confirm_import, submit_import
 from exports.contacts.pipeline import Pipeline
 from exports.credentials import new_key
+from exports.management.commands import import_contacts
 from exports.models import Contact, ContactImport, ContactImportChunk, ContactStore, FeedEvent, Tenant
 from exports.notifications.messages import summarize_events
 from tests.support.contacts import delete, import_text, read_values, run_imports
@@ -341,3 +344,15 @@ def test_import_requires_every_chunk_of_its_stored_file(tenant: Tenant) -> None:
     damaged.refresh_from_db()
     assert (damaged.status, get_latest().added) == ("Failed", 6)
     assert set(read_values(tenant, "notes").values()) == {"é" * 200_000}
+
+
+def test_import_command_shows_a_progress_bar_only_on_a_terminal(
+    tenant: Tenant, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    import_text(tenant, make_csv("12"))
+    assert "%|" not in capsys.readouterr().err
+
+    monkeypatch.setattr(sys.stderr, "isatty", lambda: True)
+    monkeypatch.setattr(import_contacts, "tqdm", partial(tqdm, mininterval=0, miniters=1))  # draws every update
+    import_text(tenant, make_csv("345"))
+    assert "3 rows: 100%|" in capsys.readouterr().err

@@ -1,16 +1,22 @@
 """Tests that import contacts, export them, and check the file on a real SFTP server."""
 
+import io
+from concurrent.futures import ThreadPoolExecutor
+
 import pytest
 from django.core.management import CommandError
+from django.db import connections
 
 from config.dev.partner import PartnerAccount
-from exports.models import Contact, ContactImport, ContactImportChunk
+from exports.contacts.imports import import_file
+from exports.models import Contact, ContactImport, ContactImportChunk, ImportMode
 from exports.privacy.disclosures import find_disclosures
 from tests.support.console.pages import sign_in_as, text_of
 from tests.support.constants import ALIASES
 from tests.support.contacts import import_text
 from tests.support.factories import ContractFactory, Recipient, RecipientFactory
 from tests.support.privacy import deliver, erase, suppress
+from tests.support.routing import role
 from tests.support.worker import LocalWorker
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -113,3 +119,29 @@ def test_new_field_does_not_appear_in_earlier_disclosures(partner: PartnerAccoun
     disclosed = {record.export.id: [column.title for column in record.columns] for record in records}
     assert disclosed == {first.id: ["external_id"], second.id: ["external_id", "salary"]}
     assert [recipient.file_path(job).read_text().splitlines()[1] for job in (first, second)] == ["1", "1,100"]
+
+
+def test_export_contains_all_of_an_import_or_none_of_it(partner: PartnerAccount, local_worker: LocalWorker) -> None:
+    recipient = RecipientFactory.create(account=partner, contacts=0, terms={"columns": ["external_id", "city"]})
+    import_text(recipient.tenant, "id,city\n1,Bonn\n2,Bonn\n3,Bonn\n")
+    file = io.BytesIO(b"id,city\n1,Ulm\n2,Bonn\n4,Ulm\n")
+    during_import = []
+
+    def export_once_rows_are_written(_rows: int, percent: int) -> None:
+        if percent == 100:
+            with role("default"):  # The thread has its own connections, outside the import's transaction.
+                during_import.append(pool.submit(export, recipient, local_worker).result(timeout=60))
+                pool.submit(connections.close_all)
+
+    with ThreadPoolExecutor(1) as pool, role("api"):
+        import_file(
+            recipient.tenant.id,
+            file,
+            created_by="user:ann",
+            mode=ImportMode.FULL,
+            allow_deletions=True,
+            on_progress=export_once_rows_are_written,
+        )
+
+    assert during_import == [["1,Bonn", "2,Bonn", "3,Bonn"]] * 2  # after saving the changes, and after the deletion
+    assert export(recipient, local_worker) == ["1,Ulm", "2,Bonn", "4,Ulm"]

@@ -19,6 +19,7 @@ from exports.database import roles
 from exports.database.grant_check import apply_grants, find_differences
 from exports.database.provisioning import ConnectionUrls, ProvisioningError, check, provision
 from exports.states import Role
+from tests.support.installation import run_python
 
 DATABASE = "exports"
 MANAGER = "a_manager"
@@ -247,6 +248,22 @@ def test_provisioning_fails_before_any_change_if_a_privilege_is_missing(
     with pytest.raises(ProvisioningError, match=f"lacks {missing}"):
         provision(as_manager(urls, attribute))
     assert value(urls.admin_url, "SELECT to_regrole('exports_owner')") is None
+
+
+def test_setup_command_explains_a_missing_createrole_privilege(urls: ConnectionUrls) -> None:
+    environment = {
+        "DATABASE_URL": as_manager(urls, "CREATEDB").admin_url,
+        "BROKER_URL": "redis://127.0.0.1:1/0",
+        "MASTER_SECRET": "m" * 32,
+        "PUBLIC_URL": "https://exports.example.org",
+    }
+
+    result = run_python(environment, "manage.py", "setup")
+
+    assert result.returncode == 1
+    assert "lacks CREATEROLE" in result.stderr
+    assert "Traceback" not in result.stderr
+    assert value(urls.admin_url, f"SELECT count(*) FROM pg_database WHERE datname = '{DATABASE}'") == 0
 
 
 def test_provisioning_works_without_access_to_postgres_database(urls: ConnectionUrls) -> None:

@@ -6,10 +6,12 @@ import re
 import socketserver
 import time
 from contextlib import suppress
+from dataclasses import replace
 from datetime import timedelta
 from typing import TYPE_CHECKING, Any
 
 import pytest
+from django.core.management import CommandError
 from django.urls import reverse
 from django.utils import timezone
 
@@ -19,6 +21,8 @@ from exports.models import FeedEvent, Membership
 from exports.notifications.subscribe import change_subscription
 from exports.queue.holds import hold_destination
 from exports.states import FeedKind, HoldCause
+from tests.support.console.pages import fill, sign_in_as
+from tests.support.contacts import import_text
 from tests.support.factories import ExportFactory, SubscriptionFactory, UserFactory
 from tests.support.routing import role, run_as
 from tests.support.subscriptions import make_due, refresh, send_all
@@ -38,7 +42,7 @@ CONSOLE = "https://exports.example.org"
 def use_server(settings: Any) -> Callable[[str], None]:
     """Return a function that configures the SMTP server from a MAIL_URL value."""
     settings.EMAIL_BACKEND = "exports.compat.smtp_timeout.TimeoutEmailBackend"
-    settings.EXPORTS = type(settings.EXPORTS)(public_url=CONSOLE)
+    settings.EXPORTS = replace(settings.EXPORTS, public_url=CONSOLE)
 
     def use(url: str) -> None:
         for name, value in mail_options(url).items():
@@ -179,3 +183,20 @@ def test_resubscribing_skips_missed_events(server: MailServer, tenant: Tenant, d
         with role("api"):
             change_subscription(subscription, ["is_active"])
     assert "1 export to" in server.mails[0].get_content()
+
+
+def test_failed_and_waiting_imports_send_email_by_default(server: MailServer, tenant: Tenant) -> None:
+    viewer = sign_in_as("Export viewers", tenant, email="vera@example.org")
+    kinds = viewer.get("/admin/exports/subscription/add/").context["form"]["kinds"].value()
+    assert fill(viewer, "/admin/exports/subscription/add/", kinds=kinds).status_code == 302
+    import_text(tenant, "id\n1\n2\n3\n4\n")
+    for content in ("id\n1\n2\n3\n", "id,city\n1,Bonn\n1,Ulm\n"):
+        with pytest.raises(CommandError):
+            import_text(tenant, content, "--full")
+
+    send_all()
+
+    (mail,) = server.mails
+    assert "Import failed: Line 3 repeats the ID" in mail.get_content()
+    assert "Import needs confirmation: This import would delete 1 of 4 contacts" in mail.get_content()
+    assert CONSOLE + reverse("admin:imports") in mail.get_content()

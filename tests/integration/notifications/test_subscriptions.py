@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+from base64 import b64encode
+from http.server import BaseHTTPRequestHandler
 from typing import TYPE_CHECKING, Any
 
 import pytest
 from standardwebhooks import Webhook
 
 from config.dev.demo.receivers import WebhookReceiver
-from exports.models import FeedEvent, Interval, Subscription
+from exports.models import AuditEntry, FeedEvent, Interval, Subscription
 from exports.states import FeedKind
 from tests.support.console.pages import fields_of, get_choices, sign_in_as, text_of
 from tests.support.factories import DestinationFactory, ExportFactory, SubscriptionFactory, TenantFactory, UserFactory
@@ -128,3 +130,24 @@ def test_inaccessible_subscriptions_return_404(viewer: RoleClient, administrator
     assert [get_statuses(viewer, each) for each in (by_email, webhook, inaccessible)] == [{404}] * 3
     assert [get_statuses(administrator, each) for each in (by_email, webhook, inaccessible)] == [{404}, {200}, {404}]
     assert administrator.get(f"{PAGES}{webhook.pk}/again/2/").status_code == 404, "another tenant's event"
+
+
+def test_webhook_url_with_credentials_and_an_umlaut_works_and_its_password_is_not_listed(
+    administrator: RoleClient, destination: Destination
+) -> None:
+    class Handler(BaseHTTPRequestHandler):
+        def do_POST(self) -> None:
+            self.rfile.read(int(self.headers["Content-Length"]))
+            receiver.events.append((self.path, self.headers["Authorization"]))
+            self.send_response(204)
+            self.end_headers()
+
+    with WebhookReceiver(Handler) as receiver:
+        url = f"http://user:hunter2@127.0.0.1:{receiver.server_port}/büro"
+        created = send(administrator, f"{PAGES}add/", kinds=[FeedKind.CANCELED], channel="webhook", url=url)
+        send(administrator, created["Location"])
+        cancel(ExportFactory.create(destination=destination))
+        send_all()
+
+    assert receiver.events == [("/b%C3%BCro", f"Basic {b64encode(b'user:hunter2').decode()}")]
+    assert "hunter2" not in text_of(administrator.get(PAGES)) + str(list(AuditEntry.objects.values()))

@@ -365,3 +365,17 @@ def test_notices_for_requests_that_predate_a_database_rewind_wait_for_the_review
     run_as("api", lift_request, lifted, "user:dora", "Lifted in the lost period.")
     assert finish(administrator).status_code == 302
     assert collect_ids() == ["000001"]
+
+
+def test_rewind_review_and_contact_page_show_the_lost_period(recipient: Recipient, administrator: RoleClient) -> None:
+    name = f"contacts-{uuid4()}.csv"
+    (recipient.inbox / name).touch()
+    rewind_and_scan()
+    rewind = DatabaseRewind.objects.get()
+    start, end = (f"{moment:%Y-%m-%d %H:%M:%S}" for moment in (rewind.lost_from, rewind.detected_at))
+
+    assert timedelta(hours=1) <= rewind.detected_at - rewind.lost_from < timedelta(hours=2)
+    assert f"Changes made between {start} and {end} may be lost." in text_of(administrator.get(REVIEW_URL))
+    assert finish(administrator).status_code == 302
+    page = administrator.get(f"/admin/contacts/{recipient.tenant.contacts.earliest('id').id}/")
+    assert f"Possibly disclosed {recipient.destination.name}: {name}" in text_of(page)

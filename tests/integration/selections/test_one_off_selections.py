@@ -232,3 +232,16 @@ def test_field_in_a_pending_selection_cannot_be_deleted(german: GermanList) -> N
 
     ScheduleFactory.create(destination=german.destination, selection=Selection.objects.get())
     assert "is used by a schedule" in text_of(fill(manager, url))
+
+
+def test_schedule_narrows_by_conditions_unless_the_destination_is_sequential(german: GermanList) -> None:
+    browser = sign_in_as("Export administrators", german.tenant)
+    form = {"at": "06:00", "filters-TOTAL_FORMS": "1", **BERLIN_ROW}
+    assert fill(browser, ADD_SCHEDULE, **form).status_code == 302
+    assert german.receive(run_schedule()) == ["ann", "cy"]
+
+    german.change_contract(file_name="people.csv")
+
+    assert SEQUENTIAL in text_of(fill(browser, ADD_SCHEDULE, **form))
+    assert german.run(run_schedule()).status == Status.REJECTED
+    assert "people.csv" not in german.recipient.list_files()
