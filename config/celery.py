@@ -47,7 +47,10 @@ def configure() -> dict[str, Any]:
     """Return Celery's settings."""
     export_settings = get_settings()
     return {
-        "broker_url": settings.CELERY_BROKER_URL,
+        # The `celery` command overrides `broker_url` with the raw BROKER_URL variable, which lacks the options that
+        # verify the server's certificate. These two settings take precedence over it.
+        "broker_read_url": settings.CELERY_BROKER_URL,
+        "broker_write_url": settings.CELERY_BROKER_URL,
         "broker_connection_retry_on_startup": True,
         "broker_connection_max_retries": None,  # with the default of 100, a worker exits after an hour
         "broker_connection_timeout": export_settings.broker_timeout_seconds,

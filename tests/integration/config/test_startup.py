@@ -12,9 +12,11 @@ import pytest
 
 from config import startup
 from config.dev.directory import find_free_port
+from config.dev.stack import Stack
 from config.env import URL_VARIABLE, read_environment
 from config.processes import EXIT_MISCONFIGURED, PROCESSES
-from tests.support.installation import run_python, run_service
+from tests.support.installation import run_python, run_service, wait_for
+from tests.support.servers.tls import make_certificate, terminate_tls
 
 PRODUCTION = {"DJANGO_SETTINGS_MODULE": "config.settings.base"}
 
@@ -48,6 +50,20 @@ def test_celery_worker_refuses_to_run_under_the_owner_role() -> None:
 
     assert result.returncode == EXIT_MISCONFIGURED, result.stderr
     assert "Only migrations may log in as exports_owner" in result.stderr
+
+
+@pytest.mark.parametrize("command", ["-m celery -A config worker", "manage.py serve beat"])
+def test_celery_process_does_not_send_its_password_to_an_unverified_broker(
+    stack: Stack, tmp_path: Path, command: str
+) -> None:
+    with terminate_tls(make_certificate(tmp_path), stack.broker.port) as (port, received):
+        environment = os.environ | PRODUCTION | {"EXPORT_ROLE": "worker", "EXPORT_SPOOL_DIR": str(tmp_path / "spool")}
+        environment["BROKER_URL"] = f"rediss://:hunter2@127.0.0.1:{port}/0"
+        with run_service([sys.executable, *command.split()], environment, tmp_path / "log") as process:
+            wait_for(process, lambda: received or "certificate verify failed" in process.read_output())
+
+    assert not received
+    assert "hunter2" not in process.read_output()
 
 
 def test_command_refuses_to_run_as_the_database_superuser() -> None:

@@ -17,7 +17,12 @@ def publishing_to(url: str) -> Iterator[None]:
     timeouts = {"socket_timeout": SOCKET_TIMEOUT_SECONDS, "socket_connect_timeout": SOCKET_TIMEOUT_SECONDS}
     options = configure()
     other.conf.update(
-        options | {"broker_url": url, "broker_transport_options": options["broker_transport_options"] | timeouts}
+        options
+        | {
+            "broker_read_url": url,
+            "broker_write_url": url,
+            "broker_transport_options": options["broker_transport_options"] | timeouts,
+        }
     )
     other.set_current()
     try:
