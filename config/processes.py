@@ -42,19 +42,21 @@ def _celery_worker(queue: str, threads: int) -> str:
 
 
 _PARTNER_SECRETS = ("BROKER_URL", "CREDENTIAL_KEYS", "EXPORT_OUTBOUND_PROXY")
+# Every process with the worker role sends notifications and privacy notices, which may have to be signed.
+_WORKER_SECRETS = (*_PARTNER_SECRETS, "MAIL_URL", "PGP_SIGNING_KEY")
 
 PROCESSES = {
     "worker": ProcessType(
         "Builds and delivers files.",
         _celery_worker("exports", threads=4),
         roles=("worker",),
-        secrets=(*_PARTNER_SECRETS, "MAIL_URL", "PGP_SIGNING_KEY"),
+        secrets=_WORKER_SECRETS,
     ),
     "maintenance": ProcessType(
         "Recovers exports. Separate from the worker, so that long exports never delay recovery.",
         _celery_worker("maintenance", threads=4),
         roles=("worker",),
-        secrets=(*_PARTNER_SECRETS, "MAIL_URL"),
+        secrets=_WORKER_SECRETS,
     ),
     "dispatcher": ProcessType(
         "Publishes the outbox to the broker.",

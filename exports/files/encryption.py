@@ -43,6 +43,8 @@ def encrypt(target: IO[bytes], contract: Contract) -> Iterator[IO[bytes]]:
     if not keys:
         raise ExportBuildError("The partner's PGP key has expired. Enter a new one in the contract.")
     signing_key = get_settings().signing_key if contract.signed else ""
+    if contract.signed and not signing_key:
+        raise ExportBuildError("This partner gets signed files, but PGP_SIGNING_KEY is not set.")
     if any(key.is_legacy for key in keys):
         with _prepare_gnupg(keys, signing_key) as command, _pipe_through(command, {}, target) as stream:
             yield stream

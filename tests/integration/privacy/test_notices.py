@@ -5,8 +5,10 @@ A notice that cannot be sent becomes a task for an operator.
 
 import base64
 import json
+import sys
 from hashlib import sha256
 from http.server import BaseHTTPRequestHandler
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -14,6 +16,7 @@ from pysequoia import Tsk, decrypt
 
 from config.dev.demo.receivers import MailServer, WebhookReceiver
 from config.dev.partner import PartnerAccount
+from config.dev.stack import Stack
 from config.service_urls import mail_options
 from exports.contacts.store import save_contacts
 from exports.models import PrivacyNotice, PrivacyRequest
@@ -22,6 +25,7 @@ from exports.notifications.subscribe import issue_secret
 from exports.states import Status
 from tests.support import decisions
 from tests.support.factories import ContractFactory, ExportFactory, RecipientFactory, SubscriptionFactory
+from tests.support.installation import run_service, wait_for
 from tests.support.privacy import (
     ALIASES,
     collect_notices,
@@ -31,6 +35,7 @@ from tests.support.privacy import (
     process_requests,
     suppress,
 )
+from tests.support.processes import worker_environment
 from tests.support.queries import reload
 from tests.support.routing import run_as
 from tests.support.worker import LocalWorker, paused_at
@@ -177,3 +182,44 @@ def test_worker_sends_a_failing_partner_only_one_privacy_notice_per_run(
             process_requests()
             assert len(receiver.events) == tries
     assert PrivacyNotice.objects.filter(problem__contains="503").count() == 3
+
+
+SIGNED_TERMS = {"columns": ["email"], "notices_to": "/privacy", "pgp_keys": PUBLIC_KEY, "signed": True}
+
+
+def test_privacy_notice_is_not_sent_unsigned_if_the_signing_key_is_missing(
+    partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
+    recipient = RecipientFactory.create(account=partner)
+    deliver(recipient, local_worker)
+    ContractFactory.create(destination=recipient.destination, account=partner, active=True, terms=SIGNED_TERMS)
+    (recipient.inbox / "privacy").mkdir()
+    request = suppress(recipient.tenant, external_id=ID)
+
+    process_requests()
+
+    assert list((recipient.inbox / "privacy").iterdir()) == []
+    assert "PGP_SIGNING_KEY is not set" in request.notices.get().problem
+
+
+@pytest.mark.processes
+@pytest.mark.usefixtures("empty_broker")
+def test_maintenance_process_signs_the_privacy_notices_that_it_sends(
+    partner: PartnerAccount, local_worker: LocalWorker, stack: Stack, spool: Path
+) -> None:
+    sender = Tsk.generate("exports@acme.example")
+    recipient = RecipientFactory.create(account=partner)
+    deliver(recipient, local_worker)
+    ContractFactory.create(destination=recipient.destination, account=partner, active=True, terms=SIGNED_TERMS)
+    (recipient.inbox / "privacy").mkdir()
+    request = suppress(recipient.tenant, external_id=ID)
+
+    environment = worker_environment(stack.broker.url(), spool, PGP_SIGNING_KEY=str(sender))
+    with run_service(
+        [sys.executable, "manage.py", "serve", "maintenance"], environment, spool.parent / "log"
+    ) as service:
+        wait_for(service, request.notices.exclude(closed_at=None, problem="").exists)
+
+    (file,) = (recipient.inbox / "privacy").iterdir()
+    message = decrypt(file.read_bytes(), decryptor=KEY.decryptor(), store=lambda _: [sender.extract_certificate()])
+    assert len(message.valid_sigs) == 1
