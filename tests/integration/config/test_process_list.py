@@ -4,6 +4,7 @@ import os
 import signal
 import subprocess
 import sys
+from contextlib import ExitStack
 from pathlib import Path
 
 import psutil
@@ -19,6 +20,8 @@ from tests.support.installation import run_service, wait_for
 from tests.support.processes import worker_environment
 from tests.support.queries import reload
 from tests.support.routing import RoleClient, run_as
+from tests.support.servers.sentinel import MASTER_NAME, run_sentinel
+from tests.support.servers.tls import make_certificate, terminate_tls
 
 pytestmark = [
     pytest.mark.processes,
@@ -78,3 +81,25 @@ def test_imports_process_runs_a_file_that_the_web_process_received(stack: Stack,
         wait_for(service, lambda: RoleClient().get(url, headers=headers).json()["finished_at"])
 
     assert read_values(tenant, "city") == {"1": "Bonn"}
+
+
+@pytest.mark.parametrize("scheme", ["rediss", "sentinel"])
+def test_export_is_delivered_with_a_tls_or_sentinel_broker(
+    stack: Stack, spool: Path, recipient: Recipient, tmp_path: Path, scheme: str
+) -> None:
+    job = ExportFactory.create(destination=recipient.destination)
+    with ExitStack() as running:
+        if scheme == "sentinel":
+            url = running.enter_context(run_sentinel(stack, tmp_path))
+        else:
+            certificate = make_certificate(tmp_path)
+            port, _ = running.enter_context(terminate_tls(certificate, stack.broker.port))
+            url = f"rediss://:{stack.directory.get_password('broker')}@127.0.0.1:{port}/0?ssl_ca_certs={certificate}"
+        environment = worker_environment(url, spool, BROKER_MASTER=MASTER_NAME)
+        environment["DISPATCHER_DATABASE_URL"] = worker_environment(url, spool, "dispatcher")["DISPATCHER_DATABASE_URL"]
+        command = [sys.executable, "manage.py", "serve", "worker", "dispatcher"]
+        service = running.enter_context(run_service(command, environment, spool.parent / "log"))
+
+        wait_for(service, lambda: reload(job).status == Status.COMPLETED)
+
+    assert recipient.has_authorized_file(reload(job))
