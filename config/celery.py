@@ -2,6 +2,7 @@
 
 import logging.config
 import os
+import signal
 import sys
 from collections.abc import Collection
 from importlib import import_module
@@ -133,9 +134,17 @@ def close_stale_connections(**_: object) -> None:
 
 
 @signals.beat_init.connect
-def start_beat(**_: object) -> None:
+def start_beat(sender: Any, **_: object) -> None:
     """Run the startup checks for beat, and exit if they fail."""
+
+    def stop(*_: object) -> None:
+        # Celery's handler only raises SystemExit, which is lost if it causes another error while a task is being sent.
+        sender.stop()
+        raise SystemExit
+
     startup.check("beat")
+    for signum in (signal.SIGTERM, signal.SIGINT):
+        signal.signal(signum, stop)
     startup.freeze_gc()
     logger.info("beat_started")
 

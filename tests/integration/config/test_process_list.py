@@ -103,3 +103,27 @@ def test_export_is_delivered_with_a_tls_or_sentinel_broker(
         wait_for(service, lambda: reload(job).status == Status.COMPLETED)
 
     assert recipient.has_authorized_file(reload(job))
+
+
+INTERRUPTED_BEAT = """
+import signal
+from celery import signals
+from config.celery import app
+
+@signals.before_task_publish.connect
+def interrupt(**_):
+    signals.before_task_publish.disconnect(interrupt)
+    try:
+        signal.raise_signal(signal.SIGTERM)
+    finally:
+        raise RuntimeError("Cleaning up after the signal failed.")
+
+app.start(["beat"])
+"""
+
+
+def test_beat_stops_even_if_sigterm_causes_an_error_while_it_sends_a_task(stack: Stack, spool: Path) -> None:
+    command = [sys.executable, "-c", INTERRUPTED_BEAT]
+    with run_service(command, worker_environment(stack.broker.url(), spool), spool.parent / "log") as beat:
+        beat.wait_for("Cleaning up after the signal failed.")
+        assert beat.wait(20) == 0
