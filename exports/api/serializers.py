@@ -162,7 +162,7 @@ class ListQuery(PageQuery):
     destination = serializers.UUIDField(required=False)
     delivery_key = serializers.CharField(required=False, max_length=200)
     created_by = serializers.CharField(required=False, max_length=200)
-    since = serializers.DateTimeField(required=False, help_text="Created at or after this time.")
+    since = AwareDateTimeField(required=False, help_text="Created at or after this time.")
 
 
 class HeldSerializer(serializers.Serializer[ActiveHold]):

@@ -127,6 +127,7 @@ def test_filters_return_only_matching_exports(caller: Caller, destination: Desti
         ({"status": "Lost"}, "status"),
         ({"destination": "x"}, "destination"),
         ({"since": "yesterday"}, "since"),
+        ({"since": "2027-01-31T09:00:00"}, "since"),
         ({"since": "0001-01-01T00:00:00+23:59"}, "since"),
         ({"created_by": "a\0b"}, "created_by"),
         ({"cursor": "x"}, "cursor"),
