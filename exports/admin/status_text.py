@@ -294,11 +294,11 @@ def describe_cancellation(request: CancellationRequest, history: History) -> Not
             template = _("{} had already cancelled it at {}.")
             return Notice("grey", _name_requester(template, history.cancellation, _("It had already been cancelled.")))
         case CancellationOutcome.ALREADY_ENDED:
-            return Notice("grey", format_html(_("It had already ended: {}"), describe_page_status(history, None).text))
+            return Notice("grey", _("It had already ended."))
         case CancellationOutcome.TOO_LATE:
             at = request.found_delivery_authorized_at
             when = format_html(_(": it was released for sending at {}"), moment_tag(at)) if at else ""
-            return Notice("red", format_html(_("Too late to stop{}. {}"), when, describe_status(history).text))
+            return Notice("red", format_html(_("Too late to stop{}."), when))
         case outcome:
             assert_never(outcome)
 

@@ -66,13 +66,13 @@ CASES: dict[str, tuple[ExportBuilder, CancellationOutcome, str, str]] = {
         ),
         CancellationOutcome.ALREADY_ENDED,
         "Record my request",
-        "It had already ended: Not allowed: The tenant is not active. Nothing was sent.",
+        "It had already ended. Not allowed: The tenant is not active. Nothing was sent.",
     ),
     "failed": (
         lambda destination: ExportFactory.create(destination=destination, failed=True),
         CancellationOutcome.ALREADY_ENDED,
         "Record my request",
-        "It had already ended: Failed. The file could not be built.",
+        "It had already ended. Failed. The file could not be built.",
     ),
     "delivering": (
         lambda destination: ExportFactory.create(destination=destination, delivering=True),
@@ -106,7 +106,7 @@ def test_cancel_page_shows_the_recorded_outcome(operator: RoleClient, destinatio
     recorded = CancellationRequest.objects.get(job_id=job.id, requested_by="user:olga")
     assert (recorded.outcome, recorded.reason) == (outcome, "the partner called")
     assert response.redirect_chain == [(f"{get_url(job)}{recorded.id}/", 302)]
-    assert sentence in text_of(response)
+    assert text_of(response).count(sentence) == 1
     if outcome is CancellationOutcome.STOP_REQUESTED:
         assert "Cancelled" not in text_of(response)
 
