@@ -65,6 +65,12 @@ def render_component(name: str, **context: object) -> SafeString:
     return SafeString(render_to_string(f"components/{name}.html", context).strip())
 
 
+def render_active_badge(*, is_active: bool) -> SafeString:
+    """Return a badge that reads "Active" or "Inactive"."""
+    label, tone = (_("Active"), "green") if is_active else (_("Inactive"), "grey")
+    return render_component("badge", label=label, tone=tone)
+
+
 def format_count(count: int, limit: int) -> str:
     """Return a count that was capped at `limit`, such as "12" or "1,000+"."""
     return f"{count:,}" if count < limit else f"{limit:,}+"

@@ -70,6 +70,12 @@ MODEL_ADMINS: Final[dict[type[Model], type[ConsoleAdmin]]] = {
 
 HIDDEN_APPS: Final = frozenset({"account", "auth", "mfa", "socialaccount", "usersessions"})
 """Apps whose admin pages would expose credentials and sessions."""
+REMOVED_URLS: Final = frozenset({"view_on_site", "password_change_done"})
+"""The names of admin URLs that the console omits.
+
+"View on site" would load a row of any table by ID, without a tenant or permission check. Passwords are changed on the
+account pages.
+"""
 
 
 class ConsoleSite(AdminSite):
@@ -140,8 +146,7 @@ class ConsoleSite(AdminSite):
             path(
                 "exports/delivery/", self.admin_view(DeliveryKeyListView.as_view()), name="exports_delivery_changelist"
             ),
-            # "View on site" would load a row of any table by ID, without a tenant or permission check.
-            *(url for url in super().get_urls() if getattr(url, "name", None) != "view_on_site"),
+            *(url for url in super().get_urls() if getattr(url, "name", None) not in REMOVED_URLS),
         ]
 
     def has_permission(self, request: HttpRequest) -> bool:

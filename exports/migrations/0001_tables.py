@@ -910,7 +910,7 @@ class Migration(migrations.Migration):
                         ("published_at", models.DateTimeField(null=True)),
                     ],
                     options={
-                        "verbose_name": "wake-up",
+                        "verbose_name": "outbox message",
                         "db_table": "outbox",
                     },
                 ),

@@ -180,10 +180,10 @@ class OutboxMessage(StatementOwned):
 
     class Meta:
         db_table = "outbox"
-        verbose_name = "wake-up"
+        verbose_name = "outbox message"
 
     def __str__(self) -> str:
-        return str(self.message_id)
+        return f"Message {self.message_id}"
 
 
 class CreationRequest(StatementOwned):

@@ -38,7 +38,7 @@ _ALWAYS_SHOWN: Final = {"port", "filters", "file_name", "delimiter", "encoding",
 def get_state(destination: Destination, *, is_held: bool) -> dict[str, str]:
     """Return the label and color (`tone`) of a partner's status badge."""
     if not destination.is_enabled:
-        return {"label": "Closed", "tone": "grey"}
+        return {"label": "Disabled", "tone": "grey"}
     if destination.active_contract_id is None:
         return {"label": "No approved contract", "tone": "grey"}
     return {"label": "On hold", "tone": "amber"} if is_held else {"label": "Active", "tone": "green"}
@@ -162,7 +162,7 @@ class DestinationContractAdmin(ConsoleAdmin):
     keyset = Keyset(("created_at", "id"))
     tenant_path = "destination__tenant_id"
     list_title = "Contract versions"
-    list_display = ("destination", "version", "outcome", "reason", "author")
+    list_display = ("partner", "version", "outcome", "reason", "author")
     list_select_related = ("destination", "decision")
 
     def get_urls(self) -> list[URLPattern]:
@@ -172,6 +172,11 @@ class DestinationContractAdmin(ConsoleAdmin):
             path("<uuid:contract_id>/change/", view, name="exports_destinationcontract_change"),
             *super().get_urls(),
         ]
+
+    @admin.display(description="partner")
+    def partner(self, version: DestinationContract) -> str:
+        """Show the partner's name."""
+        return version.destination.name
 
     @admin.display(description="decision")
     def outcome(self, version: DestinationContract) -> str | None:

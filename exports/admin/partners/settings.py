@@ -1,4 +1,4 @@
-"""Pages that add, rename, close and reopen a partner."""
+"""Pages that add, rename, disable and enable a partner."""
 
 import uuid
 from typing import Any, Final
@@ -21,8 +21,8 @@ from exports.contracts.versions import load_versions
 from exports.models import ExportJob
 from exports.states import Status
 
-OPEN: Final = "open"
-CLOSED: Final = "closed"
+ENABLED: Final = "enabled"
+DISABLED: Final = "disabled"
 NAME_TAKEN: Final = "Another partner already has this name."
 MAX_NAME_LENGTH: Final = 200
 
@@ -82,15 +82,15 @@ class AddPartnerView(ConsoleFormView):
 
 
 class SettingsForm(ActionForm):
-    """The form that renames, closes or reopens a partner, and asks for the reason."""
+    """The form that renames, disables or enables a partner, and asks for the reason."""
 
     name = forms.CharField(label="Name", max_length=MAX_NAME_LENGTH)
-    state = radio_choice("State", [(OPEN, "Open"), (CLOSED, "Closed: new and queued exports are rejected")])
+    state = radio_choice("State", [(ENABLED, "Enabled"), (DISABLED, "Disabled: new and queued exports are rejected")])
     reason = long_text("Reason", help_text="Saved permanently in the audit log.")
 
 
 class SettingsView(PartnerMixin, ConsoleFormView):
-    """The page that renames, closes or reopens a partner. Closing requires confirmation."""
+    """The page that renames, disables or enables a partner. Disabling requires confirmation."""
 
     permission_required = "exports.change_destination"
     form_class = SettingsForm
@@ -101,7 +101,7 @@ class SettingsView(PartnerMixin, ConsoleFormView):
 
     def get_initial(self) -> dict[str, Any]:
         """Return the partner's current settings as the form's initial values."""
-        return {"name": self.destination.name, "state": OPEN if self.destination.is_enabled else CLOSED}
+        return {"name": self.destination.name, "state": ENABLED if self.destination.is_enabled else DISABLED}
 
     def form_valid(self, form: SettingsForm) -> HttpResponse:
         """Save the settings, or ask for confirmation first."""
@@ -109,16 +109,16 @@ class SettingsView(PartnerMixin, ConsoleFormView):
         step = current_step(self.request, form)
         if step is FormStep.FILL_IN:
             return self.render_to_response(self.get_context_data(form=form))
-        if step is FormStep.REVIEW and self.destination.is_enabled and data["state"] == CLOSED:
-            return self._confirm_closing(form)
-        if not change_destination(self.destination, name=data["name"], is_enabled=data["state"] == OPEN):
+        if step is FormStep.REVIEW and self.destination.is_enabled and data["state"] == DISABLED:
+            return self._confirm_disabling(form)
+        if not change_destination(self.destination, name=data["name"], is_enabled=data["state"] == ENABLED):
             form.add_error("name", NAME_TAKEN)
             return self.form_invalid(form)
         audit(self.request, "Changed partner", self.destination, f"{data['name']}, {data['state']}: {data['reason']}")
         messages.success(self.request, "The settings were saved.")
         return redirect(destination_url(self.destination))
 
-    def _confirm_closing(self, form: SettingsForm) -> HttpResponse:
+    def _confirm_disabling(self, form: SettingsForm) -> HttpResponse:
         queued = ExportJob.objects.filter(destination=self.destination, status=Status.QUEUED).count()
         effects = (
             f"Queued exports are rejected permanently (currently {queued:,}).",
@@ -126,5 +126,5 @@ class SettingsView(PartnerMixin, ConsoleFormView):
             "To delay exports without rejecting them, pause the partner instead.",
         )
         self.template_name = "admin/exports/check.html"
-        context = self.get_context_data(form=form, effects=effects, button="Close partner", is_dangerous=True)
+        context = self.get_context_data(form=form, effects=effects, button="Disable partner", is_dangerous=True)
         return self.render_to_response(context)

@@ -12,7 +12,6 @@ from django.db.models import QuerySet
 from django.http import Http404, HttpRequest, HttpResponseRedirect
 from django.http.response import HttpResponseBase
 from django.shortcuts import get_object_or_404
-from django.template.loader import render_to_string
 from django.urls import URLPattern, path, reverse
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
@@ -61,11 +60,11 @@ class HoldAdmin(ConsoleAdmin):
     """Lists holds, newest first."""
 
     keyset = Keyset(("created_at", "id"))
-    list_display = ("applies_to", "cause_text", "reason", "opened", "ended")
+    list_display = ("applies_to", "cause_text", "reason", "opened", "status")
     empty_text = gettext_lazy("No holds yet. Pauses, connection failures and safety checks appear here.")
     list_filter = (OpenHoldFilter,)
     list_select_related = ("tenant", "destination")
-    fields = ("applies_to", "cause_text", "reason", "opened", "until", "ended", "ended_reason")
+    fields = ("applies_to", "cause_text", "reason", "opened", "until", "status", "end_reason")
 
     def get_urls(self) -> list[URLPattern]:
         """Add the pause, freeze and end pages."""
@@ -106,12 +105,17 @@ class HoldAdmin(ConsoleAdmin):
         """Return when and by whom the hold was opened."""
         return render_component("byline", at=hold.created_at, by=hold.created_by)
 
-    @admin.display(description=gettext_lazy("ended"))
-    def ended(self, hold: Hold) -> SafeString | str:
-        """Return when and by whom the hold was ended."""
+    @admin.display(description=gettext_lazy("status"))
+    def status(self, hold: Hold) -> SafeString:
+        """Return a badge if the hold is active, or else when and by whom it was ended."""
         if hold.ended_at is None:
-            return render_to_string("components/badge.html", {"label": _("Active"), "tone": "amber"})
-        return render_component("byline", at=hold.ended_at, by=hold.ended_by)
+            return render_component("badge", label=_("Active"), tone="amber")
+        return format_html(_("Ended {}"), render_component("byline", at=hold.ended_at, by=hold.ended_by))
+
+    @admin.display(description=gettext_lazy("reason for ending"))
+    def end_reason(self, hold: Hold) -> str | None:
+        """Return the reason that was given for ending the hold."""
+        return hold.ended_reason or None
 
 
 def may_end(request: HttpRequest, hold: Hold) -> bool:

@@ -86,8 +86,8 @@ class OutboxMessageAdmin(ConsoleAdmin):
 
     keyset = Keyset(("created_at", "message_id"))
     empty_text = gettext_lazy("All messages are published. Search for an export's ID to see its messages.")
-    list_title = gettext_lazy("Outbox")
     list_display = ("message_id", "export", "created", "published")
+    fields = (*list_display, "kind")
     search_fields = ("job_id",)
     search_help_text = gettext_lazy("Paste the ID of an export or of a message.")
 

@@ -21,7 +21,7 @@ from django.utils.translation import gettext_lazy
 
 from exports.access import can_approve, get_grantable_scopes
 from exports.admin.access import audit, current_user, tenant_scope
-from exports.admin.formats import time_tag
+from exports.admin.formats import render_active_badge, time_tag
 from exports.admin.forms import ActionForm, hidden_uuid
 from exports.admin.lists import ConsoleAdmin
 from exports.admin.views import Breadcrumbs, ConsoleFormView, Notice, render_notice, render_page
@@ -295,7 +295,7 @@ class ClientAdmin(ConsoleAdmin):
 
     keyset = Keyset(("name",), descending=False)
     tenant_path = "tenants"
-    fields = list_display = ("name", "scope_list", "is_active", "last_request")
+    fields = list_display = ("name", "status", "scope_list", "last_request")
     empty_text = gettext_lazy("No API clients yet. Add one to let another system use the REST API.")
 
     def get_urls(self) -> list[URLPattern]:
@@ -320,6 +320,11 @@ class ClientAdmin(ConsoleAdmin):
         may_add = request.user.has_perm("exports.add_client")
         add = [(_("Add an API client"), reverse("admin:exports_client_add"))] if may_add else []
         return [(_("API reference"), reverse("api:docs")), *add]
+
+    @admin.display(description=gettext_lazy("status"))
+    def status(self, client: Client) -> SafeString:
+        """Show whether the client is active."""
+        return render_active_badge(is_active=client.is_active)
 
     @admin.display(description=gettext_lazy("scopes"))
     def scope_list(self, client: Client) -> str:

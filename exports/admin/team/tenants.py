@@ -5,16 +5,19 @@ from typing import Any
 
 from allauth.account.decorators import reauthentication_required
 from django import forms
+from django.contrib import admin
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect
 from django.urls import reverse
 from django.utils.decorators import method_decorator
+from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from exports.actions import team
 from exports.admin.access import current_user, tenant_scope
 from exports.admin.filters import export_list_links
+from exports.admin.formats import render_active_badge
 from exports.admin.lists import ConsoleAdmin
 from exports.admin.system.holds import hold_links
 from exports.admin.views import Breadcrumbs, ConsoleFormView
@@ -94,7 +97,7 @@ class TenantAdmin(ConsoleAdmin):
 
     keyset = Keyset(("slug",), descending=False)
     tenant_path = "id"
-    list_display = ("name", "slug", "is_active", "allows_self_approval")
+    list_display = ("name", "status", "slug", "approval")
     fields = (*list_display, "history")
 
     def list_links(self, request: HttpRequest) -> list[tuple[str, str]]:
@@ -110,3 +113,13 @@ class TenantAdmin(ConsoleAdmin):
         if request.user.has_perm("exports.change_tenant"):
             links.append((_("Edit"), reverse("admin:tenant_edit", args=[obj.id])))
         return links
+
+    @admin.display(description=gettext_lazy("status"))
+    def status(self, tenant: Tenant) -> SafeString:
+        """Show whether the tenant is active."""
+        return render_active_badge(is_active=tenant.is_active)
+
+    @admin.display(description=gettext_lazy("contract approval"))
+    def approval(self, tenant: Tenant) -> str:
+        """Show who may approve the tenant's contracts."""
+        return _("Self-approval is allowed") if tenant.allows_self_approval else _("By a second administrator")

@@ -127,19 +127,19 @@ def test_connection_test_suggestions_are_rejected_if_they_make_the_contract_inva
 # Settings and lists
 
 
-def test_closing_a_partner_requires_confirmation(ann: RoleClient, destination: Destination) -> None:
+def test_disabling_a_partner_requires_confirmation(ann: RoleClient, destination: Destination) -> None:
     ExportFactory.create(destination=destination)
     settings = f"{PARTNERS}{destination.id}/settings/"
 
-    review_page = fill(ann, settings, state="closed", reason="they went out of business")
+    review_page = fill(ann, settings, state="disabled", reason="they went out of business")
     assert "Queued exports are rejected permanently (currently 1)." in text_of(review_page)
     assert Destination.objects.get().is_enabled
-    confirm(ann, settings, state="closed", reason="they went out of business")
+    confirm(ann, settings, state="disabled", reason="they went out of business")
     assert not Destination.objects.get().is_enabled
-    assert fill(ann, settings, state="open", name="Post AG", reason="they are back").status_code == 302
+    assert fill(ann, settings, state="enabled", name="Post AG", reason="they are back").status_code == 302
 
     page = text_of(ann.get(f"{PARTNERS}{destination.id}/change/"))
-    assert "Post AG, open: they are back" in page
+    assert "Post AG, enabled: they are back" in page
 
 
 def test_partner_pages_show_contract_state(ann: RoleClient, destination: Destination) -> None:

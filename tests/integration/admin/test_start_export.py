@@ -112,11 +112,11 @@ def test_preview_failure_does_not_block_the_export(operator: RoleClient, approve
 def test_partner_choices_exclude_disabled_partners_and_other_tenants(
     operator: RoleClient, approved_destination: Destination
 ) -> None:
-    closed = DestinationFactory.create(tenant=approved_destination.tenant, is_enabled=False)
+    disabled = DestinationFactory.create(tenant=approved_destination.tenant, is_enabled=False)
     inaccessible = DestinationFactory.create()
 
     assert get_choices(operator.get(START), "destination") == ["", str(approved_destination.id)]
-    for destination in (closed, inaccessible):
+    for destination in (disabled, inaccessible):
         assert fill(operator, START, destination=str(destination.id), confirmed="yes").status_code == 400
     assert not ExportJob.objects.exists()
 

@@ -77,7 +77,6 @@ SITE_PAGES = (
     "privacy_search",
     "login",
     "password_change",
-    "password_change_done",
     "jsi18n",
     "autocomplete",
 )
