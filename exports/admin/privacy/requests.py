@@ -99,13 +99,15 @@ class RequestView(RequestMixin, ConsoleView):
         shown = self.privacy_request
         mentions = DestinationContract.objects.filter(id__in=shown.mentioned_in)
         notices = shown.notices.select_related("destination").order_by("destination__name", "created_at")
+        removals = find_pending_removals(shown)
         return super().get_context_data(
             privacy_request=shown,
+            is_preparing=shown.status == "InProgress" and not notices and not removals,
             contacts=find_named_contacts(shown),
             erasure=PrivacyRequest.objects.filter(id=requests.get_erasure_id(shown)).first(),
             notices=[(each, get_content(each) if each.status == "NeedsAttention" else None) for each in notices],
             mentions=mentions.select_related("destination").order_by("destination__name", "version"),
-            removals=find_pending_removals(shown),
+            removals=removals,
             **get_disclosure_context(shown.tenant_id, shown.contact_ids),
             **kwargs,
         )
