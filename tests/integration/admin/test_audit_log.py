@@ -104,3 +104,4 @@ def test_audit_log_records_when_an_api_client_uses_send_now(approved_destination
 
     admin = sign_in_as("Export administrators", approved_destination.tenant)
     assert list_actions(admin, actor=caller.name, category="holds") == ["Started export early"]
+    assert f"Started export early {approved_destination.name}" in text_of(admin.get(LOG))
