@@ -23,7 +23,7 @@ from exports.models import ExportAttemptEvent, ExportJob, Tenant
 from exports.outcome_detail import OutcomeDetail
 from exports.queries.delivery_case import load_case
 from exports.states import UNDELIVERED, EventKind, FailureReason, Status, WriteResult
-from reconciliation.apps import ALIAS
+from reconciliation.conf import ALIAS
 from reconciliation.managers import outcomes
 
 logger = logging.getLogger(__name__)

@@ -6,12 +6,7 @@ from django.apps import AppConfig
 from django.conf import settings
 
 from reconciliation import admin
-
-ALIAS = "reconciliation"
-"""The alias of the web process's second database connection, which uses the role `exports_reconciler`.
-
-Users can reconcile or correct an export's outcome only through this connection.
-"""
+from reconciliation.conf import ALIAS
 
 
 class ReconciliationConfig(AppConfig):

@@ -29,7 +29,7 @@ from exports.models import Destination, ExportAttemptEvent, ExportJob
 from exports.states import EventKind, Status
 from reconciliation.actions import UserEvidence, add_evidence
 from reconciliation.admin.case import AttemptCase, load_attempt_case
-from reconciliation.apps import ALIAS
+from reconciliation.conf import ALIAS
 
 MAX_FILE_BYTES = 2**63 - 1
 MAX_ATTEMPTS_SHOWN = 100

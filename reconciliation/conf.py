@@ -1,0 +1,7 @@
+"""The database alias of the reconciliation app."""
+
+ALIAS = "reconciliation"
+"""The alias of the web process's second database connection, which uses the role `exports_reconciler`.
+
+Users can reconcile or correct an export's outcome only through this connection.
+"""
