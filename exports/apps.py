@@ -10,6 +10,7 @@ from django.db.models.signals import post_migrate, pre_migrate
 
 from exports import failpoints
 from exports.compat.connection_params import get_connection_params
+from exports.compat.driver_connection import open_driver_connection
 from exports.conf import get_settings
 from exports.database import grant_check, rewinds, sessions
 
@@ -22,8 +23,7 @@ def reject_transaction_pooler(*, using: str, **_: Any) -> None:
 
 def apply_grants(*, using: str, **_: Any) -> None:
     """Synchronize the roles' privileges with `exports.database.grants` after a migration (invariant I7)."""
-    connections[using].ensure_connection()
-    grant_check.apply_grants(connections[using].connection)
+    grant_check.apply_grants(open_driver_connection(connections[using]))
 
 
 class ExportsConfig(AppConfig):

@@ -5,9 +5,7 @@ from typing import TYPE_CHECKING, Any, ClassVar
 from django.contrib import admin
 from django.contrib.admin import ShowFacets
 from django.contrib.admin.options import IncorrectLookupParameters
-from django.contrib.admin.views.main import ChangeList
 from django.core.exceptions import BadRequest, PermissionDenied
-from django.core.paginator import Paginator
 from django.db.models import Model, QuerySet
 from django.http import Http404, HttpRequest, HttpResponse
 from django.template.loader import render_to_string
@@ -17,6 +15,7 @@ from django.utils.text import capfirst
 
 from exports.access import TenantScope
 from exports.admin.access import selected_scope, selected_tenant, tenant_scope
+from exports.compat.changelist import CursorChangeList
 from exports.models import AuditEntry
 from exports.queries.keyset import InvalidCursorError, Keyset, Page
 
@@ -40,9 +39,10 @@ def paginate(request: HttpRequest, rows: QuerySet[Any], keyset: Keyset, size: in
         raise BadRequest(str(error)) from error
 
 
-class KeysetChangeList(ChangeList):
+class KeysetChangeList(CursorChangeList):
     """A change list with keyset pagination, which never counts rows."""
 
+    cursor_parameter = CURSOR_VAR
     model_admin: "ConsoleAdmin"
     page: Page
 
@@ -50,30 +50,15 @@ class KeysetChangeList(ChangeList):
         super().__init__(*args, **kwargs)
         self.title = str(self.model_admin.list_title) or capfirst(str(self.opts.verbose_name_plural))
 
-    def get_queryset(self, request: HttpRequest, exclude_parameters: Any = None) -> Any:
-        """Return the rows that match the filters, the search term and the selected tenant."""
-        self.params.pop(CURSOR_VAR, None)
-        self.filter_params.pop(CURSOR_VAR, None)
-        rows = super().get_queryset(request, exclude_parameters)
-        return self.model_admin.narrow(rows, selected_scope(request)) if selected_tenant(request) else rows
-
-    def get_results(self, request: HttpRequest) -> None:
-        """Load one page. An invalid cursor redirects to the first page."""
-        keyset = self.model_admin.keyset
+    def load_page(self, request: HttpRequest, rows: QuerySet[Any]) -> list[Any]:
+        """Return one page of the selected tenant's rows. An invalid cursor redirects to the first page."""
+        if selected_tenant(request):
+            rows = self.model_admin.narrow(rows, selected_scope(request))
         try:
-            self.page = keyset.page(self.queryset, self.list_per_page, request.GET.get(CURSOR_VAR))
+            self.page = self.model_admin.keyset.page(rows, self.list_per_page, request.GET.get(CURSOR_VAR))
         except InvalidCursorError as error:
             raise IncorrectLookupParameters(str(error)) from error
-        self.result_list = self.page.rows
-        # Equal counts keep the search form from showing a total, which is not computed.
-        self.result_count = self.full_result_count = len(self.page.rows)
-        self.show_full_result_count = self.show_admin_actions = False
-        self.can_show_all = self.multi_page = False
-        self.paginator = Paginator(self.page.rows, self.list_per_page)
-
-    def get_ordering(self, request: HttpRequest, queryset: Any) -> list[Any]:  # noqa: ARG002 - the framework's signature
-        """Return the ordering defined by `keyset`. Other orderings are not offered, because they have no index."""
-        return list(self.model_admin.keyset.ordering())
+        return self.page.rows
 
 
 class ConsoleAdmin(_ModelAdmin):

@@ -13,6 +13,7 @@ from typing import TypeVar
 import psycopg
 from django.db import DEFAULT_DB_ALIAS, DatabaseError, InterfaceError, connection, connections
 
+from exports.compat.driver_connection import get_driver_connection
 from exports.database.sessions import end_session, get_session
 
 Result = TypeVar("Result")
@@ -43,7 +44,7 @@ def classify_failure(error: Exception, using: str = DEFAULT_DB_ALIAS) -> Failure
     The write is known to have failed only if PostgreSQL returned an error and the connection is still open.
     """
     cause = error.__cause__
-    raw = connections[using].connection
+    raw = get_driver_connection(connections[using])
     if not isinstance(cause, psycopg.Error) or cause.diag.severity_nonlocalized != "ERROR":
         return Failure.NO_RESPONSE
     if raw is None or raw.closed or raw.broken:

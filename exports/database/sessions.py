@@ -15,6 +15,7 @@ import psycopg
 from django.db import connections
 from django.db.backends.base.base import BaseDatabaseWrapper
 
+from exports.compat.driver_connection import open_driver_connection
 from exports.compat.psycopg_timeout import set_response_timeout
 from exports.sql import execute
 
@@ -62,7 +63,7 @@ def prepare_session(connection: BaseDatabaseWrapper, **_: object) -> None:
 
     On failure the connection is closed, because an unidentified session could not be terminated later.
     """
-    raw = connection.connection
+    raw = open_driver_connection(connection)
     try:
         apply_response_timeout(raw, FIRST_QUERY_SECONDS)
         with connection.cursor() as cursor:  # not execute(): Django also opens connections that have no alias
@@ -95,7 +96,7 @@ def end_session(old: DatabaseSession | None, using: str) -> bool:
     if old is None:
         return True
     connection = connections[using]
-    connection.ensure_connection()
+    open_driver_connection(connection)
     new = _sessions[connection]
     if (new.address, new.port) != (old.address, old.port):
         return False

@@ -23,6 +23,7 @@ from psycopg import sql
 from psycopg.pq import DiagnosticField, ExecStatus
 from psycopg.pq.abc import PGconn, PGresult
 
+from exports.compat.driver_connection import open_driver_connection
 from exports.conf import get_settings
 from exports.contacts.fields import get_fields
 from exports.contracts.checks import describe_character
@@ -206,8 +207,7 @@ def _compose_settings(settings: dict[str, str]) -> sql.Composed:
 @contextmanager
 def _borrow_connection() -> Iterator[psycopg.Connection[Any]]:
     """Yield this thread's psycopg connection. If the block raises, cancel the query and close the connection."""
-    db.connection.ensure_connection()
-    connection = db.connection.connection
+    connection = open_driver_connection(db.connection)
     try:
         yield connection
     except BaseException:

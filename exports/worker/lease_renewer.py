@@ -16,6 +16,7 @@ from django.db import DatabaseError, InterfaceError, close_old_connections, conn
 from structlog.contextvars import get_contextvars
 
 from exports import metrics
+from exports.compat.driver_connection import get_driver_connection, open_driver_connection
 from exports.conf import get_settings
 from exports.models import ExportJob
 from exports.sql import execute
@@ -198,12 +199,12 @@ class LeaseRenewer:
 
     def _open(self) -> None:
         close_old_connections()
-        fresh = connection.connection is None
-        connection.ensure_connection()
+        fresh = get_driver_connection(connection) is None
+        open_driver_connection(connection)
         if fresh:
             execute(f"SET lock_timeout = {LOCK_TIMEOUT_MS}", prepare=False)
 
     def _drop_broken(self) -> None:
-        raw = connection.connection
+        raw = get_driver_connection(connection)
         if raw is None or raw.closed or raw.broken:
             connection.close()

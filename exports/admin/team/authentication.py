@@ -6,9 +6,8 @@ from collections.abc import Callable
 from ipaddress import IPv6Address, ip_address, ip_network
 from typing import Any, Final
 
-from allauth.account.adapter import DefaultAccountAdapter
+from allauth.mfa.adapter import get_adapter as get_mfa_adapter
 from allauth.mfa.models import Authenticator
-from allauth.mfa.utils import is_mfa_enabled
 from django.conf import settings
 from django.contrib import admin
 from django.contrib.auth import SESSION_KEY, logout
@@ -17,6 +16,7 @@ from django.contrib.auth.models import AnonymousUser
 from django.http import HttpRequest, HttpResponse
 
 from exports.admin.views import REFRESH_HEADER
+from exports.compat.allauth import LockoutAdapter
 from exports.conf import get_settings
 
 logger = logging.getLogger(__name__)
@@ -40,7 +40,7 @@ def has_second_factor(user: AbstractBaseUser | AnonymousUser) -> bool:
     if not get_settings().second_factor:
         return True
     types = [Authenticator.Type.TOTP, Authenticator.Type.WEBAUTHN]
-    return not isinstance(user, AnonymousUser) and is_mfa_enabled(user, types)
+    return not isinstance(user, AnonymousUser) and get_mfa_adapter().is_mfa_enabled(user, types)
 
 
 def _get_network(client_ip: str) -> str:
@@ -54,7 +54,7 @@ def _get_network(client_ip: str) -> str:
     return client_ip
 
 
-class AccountAdapter(DefaultAccountAdapter):
+class AccountAdapter(LockoutAdapter):
     """The django-allauth adapter, which disables public sign-up and throttles failed sign-ins.
 
     Failed sign-ins from one network do not lock the user out on other networks.
@@ -64,15 +64,14 @@ class AccountAdapter(DefaultAccountAdapter):
         """Return False: users join by invitation."""
         return False
 
-    def pre_authenticate(self, request: HttpRequest, **credentials: Any) -> None:
-        """Limit failed sign-ins for each combination of username and client network.
+    def get_lockout_key(self, request: HttpRequest, username: str) -> str:
+        """Count failed sign-ins for each combination of username and client network.
 
         A limit on the username alone would let anyone lock a user out.
         """
-        network = _get_network(self.get_client_ip(request))
-        super().pre_authenticate(request, username=f"{credentials.get('username', '')} from {network}")
+        return f"{username} from {_get_network(self.get_client_ip(request))}"
 
-    def authentication_failed(self, request: HttpRequest, **credentials: Any) -> None:  # noqa: ARG002 - the library's signature
+    def on_sign_in_failed(self, request: HttpRequest) -> None:
         """Log a failed sign-in. The username is omitted, because it may be a mistyped password."""
         logger.warning("sign_in_failed", extra={"address": self.get_client_ip(request)})
 

@@ -2,7 +2,6 @@
 
 from typing import Any
 
-from allauth.decorators import rate_limit
 from django.contrib import messages
 from django.contrib.auth import views
 from django.contrib.auth.models import User
@@ -16,6 +15,7 @@ from django.utils.translation import gettext as _
 
 from exports.access import actor_name
 from exports.admin.access import public_url
+from exports.compat.allauth import rate_limit
 from exports.models import AuditEntry
 
 

@@ -3,7 +3,6 @@
 import time
 from typing import Any
 
-from allauth.account.utils import perform_login
 from django import forms
 from django.contrib.auth.forms import UserCreationForm
 from django.contrib.auth.models import User
@@ -20,6 +19,7 @@ from django.views.generic import FormView
 from exports.actions import team
 from exports.admin.team.authentication import SIGNED_UP_AT
 from exports.admin.team.tenants import make_self_approval_field
+from exports.compat.allauth import perform_login
 from exports.models import Tenant
 
 

@@ -50,6 +50,12 @@ def test_lockout_applies_per_username_and_ip_address() -> None:
     assert sign_in("olga", REMOTE_ADDR=OTHER_IP).status_code == 302
 
 
+def test_failed_sign_in_is_logged_with_the_client_address(caplog: pytest.LogCaptureFixture) -> None:
+    sign_in("nobody", REMOTE_ADDR=OTHER_IP)
+
+    assert [vars(record)["address"] for record in caplog.records if record.message == "sign_in_failed"] == [OTHER_IP]
+
+
 def test_lockout_uses_ip_address_from_trusted_proxy(settings: Any) -> None:
     settings.ALLAUTH_TRUSTED_PROXY_COUNT = 1
     UserFactory.create(username="olga")

@@ -1,0 +1,39 @@
+"""The parts of django-allauth that its documentation omits.
+
+- Its limit on failed sign-ins counts by username alone, so anyone could lock a user out. Only the adapter's
+  `pre_authenticate()` can change the key.
+- `perform_login()` signs a new user in with allauth's session tracking, which Django's `login()` would bypass.
+- `rate_limit()` applies `ACCOUNT_RATE_LIMITS` to a view that is not allauth's own.
+
+Contract tests: tests/integration/admin/test_sign_in.py, and test_first_run_setup.py and test_account_recovery.py in
+tests/integration/accounts. Upper bound: django-allauth in requirements/base.in.
+"""
+
+from typing import Any
+
+from allauth.account.adapter import DefaultAccountAdapter
+from allauth.account.utils import perform_login
+from allauth.decorators import rate_limit
+from django.http import HttpRequest
+
+__all__ = ["LockoutAdapter", "perform_login", "rate_limit"]
+
+
+class LockoutAdapter(DefaultAccountAdapter):
+    """An account adapter whose subclass chooses the key by which failed sign-ins are counted."""
+
+    def get_lockout_key(self, request: HttpRequest, username: str) -> str:
+        """Return the key under which a failed sign-in is counted."""
+        raise NotImplementedError
+
+    def on_sign_in_failed(self, request: HttpRequest) -> None:
+        """Handle a failed sign-in."""
+        raise NotImplementedError
+
+    def pre_authenticate(self, request: HttpRequest, **credentials: Any) -> None:
+        """Apply the limit on failed sign-ins to the key from `get_lockout_key()`."""
+        super().pre_authenticate(request, username=self.get_lockout_key(request, credentials.get("username", "")))
+
+    def authentication_failed(self, request: HttpRequest, **credentials: Any) -> None:  # noqa: ARG002 - the library's signature
+        """Call `on_sign_in_failed()`."""
+        self.on_sign_in_failed(request)

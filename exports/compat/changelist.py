@@ -1,0 +1,44 @@
+"""A change list that never counts rows, built on the undocumented internals of Django's `ChangeList`.
+
+`ModelAdmin.paginator` supports only numbered pages, and counting or skipping millions of rows takes seconds. Django is
+pinned to one feature release.
+
+Contract test: tests/integration/admin/test_system_lists.py.
+"""
+
+from typing import Any, ClassVar
+
+from django.contrib.admin.views.main import ChangeList
+from django.core.paginator import Paginator
+from django.db.models import QuerySet
+from django.http import HttpRequest
+
+
+class CursorChangeList(ChangeList):
+    """The base class for change lists that are paginated by the query parameter `cursor_parameter`."""
+
+    cursor_parameter: ClassVar[str]
+
+    def load_page(self, request: HttpRequest, rows: QuerySet[Any]) -> list[Any]:
+        """Return the requested page of `rows`, which match the filters and the search term but are unordered."""
+        raise NotImplementedError
+
+    def get_queryset(self, request: HttpRequest, exclude_parameters: Any = None) -> Any:
+        """Return the matching rows, without treating the cursor as a filter."""
+        self.params.pop(self.cursor_parameter, None)
+        self.filter_params.pop(self.cursor_parameter, None)
+        return super().get_queryset(request, exclude_parameters)
+
+    def get_ordering(self, request: HttpRequest, queryset: Any) -> list[Any]:  # noqa: ARG002 - the framework's signature
+        """Ignore any ordering in the query string, because `load_page()` orders the rows."""
+        return []
+
+    def get_results(self, request: HttpRequest) -> None:
+        """Load one page, and set the attributes that the admin's templates read."""
+        rows = self.load_page(request, self.queryset)
+        self.result_list = rows
+        # Equal counts keep the search form from showing a total, which is not computed.
+        self.result_count = self.full_result_count = len(rows)
+        self.show_full_result_count = self.show_admin_actions = False
+        self.can_show_all = self.multi_page = False
+        self.paginator = Paginator(rows, self.list_per_page)

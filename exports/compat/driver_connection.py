@@ -1,0 +1,25 @@
+"""Exposes the psycopg connection of a Django connection, through the undocumented attribute `connection`.
+
+Builds, response timeouts and the handling of lost responses need psycopg features that Django does not wrap. A cursor
+cannot provide the connection, because creating one may reconnect. Django is pinned to one feature release.
+
+Contract test: tests/integration/database/test_driver_connection.py.
+"""
+
+from typing import Any
+
+import psycopg
+from django.db.backends.base.base import BaseDatabaseWrapper
+
+
+def get_driver_connection(connection: BaseDatabaseWrapper) -> psycopg.Connection[Any] | None:
+    """Return the current psycopg connection, even if it is broken, or None if there is none. Never connects."""
+    driver_connection: psycopg.Connection[Any] | None = connection.connection
+    return driver_connection
+
+
+def open_driver_connection(connection: BaseDatabaseWrapper) -> psycopg.Connection[Any]:
+    """Return the current psycopg connection, connecting first if there is none."""
+    connection.ensure_connection()
+    driver_connection: psycopg.Connection[Any] = connection.connection
+    return driver_connection

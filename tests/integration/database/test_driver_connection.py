@@ -1,0 +1,21 @@
+"""Contract test for the undocumented Django attribute that `exports.compat.driver_connection` uses."""
+
+import pytest
+from django.db import connections
+
+from exports.compat.driver_connection import get_driver_connection, open_driver_connection
+from exports.sql import execute
+
+
+@pytest.mark.django_db(transaction=True)
+def test_driver_connection_is_the_session_that_django_uses() -> None:
+    connection = connections["default"]
+    connection.close()
+    assert get_driver_connection(connection) is None
+
+    opened = open_driver_connection(connection)
+
+    assert execute("SELECT pg_backend_pid()") == [(opened.info.backend_pid,)]
+    opened.close()
+    assert get_driver_connection(connection) is opened
+    connection.close()
