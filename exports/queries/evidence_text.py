@@ -14,7 +14,7 @@ from exports.outcome_detail import OutcomeDetail
 from exports.printable import make_printable
 from exports.queries.delivery_case import read_expected_file
 from exports.queries.history import History, load_history
-from exports.states import EventKind, FailureReason, Status
+from exports.states import RETURNED, EventKind, FailureReason, Status
 
 
 def name_actor(actor: str | None) -> str:
@@ -121,11 +121,7 @@ def failure_detail(job: ExportJob, history: History | None = None) -> str:
             )
             return _("The file could not be built{}. Nothing was sent.").format(_quote(cause_text.rstrip(".")))
         case FailureReason.ATTEMPTS_EXHAUSTED:
-            return ngettext(
-                "Our worker was lost once while preparing the file. Nothing was sent.",
-                "Our worker was lost {} times while preparing the file. Nothing was sent.",
-                job.attempt_count,
-            ).format(job.attempt_count)
+            return _describe_exhaustion(job, history)
         case FailureReason.NOT_DELIVERED:
             return f"{cause} " + _("The partner did not get the file.")
         case FailureReason.FINAL_NAME_OCCUPIED:
@@ -136,6 +132,17 @@ def failure_detail(job: ExportJob, history: History | None = None) -> str:
             )
         case reason:
             assert_never(reason)
+
+
+def _describe_exhaustion(job: ExportJob, history: History) -> str:
+    """Explain why an export has no attempts left. A released attempt, such as a held one, lost no worker."""
+    if any(event.kind == EventKind.REQUEUED_BY_RECOVERY and event.detail == RETURNED for event in history.events):
+        return _("None of its {} attempts reached delivery. Nothing was sent.").format(job.attempt_count)
+    return ngettext(
+        "Our worker was lost once while preparing the file. Nothing was sent.",
+        "Our worker was lost {} times while preparing the file. Nothing was sent.",
+        job.attempt_count,
+    ).format(job.attempt_count)
 
 
 def summarize_failure(history: History) -> str:

@@ -39,7 +39,7 @@ TITLES: Mapping[EventKind, Promise] = {
     EventKind.FINISHED: gettext_lazy("Delivery ended"),
     EventKind.REQUEUED_BY_RECOVERY: gettext_lazy("Our worker was lost; queued again"),
     EventKind.STOPPED_BY_RECOVERY: gettext_lazy("Stopped as requested"),
-    EventKind.ATTEMPTS_EXHAUSTED: gettext_lazy("Our worker was lost; no attempts left"),
+    EventKind.ATTEMPTS_EXHAUSTED: gettext_lazy("No attempts left"),
     EventKind.RESOLVED_BY_RECOVERY: gettext_lazy("Our worker was lost; outcome determined from the evidence"),
     EventKind.RECONCILED: gettext_lazy("Reconciled"),
     EventKind.CORRECTED: gettext_lazy("Record corrected"),

@@ -149,6 +149,20 @@ def test_failure_message_starts_with_the_cause(reason: FailureReason, message: s
     assert failure_detail(job).startswith(message)
 
 
+def test_released_attempts_are_not_reported_as_lost_workers(
+    viewer: RoleClient, approved_destination: Destination, settings: Any
+) -> None:
+    settings.EXPORTS = replace(settings.EXPORTS, max_attempts=1)
+    job = ExportFactory.create(destination=approved_destination)
+    for _ in range(10):
+        attempt_id = transitions.claim(reload(job), approved_destination)
+        ExportJob.objects.db_manager("worker").return_lease(job_id=job.id, attempt_id=attempt_id)
+        recover()
+
+    assert state(viewer, job).startswith("Failed. None of its 10 attempts reached delivery. Nothing was sent.")
+    assert "worker was lost" not in page(viewer, job)
+
+
 def test_status_message_includes_contradicting_evidence(viewer: RoleClient, destination: Destination) -> None:
     export = ExportFactory.create(destination=destination, completed=True)
 
