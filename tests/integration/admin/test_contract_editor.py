@@ -26,6 +26,7 @@ from tests.support.constants import UNUSED_HOST_KEY
 from tests.support.contacts import builds_blocked
 from tests.support.contracts import CID, confirm, decline, finish_test, get_active_version_id, make_contract, propose
 from tests.support.factories import ContactFactory, ContactFieldFactory, DestinationFactory, UserFactory
+from tests.support.gnupg import run_gnupg
 from tests.support.routing import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
@@ -380,6 +381,26 @@ def test_generated_ssh_key_becomes_active_only_after_approval(ann: RoleClient, d
     finish_test(version)
     confirm(version)
     assert public_key in text_of(ann.get(partner_page))
+
+
+def test_putty_key_is_identified_with_the_conversion_command(ann: RoleClient, destination: Destination) -> None:
+    response = fill(ann, url(destination), private_key="PuTTY-User-Key-File-3: ssh-ed25519\r\nEncryption: none\r\n")
+
+    assert "This is a PuTTY key. Convert it with “puttygen key.ppk" in text_of(response)
+    assert not DestinationSecret.objects.exists()
+
+
+def test_revoked_pgp_key_is_rejected_with_the_reason(ann: RoleClient, destination: Destination) -> None:
+    activate(destination)
+    with run_gnupg() as gnupg:
+        gnupg.make_key("partner")
+        gnupg.run("--command-fd", "0", "--edit-key", "partner", stdin=b"revkey\ny\n0\n\ny\nsave\n")
+        key = gnupg.run("--armor", "--export", "partner").decode()
+
+    response = fill(ann, url(destination, "file"), pgp_keys=key)
+
+    assert response.status_code == 400
+    assert "has been revoked. Ask the partner for its current encryption key." in text_of(response)
 
 
 def test_approval_page_summarizes_contact_and_column_changes(bob: RoleClient, destination: Destination) -> None:

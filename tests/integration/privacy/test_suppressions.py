@@ -17,7 +17,7 @@ from exports.models import Contact, PrivacyRequest, Tenant
 from exports.privacy.requests import lift_request, record_request
 from exports.privacy.suppressions import MAX_MATCHES, Subject, SubjectError, find_suppressing_requests
 from reconciliation.recovery import recover
-from tests.support.factories import ExportFactory, Recipient, TenantFactory
+from tests.support.factories import ContactFactory, ExportFactory, Recipient, TenantFactory
 from tests.support.privacy import (
     ALIASES,
     OFFICER,
@@ -87,6 +87,18 @@ def test_placeholder_email_address_matches_no_contact(
     with pytest.raises(SubjectError):
         suppress(recipient.tenant, email=placeholder)
     assert get_left_out(recipient, local_worker) == {"P0"}
+
+
+def test_erasing_a_contact_with_a_placeholder_address_affects_no_other_contact(
+    recipient: Recipient, local_worker: LocalWorker
+) -> None:
+    erased, other = (ContactFactory.create(tenant=recipient.tenant, email="n/a") for _ in range(2))
+
+    request = erase(recipient.tenant, external_id=str(erased))
+
+    assert request.contact_ids == [erased.id]
+    assert Contact.objects.filter(id__in=[erased.id, other.id]).get() == other
+    assert get_left_out(recipient, local_worker) == set()
 
 
 def gain_suppressed_address(tenant: Tenant) -> None:

@@ -95,6 +95,23 @@ def test_contract_change_does_not_restart_file_numbering(series: Series, other_a
     assert deliver_created_at(series) == "new_c_20260131_003.csv"
 
 
+def test_old_acknowledgment_does_not_complete_an_export_after_the_user_changes(
+    series: Series, other_account: PartnerAccount
+) -> None:
+    series.change_contract(file_name=DAILY, acknowledgment_name="{name}.ack", acknowledgment_completes=True)
+    collected = series.deliver()
+    series.path(collected).rename(series.path(collected, ".ack"))
+    series.poll()
+    series.change_contract(other_account)
+    series.path(collected, ".ack").touch()  # as if both users had the same folder
+
+    lost = series.lose()
+    series.poll()
+
+    assert lost.expected_file_name != collected.expected_file_name
+    assert reload(lost).status == Status.OUTCOME_UNKNOWN
+
+
 def test_scheduled_export_uses_its_due_time_in_the_file_name(series: Series) -> None:
     series.change_contract(file_name="c_{unix}.csv")
     due_at = datetime.now(UTC) - timedelta(minutes=30)

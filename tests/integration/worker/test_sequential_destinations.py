@@ -182,6 +182,23 @@ def test_sequence_numbers_follow_delivery_order_without_gaps(series: Series) -> 
     assert names == [f"d_{number}.csv" for number in range(1, 9)]
 
 
+def test_deltas_that_start_together_are_published_in_the_order_of_their_numbers(series: Series) -> None:
+    series.change_contract(**DELTAS)
+    jobs = [ExportFactory.create(destination=series.recipient.destination) for _ in range(8)]
+    published: list[list[str]] = []
+    failpoints.arm(
+        "delivery.after_publish",
+        lambda: published.append(sorted(path.name for path in series.recipient.inbox.glob("d_*"))),
+    )
+
+    for _ in jobs:
+        workers = [series.local_worker.start(job) for job in jobs if reload(job).status == Status.QUEUED]
+        assert all(worker.result(60) for worker in workers)
+
+    assert published == [[f"d_{number}.csv" for number in range(1, last + 1)] for last in range(1, 9)]
+    assert find_violations() == []
+
+
 def test_delta_file_dates_follow_delivery_order(series: Series) -> None:
     series.change_contract(**DELTAS | {"file_name": "d_{yyyy}{mm}{dd}_{n}.csv"})
     overtaken = ExportFactory.create(destination=series.recipient.destination)
