@@ -11,6 +11,7 @@ from urllib.request import urlopen
 
 import pytest
 from django.db import connection, transaction
+from django.utils import timezone
 from prometheus_client.parser import text_string_to_metric_families
 
 from config.dev.directory import find_free_port
@@ -47,20 +48,22 @@ def test_metrics_require_token(browser: RoleClient, settings: Any, token: str, s
 
 
 def test_gauges_reflect_exports_holds_outbox_and_heartbeats(browser: RoleClient) -> None:
+    started_at = timezone.now()
     for status in (Status.QUEUED, Status.QUEUED, Status.RUNNING, Status.OUTCOME_UNKNOWN, Status.COMPLETED):
         job = ExportFactory.create(status=status)
     Hold.objects.create(tenant_id=job.tenant_id, cause="Paused", reason="moving", created_by="user:ann")
-    set_heartbeats("worker:x:1:a", seconds_ago=30)
+    set_heartbeats("worker:x:1:a", seconds_ago=3_600)
     set_heartbeats("worker:x:2:b", "exports")
 
     gauges = read_gauges(browser)
 
+    max_age = (timezone.now() - started_at).total_seconds()
     counts = {"Queued": 2, "Running": 1, "Delivering": 0, "OutcomeUnknown": 1}
     assert {status: value for (name, status), value in gauges.items() if name == "jobs"} == counts
-    assert 0 < gauges["outbox_lag_seconds", ""] < 60
-    assert 0 < gauges["oldest_age_seconds", "Queued"] < 60
+    assert 0 < gauges["outbox_lag_seconds", ""] <= max_age
+    assert 0 < gauges["oldest_age_seconds", "Queued"] <= max_age
     assert (gauges["holds", "Paused"], gauges["expired_leases", ""]) == (1, 0)
-    assert gauges["heartbeat_age_seconds", "worker"] < 20
+    assert gauges["heartbeat_age_seconds", "worker"] <= max_age
     assert gauges["heartbeat_age_seconds", "maintenance"] == float("inf"), "a component that never ran is reported"
     assert gauges["database_up", ""] == gauges["broker_up", ""] == 1
 
