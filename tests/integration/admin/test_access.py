@@ -33,6 +33,7 @@ from tests.support.factories import (
     CallerFactory,
     DestinationFactory,
     ExportFactory,
+    HoldFactory,
     ScheduleFactory,
     TenantFactory,
     UserFactory,
@@ -106,7 +107,7 @@ def create_tenant_pages(tenant: Tenant | None = None) -> TenantPages:
     job = ExportFactory.create(destination=destination, unknown=True)
     waiting = ExportFactory.create(destination=destination)
     run_as("worker", hold_for_review, waiting, [Finding(check=Check.NO_CONTACTS)], "worker-1")
-    pause = Hold.objects.create(destination=destination, reason="A pause.", created_by="user:ann")
+    pause = HoldFactory.create(destination=destination)
     return TenantPages(destination.tenant, job, cancel(job).id, pause, Hold.objects.get(job_id=waiting.id))
 
 

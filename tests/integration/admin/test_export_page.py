@@ -13,14 +13,14 @@ from django.test.utils import CaptureQueriesContext
 from django.utils.html import strip_tags
 
 from exports.delivery.verdicts import evidence as seen
-from exports.models import Destination, ExportJob, Hold
+from exports.models import Destination, ExportJob
 from exports.queries.evidence_text import failure_detail
 from exports.queries.history import load_histories
 from exports.queue import policy
 from exports.states import FailureReason, HoldCause, Status
 from tests.support import transitions
 from tests.support.constants import ALIASES, SHA256
-from tests.support.factories import DestinationFactory, ExportFactory
+from tests.support.factories import DestinationFactory, ExportFactory, HoldFactory
 from tests.support.queries import reload
 from tests.support.recovery import recover
 from tests.support.routing import RoleClient
@@ -50,7 +50,7 @@ def titles(browser: RoleClient, job: ExportJob) -> list[str]:
 
 
 def _held(destination: Destination) -> ExportJob:
-    Hold.objects.create(destination=destination, reason="The partner moves.", created_by="user:ann")
+    HoldFactory.create(destination=destination, reason="The partner moves.")
     return ExportFactory.create(destination=destination)
 
 
@@ -295,7 +295,7 @@ def test_queued_export_shows_why_it_is_waiting(viewer: RoleClient, approved_dest
     without = ExportFactory.create(destination=DestinationFactory.create(tenant=approved_destination.tenant))
     assert state(viewer, without).startswith("On hold: The contract is not approved yet. Nothing has been sent.")
 
-    Hold.objects.create(destination=approved_destination, cause=HoldCause.FULL, reason="Full.", created_by="worker-1")
+    HoldFactory.create(destination=approved_destination, cause=HoldCause.FULL, reason="Full.", created_by="worker-1")
     assert state(viewer, job).startswith("Waiting for its turn. The partner's limit of concurrent exports is reached.")
 
     Destination.objects.filter(id=approved_destination.id).update(is_enabled=False)

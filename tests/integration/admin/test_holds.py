@@ -10,7 +10,7 @@ from exports.queue.policy import NO_CONTRACT
 from exports.states import HoldCause
 from tests.support import transitions
 from tests.support.console.pages import fields_of, fill, sign_in_as, signed_in, text_of
-from tests.support.factories import DestinationFactory, ExportFactory, TenantFactory, UserFactory
+from tests.support.factories import DestinationFactory, ExportFactory, HoldFactory, TenantFactory, UserFactory
 from tests.support.queries import find_hold
 from tests.support.routing import RoleClient, run_as
 
@@ -101,7 +101,7 @@ def test_freezing_all_exports_requires_membership_of_all_active_tenants(administ
     TenantFactory.create(is_active=False)
     assert administrator.get(f"{HOLDS}freeze/").status_code == 200
     TenantFactory.create()
-    frozen = Hold.objects.create(cause=HoldCause.FROZEN, reason="An incident.", created_by="user:root")
+    frozen = HoldFactory.create(frozen=True, reason="An incident.", created_by="user:root")
 
     for page in (f"{HOLDS}freeze/", end_url(frozen)):
         for response in (administrator.get(page), administrator.post(page, {"reason": "mine"})):
@@ -133,7 +133,7 @@ def test_timeline_shows_the_release_of_a_safety_hold(operator: RoleClient, tenan
 def test_administrator_can_end_connection_hold_but_not_concurrency_hold(
     administrator: RoleClient, destination: Destination
 ) -> None:
-    full = Hold.objects.create(destination=destination, cause=HoldCause.FULL, reason="Full.", created_by="worker-1")
+    full = HoldFactory.create(destination=destination, cause=HoldCause.FULL, reason="Full.", created_by="worker-1")
     assert administrator.post(end_url(full), {"reason": "now"}).status_code == 403
     job = ExportFactory.create(destination=destination)
     run_as("worker", hold_destination, job.destination_id, HoldCause.UNREACHABLE, "no route to host", "worker-1")
@@ -147,7 +147,7 @@ def test_administrator_can_end_connection_hold_but_not_concurrency_hold(
 def test_ending_a_hold_again_shows_the_original_reason(
     administrator: RoleClient, tenant: Tenant, destination: Destination
 ) -> None:
-    hold = Hold.objects.create(destination=destination, reason="A pause.", created_by="user:ann")
+    hold = HoldFactory.create(destination=destination)
     fill(administrator, end_url(hold), reason="It has moved.")
 
     response = sign_in_as("Export administrators", tenant).post(end_url(hold), {"reason": "mine"})
@@ -157,7 +157,7 @@ def test_ending_a_hold_again_shows_the_original_reason(
 
 
 def test_pausing_exports_rejects_a_reused_hold_id(administrator: RoleClient, destination: Destination) -> None:
-    taken = Hold.objects.create(destination=DestinationFactory.create(), reason="A pause.", created_by="user:ann")
+    taken = HoldFactory.create(destination=DestinationFactory.create())
 
     response = administrator.post(pause_url(destination), {"hold_id": str(taken.id), "reason": "mine"})
 
@@ -169,8 +169,8 @@ def test_pausing_exports_rejects_a_reused_hold_id(administrator: RoleClient, des
 def test_list_of_holds_can_be_filtered_by_state(
     administrator: RoleClient, destination: Destination, state: str
 ) -> None:
-    Hold.objects.create(destination=destination, reason="Still.", created_by="user:ann")
-    ended = Hold.objects.create(destination=destination, reason="No more.", created_by="user:ann")
+    HoldFactory.create(destination=destination, reason="Still.")
+    ended = HoldFactory.create(destination=destination, reason="No more.")
     fill(administrator, end_url(ended), reason="x")
 
     text = text_of(administrator.get(HOLDS, {"state": state}))

@@ -3,11 +3,11 @@
 import pytest
 
 from exports.admin.access import current_tenant
-from exports.models import Destination, Hold, Membership
+from exports.models import Destination, Membership
 from tests.support.console.pages import EXPORTS, fields_of, list_export_ids, sign_in_as, text_of
 from tests.support.constants import ALIASES
 from tests.support.contracts import propose
-from tests.support.factories import DestinationFactory, ExportFactory, TenantFactory
+from tests.support.factories import DestinationFactory, ExportFactory, HoldFactory, TenantFactory
 from tests.support.routing import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -19,7 +19,7 @@ def test_tenant_switcher_filters_lists_without_restricting_access(destination: D
     other = DestinationFactory.create()
     first = ExportFactory.create(destination=destination)
     second = ExportFactory.create(destination=other)
-    Hold.objects.create(destination=destination, reason="Server move", created_by="user:ann")
+    HoldFactory.create(destination=destination, reason="Server move")
     browser = sign_in_as("Export viewers", destination.tenant, other.tenant)
 
     response = browser.post(f"{SWITCH}?next={EXPORTS}", {"_tenant": other.tenant_id})

@@ -9,12 +9,12 @@ from django.db import connections
 from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
-from exports.models import AttemptProgress, Destination, DestinationContract, ExportJob, Hold, ProcessHeartbeat, Tenant
+from exports.models import AttemptProgress, Destination, DestinationContract, ExportJob, ProcessHeartbeat, Tenant
 from exports.states import HoldCause
 from tests.support.console.pages import backdate_creation, list_export_ids, signed_in, text_of
 from tests.support.constants import ALIASES
 from tests.support.contracts import confirm, propose
-from tests.support.factories import ContactFactory, DestinationFactory, ExportFactory, UserFactory
+from tests.support.factories import ContactFactory, DestinationFactory, ExportFactory, HoldFactory, UserFactory
 from tests.support.gnupg import run_gnupg
 from tests.support.routing import RoleClient
 from tests.support.transitions import cancel
@@ -58,7 +58,7 @@ def test_delayed_exports_are_listed_with_partner_age_and_reason(
     held: dict[str, Any] | None, message: str, viewer: RoleClient, approved_destination: Destination
 ) -> None:
     if held:
-        Hold.objects.create(destination=approved_destination, created_by="user:ann", **held)
+        HoldFactory.create(destination=approved_destination, **held)
     for seconds in (600, 7_200):
         backdate_creation(ExportFactory.create(destination=approved_destination), seconds=seconds)
 
@@ -163,7 +163,7 @@ def test_pgp_key_expiring_within_30_days_needs_attention(viewer: RoleClient, app
 
 
 def test_viewer_sees_a_banner_while_exports_are_frozen(viewer: RoleClient) -> None:
-    Hold.objects.create(cause=HoldCause.FROZEN, reason="an incident", created_by="user:otto")
+    HoldFactory.create(frozen=True, reason="an incident", created_by="user:otto")
 
     for path in ("/admin/", "/admin/exports/exportjob/"):
         assert "an incident" in text_of(viewer.get(path)), path
@@ -181,7 +181,7 @@ def test_overview_uses_constant_number_of_queries(viewer: RoleClient, approved_d
     for more in (1, 4):
         for _ in range(more):
             other_destination = DestinationFactory.create(tenant=approved_destination.tenant)
-            Hold.objects.create(destination=other_destination, reason="a pause", created_by="user:ann")
+            HoldFactory.create(destination=other_destination)
             backdate_creation(ExportFactory.create(destination=other_destination), seconds=600)
             ExportFactory.create(destination=approved_destination, failed=True)
         with CaptureQueriesContext(connections["api"]) as queries:

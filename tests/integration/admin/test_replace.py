@@ -4,7 +4,6 @@ They cover the form's questions, refused replacements, and agreements to overwri
 """
 
 from datetime import timedelta
-from typing import Any
 
 import pytest
 from django.utils import timezone
@@ -16,7 +15,7 @@ from tests.support import decisions, transitions
 from tests.support.console.pages import REPLACEMENT_ANSWERS, fields_of, fill, get_choices, sign_in_as, text_of
 from tests.support.constants import ALIASES
 from tests.support.database.sessions import session
-from tests.support.factories import ExportFactory, TenantFactory
+from tests.support.factories import ExportFactory, OverwriteAgreementFactory, TenantFactory
 from tests.support.routing import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -236,16 +235,9 @@ def test_overwrite_agreement_is_recorded_once_and_preselected(
     assert replacements_of(failed)[0].overwrite_agreement_ref == "letter 12"
 
 
-def create_agreement(job: ExportJob, ref: str, **changes: Any) -> None:
-    values = {"tenant_id": job.tenant_id, "destination_id": job.destination_id, **changes}
-    OverwriteAgreement.objects.create(
-        ref=ref, agreed_by="Pia", agreed_at=timezone.now(), under_contract="3", recorded_by="user:ann", **values
-    )
-
-
 def test_overwrite_agreement_of_another_tenant_cannot_be_selected(approver: RoleClient, failed: ExportJob) -> None:
-    create_agreement(failed, "ours")
-    create_agreement(failed, "theirs", tenant_id=TenantFactory.create().id)
+    OverwriteAgreementFactory.create(destination=failed.destination, ref="ours")
+    OverwriteAgreementFactory.create(destination=failed.destination, ref="theirs", tenant=TenantFactory.create())
     page = approver.get(get_url(failed))
     assert get_choices(page, "agreement") == ["", "ours"]
 
@@ -268,7 +260,7 @@ def test_overwrite_agreement_of_another_tenant_cannot_be_selected(approver: Role
 def test_invalid_overwrite_agreement_is_rejected(
     approver: RoleClient, failed: ExportJob, changed: dict[str, str], message: str
 ) -> None:
-    create_agreement(failed, "taken")
+    OverwriteAgreementFactory.create(destination=failed.destination, ref="taken")
 
     response = approver.post(f"{get_url(failed)}agreement/", {**AGREEMENT, **changed})
 
@@ -307,6 +299,8 @@ def test_replacement_rejects_reused_request_id(
 
 
 def test_overwrite_agreement_references_are_scoped_to_the_tenant(approver: RoleClient, failed: ExportJob) -> None:
-    create_agreement(failed, AGREEMENT["ref"], tenant_id=TenantFactory.create().id)
+    OverwriteAgreementFactory.create(
+        destination=failed.destination, ref=AGREEMENT["ref"], tenant=TenantFactory.create()
+    )
 
     assert approver.post(f"{get_url(failed)}agreement/", AGREEMENT).status_code == 302

@@ -7,10 +7,10 @@ from django.contrib.auth.models import Group, Permission, User
 from django.db import connections
 
 from exports.contacts.store import save_contacts
-from exports.models import Destination, DestinationContract, ExportJob, Hold
+from exports.models import Destination, DestinationContract, ExportJob
 from exports.queue.policy import NO_CONTRACT
 from tests.support.console.pages import fields_of, fill, get_choices, sign_in_as, text_of
-from tests.support.factories import DestinationFactory, ExportFactory
+from tests.support.factories import DestinationFactory, ExportFactory, HoldFactory
 from tests.support.routing import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
@@ -88,7 +88,7 @@ def test_preview_shows_real_contacts_only_with_permission(
 
 
 def test_review_page_warns_about_holds(operator: RoleClient, approved_destination: Destination) -> None:
-    Hold.objects.create(destination=approved_destination, reason="The partner moves.", created_by="user:ann")
+    HoldFactory.create(destination=approved_destination, reason="The partner moves.")
     empty = DestinationFactory.create(tenant=approved_destination.tenant)
 
     held = text_of(fill(operator, START, destination=str(approved_destination.id)))

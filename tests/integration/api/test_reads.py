@@ -23,6 +23,7 @@ from tests.support.factories import (
     ContractFactory,
     DestinationFactory,
     ExportFactory,
+    HoldFactory,
     TenantFactory,
 )
 from tests.support.routing import run_as
@@ -183,7 +184,7 @@ def test_api_reports_whether_an_export_is_cancellable_in_its_current_state(
 def test_export_response_shows_the_hold_reason_until_the_hold_ends(caller: Caller, tenant: Tenant) -> None:
     destination = DestinationFactory.create(approved=True, tenant=tenant)
     job = ExportFactory.create(destination=destination)
-    hold = Hold.objects.create(destination=destination, reason="The partner moves.", created_by="user:ann")
+    hold = HoldFactory.create(destination=destination, reason="The partner moves.")
     held = caller.get(f"{job.id}/").json()["held"]
     Hold.objects.filter(id=hold.id).update(ended_at=hold.created_at, ended_by="user:ann")
 
@@ -193,7 +194,7 @@ def test_export_response_shows_the_hold_reason_until_the_hold_ends(caller: Calle
 
 def test_api_hides_the_reason_for_a_global_hold(caller: Caller, destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
-    Hold.objects.create(reason="An incident at another tenant.", created_by="user:ann")
+    HoldFactory.create(reason="An incident at another tenant.")
 
     assert caller.get(f"{job.id}/").json()["held"] | {"since": None} == {
         "scope": "everything",
@@ -213,7 +214,7 @@ def test_export_without_approved_contract_is_reported_as_held(caller: Caller, de
 
 def test_other_tenants_hold_is_not_reported(caller: Caller, tenant: Tenant) -> None:
     job = ExportFactory.create(destination=DestinationFactory.create(approved=True, tenant=tenant))
-    Hold.objects.create(tenant=TenantFactory.create(), reason="Theirs.", created_by="user:ann")
+    HoldFactory.create(tenant=TenantFactory.create(), reason="Theirs.")
 
     assert caller.get(f"{job.id}/").json()["held"] is None
 
@@ -268,7 +269,7 @@ def test_requests_stay_within_query_budget(caller: Caller, tenant: Tenant) -> No
 
 
 def test_list_query_count_is_independent_of_page_length(caller: Caller, destination: Destination) -> None:
-    Hold.objects.create(destination=destination, reason="A pause.", created_by="user:ann")
+    HoldFactory.create(destination=destination)
     ExportFactory.create(destination=destination)
     caller.get()
     short = count_queries(caller.get)

@@ -6,11 +6,17 @@ import uuid
 from typing import TYPE_CHECKING, Any
 
 import pytest
-from django.utils import timezone
 
-from exports.models import ExportJob, Membership, OverwriteAgreement
+from exports.models import ExportJob, Membership
 from exports.states import FailureReason, Status
-from tests.support.factories import Caller, CallerFactory, ExportFactory, TenantFactory, UserFactory
+from tests.support.factories import (
+    Caller,
+    CallerFactory,
+    ExportFactory,
+    OverwriteAgreementFactory,
+    TenantFactory,
+    UserFactory,
+)
 
 if TYPE_CHECKING:
     from django.contrib.auth.models import User
@@ -178,15 +184,7 @@ def test_replacement_can_refer_only_to_a_recorded_overwrite_agreement(caller: Ca
     body = assert_error(post_replacement(caller, failed, overwrite_agreement_ref="letter 12"), 400, "Invalid")
     assert list(body["fields"]) == ["overwrite_agreement_ref"]
 
-    OverwriteAgreement.objects.create(
-        ref="letter 12",
-        tenant_id=failed.tenant_id,
-        destination_id=failed.destination_id,
-        agreed_by="Pia",
-        agreed_at=timezone.now(),
-        under_contract="3",
-        recorded_by="user:ann",
-    )
+    OverwriteAgreementFactory.create(destination=failed.destination, ref="letter 12")
     created = post_replacement(caller, failed, overwrite_agreement_ref="letter 12").json()
     assert created["overwrite_agreement_ref"] == "letter 12"
 

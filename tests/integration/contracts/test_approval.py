@@ -34,7 +34,7 @@ from tests.support.contracts import (
     try_to_propose,
 )
 from tests.support.database.sessions import Background, session, wait_until_blocked_by
-from tests.support.factories import DestinationFactory, ExportFactory
+from tests.support.factories import ConnectionTestFactory, DestinationFactory, ExportFactory
 from tests.support.queries import evaluate_policy, find_hold
 from tests.support.routing import run_as
 
@@ -125,7 +125,7 @@ def test_approval_requires_successful_connection_test(destination: Destination) 
     assert confirm(version) is ApprovalResult.NOT_TESTED
     assert get_active_version_id(destination) is None
 
-    ConnectionTest.objects.create(contract=version, requested_by=ANN)
+    ConnectionTestFactory.create(contract=version, requested_by=ANN)
     assert confirm(version) is ApprovalResult.NOT_TESTED
     finish_test(version)
     assert confirm(version) is ApprovalResult.RECORDED

@@ -10,7 +10,7 @@ from exports.states import Authorization, HoldCause
 from tests.support import transitions
 from tests.support.constants import ALIASES
 from tests.support.database.sessions import Background, run, session, wait_until_blocked_by
-from tests.support.factories import DestinationFactory, ExportFactory
+from tests.support.factories import DestinationFactory, ExportFactory, HoldFactory
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
@@ -35,16 +35,14 @@ def test_authorization_is_refused_until_freeze_ends() -> None:
 def test_expired_freeze_does_not_block_authorization() -> None:
     destination = DestinationFactory.create(approved=True)
     job = ExportFactory.create(destination=destination, running=True)
-    Hold.objects.create(
-        cause=HoldCause.FROZEN, reason="over", created_by="user:ada", until=datetime(2020, 1, 1, tzinfo=UTC)
-    )
+    HoldFactory.create(frozen=True, reason="over", created_by="user:ada", until=datetime(2020, 1, 1, tzinfo=UTC))
     assert transitions.authorize(job, destination) is Authorization.AUTHORIZED
 
 
 def test_pause_does_not_block_authorization_of_running_export() -> None:
     destination = DestinationFactory.create(approved=True)
     job = ExportFactory.create(destination=destination, running=True)
-    Hold.objects.create(destination=destination, tenant=destination.tenant, reason="pause", created_by="user:ada")
+    HoldFactory.create(destination=destination, tenant=destination.tenant, reason="pause", created_by="user:ada")
     assert transitions.authorize(job, destination) is Authorization.AUTHORIZED
 
 

@@ -12,7 +12,7 @@ from django.db import connections, transaction
 
 from exports.actions.holds import PauseRequest, open_hold
 from exports.files.safety import Check, Finding
-from exports.models import ExportJob, FeedEvent, Hold
+from exports.models import ExportJob, FeedEvent
 from exports.notifications.feed import number_events, report_late_exports
 from exports.queue.holds import hold_destination, hold_for_review
 from exports.states import FeedKind, HoldCause, Status
@@ -24,6 +24,7 @@ from tests.support.factories import (
     ContractFactory,
     DestinationFactory,
     ExportFactory,
+    HoldFactory,
     TenantFactory,
 )
 from tests.support.routing import RoleClient, run_as
@@ -168,7 +169,7 @@ def test_late_export_is_reported_once_unless_it_is_on_hold(tenant: Tenant, desti
     ]
     for job, minutes in ((late, 11), (fresh, 9), (held, 11), (guarded, 11)):
         backdate_wake_up(job, seconds=60 * minutes)
-    Hold.objects.create(tenant=tenant, destination=held.destination, reason="lunch", created_by="user:ann")
+    HoldFactory.create(tenant=tenant, destination=held.destination, reason="lunch")
     run_as("worker", hold_for_review, guarded, [Finding(check=Check.NO_CONTACTS)], "worker:1")
 
     assert [run_as("worker", report_late_exports), run_as("worker", report_late_exports)] == [1, 0]

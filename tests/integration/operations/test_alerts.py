@@ -14,7 +14,7 @@ from prometheus_client.parser import text_string_to_metric_families
 
 from config.dev.processes import PROJECT
 from exports import metrics
-from exports.models import ExportJob, Hold, OutboxMessage
+from exports.models import ExportJob, OutboxMessage
 from exports.models.base import ClockTimestamp
 from exports.queue.holds import hold_destination
 from exports.states import FailureReason, HoldCause, Status
@@ -24,7 +24,7 @@ from reconciliation.recovery import Result
 from reconciliation.tasks import poll_due_destinations
 from tests.support.database.outage import database_unavailable
 from tests.support.dependencies import skip_or_fail
-from tests.support.factories import DestinationFactory, ExportFactory, TenantFactory
+from tests.support.factories import DestinationFactory, ExportFactory, HoldFactory, TenantFactory
 from tests.support.monitoring import ALL_COMPONENTS, set_heartbeats
 from tests.support.rewinds import rewind_database
 from tests.support.routing import RoleClient, run_as
@@ -187,7 +187,7 @@ def create_old_queued_export() -> None:
 
 
 def create_safety_hold() -> None:
-    Hold.objects.create(tenant=TenantFactory.create(), cause="Guard", reason="why", created_by="user:ann")
+    HoldFactory.create(tenant=TenantFactory.create(), cause="Guard", reason="why")
 
 
 def create_refused_hold() -> None:

@@ -12,7 +12,7 @@ from exports.contacts.store import save_contacts
 from exports.models import ExportJob, Hold
 from exports.states import FailureReason, Status
 from tests.support.console.pages import sign_in_as
-from tests.support.factories import ExportFactory, Recipient, RecipientFactory
+from tests.support.factories import ExportFactory, HoldFactory, Recipient, RecipientFactory
 from tests.support.queries import reload
 from tests.support.routing import RoleClient
 from tests.support.transitions import cancel
@@ -103,7 +103,7 @@ def test_safety_hold_and_cancellation_leak_no_contact_data(
 
 def test_leak_check_detects_a_planted_value(partner: PartnerAccount, caplog: pytest.LogCaptureFixture) -> None:
     job = ExportFactory.create(destination=create_marked_recipient(partner).destination)
-    Hold.objects.create(tenant=job.tenant, reason=f"{VALUES[0]} complained", created_by="user:ann")
+    HoldFactory.create(tenant=job.tenant, reason=f"{VALUES[0]} complained")
 
     with caplog.at_level("DEBUG"):
         found = find_leaks(collect_traces(job, caplog))

@@ -16,13 +16,12 @@ from prometheus_client.parser import text_string_to_metric_families
 
 from config.dev.directory import find_free_port
 from config.dev.stack import Stack
-from exports.models import Hold
 from exports.operations.prometheus import GAUGES
 from exports.states import Status
 from exports.worker.lease_renewer import RenewalFailure
 from reconciliation.recovery import Result
 from tests.support.database.outage import database_unavailable
-from tests.support.factories import ExportFactory, Recipient
+from tests.support.factories import ExportFactory, HoldFactory, Recipient
 from tests.support.monitoring import set_heartbeats
 from tests.support.processes import running_celery_worker, running_dispatcher, worker_environment
 from tests.support.routing import RoleClient
@@ -51,7 +50,7 @@ def test_gauges_reflect_exports_holds_outbox_and_heartbeats(browser: RoleClient)
     started_at = timezone.now()
     for status in (Status.QUEUED, Status.QUEUED, Status.RUNNING, Status.OUTCOME_UNKNOWN, Status.COMPLETED):
         job = ExportFactory.create(status=status)
-    Hold.objects.create(tenant_id=job.tenant_id, cause="Paused", reason="moving", created_by="user:ann")
+    HoldFactory.create(tenant_id=job.tenant_id, reason="moving")
     set_heartbeats("worker:x:1:a", seconds_ago=3_600)
     set_heartbeats("worker:x:2:b", "exports")
 

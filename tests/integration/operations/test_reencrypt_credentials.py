@@ -9,15 +9,15 @@ import pytest
 from django.core.management import CommandError, call_command
 
 from exports.credentials import Secret, decrypt, encrypt, new_key, rotate
-from exports.models import DatabaseSync, DestinationSecret, Subscription, SubscriptionSecret
-from tests.support.factories import DestinationFactory, TenantFactory
+from exports.models import DatabaseSync, DestinationSecret, SubscriptionSecret
+from tests.support.factories import DestinationFactory, SubscriptionFactory, SyncFactory
 
 OLD = new_key()
 NEW = new_key()
 SECRET = Secret(password="correct horse", private_key="-----BEGIN", passphrase="sesame", certificate="ssh-cert")
 
 
-@pytest.mark.django_db
+@pytest.mark.django_db(transaction=True, databases=["default", "api"])
 def test_all_credentials_are_reencrypted_with_the_newest_key(settings: Any) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, credential_keys=(NEW, OLD))
     destination = DestinationFactory.create()
@@ -25,7 +25,7 @@ def test_all_credentials_are_reencrypted_with_the_newest_key(settings: Any) -> N
         DestinationSecret.objects.create(destination=destination, ciphertext=encrypt(SECRET, [key]))
         for key in (OLD, NEW)
     ]
-    webhook = Subscription.objects.create(tenant=destination.tenant, channel="webhook", url="https://a.example")
+    webhook = SubscriptionFactory.create(tenant=destination.tenant, url="https://a.example")
     rows.append(SubscriptionSecret.objects.create(subscription=webhook, ciphertext=encrypt(SECRET, [OLD])))
     output = io.StringIO()
     call_command("reencrypt_credentials", stdout=output)
@@ -45,7 +45,7 @@ def test_reencryption_keeps_a_sync_password_that_is_changed_concurrently(
     settings: Any, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, credential_keys=(NEW, OLD))
-    sync = DatabaseSync.objects.create(tenant=TenantFactory.create(), port=5432, ciphertext=encrypt(SECRET, [OLD]))
+    sync = SyncFactory.create(ciphertext=encrypt(SECRET, [OLD]))
     changed = Secret(password="battery staple")
 
     def change_password_and_rotate(ciphertext: bytes, keys: Sequence[str]) -> bytes:

@@ -9,13 +9,14 @@ from exports.leases import lease_next, lock_next
 from exports.models import Subscription, Tenant
 from exports.models.base import ClockTimestamp
 from tests.support.database.sessions import Background
+from tests.support.factories import SubscriptionFactory
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
 
 
 @pytest.fixture
 def subscription(tenant: Tenant) -> Subscription:
-    return Subscription.objects.create(tenant=tenant, channel="webhook", url="https://a.example")
+    return SubscriptionFactory.create(tenant=tenant, url="https://a.example")
 
 
 def lease() -> Subscription | None:

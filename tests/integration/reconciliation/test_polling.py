@@ -25,7 +25,13 @@ from reconciliation.polling import find_due_destinations, poll_destination
 from tests.support.constants import ALIASES
 from tests.support.contracts import confirm, propose
 from tests.support.database.sessions import Background
-from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory
+from tests.support.factories import (
+    ConnectionTestFactory,
+    ContractFactory,
+    DestinationFactory,
+    ExportFactory,
+    HoldFactory,
+)
 from tests.support.queries import get_attempt_id, get_contract_version, get_terms
 from tests.support.recovery import recover
 from tests.support.routing import run_as
@@ -91,7 +97,7 @@ def test_paused_destination_is_not_polled(scope: str) -> None:
             approved=True, contract__password="unused", terms={"port": silent.port, "timeout_seconds": 1}
         )
         held = {"tenant": {"tenant": destination.tenant}, "everything": {}}.get(scope, {"destination": destination})
-        Hold.objects.create(cause=HoldCause.PAUSED, reason="maintenance", created_by="user:ann", **held)
+        HoldFactory.create(reason="maintenance", **held)
 
         assert find_due() == []
         poll(destination)
@@ -227,7 +233,7 @@ def test_temporary_file_is_kept_until_the_delivery_deadline_passes(
 
 def request_test(destination: Destination, **contract: Any) -> ConnectionTest:
     version = ContractFactory.create(destination=destination, terms=dict(get_terms(destination)) | contract)
-    return ConnectionTest.objects.create(contract=version, requested_by="user:ann")
+    return ConnectionTestFactory.create(contract=version)
 
 
 def read_problem(test: ConnectionTest) -> str:

@@ -12,6 +12,7 @@ from config.dev.stack import Stack
 from exports.contracts.connection_report import ConnectionReport
 from exports.models import ConnectionTest, Destination, DestinationContract
 from tests.support.constants import ALIASES
+from tests.support.factories import ConnectionTestFactory
 from tests.support.processes import Process, worker_environment
 
 pytestmark = [pytest.mark.processes, pytest.mark.django_db(transaction=True, databases=ALIASES)]
@@ -34,7 +35,7 @@ def test_partner_worker_runs_connection_tests_without_beat(
     try:
         worker.wait_for("ready.")
         for _ in range(2):
-            test = ConnectionTest.objects.create(contract=contract, requested_by="user:ann")
+            test = ConnectionTestFactory.create(contract=contract)
             worker.until(ConnectionTest.objects.filter(id=test.id, finished_at__isnull=False).exists)
             test.refresh_from_db()
             assert ConnectionReport.model_validate(test.report).problem == ""

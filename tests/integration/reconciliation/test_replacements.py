@@ -17,13 +17,13 @@ from exports.actions.create_replacement import (
     create_replacement,
 )
 from exports.delivery.verdicts.evidence import Acknowledged, Binding
-from exports.models import Destination, ExportJob, OverwriteAgreement
+from exports.models import Destination, ExportJob
 from exports.states import Authorization, FailureReason, Status
 from reconciliation.actions import DecisionResult, count_evidence
 from tests.support import decisions, transitions
 from tests.support.constants import ALIASES
 from tests.support.database.sessions import Background, run, session, wait_until_blocked_by
-from tests.support.factories import DestinationFactory, ExportFactory
+from tests.support.factories import DestinationFactory, ExportFactory, OverwriteAgreementFactory
 from tests.support.queries import get_terms, reload
 from tests.support.routing import run_as
 
@@ -215,15 +215,7 @@ def test_overwrite_requires_an_agreement_for_the_destination() -> None:
     destination = DestinationFactory.create(approved=True)
     original = ExportFactory.create(destination=destination, unknown=True)
     assert decisions.replacement(original, overwrite_agreement_ref="A-1") == NoSuchAgreement()
-    OverwriteAgreement.objects.create(
-        ref="A-1",
-        tenant=destination.tenant,
-        destination=destination,
-        agreed_by="Jo at the partner",
-        agreed_at=original.created_at,
-        under_contract="frame contract",
-        recorded_by=decisions.APPROVER,
-    )
+    OverwriteAgreementFactory.create(destination=destination, ref="A-1")
     assert replace_export(original, overwrite_agreement_ref="A-1").overwrite_agreement_ref == "A-1"
 
 

@@ -10,14 +10,12 @@ from django.db.models import Model
 from django.utils import timezone
 
 from exports.models import (
-    ConnectionTest,
     ContractDecision,
     DestinationContract,
     DestinationSecret,
     ExportAttemptEvent,
     ExportJob,
     FeedEvent,
-    Hold,
     OutboxMessage,
     RefusedEvent,
     Subscription,
@@ -27,7 +25,15 @@ from exports.operations.pruning import prune
 from exports.states import Approval, EventKind, HoldCause
 from tests.support.audit import find_violations
 from tests.support.constants import ALIASES
-from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory, UserFactory
+from tests.support.factories import (
+    ConnectionTestFactory,
+    ContractFactory,
+    DestinationFactory,
+    ExportFactory,
+    HoldFactory,
+    SubscriptionFactory,
+    UserFactory,
+)
 from tests.support.services import Services
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -54,7 +60,7 @@ def add_exports() -> Expectations:
     number_events()
     events = {event.job_id: event for event in FeedEvent.objects.all()}
     messages = {message.job_id: message for message in OutboxMessage.objects.all()}
-    webhook = Subscription.objects.create(tenant=destination.tenant, channel="webhook", url="https://crm.example/hook")
+    webhook = SubscriptionFactory.create(tenant=destination.tenant, url="https://crm.example/hook", kinds=[])
     Subscription.objects.update(cursor=events[old.id].number, newest=events[unsent.id].number)
     RefusedEvent.objects.create(subscription=webhook, event=events[retried.id], since=days_ago(91), due_at=days_ago(0))
     RefusedEvent.objects.create(subscription=webhook, event=events[abandoned.id], since=days_ago(91))
@@ -66,8 +72,8 @@ def add_exports() -> Expectations:
         webhook.secrets.create(ciphertext=b"", ends_at=days_ago(1)): False,
         webhook.secrets.create(ciphertext=b"", ends_at=days_ago(-1)): True,
         webhook.secrets.create(ciphertext=b""): True,
-        Hold.objects.create(cause=HoldCause.FULL, ended_at=days_ago(8), released_at=days_ago(8)): False,
-        Hold.objects.create(cause=HoldCause.PAUSED, ended_at=days_ago(8), released_at=days_ago(8)): True,
+        HoldFactory.create(cause=HoldCause.FULL, ended_at=days_ago(8), released_at=days_ago(8)): False,
+        HoldFactory.create(ended_at=days_ago(8), released_at=days_ago(8)): True,
         **dict.fromkeys(ExportAttemptEvent.objects.all(), True),
     }
 
@@ -104,8 +110,8 @@ def add_contracts() -> Expectations:
         approve(200)[1]: False,
         approve(100)[1]: True,  # superseded only yesterday
         approve(1)[1]: True,
-        ConnectionTest.objects.create(contract=contract, finished_at=days_ago(50)): False,
-        ConnectionTest.objects.create(contract=contract, finished_at=days_ago(40)): True,
+        ConnectionTestFactory.create(contract=contract, finished_at=days_ago(50)): False,
+        ConnectionTestFactory.create(contract=contract, finished_at=days_ago(40)): True,
     }
 
 

@@ -22,7 +22,7 @@ from exports.states import HoldCause, Status
 from tests.support.audit import find_violations
 from tests.support.console.pages import EXPORTS, backdate_creation, fields_of, fill, text_of
 from tests.support.constants import ALIASES
-from tests.support.factories import ContractFactory, DestinationFactory, ScheduleFactory
+from tests.support.factories import ContractFactory, DestinationFactory, HoldFactory, ScheduleFactory
 from tests.support.routing import RoleClient, run_as
 from tests.support.selections import GermanList
 
@@ -108,7 +108,7 @@ def test_send_now_action_wakes_the_export_and_is_recorded(german: GermanList, op
 
 def test_send_now_action_does_not_override_a_pause(german: GermanList, operator: RoleClient) -> None:
     job = start(operator)
-    Hold.objects.create(destination=german.destination, reason="Moving.", created_by="user:ann")
+    HoldFactory.create(destination=german.destination, reason="Moving.")
 
     operator.post(f"{EXPORTS}{job.id}/send_now/")
 

@@ -17,7 +17,7 @@ from exports.models import Destination, ExportJob, ExportRejection, Hold
 from exports.states import Status
 from tests.support import transitions
 from tests.support.constants import ACTOR
-from tests.support.factories import ExportFactory, Recipient, RecipientFactory
+from tests.support.factories import ExportFactory, HoldFactory, Recipient, RecipientFactory
 from tests.support.faults.relay import AcceptMode
 from tests.support.faults.scenarios import BY_NAME
 from tests.support.faults.wire_proxy import Fault, containing
@@ -129,7 +129,7 @@ def test_policy_rejection_is_not_reported_if_the_export_is_canceled_first(
 
 def test_worker_acknowledges_the_message_of_a_held_export(recipient: Recipient, local_worker: LocalWorker) -> None:
     job = ExportFactory.create(destination=recipient.destination)
-    Hold.objects.create(destination=recipient.destination, reason="a pause", created_by=ACTOR)
+    HoldFactory.create(destination=recipient.destination, created_by=ACTOR)
 
     assert local_worker.run(job)
 

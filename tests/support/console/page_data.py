@@ -6,7 +6,7 @@ from django.db import connections
 
 from exports.actions import run_schedules
 from exports.files.safety import Check, Finding
-from exports.models import ExportJob, FeedEvent, Hold, Subscription
+from exports.models import ExportJob, FeedEvent, Subscription
 from exports.notifications.feed import number_events
 from exports.notifications.subscribe import redeliver
 from exports.queue.holds import hold_for_review
@@ -19,6 +19,7 @@ from tests.support.factories import (
     ContactFactory,
     DestinationFactory,
     ExportFactory,
+    HoldFactory,
     ImportFactory,
     ScheduleFactory,
     SubscriptionFactory,
@@ -63,9 +64,7 @@ class PageData:
 
     def _add_partner(self) -> None:
         propose(self.destination)
-        Hold.objects.create(
-            destination=DestinationFactory.create(tenant=self.tenant), reason="A pause.", created_by="user:ann"
-        )
+        HoldFactory.create(destination=DestinationFactory.create(tenant=self.tenant))
         CallerFactory.create(tenants=[self.tenant])
         issue_token(self.caller.client)
         UserFactory.create(tenants=[self.tenant])

@@ -11,13 +11,16 @@ from tests.support.factories.accounts import (
 from tests.support.factories.batches import BatchState, ExportBatchFactory
 from tests.support.factories.contacts import ContactFactory, ContactFieldFactory, ImportFactory, SyncFactory
 from tests.support.factories.destinations import (
+    ConnectionTestFactory,
     ContractFactory,
     DestinationFactory,
+    OverwriteAgreementFactory,
     Recipient,
     RecipientFactory,
     ScheduleFactory,
 )
 from tests.support.factories.exports import ExportFactory
+from tests.support.factories.holds import HoldFactory
 from tests.support.factories.subscriptions import SubscriptionFactory
 
 __all__ = [
@@ -25,13 +28,16 @@ __all__ = [
     "Caller",
     "CallerFactory",
     "ClientFactory",
+    "ConnectionTestFactory",
     "ContactFactory",
     "ContactFieldFactory",
     "ContractFactory",
     "DestinationFactory",
     "ExportBatchFactory",
     "ExportFactory",
+    "HoldFactory",
     "ImportFactory",
+    "OverwriteAgreementFactory",
     "Recipient",
     "RecipientFactory",
     "ScheduleFactory",

@@ -20,7 +20,16 @@ from exports.contracts.contract import Contract
 from exports.contracts.versions import find_contract
 from exports.credentials import Secret, encrypt
 from exports.files.baseline import apply_contract_change
-from exports.models import Destination, DestinationContract, DestinationSecret, ExportJob, Schedule, Tenant
+from exports.models import (
+    ConnectionTest,
+    Destination,
+    DestinationContract,
+    DestinationSecret,
+    ExportJob,
+    OverwriteAgreement,
+    Schedule,
+    Tenant,
+)
 from exports.states import BaselineChoice
 from tests.support.constants import ACTOR, CLOSED_PORT, COLUMNS, CONTACT_COUNT, UNUSED_HOST_KEY
 from tests.support.factories.accounts import TenantFactory, unique_name
@@ -111,6 +120,31 @@ def _store_password(destination: Destination, password: str | None) -> uuid.UUID
         return uuid.uuid4()
     ciphertext = encrypt(Secret(password=password), get_settings().credential_keys)
     return DestinationSecret.objects.create(destination=destination, ciphertext=ciphertext, created_by=ACTOR).id
+
+
+class ConnectionTestFactory(DjangoModelFactory[ConnectionTest]):
+    """Creates a connection test that is waiting to run."""
+
+    class Meta:
+        model = ConnectionTest
+
+    contract = factory.SubFactory(ContractFactory)
+    requested_by = "user:ann"
+
+
+class OverwriteAgreementFactory(DjangoModelFactory[OverwriteAgreement]):
+    """Creates an overwrite agreement, by default in the tenant of its destination."""
+
+    class Meta:
+        model = OverwriteAgreement
+
+    destination = factory.SubFactory(DestinationFactory)
+    tenant = factory.SelfAttribute("destination.tenant")
+    ref = unique_name("letter")
+    agreed_by = "Pia"
+    agreed_at = factory.LazyFunction(timezone.now)
+    under_contract = "3"
+    recorded_by = "user:ann"
 
 
 class ScheduleFactory(DjangoModelFactory[Schedule]):

@@ -16,8 +16,7 @@ from exports.actions.change_terms import TermsEdit, change_terms
 from exports.actions.create_export import create_export
 from exports.actions.request_cancellation import CancellationInput, request_cancellation
 from exports.conf import ExportSettings, get_settings
-from exports.models import Destination, ExportJob, Hold
-from exports.models.base import ClockTimestamp
+from exports.models import Destination, ExportJob
 from exports.queue import dispatcher, holds, sweeper
 from exports.sql import STATEMENTS
 from exports.states import Status
@@ -27,7 +26,7 @@ from reconciliation import recovery
 from reconciliation.polling import poll_destination
 from tests.support import transitions
 from tests.support.constants import ACTOR, CLOSED_PORT, CONTENT
-from tests.support.factories import ExportFactory, Recipient, RecipientFactory
+from tests.support.factories import ExportFactory, HoldFactory, Recipient, RecipientFactory
 from tests.support.routing import run_as
 from tests.support.transitions import expire_lease
 
@@ -178,14 +177,7 @@ def _stale(recipient: Recipient) -> uuid.UUID:
 
 def _released_from_hold(recipient: Recipient) -> uuid.UUID:
     job_id = _stale(recipient)
-    Hold.objects.create(
-        destination=recipient.destination,
-        reason="a pause",
-        created_by=ACTOR,
-        ended_at=ClockTimestamp(),
-        ended_by=ACTOR,
-        ended_reason="over",
-    )
+    HoldFactory.create(destination=recipient.destination, ended=True)
     return job_id
 
 
