@@ -13,7 +13,7 @@ from tempfile import TemporaryFile
 from typing import IO, Any, Final
 from uuid import UUID
 
-from django.db import Error, connection, transaction
+from django.db import Error, close_old_connections, transaction
 
 from exports.contacts.field_changes import changing_field, read_field
 from exports.contacts.fields import ContactDataError, add_field, get_fields
@@ -124,7 +124,7 @@ def run_import(record: ContactImport, file: IO[bytes] | None = None, on_progress
             raise
         except Exception as error:  # noqa: BLE001 - recorded without its message, which may quote a contact
             if isinstance(error, Error):
-                connection.close_if_unusable_or_obsolete()
+                close_old_connections()
             finish_imports(lease.owned, ImportStatus.FAILED, detail=_describe_failure(record, error))
 
 
