@@ -125,6 +125,7 @@ def test_starting_an_export_requires_operator_role(approved_destination: Destina
     for group in ("Export viewers", "Export administrators", "Export replacement approvers"):
         browser = sign_in_as(group, approved_destination.tenant)
         assert browser.get(START).status_code == browser.post(START).status_code == 403
+        assert "Roles are assigned on the Team page." in text_of(browser.get(START))
         assert START not in browser.get("/admin/exports/exportjob/").content.decode()
 
 
