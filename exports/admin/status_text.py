@@ -54,7 +54,7 @@ BADGES: Mapping[str, Badge] = {
 }
 ON_HOLD = Badge("‖", "grey", gettext_lazy("On hold"))
 STOPPING = Badge("◔", "amber", gettext_lazy("Stopping"))
-RETRYING = Badge("◑", "amber", gettext_lazy("Retrying"))
+SERVER_PROBLEM = Badge("◑", "amber", gettext_lazy("Sending"))
 DISPUTED = Badge("!", "amber", gettext_lazy("Disputed"))
 
 
@@ -88,7 +88,9 @@ def describe_status(history: History, held: ActiveHold | None = None) -> StatusT
         case Status.DELIVERING:
             detail = _("It can no longer be stopped.")
             if held is not None:
-                return StatusText(RETRYING, _("Retrying the upload."), f"{held.reason} {detail}", held.reason)
+                # Another export may have met the problem, so this upload is not necessarily affected.
+                headline = _("Sending, but the partner's server has a problem.")
+                return StatusText(SERVER_PROBLEM, headline, f"{held.reason} {detail}", held.reason)
             return StatusText(badge, _("Sending."), detail, _describe_progress(history.progress))
         case Status.COMPLETED:
             return _add_contradiction(StatusText(badge, _("Delivered."), describe_proof(history)), history)
