@@ -23,7 +23,7 @@ from exports.admin.forms import ActionForm, long_text
 from exports.admin.match_counts import authorize_count
 from exports.admin.partners.base import PartnerMixin, destination_url, find_public_key, version_url
 from exports.admin.partners.effect import describe_effect
-from exports.admin.partners.forms import SECRET_INPUTS, ConnectionForm, FileForm, SelectionForm, StepForm
+from exports.admin.partners.forms import SECRET_INPUTS, ConnectionForm, FileForm, SelectionStepForm, StepForm
 from exports.admin.partners.formsets import parse_header_row
 from exports.admin.views import ConsoleFormView, ConsoleView, reject_null_characters
 from exports.contacts.fields import EXTERNAL_ID
@@ -50,7 +50,7 @@ STEPS: Final = {
 """The title of each step, by the suffix of its URL name."""
 _FORMS: Final[dict[str, type[StepForm]]] = {
     "contract": ConnectionForm,
-    "contract_selection": SelectionForm,
+    "contract_selection": SelectionStepForm,
     "contract_file": FileForm,
 }
 
@@ -242,7 +242,7 @@ class SelectionStep(StepView):
     step = "contract_selection"
     template_name = "admin/exports/partner/step_selection.html"
 
-    def save(self, form: SelectionForm) -> bool:
+    def save(self, form: SelectionStepForm) -> bool:
         """Save the step to the draft, filling in the columns from any chosen preset or pasted header row."""
         filled: dict[str, Any] = {}
         if preset := load_presets().get(form.cleaned_data.get("preset", "")):

@@ -17,6 +17,7 @@ from exports.contracts.contract import Contract
 from exports.contracts.delivery import DeliveryTerms
 from exports.contracts.drafts import find_problems
 from exports.contracts.file_format import FileTerms
+from exports.contracts.pgp import find_usable_keys
 from exports.contracts.presets import load_presets
 from exports.contracts.selection import SelectionTerms
 from exports.credentials import Secret
@@ -197,7 +198,7 @@ class ConnectionForm(StepForm):
         return secret if any(parts.values()) else None
 
 
-class SelectionForm(StepForm):
+class SelectionStepForm(StepForm):
     """The form for conditions and columns. The columns can be filled in from a preset or a pasted header row."""
 
     groups = {SelectionTerms: "Deltas and safety checks"}
@@ -221,3 +222,10 @@ class FileForm(StepForm):
         DeliveryTerms: "Publishing, acknowledgments, limits and privacy",
     }
     main_terms = ("file_name", "time_zone", "delimiter", "encoding", "line_end", "compression", "header")
+
+    def clean(self) -> None:
+        """Also reject expired PGP keys. The contract cannot, because a stored contract must stay loadable."""
+        super().clean()
+        keys = self.cleaned_data.get("pgp_keys")
+        if keys and not find_usable_keys(keys):
+            self.add_error("pgp_keys", "The PGP key has expired. Ask the partner for its current encryption key.")

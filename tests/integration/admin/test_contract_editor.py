@@ -403,6 +403,17 @@ def test_revoked_pgp_key_is_rejected_with_the_reason(ann: RoleClient, destinatio
     assert "has been revoked. Ask the partner for its current encryption key." in text_of(response)
 
 
+def test_expired_pgp_key_is_rejected_with_the_reason(ann: RoleClient, destination: Destination) -> None:
+    activate(destination)
+    with run_gnupg() as gnupg:
+        key = gnupg.make_key("partner", "1d", "--faked-system-time", "20200101T000000")
+
+    response = fill(ann, url(destination, "file"), pgp_keys=key)
+
+    assert response.status_code == 400
+    assert "The PGP key has expired. Ask the partner for its current encryption key." in text_of(response)
+
+
 def test_approval_page_summarizes_contact_and_column_changes(bob: RoleClient, destination: Destination) -> None:
     for country in ("DE", "FR", "AT"):
         ContactFactory.create(tenant=destination.tenant, country=country)
