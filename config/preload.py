@@ -29,7 +29,6 @@ MODULES = (
     "paramiko",
     "phonenumbers",
     "prometheus_client",
-    "pymysql",
     "pysequoia",
     "requests",
     "standardwebhooks",

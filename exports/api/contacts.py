@@ -15,7 +15,6 @@ from exports.api.strict import StrictSerializer, TenantQuery
 from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields
 from exports.contacts.locks import is_lock_timeout
 from exports.contacts.normalization import DateOrder, ParseOptions, normalize_country
-from exports.contacts.readers import UNREADABLE, to_text
 from exports.contacts.store import (
     MAX_ID_LENGTH,
     Outcome,
@@ -24,6 +23,7 @@ from exports.contacts.store import (
     is_valid_id,
     save_contacts,
 )
+from exports.contacts.values import UNREADABLE, to_text
 from exports.models import ClientScope, Contact
 
 logger = logging.getLogger(__name__)

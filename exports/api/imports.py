@@ -24,7 +24,8 @@ from exports.api.strict import PageQuery, StrictSerializer
 from exports.contacts.import_settings import DELIMITERS, ENCODINGS, ImportSettings, UnknownColumns
 from exports.contacts.lifecycle import cancel_import, confirm_import, submit_import
 from exports.contacts.pipeline import COUNTS
-from exports.contacts.uploads import CHUNK_BYTES, MAX_FILE_BYTES, TOO_LARGE
+from exports.contacts.uploads import CHUNK_BYTES
+from exports.contacts.values import MAX_FILE_BYTES, TOO_LARGE
 from exports.models import ClientScope, ContactImport, ImportMode, ImportSource, ImportStatus
 from exports.queries.exports import as_uuid
 

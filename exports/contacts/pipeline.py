@@ -22,9 +22,10 @@ from exports.contacts.fields import ContactDataError, get_fields
 from exports.contacts.import_settings import ImportSettings
 from exports.contacts.mapping import FALLBACK_TYPES
 from exports.contacts.normalization import PARSER_VERSION, normalize_email
-from exports.contacts.readers import ABSENT, UNREADABLE
+from exports.contacts.readers import ABSENT
 from exports.contacts.store import BATCH_SIZE, Change, ContactWriter, Outcome, delete_contacts, is_valid_id
 from exports.contacts.tables import Table
+from exports.contacts.values import UNREADABLE
 from exports.sql import Row, execute
 from exports.states import FieldType
 

@@ -5,61 +5,30 @@ import csv
 import io
 import json
 import re
-import warnings
-import zipfile
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from contextlib import closing, suppress
-from datetime import datetime, time
-from decimal import Decimal
 from functools import partial
 from itertools import chain, islice
-from typing import IO, Any, Final
-
-from django.db import DatabaseError
+from typing import IO, Final
 
 from exports.contacts.fields import ContactDataError
 from exports.contacts.import_settings import DELIMITERS, ImportSettings
-from exports.contacts.uploads import MAX_FILE_BYTES
+from exports.contacts.values import MAX_LINE_LENGTH, UNREADABLE, to_text
+from exports.isolation import IsolatedError, run_isolated
 
 Row = tuple[int, list[str]]
 """The one-based line on which a record starts, and its cells."""
 
-MAX_LINE_LENGTH: Final = 1024 * 1024
 MAX_COLUMNS: Final = 1_000
-MAX_XLSX_MEMORY_BYTES: Final = 50 * 1024 * 1024
-"""The size limit for the parts of an XLSX workbook that must be loaded into memory, mainly its string table."""
 SAMPLE_ROWS: Final = 100
 
 ABSENT: Final = "\uffff"
 """A sentinel cell value for a key that is missing from a JSON object. Unicode reserves it for internal use."""
-UNREADABLE: Final = "\0"
-"""A sentinel for a cell whose value cannot be stored as text. A row with such a cell is not imported."""
 
 _BYTE_ORDER_MARKS: Final = {codecs.BOM_UTF8: "utf-8-sig", codecs.BOM_UTF16_LE: "utf-16", codecs.BOM_UTF16_BE: "utf-16"}
 _COMMON_UTF_8: Final = re.compile(rb"[\xc2-\xc5\xce-\xd1\xd7-\xd9][\x80-\xbf]|[\xe0-\xf0][\x80-\xbf]{2}")
 _DELIMITER_HINT: Final = re.compile(r"sep=([,;\t|])\s*")
-
-# openpyxl warns about styles and extensions that it would lose when saving, which does not apply to reading.
-warnings.filterwarnings("ignore", category=UserWarning, module="openpyxl")
-
-
-def to_text(value: object) -> str:
-    """Convert a value from a workbook, a database or JSON to text that the normalization functions can parse."""
-    match value:
-        case str():
-            return value
-        case None:
-            return ""
-        case bool():
-            return "true" if value else "false"
-        case float():
-            return format(Decimal(repr(value)).normalize(), "f")
-        case datetime() if value.time() == time.min:
-            return value.date().isoformat()
-        case dict() | list():
-            return UNREADABLE
-    return str(value)
 
 
 def read_csv(file: IO[bytes], settings: ImportSettings) -> Iterator[Row]:
@@ -153,37 +122,17 @@ def _read_objects(file: IO[bytes]) -> Iterator[tuple[int, dict[str, object]]]:
 
 def read_xlsx(file: IO[bytes], decimal_separator: str) -> Iterator[Row]:
     """Yield the rows of a workbook's first sheet without trailing empty cells. Formulas yield their saved results."""
-    import openpyxl  # noqa: PLC0415 - slow to import, and most processes never read a workbook
-
+    failure = "The file is not a readable XLSX workbook, or it is too large. Save it again, or as CSV."
+    file.seek(0)
     try:
-        _check_workbook_size(file)
-        with closing(openpyxl.load_workbook(file, read_only=True, data_only=True, keep_links=False)) as workbook:
-            sheet: Any = workbook.worksheets[0]
-            sheet.reset_dimensions()  # some programs declare too few rows, which would truncate the import
-            for line, row in enumerate(sheet.iter_rows(), start=1):
-                cells = [_format_cell(cell, decimal_separator) for cell in row]
-                while cells and not cells[-1]:
-                    cells.pop()
-                if cells:
-                    yield line, cells
-    except (ContactDataError, DatabaseError):
-        raise
-    except Exception:  # noqa: BLE001 - openpyxl raises a dozen unrelated types for damaged files
-        raise ContactDataError("The file is not a readable XLSX workbook. Save it again, or as CSV.") from None
+        with closing(run_isolated("exports.contacts.workbooks.read_rows", file, failure)) as rows:
+            for line, values, position in rows:
+                file.seek(position)  # the import's progress is read from the file
+                yield line, [_format_cell(value, decimal_separator) for value in values]
+    except IsolatedError as error:
+        raise ContactDataError(str(error)) from None
 
 
-def _check_workbook_size(file: IO[bytes]) -> None:
-    with zipfile.ZipFile(file) as archive:
-        sizes = {member.filename: member.file_size for member in archive.infolist()}
-    in_memory = sum(size for name, size in sizes.items() if not name.startswith(("xl/worksheets/", "xl/media/")))
-    if in_memory > MAX_XLSX_MEMORY_BYTES or sum(sizes.values()) > MAX_FILE_BYTES:
-        raise ContactDataError("The workbook is too large. Save it as CSV.")
-
-
-def _format_cell(cell: Any, decimal_separator: str) -> str:
-    text = to_text(cell.value)
-    if isinstance(cell.value, float):
-        return text.replace(".", decimal_separator)
-    if isinstance(cell.value, int) and set(cell.number_format) == {"0"}:
-        return text.zfill(len(cell.number_format))  # a postal code such as 01067
-    return text
+def _format_cell(value: object, decimal_separator: str) -> str:
+    text = to_text(value)
+    return text.replace(".", decimal_separator) if isinstance(value, float) else text

@@ -14,7 +14,7 @@ from exports.contacts.fields import ContactDataError
 from exports.contacts.import_settings import ImportSettings
 from exports.contacts.normalization import normalize_email
 from exports.contacts.readers import Row
-from exports.contacts.uploads import MAX_FILE_BYTES, TOO_LARGE
+from exports.contacts.values import MAX_FILE_BYTES, TOO_LARGE
 
 MAX_FOOTER_ROWS: Final = 20
 MAX_FOOTER_CELLS: Final = 3

@@ -10,8 +10,6 @@ from exports.models import ContactImportChunk
 from exports.sql import execute
 
 CHUNK_BYTES: Final = 1024 * 1024
-MAX_FILE_BYTES: Final = 2 * 1024**3
-TOO_LARGE: Final = "The data is larger than 2 GiB. Import fewer columns, or split it into several merge imports."
 
 _INSERT: Final = """
 INSERT INTO contact_import_chunks (contact_import_id, index, data) VALUES (%(id)s, %(index)s, %(data)b) RETURNING index

@@ -33,7 +33,7 @@ def _list_countries() -> list[tuple[str, Any]]:
 
 
 class UploadForm(forms.Form):
-    """The form for an uploaded file and its format. Validation sets the `settings` and `table` attributes."""
+    """The form for an uploaded file and its format. Validation sets the `settings` and `sample` attributes."""
 
     file = forms.FileField(label=_("File"), help_text=_("CSV, or the first sheet of an Excel workbook (XLSX)."))
     mode = forms.ChoiceField(
@@ -56,9 +56,11 @@ class UploadForm(forms.Form):
         layout = {name: self.cleaned_data[name] or None for name in ("encoding", "delimiter", "header_line")}
         self.settings = ImportSettings.model_validate(layout)
         try:
-            self.table = open_table(self.cleaned_data["file"].file, self.settings)
+            table = open_table(self.cleaned_data["file"].file, self.settings)
         except ContactDataError as error:
             self.add_error("file", str(error))
+        else:
+            self.sample = [table.header, *table.sample]  # Keeping the table would keep a workbook's process running.
 
 
 class ParseForm(forms.Form):

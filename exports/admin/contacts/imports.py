@@ -128,7 +128,7 @@ class UploadView(ImportsMixin, ConsoleFormView):
             mode=form.cleaned_data["mode"],
             status=ImportStatus.MAPPING,
             settings=form.settings.as_json(),
-            sample=[form.table.header, *form.table.sample],
+            sample=form.sample,
             needs_review=True,
             created_by=actor_name(self.request.user),
         )

@@ -1,11 +1,14 @@
 """Tests that set up contact syncs in the console and run them against real PostgreSQL and MariaDB servers."""
 
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from pathlib import Path
+from threading import Event
 from typing import Any
 
 import pytest
+from django.db import connections
 from django.utils import timezone
 
 from exports.contacts.lifecycle import fail_open_imports, start_sync
@@ -105,6 +108,46 @@ def test_connection_loss_during_sync_deletes_no_contacts(manager: RoleClient, cr
         crm.execute("UPDATE people SET notes = NULL WHERE id = 2100")
         assert run_now(manager).unchanged == 2_200
         assert "Could not read" not in text_of(manager.get("/admin/"))
+
+
+def test_sync_with_huge_rows_fails_instead_of_exhausting_memory(manager: RoleClient, crm: CrmDatabase) -> None:
+    set_up(
+        manager,
+        crm,
+        tls_mode="off",
+        query="SELECT a.id, repeat('x', 10000000) AS notes FROM people a, people b, people c",
+    )
+
+    record = ContactImport.objects.get()
+    assert record.status == "Failed"
+    assert "Could not read from 127.0.0.1" in record.detail
+
+
+def test_cancelling_a_sync_frees_the_worker_although_the_server_is_silent(
+    manager: RoleClient, crm: CrmDatabase
+) -> None:
+    is_waiting = Event()
+
+    class IgnoreQuery(Wire):
+        def from_client(self, data: bytes) -> None:
+            if b"FROM people" in data:
+                is_waiting.set()
+            else:
+                self.link.to_server(data)
+
+    def run(port: int) -> None:
+        try:
+            set_up(manager, crm, port=str(port), tls_mode="off")
+        finally:
+            connections.close_all()
+
+    with ThreadPoolExecutor(1) as pool, Relay("127.0.0.1", crm.port, IgnoreQuery) as relay:
+        worker = pool.submit(run, relay.port)
+        assert is_waiting.wait(30)
+
+        manager.post(f"/admin/imports/{ContactImport.objects.get().id}/", {"action": "cancel"})
+
+        worker.result(timeout=20)
 
 
 def test_sync_query_cannot_write_to_the_source_database(manager: RoleClient, crm: CrmDatabase) -> None:

@@ -11,7 +11,7 @@ import openpyxl
 import pytest
 from django.core.management import CommandError, call_command
 
-from exports.contacts.readers import MAX_LINE_LENGTH
+from exports.contacts.values import MAX_LINE_LENGTH
 from exports.models import Contact, ContactImport, Tenant
 from tests.support import samples
 from tests.support.constants import COLUMNS

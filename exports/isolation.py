@@ -1,0 +1,118 @@
+"""Runs a parser of untrusted input in a child process with limited memory and CPU time.
+
+Libraries such as openpyxl and the database drivers do as much work as their input demands, and a thread can be neither
+limited nor stopped. The child inherits no secrets. Its function must not need Django's settings.
+"""
+
+import json
+import logging
+import os
+import pkgutil
+import resource
+import selectors
+import signal
+import sys
+from collections.abc import Callable, Generator, Iterator
+from pathlib import Path
+from shutil import copyfileobj
+from subprocess import DEVNULL, PIPE, Popen
+from tempfile import TemporaryFile
+from typing import IO, Any, Final, cast
+
+from exports.errors import ExportError
+
+logger = logging.getLogger(__name__)
+
+MAX_MEMORY_BYTES: Final = 1024**3
+WAIT_SECONDS: Final = 1.0
+
+_PROJECT: Final = Path(__file__).parent.parent
+_READ_BYTES: Final = 65_536
+_INHERITED_VARIABLES: Final = ("LD_LIBRARY_PATH", "SSL_CERT_DIR", "SSL_CERT_FILE", "TMPDIR")
+
+
+class IsolatedError(ExportError):
+    """An isolated function rejected its input, exceeded a limit or crashed. The message is shown to users."""
+
+
+def run_isolated(
+    function: str, source: IO[bytes], failure: str, on_wait: Callable[[], None] = lambda: None
+) -> Generator[Any, None, None]:
+    """Yield the values that a generator function yields in a child process. Closing the iterator kills the child.
+
+    Args:
+        function: The function's dotted path. It receives `source` as a file, and yields small JSON values.
+        source: The input, which is read from its current position.
+        failure: The error message to use unless the function raises an ExportError, whose own message is used.
+        on_wait: Called every WAIT_SECONDS while the child is silent. It raises to stop the child.
+
+    Raises:
+        IsolatedError: The function did not finish.
+    """
+    command = [sys.executable, "-m", __name__, function]
+    environment = {name: os.environ[name] for name in _INHERITED_VARIABLES if name in os.environ}
+    with TemporaryFile() as stdin:
+        copyfileobj(source, stdin)
+        stdin.seek(0)
+        # A separate session lets the child finish while its parent's process group is draining after SIGTERM.
+        child = Popen(
+            command, stdin=stdin, stdout=PIPE, stderr=DEVNULL, cwd=_PROJECT, env=environment, start_new_session=True
+        )
+    error_type = None
+    with child:
+        try:
+            for line in _read_lines(cast("IO[bytes]", child.stdout).fileno(), on_wait):
+                match json.loads(line):
+                    case ["value", value]:
+                        yield value
+                    case ["end", _]:
+                        return
+                    case ["error", message]:
+                        raise IsolatedError(message)
+                    case ["exception", name]:
+                        error_type = name
+        finally:
+            child.kill()
+    logger.warning("isolated_failed", extra={"function": function, "error": error_type, "status": child.returncode})
+    raise IsolatedError(failure)
+
+
+def _read_lines(descriptor: int, on_wait: Callable[[], None]) -> Iterator[bytes]:
+    rest = b""
+    with selectors.DefaultSelector() as selector:
+        selector.register(descriptor, selectors.EVENT_READ)
+        while True:
+            while not selector.select(WAIT_SECONDS):
+                on_wait()
+            if not (data := os.read(descriptor, _READ_BYTES)):
+                return
+            *lines, rest = (rest + data).split(b"\n")
+            yield from lines
+
+
+def limit_cpu(seconds: float) -> None:
+    """End this child process after `seconds` more of CPU time, unless the function is called again."""
+    signal.setitimer(signal.ITIMER_PROF, seconds)
+
+
+def _send(kind: str, value: object) -> None:
+    sys.stdout.write(json.dumps([kind, value]) + "\n")
+    sys.stdout.flush()
+
+
+def _main() -> None:
+    if sys.platform == "linux":  # macOS does not support this limit
+        resource.setrlimit(resource.RLIMIT_AS, (MAX_MEMORY_BYTES, MAX_MEMORY_BYTES))
+    try:
+        for value in pkgutil.resolve_name(sys.argv[1])(sys.stdin.buffer):
+            _send("value", value)
+    except ExportError as error:
+        _send("error", str(error))
+    except Exception as error:  # noqa: BLE001 - reported without its message, which may quote the input
+        _send("exception", type(error).__name__)
+    else:
+        _send("end", None)
+
+
+if __name__ == "__main__":
+    _main()

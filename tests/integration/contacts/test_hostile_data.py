@@ -1,0 +1,76 @@
+"""Contact data that is crafted to exhaust the memory or CPU of a process that all tenants share."""
+
+import io
+import tracemalloc
+import zipfile
+from collections.abc import Iterator
+from contextlib import contextmanager
+from typing import Any
+
+import openpyxl
+import psutil
+import pytest
+from django.core.files.uploadedfile import SimpleUploadedFile
+
+from exports.models import ContactImport
+from tests.support.console.pages import text_of
+from tests.support.routing import RoleClient
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
+
+MIB = 1024 * 1024
+SHEET = "xl/worksheets/sheet1.xml"
+HEADER = '<row r="1"><c t="inlineStr"><is><t>id</t></is></c></row>'
+
+
+def upload(browser: RoleClient, content: bytes) -> Any:
+    return browser.post("/admin/imports/new/", {"file": SimpleUploadedFile("crm", content), "mode": "merge"})
+
+
+@contextmanager
+def memory_below(limit: int) -> Iterator[None]:
+    tracemalloc.start()
+    try:
+        yield
+        _current, peak = tracemalloc.get_traced_memory()
+    finally:
+        tracemalloc.stop()
+    assert peak < limit
+
+
+def make_workbook(rows: str) -> bytes:
+    openpyxl.Workbook().save(empty := io.BytesIO())
+    namespace = "http://schemas.openxmlformats.org/spreadsheetml/2006/main"
+    sheet = f'<worksheet xmlns="{namespace}"><dimension ref="A1"/><sheetData>{HEADER}{rows}</sheetData></worksheet>'
+    content = io.BytesIO()
+    with zipfile.ZipFile(empty) as source, zipfile.ZipFile(content, "w", zipfile.ZIP_DEFLATED) as archive:
+        for name in source.namelist():
+            archive.writestr(name, sheet if name == SHEET else source.read(name))
+    return content.getvalue()
+
+
+def test_workbook_with_a_huge_row_number_is_rejected(manager: RoleClient) -> None:
+    response = upload(manager, make_workbook('<row r="999999999999"><c><v>1</v></c></row>'))
+
+    assert "The workbook is too large" in text_of(response)
+
+
+def test_workbook_that_exhausts_memory_does_not_affect_the_web_process(manager: RoleClient) -> None:
+    content = make_workbook('<row r="2">' + '<c a=""/>' * 4_000_000 + "</row>")
+
+    with memory_below(50 * MIB):
+        response = upload(manager, content)
+
+    assert "or it is too large" in text_of(response)
+    assert not ContactImport.objects.exists()
+
+
+def test_upload_leaves_no_workbook_process_running(manager: RoleClient) -> None:
+    assert upload(manager, make_workbook("<row><c><v>1</v></c></row>" * 20_000)).status_code == 302
+
+    children = [
+        child.info["cmdline"] or []
+        for child in psutil.process_iter(["ppid", "cmdline"])
+        if child.info["ppid"] == psutil.Process().pid
+    ]
+    assert not any("exports.isolation" in arguments for arguments in children)
