@@ -14,7 +14,7 @@ from enum import StrEnum
 from functools import cache, partial
 from importlib.metadata import version
 from itertools import filterfalse
-from typing import Final
+from typing import Final, Literal
 
 import phonenumbers
 import pycountry
@@ -35,6 +35,8 @@ _NUMBERS: Final = {
     ".": re.compile(r"([+-]?)(\d*|[1-9]\d{0,2}(?:[, ']\d{3})+)(?:\.(\d+))?", re.ASCII),
     ",": re.compile(r"([+-]?)(\d*|[1-9]\d{0,2}(?:[. ']\d{3})+)(?:,(\d+))?", re.ASCII),
 }
+_MAX_PIECE_LENGTH: Final = 500
+_PIECE: Final = re.compile(rf".{{1,{_MAX_PIECE_LENGTH}}}(?![^\0-\x7f])|.{{{_MAX_PIECE_LENGTH}}}", re.DOTALL)
 _TRUE: Final = "true t yes y 1 1.0 -1 on x ✓ checked wahr ja j vrai oui verdadero si sí sì vero sim waar"
 _FALSE: Final = "false f no n 0 0.0 off unchecked falsch nein faux non falso não nee onwaar"
 _BOOLEANS: Final = dict.fromkeys(_TRUE.split(), "true") | dict.fromkeys(_FALSE.split(), "false")
@@ -100,7 +102,7 @@ def get_parser(field_type: str, options: ParseOptions) -> Parser:
 
 def normalize_text(text: str) -> str:
     """Normalize text for comparison in filters: trim it, lowercase it and convert it to Unicode NFC."""
-    return unicodedata.normalize("NFC", text.strip().lower())
+    return _normalize_unicode("NFC", text.strip().lower())
 
 
 def normalize_email(text: str) -> str | None:
@@ -113,7 +115,7 @@ def normalize_email(text: str) -> str | None:
 def normalize_phone(text: str, country: str = "") -> str | None:
     """Return a phone number in E.164. A national number needs `country`, an ISO alpha-2 code."""
     try:
-        number = phonenumbers.parse(unicodedata.normalize("NFKC", text), country or None)
+        number = phonenumbers.parse(_normalize_unicode("NFKC", text), country or None)
     except phonenumbers.NumberParseException:
         return None
     # Check that it is possible, not that it is valid: new ranges are assigned before the library lists them.
@@ -163,7 +165,18 @@ def fold(text: str) -> str:
     """Remove case and accents, for comparing names."""
     if text.isascii():
         return text.lower()
-    return "".join(filterfalse(unicodedata.combining, unicodedata.normalize("NFKD", text.casefold())))
+    return "".join(filterfalse(unicodedata.combining, _normalize_unicode("NFKD", text.casefold())))
+
+
+def _normalize_unicode(form: Literal["NFC", "NFKC", "NFKD"], text: str) -> str:
+    """Normalize text in pieces, which end before an ASCII character if possible. Such a split changes nothing.
+
+    Python sorts a run of combining marks in quadratic time without releasing the GIL. A megabyte would stop every
+    thread of the process for minutes.
+    """
+    if len(text) <= _MAX_PIECE_LENGTH or text.isascii():
+        return unicodedata.normalize(form, text)
+    return "".join(unicodedata.normalize(form, piece) for piece in _PIECE.findall(text))
 
 
 def _simplify_country(name: str) -> str:

@@ -20,7 +20,8 @@ MIN_PREFIX_LENGTH: Final = 3
 Shorter terms match only whole words, because a short prefix would read much of the index.
 """
 
-_WORD: Final = re.compile(r"\S+@\S+|\w+")
+# Without the lookbehind, a long run of words and punctuation would take quadratic time.
+_WORD: Final = re.compile(r"(?<!\S)\S+@\S+|\w+")
 _PHONE: Final = re.compile(r"(\+|00)([\d ()/.-]+)")
 # MATERIALIZED hides the LIMIT from the planner, which would otherwise scan the table in the hope of early matches.
 _SEARCH: Final = """

@@ -1,6 +1,7 @@
 """Contact data that is crafted to exhaust the memory or CPU of a process that all tenants share."""
 
 import io
+import json
 import tracemalloc
 import zipfile
 from collections.abc import Iterator
@@ -12,8 +13,9 @@ import psutil
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 
-from exports.models import ContactImport
+from exports.models import ClientScope, ContactImport, Tenant
 from tests.support.console.pages import text_of
+from tests.support.factories import CallerFactory
 from tests.support.routing import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
@@ -74,3 +76,19 @@ def test_upload_leaves_no_workbook_process_running(manager: RoleClient) -> None:
         if child.info["ppid"] == psutil.Process().pid
     ]
     assert not any("exports.isolation" in arguments for arguments in children)
+
+
+@pytest.mark.parametrize(
+    "text", ["\u0301" * 250_000 + "\u0316" * 250_000, "a." * 500_000], ids=["marks", "punctuation"]
+)
+@pytest.mark.parametrize("key", ["family_name", "email", "phone", "country"])
+def test_long_value_is_stored_listed_and_searched_in_linear_time(
+    manager: RoleClient, tenant: Tenant, key: str, text: str
+) -> None:
+    """In quadratic time, each request would exceed the timeout of the test."""
+    caller = CallerFactory.create(tenants=[tenant], scopes=[ClientScope.WRITE_CONTACTS])
+    body = json.dumps({"values": {key: text}}, ensure_ascii=False)
+
+    assert RoleClient().put("/api/v1/contacts/1/", body, "application/json", headers=caller.headers).status_code == 201
+    assert manager.get("/admin/contacts/").status_code == 200
+    assert manager.post("/admin/contacts/", {"q": text}).status_code == 200

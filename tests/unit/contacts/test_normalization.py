@@ -48,3 +48,7 @@ def test_normalization_is_idempotent(field_type: FieldType, text: str) -> None:
     canonical = normalize(field_type, text)
 
     assert canonical is None or normalize(field_type, canonical) == canonical
+
+
+def test_long_text_is_composed_across_its_whole_length() -> None:
+    assert normalize("text", "e\u0301\nx" * 1_000 + "語" * 1_234) == "é\nx" * 1_000 + "語" * 1_234
