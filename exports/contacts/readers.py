@@ -26,6 +26,8 @@ SAMPLE_ROWS: Final = 100
 ABSENT: Final = "\uffff"
 """A sentinel cell value for a key that is missing from a JSON object. Unicode reserves it for internal use."""
 
+_MAX_RATED_LENGTH: Final = 32 * 1024
+"""How much of each line is used to detect the delimiter."""
 _BYTE_ORDER_MARKS: Final = {codecs.BOM_UTF8: "utf-8-sig", codecs.BOM_UTF16_LE: "utf-16", codecs.BOM_UTF16_BE: "utf-16"}
 _COMMON_UTF_8: Final = re.compile(rb"[\xc2-\xc5\xce-\xd1\xd7-\xd9][\x80-\xbf]|[\xe0-\xf0][\x80-\xbf]{2}")
 _DELIMITER_HINT: Final = re.compile(r"sep=([,;\t|])\s*")
@@ -41,13 +43,23 @@ def read_csv(file: IO[bytes], settings: ImportSettings) -> Iterator[Row]:
         delimiter = delimiter or hint[1]
         first_lines[0] = "\n"
     delimiter = delimiter or max(DELIMITERS, key=partial(_rate_delimiter, first_lines))
-    reader = csv.reader(chain(first_lines, lines), delimiter=delimiter, strict=True)
+    record_length = 0
+
+    def measure(text: str) -> str:
+        nonlocal record_length
+        record_length += len(text)
+        if record_length > MAX_LINE_LENGTH:  # quoted line breaks can extend a record over any number of lines
+            raise csv.Error
+        return text
+
+    reader = csv.reader(map(measure, chain(first_lines, lines)), delimiter=delimiter, strict=True)
     line = 1
     try:
         for cells in reader:
             if cells:
                 yield line, cells
             line = reader.line_num + 1
+            record_length = 0
     except csv.Error:
         # The following records cannot be located reliably, so this is more than one unreadable row.
         raise ContactDataError(f"The record on line {line} has unbalanced quotation marks.") from None
@@ -60,7 +72,8 @@ def _rate_delimiter(lines: Sequence[str], delimiter: str) -> tuple[int, int]:
     """
     widths: Counter[int] = Counter()
     with suppress(csv.Error):
-        widths.update(len(cells) for cells in csv.reader(lines, delimiter=delimiter) if len(cells) > 1)
+        records = csv.reader((line[:_MAX_RATED_LENGTH] for line in lines), delimiter=delimiter)
+        widths.update(len(cells) for cells in records if len(cells) > 1)
     return max(((count, width) for width, count in widths.items()), default=(0, 0))
 
 
@@ -96,9 +109,13 @@ def _read_lines(file: IO[bytes], encoding: str) -> Iterator[str]:
 
 def read_json_lines(file: IO[bytes]) -> Iterator[Row]:
     """Yield the rows of a JSON Lines file. The first row, numbered 0, is a header made of all the objects' keys."""
-    keys: dict[str, object] = {}
+    keys: dict[str, None] = {}
     for _, record in _read_objects(file):
-        keys |= record
+        if record.keys() <= keys.keys():
+            continue
+        keys |= dict.fromkeys(record)
+        if sum(map(len, keys)) > MAX_LINE_LENGTH:
+            raise ContactDataError(f"The keys of the objects are longer than {MAX_LINE_LENGTH:,} characters in total.")
         if len(keys) > MAX_COLUMNS:
             raise ContactDataError(f"The objects have more than {MAX_COLUMNS:,} different keys.")
     if not keys:

@@ -123,6 +123,7 @@ def open_table(file: IO[bytes], settings: ImportSettings) -> Table:
     else:
         rows = readers.read_csv(file, settings)
 
+    rows = _limit_width(rows)
     first_rows = list(islice(rows, readers.SAMPLE_ROWS))
     header_index = 0 if settings.is_json_lines else _find_header(first_rows, settings)
     header = _name_columns(first_rows[header_index][1])
@@ -146,6 +147,13 @@ def open_table(file: IO[bytes], settings: ImportSettings) -> Table:
     )
 
 
+def _limit_width(rows: Iterable[Row]) -> Iterator[Row]:
+    for line, cells in rows:
+        if len(cells) > readers.MAX_COLUMNS:
+            raise ContactDataError(f"Line {line} has more than {readers.MAX_COLUMNS:,} columns.")
+        yield line, cells
+
+
 def _find_header(rows: Sequence[Row], settings: ImportSettings) -> int:
     """Return the index of the header row.
 
@@ -163,7 +171,7 @@ def _find_header(rows: Sequence[Row], settings: ImportSettings) -> int:
     known = KNOWN_HEADERS | {simplify(header) for header in [*settings.columns, settings.id_column or "id"]}
     widths = Counter(len(cells) for cells in filled if cells)
     usual_width = max(widths, key=lambda width: width * widths[width])
-    matches = [len(known.intersection(map(simplify, cells))) for cells in filled]
+    matches = [len(known.intersection(simplify(cell[:MAX_HEADER_LENGTH]) for cell in cells)) for cells in filled]
     recognized = (index for index, count in enumerate(matches) if count > 1)
     wide = (index for index, cells in enumerate(filled) if len(cells) >= usual_width)
     return next(chain(recognized, wide))
@@ -189,8 +197,6 @@ def _is_contact(header: Sequence[str], sample: Sequence[list[str]], settings: Im
 
 
 def _name_columns(cells: Sequence[str]) -> list[str]:
-    if len(cells) > readers.MAX_COLUMNS:
-        raise ContactDataError(f"The file has more than {readers.MAX_COLUMNS:,} columns.")
     names: list[str] = []
     for number, cell in enumerate(cells, start=1):
         name = _make_printable(cell) or f"Column {number}"

@@ -15,6 +15,7 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 
 from exports.models import ClientScope, ContactImport, Tenant
 from tests.support.console.pages import text_of
+from tests.support.contacts import run_imports
 from tests.support.factories import CallerFactory
 from tests.support.routing import RoleClient
 
@@ -92,3 +93,33 @@ def test_long_value_is_stored_listed_and_searched_in_linear_time(
     assert RoleClient().put("/api/v1/contacts/1/", body, "application/json", headers=caller.headers).status_code == 201
     assert manager.get("/admin/contacts/").status_code == 200
     assert manager.post("/admin/contacts/", {"q": text}).status_code == 200
+
+
+@pytest.mark.parametrize(
+    ("row", "count", "message"),
+    [
+        (b"ab," * 300_000 + b"\n", 20, "Line 2 has more than 1,000 columns"),
+        (b'"a\nb",', 3_000_000, "The record on line 2"),
+    ],
+    ids=["wide rows", "endless record"],
+)
+def test_csv_with_millions_of_cells_is_rejected_early(
+    manager: RoleClient, row: bytes, count: int, message: str
+) -> None:
+    content = b"id,email\n" + row * count
+
+    with memory_below(150 * MIB):
+        response = upload(manager, content)
+
+    assert message in text_of(response)
+
+
+def test_json_lines_are_not_kept_in_memory_while_their_keys_are_collected(tenant: Tenant) -> None:
+    caller = CallerFactory.create(tenants=[tenant], scopes=[ClientScope.IMPORT])
+    body = "".join(json.dumps({f"key_{number}": [[]] * 50_000}) + "\n" for number in range(30))
+    assert RoleClient().post("/api/v1/imports/", body, "application/jsonl", headers=caller.headers).status_code == 201
+
+    with memory_below(40 * MIB):
+        run_imports()
+
+    assert "No ID column" in ContactImport.objects.get().detail
