@@ -2,8 +2,9 @@
 
 import io
 import re
+from collections.abc import Iterator
 from enum import StrEnum
-from typing import Final
+from typing import IO, Final
 
 import paramiko
 from cryptography.exceptions import UnsupportedAlgorithm
@@ -13,9 +14,12 @@ from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption,
 
 from exports.credentials import Secret
 from exports.errors import ExportError
+from exports.isolation import IsolatedError, limit_cpu, run_isolated
 
 RSA_BITS: Final = 3072
 """The size of generated RSA keys, which matches the default of ssh-keygen."""
+MAX_LOAD_SECONDS: Final = 5
+"""The CPU time that loading a private key may take."""
 _PUBLIC_KEY: Final = re.compile(r"(ssh-|ecdsa-sha2-)\S+ AAAA|-+ ?BEGIN [A-Z0-9 ]*PUBLIC KEY")
 _KEY_CLASSES: Final = (
     (rsa.RSAPrivateKey, paramiko.RSAKey, PrivateFormat.TraditionalOpenSSL),
@@ -48,6 +52,24 @@ def get_public_key(secret: Secret) -> str:
     """Return the public key of a credential as a line for authorized_keys, or raise InvalidCredentialError."""
     key = load_private_key(secret)
     return f"{key.get_name()} {key.get_base64()}"
+
+
+def check_private_key(secret: Secret) -> None:
+    """Raise InvalidCredentialError unless an untrusted key can be loaded, and quickly.
+
+    A key specifies its own number of key derivation rounds and the size of its primes, so loading it can take years.
+    """
+    failure = "The private key takes too long to load. Use a smaller key, or save it without a passphrase."
+    try:
+        list(run_isolated(f"{__name__}.{_load_isolated.__name__}", io.BytesIO(secret.to_text().encode()), failure))
+    except IsolatedError as error:
+        raise InvalidCredentialError(str(error)) from None
+
+
+def _load_isolated(source: IO[bytes]) -> Iterator[None]:
+    limit_cpu(MAX_LOAD_SECONDS)
+    load_private_key(Secret.from_text(source.read().decode()))
+    yield
 
 
 def load_private_key(secret: Secret) -> paramiko.PKey:

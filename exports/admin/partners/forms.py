@@ -22,7 +22,7 @@ from exports.contracts.presets import load_presets
 from exports.contracts.selection import SelectionTerms
 from exports.credentials import Secret
 from exports.files.conditions import Fields
-from exports.sftp.keys import InvalidCredentialError, KeyType, generate_private_key, load_private_key
+from exports.sftp.keys import InvalidCredentialError, KeyType, check_private_key, generate_private_key
 
 SECRET_INPUTS: Final = ("password", "private_key", "passphrase", "certificate")
 MAX_PASTED_LENGTH: Final = 20_000
@@ -194,7 +194,7 @@ class ConnectionForm(StepForm):
             parts["private_key"] = generate_private_key(KeyType(key_type))
         secret = Secret(**parts)
         if secret.private_key or secret.passphrase or secret.certificate:
-            load_private_key(secret)
+            check_private_key(secret)
         return secret if any(parts.values()) else None
 
 

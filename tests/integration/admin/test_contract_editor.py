@@ -1,9 +1,12 @@
 """The contract editor without JavaScript: drafts, rows, previews, and the protection of stored credentials."""
 
+import base64
 import re
 from typing import Any
 
 import pytest
+from cryptography.hazmat.primitives import serialization
+from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 from django.contrib.auth.models import Permission
 
 from exports.actions.change_contract import store_credential
@@ -412,6 +415,26 @@ def test_expired_pgp_key_is_rejected_with_the_reason(ann: RoleClient, destinatio
 
     assert response.status_code == 400
     assert "The PGP key has expired. Ask the partner for its current encryption key." in text_of(response)
+
+
+def test_private_key_is_stored_only_if_it_loads_quickly(ann: RoleClient, destination: Destination) -> None:
+    encryption = serialization.BestAvailableEncryption(b"secret")
+    key = (
+        Ed25519PrivateKey.generate()
+        .private_bytes(serialization.Encoding.PEM, serialization.PrivateFormat.OpenSSH, encryption)
+        .decode()
+    )
+    begin, *lines, end = key.splitlines()
+    blob = bytearray(base64.b64decode("".join(lines)))
+    rounds_at = blob.index(b"bcrypt") + 30  # after the name, two lengths and the salt
+    blob[rounds_at : rounds_at + 4] = b"\x7f\xff\xff\xff"
+    endless = f"{begin}\n{base64.b64encode(blob).decode()}\n{end}\n"
+
+    assert "takes too long to load" in text_of(fill(ann, url(destination), private_key=endless, passphrase="secret"))
+    assert not DestinationSecret.objects.exists()
+
+    fill(ann, url(destination), private_key=key, passphrase="secret")
+    assert DestinationSecret.objects.get().public_key.startswith("ssh-ed25519 ")
 
 
 def test_approval_page_summarizes_contact_and_column_changes(bob: RoleClient, destination: Destination) -> None:
