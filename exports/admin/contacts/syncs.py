@@ -4,9 +4,11 @@ import ssl
 from functools import cached_property
 from typing import Any, Final
 
+from allauth.account.decorators import reauthentication_required
+from allauth.core.exceptions import ReauthenticationRequired
 from django import forms
 from django.db import transaction
-from django.http import HttpRequest, HttpResponse
+from django.http import HttpRequest, HttpResponse, HttpResponseBase
 from django.shortcuts import get_object_or_404, redirect
 from django.utils import timezone
 from django.utils.decorators import method_decorator
@@ -26,6 +28,8 @@ from exports.credentials import Secret, encrypt
 from exports.models import DatabaseEngine, DatabaseSync, ImportMode, ImportStatus, TlsMode
 
 DEFAULT_PORTS: Final = {DatabaseEngine.POSTGRESQL: 5432, DatabaseEngine.MYSQL: 3306}
+PASSWORD_REMOVED: Final = "password_removed"  # noqa: S105 - the name of a form field
+"""Marks a submission that lost its password because the user had to authenticate again."""
 SERVER_FIELDS: Final = ("engine", "host", "port", "database", "username", "tls_mode", "ca_certificate")
 """The fields that identify a sync's server.
 
@@ -75,7 +79,9 @@ class SyncForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the type
 
     def __init__(self, **kwargs: Any) -> None:
         super().__init__(**kwargs)
-        if self.instance.ciphertext:
+        if PASSWORD_REMOVED in self.data:
+            self.fields["password"].error_messages["required"] = _("Enter the password again. It has not been saved.")
+        elif self.instance.ciphertext:
             self.fields["password"].required = False
             self.fields["password"].help_text = _("Leave empty to keep the password, unless the server changes.")
 
@@ -132,6 +138,21 @@ class SyncFormView(SyncMixin, ConsoleFormView):
     """The page that adds or edits a database sync."""
 
     form_class = SyncForm
+
+    def dispatch(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
+        """Require recent authentication.
+
+        django-allauth keeps an interrupted submission in the session, unencrypted, so the password is removed from it.
+        """
+        try:
+            response: HttpResponseBase = reauthentication_required(super().dispatch)(request, *args, **kwargs)
+        except ReauthenticationRequired:
+            if request.POST.get("password"):
+                data = request.POST.copy()
+                data["password"] = data[PASSWORD_REMOVED] = ""
+                request.POST = data  # type: ignore[assignment] # the stubs declare it immutable
+            raise
+        return response
 
     def get_title(self) -> str:
         """Return a title that names the sync, or the tenant of a new sync."""

@@ -3,7 +3,6 @@
 from collections.abc import Callable
 from typing import Any
 
-from allauth.account.decorators import reauthentication_required
 from django.urls import URLPattern, path
 
 from exports.admin.contacts import contacts, fields, imports, syncs
@@ -11,7 +10,7 @@ from exports.admin.contacts import contacts, fields, imports, syncs
 
 def contact_urls(admin_view: Callable[[Any], Any]) -> list[URLPattern]:
     """Return the URL patterns, each wrapped in `admin_view`."""
-    edit_sync = reauthentication_required(syncs.SyncFormView.as_view())
+    edit_sync = syncs.SyncFormView.as_view()
     routes = [
         ("contacts/", contacts.ContactListView.as_view(), "exports_contact_changelist"),
         ("contacts/<int:pk>/", contacts.ContactView.as_view(), "exports_contact_change"),

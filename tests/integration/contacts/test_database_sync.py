@@ -8,13 +8,15 @@ from threading import Event
 from typing import Any
 
 import pytest
+from django.contrib.sessions.models import Session
 from django.db import connections
 from django.utils import timezone
 
 from exports.contacts.lifecycle import fail_open_imports, start_sync
 from exports.models import Contact, ContactImport, DatabaseSync, Tenant
 from exports.network import LOOPBACK_NETWORKS
-from tests.support.console.pages import fill, text_of
+from tests.support.console.pages import fields_of, fill, text_of
+from tests.support.constants import PASSWORD
 from tests.support.contacts import preview_and_confirm, read_values, run_imports
 from tests.support.factories import SyncFactory
 from tests.support.faults.relay import Relay, Wire
@@ -239,6 +241,22 @@ def test_changing_the_server_of_a_sync_requires_entering_the_password_again(
     assert fill(manager, url, host="other.example", password="again").status_code == 302
     fill(manager, f"{url}delete/")
     assert (DatabaseSync.objects.count(), ContactImport.objects.get().status) == (0, "Canceled")
+
+
+def test_sync_password_is_not_kept_in_the_session_during_reauthentication(
+    manager: RoleClient, tenant: Tenant, settings: Any
+) -> None:
+    url = f"/admin/imports/syncs/{SyncFactory.create(tenant=tenant).id}/"
+    values = fields_of(manager.get(url)) | {"name": "Renamed", "password": "the-crm-password"}
+    settings.ACCOUNT_REAUTHENTICATION_TIMEOUT = 0
+
+    interrupted = manager.post(url, values)
+
+    assert "the-crm-password" not in str([session.get_decoded() for session in Session.objects.all()])
+    settings.ACCOUNT_REAUTHENTICATION_TIMEOUT = 300
+    resumed = manager.post(interrupted["Location"], {"password": PASSWORD})
+    assert "Enter the password again" in text_of(resumed)
+    assert fields_of(resumed)["name"] == "Renamed"
 
 
 def test_scheduled_sync_does_not_apply_unconfirmed_changes(
