@@ -52,7 +52,7 @@ def logging_config(*, as_json: bool | None) -> dict[str, Any]:
                 "processors": [
                     structlog.stdlib.ProcessorFormatter.remove_processors_meta,
                     *_renderers(json_lines),
-                    _redact_links,
+                    _redact_paths,
                 ],
             }
         },
@@ -62,13 +62,16 @@ def logging_config(*, as_json: bool | None) -> dict[str, Any]:
     }
 
 
-def _redact_links(_logger: Any, _method: str, line: str) -> str:
-    """Redact the secret tokens in setup, invitation and password reset links from a log line."""
-    return re.sub(r"(/account/link/\w+/)[\w:%/-]+", r"\1[redacted]", line)
+def _redact_paths(_logger: Any, _method: str, line: str) -> str:
+    """Redact the secret tokens of links from a log line, and the IDs of contacts, which may be email addresses."""
+    line = re.sub(r"(/account/link/\w+/|/unsubscribe/)[\w:%/-]+", r"\1[redacted]", line)
+    # An ID can contain any printable character, so this extends to the end of the JSON string or of the line.
+    return re.sub(r'(/api/v1/contacts/)(?:[^"\\\n]|\\.)+', r"\1[redacted]", line)
 
 
 def _renderers(json_lines: bool) -> list[Any]:  # noqa: FBT001 - one private caller
     if json_lines:
         # JSON escapes newlines in values, which prevents log injection.
         return [structlog.processors.format_exc_info, structlog.processors.JSONRenderer()]
-    return [structlog.dev.ConsoleRenderer()]
+    # If Rich is installed, the default formatter prints local variables, which include credentials and contacts.
+    return [structlog.dev.ConsoleRenderer(exception_formatter=structlog.dev.plain_traceback)]

@@ -1,0 +1,54 @@
+"""Logs contain neither credentials nor contact values, in either format."""
+
+import json
+import logging
+import uuid
+
+import pytest
+
+from config.logs import logging_config
+from exports.models import ClientScope, Tenant
+from tests.support.console.pages import fill, sign_in_as
+from tests.support.factories import CallerFactory, SyncFactory
+from tests.support.routing import RoleClient
+
+pytestmark = [
+    pytest.mark.django_db(transaction=True, databases=["default", "api"]),
+    pytest.mark.parametrize("as_json", [True, False]),
+]
+
+SECRET = "the-crm-password"
+
+
+def format_records(caplog: pytest.LogCaptureFixture, *, as_json: bool) -> list[str]:
+    options = logging_config(as_json=as_json)["formatters"]["structured"]
+    return list(map(options.pop("()")(**options).format, caplog.records))
+
+
+def test_traceback_omits_local_variables(
+    tenant: Tenant, caplog: pytest.LogCaptureFixture, monkeypatch: pytest.MonkeyPatch, *, as_json: bool
+) -> None:
+    monkeypatch.setattr("exports.admin.contacts.syncs.find_first_run", lambda *_: 1 / 0)
+    url = f"/admin/imports/syncs/{SyncFactory.create(tenant=tenant).id}/"
+
+    assert fill(sign_in_as("Contact managers", tenant), url, password=SECRET).status_code == 500
+
+    text = "".join(format_records(caplog, as_json=as_json))
+    assert "ZeroDivisionError" in text
+    assert SECRET not in text
+
+
+def test_request_log_omits_contact_ids_and_unsubscribe_keys(
+    tenant: Tenant, caplog: pytest.LogCaptureFixture, *, as_json: bool
+) -> None:
+    caller = CallerFactory.create(tenants=[tenant], scopes=[ClientScope.READ_CONTACTS])
+    key = str(uuid.uuid4())
+
+    with caplog.at_level(logging.INFO):
+        RoleClient().get("/api/v1/contacts/zoë o'neil@private.example/", headers=caller.headers)
+        RoleClient().get(f"/unsubscribe/{key}/")
+
+    lines = format_records(caplog, as_json=as_json)
+    assert any("/api/v1/contacts/[redacted]" in line for line in lines)
+    assert not any("private" in line or key in line for line in lines)
+    assert not as_json or all(map(json.loads, lines))
