@@ -9,6 +9,7 @@ Contract tests: tests/integration/admin/test_sign_in.py, and test_first_run_setu
 tests/integration/accounts. Upper bound: django-allauth in requirements/base.in.
 """
 
+from copy import copy
 from typing import Any
 
 from allauth.account.adapter import DefaultAccountAdapter
@@ -32,7 +33,11 @@ class LockoutAdapter(DefaultAccountAdapter):
 
     def pre_authenticate(self, request: HttpRequest, **credentials: Any) -> None:
         """Apply the limit on failed sign-ins to the key from `get_lockout_key()`."""
-        super().pre_authenticate(request, username=self.get_lockout_key(request, credentials.get("username", "")))
+        key = self.get_lockout_key(request, credentials.get("username", ""))
+        # The library adds the Host header to the key, and ALLOWED_HOSTS accepts any port and spelling of the host.
+        request = copy(request)
+        request.get_host = lambda: "console"  # type: ignore[method-assign] # only on this copy
+        super().pre_authenticate(request, username=key)
 
     def authentication_failed(self, request: HttpRequest, **credentials: Any) -> None:  # noqa: ARG002 - the library's signature
         """Call `on_sign_in_failed()`."""

@@ -56,6 +56,13 @@ def test_failed_sign_in_is_logged_with_the_client_address(caplog: pytest.LogCapt
     assert [vars(record)["address"] for record in caplog.records if record.message == "sign_in_failed"] == [OTHER_IP]
 
 
+@pytest.mark.parametrize("host", ["testserver:1", "TestServer", "testserver."])
+def test_lockout_cannot_be_evaded_with_the_host_header(host: str) -> None:
+    UserFactory.create(username="olga")
+    trigger_lockout("olga")
+    assert "Too many failed login attempts" in text_of(sign_in("olga", headers={"host": host}))
+
+
 def test_lockout_uses_ip_address_from_trusted_proxy(settings: Any) -> None:
     settings.ALLAUTH_TRUSTED_PROXY_COUNT = 1
     UserFactory.create(username="olga")
