@@ -14,7 +14,7 @@ import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 
 from exports.models import ClientScope, ContactImport, Tenant
-from tests.support.console.pages import text_of
+from tests.support.console.pages import sign_in_as, text_of
 from tests.support.contacts import run_imports
 from tests.support.factories import CallerFactory
 from tests.support.routing import RoleClient
@@ -123,3 +123,13 @@ def test_json_lines_are_not_kept_in_memory_while_their_keys_are_collected(tenant
         run_imports()
 
     assert "No ID column" in ContactImport.objects.get().detail
+
+
+def test_only_importers_can_make_the_web_process_store_a_large_upload(manager: RoleClient, tenant: Tenant) -> None:
+    content = b"id,notes\n" + (b"1," + b"x" * 100_000 + b"\n") * 400
+    anonymous = RoleClient().post("/admin/account/login/", {"file": SimpleUploadedFile("crm", content)})
+
+    assert anonymous.status_code == 413
+    assert upload(sign_in_as("Export viewers", tenant), content).status_code == 413
+    assert manager.post("/admin/imports/new/", {"mode": "merge"}, CONTENT_LENGTH=str(3 * 1024 * MIB)).status_code == 413
+    assert upload(manager, content).status_code == 302
