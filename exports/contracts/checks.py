@@ -17,6 +17,7 @@ HOST_KEY_TYPES: Final = ("ssh-ed25519", "ecdsa-sha2-nistp256", "ecdsa-sha2-nistp
 _LABEL: Final = re.compile(r"(?!-)[A-Za-z0-9_-]{1,63}(?<!-)", re.ASCII)
 _CONTROL: Final = re.compile(r"[\x00-\x1f\x7f-\x9f\u2028\u2029]")
 _URL_OR_EMAIL: Final = re.compile(r"https?://\S+|[^@\s:,;<>]+@[^@\s:,;<>]+")
+_URL_WITH_CREDENTIALS: Final = re.compile(r"https?://[^/?#]*@")
 _NAME_CHARACTERS: Final = re.compile(r"[A-Za-z0-9._-]*", re.ASCII)
 _MAX_HOST_LENGTH: Final = 253  # RFC 1035
 _MAX_PATH_BYTES: Final = 1024
@@ -61,6 +62,8 @@ def check_notices_to(value: str) -> str:
         return check_folder(value)
     if value and not _URL_OR_EMAIL.fullmatch(value):
         raise ValueError("Enter an email address, an https:// URL, or a folder such as /privacy.")
+    if _URL_WITH_CREDENTIALS.match(value):
+        raise ValueError("Remove the user name and password. Every user can read a contract, and it is kept forever.")
     return value
 
 

@@ -437,6 +437,15 @@ def test_private_key_is_stored_only_if_it_loads_quickly(ann: RoleClient, destina
     assert DestinationSecret.objects.get().public_key.startswith("ssh-ed25519 ")
 
 
+def test_url_for_privacy_notices_cannot_contain_a_password(ann: RoleClient, destination: Destination) -> None:
+    activate(destination)
+
+    rejected = fill(ann, url(destination, "file"), notices_to="https://us:secret@partner.example/notices")
+
+    assert "Remove the user name and password" in text_of(rejected)
+    assert fill(ann, url(destination, "file"), notices_to="https://partner.example/to/dpo@us").status_code == 302
+
+
 def test_approval_page_summarizes_contact_and_column_changes(bob: RoleClient, destination: Destination) -> None:
     for country in ("DE", "FR", "AT"):
         ContactFactory.create(tenant=destination.tenant, country=country)
