@@ -55,7 +55,7 @@ MIDDLEWARE = [
     "django.middleware.csrf.CsrfViewMiddleware",
     "django.contrib.auth.middleware.AuthenticationMiddleware",
     "exports.admin.team.authentication.limit_sessions",
-    "exports.admin.uploads.limit_uploads",
+    "exports.admin.request_sizes.limit_request_size",
     "django.contrib.messages.middleware.MessageMiddleware",
     "django.middleware.clickjacking.XFrameOptionsMiddleware",
     # Adds the request ID to every log record.

@@ -1,6 +1,8 @@
 """Signing in to the console: throttled attempts, the second factor, and when a session ends."""
 
+import json
 import time
+from base64 import urlsafe_b64encode
 from dataclasses import replace
 from datetime import timedelta
 from typing import Any
@@ -8,6 +10,7 @@ from typing import Any
 import pytest
 from django.contrib.sessions.models import Session
 from django.utils import timezone
+from django.utils.http import int_to_base36
 
 from exports.admin.team.authentication import SIGNED_IN_AT, USED_AT
 from exports.models import Tenant
@@ -74,6 +77,26 @@ def test_lockout_uses_ip_address_from_trusted_proxy(settings: Any) -> None:
 @pytest.mark.parametrize("username", ["ol\0ga", "x" * 5_000, "\ud800".encode("utf-8", "surrogatepass"), ""])
 def test_malformed_username_fails_without_server_error(username: Any) -> None:
     assert sign_in(username).status_code == 200
+
+
+def test_anonymous_request_cannot_make_the_server_parse_a_huge_url(browser: RoleClient, settings: Any) -> None:
+    """Parsing this URL stops every thread for seconds, and the time grows with the square of its length."""
+    settings.MFA_WEBAUTHN_ALLOW_INSECURE_ORIGIN = False  # as in production
+    url = "https://a" + "\u0301" * 20_000 + "\u0316" * 20_000
+    client_data = json.dumps({"type": "webauthn.get", "challenge": "", "origin": url}).encode()
+    parts = {
+        "clientDataJSON": client_data,
+        "authenticatorData": bytes(37),
+        "signature": b"x",
+        "userHandle": int_to_base36(UserFactory.create().id).encode(),
+    }
+    response = {name: urlsafe_b64encode(value).decode() for name, value in parts.items()}
+    credential = json.dumps({"type": "public-key", "id": "eA", "rawId": "eA", "response": response})
+    passkey_page = "/admin/account/second-factor/webauthn/login/"
+    browser.get(passkey_page, headers={"accept": "application/json", "x-requested-with": "XMLHttpRequest"})
+
+    assert browser.post(passkey_page, {"credential": credential}).status_code == 413
+    assert browser.post(LOGIN, {"login": "olga", "password": "x", "next": url}).status_code == 413
 
 
 def test_signup_is_closed_and_console_requires_staff(browser: RoleClient) -> None:

@@ -127,7 +127,7 @@ def test_json_lines_are_not_kept_in_memory_while_their_keys_are_collected(tenant
 
 def test_only_importers_can_make_the_web_process_store_a_large_upload(manager: RoleClient, tenant: Tenant) -> None:
     content = b"id,notes\n" + (b"1," + b"x" * 100_000 + b"\n") * 400
-    anonymous = RoleClient().post("/admin/account/login/", {"file": SimpleUploadedFile("crm", content)})
+    anonymous = RoleClient().post("/admin/", {"file": SimpleUploadedFile("crm", content)})
 
     assert anonymous.status_code == 413
     assert upload(sign_in_as("Export viewers", tenant), content).status_code == 413

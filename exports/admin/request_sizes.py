@@ -1,0 +1,43 @@
+"""Limits the size of request bodies that are parsed before a view can check who sent them."""
+
+from collections.abc import Callable
+from http import HTTPStatus
+from typing import Final
+
+from django.http import HttpRequest, HttpResponse
+from django.utils.translation import gettext as _
+
+from exports.contacts.values import MAX_FILE_BYTES
+
+MAX_ACCOUNT_BYTES: Final = 16 * 1024
+"""The size limit on the sign-in and account pages.
+
+Their libraries parse submitted URLs, such as `next` and a passkey's origin. For a host name of combining marks, that
+takes quadratic time and holds the GIL.
+"""
+MAX_FORM_BYTES: Final = 32 * 1024 * 1024
+"""The size limit of a form with files, which Django writes to disk. Importers can send a contact file in addition."""
+
+
+def limit_request_size(get_response: Callable[[HttpRequest], HttpResponse]) -> Callable[[HttpRequest], HttpResponse]:
+    """Return middleware that rejects an oversized request without reading its body."""
+
+    def middleware(request: HttpRequest) -> HttpResponse:
+        if _is_too_large(request):
+            message = _("The request is too large, or your session has ended.")
+            return HttpResponse(message, "text/plain; charset=utf-8", status=HTTPStatus.REQUEST_ENTITY_TOO_LARGE)
+        return get_response(request)
+
+    return middleware
+
+
+def _is_too_large(request: HttpRequest) -> bool:
+    try:
+        size = int(request.headers.get("Content-Length", ""))
+    except ValueError:
+        return False  # Django treats the body as empty.
+    if request.path_info.startswith("/admin/account/"):
+        return size > MAX_ACCOUNT_BYTES
+    if request.content_type != "multipart/form-data" or size <= MAX_FORM_BYTES:
+        return False
+    return size > MAX_FORM_BYTES + MAX_FILE_BYTES or not request.user.has_perm("exports.add_contactimport")
