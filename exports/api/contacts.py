@@ -14,7 +14,7 @@ from exports.api.errors import RETRY_AFTER_SECONDS, error_response
 from exports.api.strict import StrictSerializer, TenantQuery
 from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields
 from exports.contacts.locks import is_lock_timeout
-from exports.contacts.normalization import DateOrder, ParseOptions, normalize_country
+from exports.contacts.normalization import DateOrder, ParseOptions, normalize_country, normalize_id
 from exports.contacts.store import (
     MAX_ID_LENGTH,
     Outcome,
@@ -115,7 +115,7 @@ class ContactViewSet(ClientViewSet):
             keys = (get_fields(self.tenant.id).keys() - {EXTERNAL_ID}) | given.keys()
             try:
                 (saved,) = save_contacts(
-                    self.tenant.id, {external_id: {key: given.get(key) or "" for key in keys}}, options
+                    self.tenant.id, {normalize_id(external_id): {key: given.get(key) or "" for key in keys}}, options
                 )
             except ContactDataError as error:
                 raise exceptions.ValidationError({"values": [str(error)]}) from error
@@ -143,7 +143,7 @@ class ContactViewSet(ClientViewSet):
 
     def _find(self, external_id: str) -> Contact:
         contacts = Contact.objects.filter(tenant=self.tenant)
-        contact = contacts.filter(external_id=external_id).first() if is_valid_id(external_id) else None
+        contact = contacts.filter(external_id=normalize_id(external_id)).first() if is_valid_id(external_id) else None
         if contact is None:
             raise exceptions.NotFound
         return contact

@@ -112,6 +112,11 @@ def normalize_email(text: str) -> str | None:
     return address if is_valid else None
 
 
+def normalize_id(text: str) -> str:
+    """Return a contact ID as it is stored: in lower case if it is an email address, and otherwise unchanged."""
+    return ("@" in text and normalize_email(text)) or text
+
+
 def normalize_phone(text: str, country: str = "") -> str | None:
     """Return a phone number in E.164. A national number needs `country`, an ISO alpha-2 code."""
     try:

@@ -21,7 +21,7 @@ from pyroaring import BitMap64
 from exports.contacts.fields import ContactDataError, get_fields
 from exports.contacts.import_settings import ImportSettings
 from exports.contacts.mapping import FALLBACK_TYPES
-from exports.contacts.normalization import PARSER_VERSION, normalize_email
+from exports.contacts.normalization import PARSER_VERSION, normalize_email, normalize_id
 from exports.contacts.readers import ABSENT
 from exports.contacts.store import BATCH_SIZE, Change, ContactWriter, Outcome, delete_contacts, is_valid_id
 from exports.contacts.tables import Table
@@ -221,7 +221,7 @@ class Pipeline:
             text = cells[self._id_index]
             external_id = normalize_email(text.partition(_VALUE_SEPARATOR)[0]) if self._id_is_email else text.strip()
             if external_id and is_valid_id(external_id):
-                return external_id
+                return normalize_id(external_id)
         if not "".join(cells).strip():
             self._report.skip(line, "the row is empty")
         elif len(cells) != width:

@@ -11,7 +11,7 @@ from zoneinfo import ZoneInfo
 from psycopg import sql
 
 from exports.contacts.fields import EXTERNAL_ID, normalized_sql, original_sql
-from exports.contacts.normalization import normalize
+from exports.contacts.normalization import normalize, normalize_id
 from exports.contracts.selection import Condition
 from exports.errors import SelectionError
 from exports.models import ContactField
@@ -107,7 +107,7 @@ def _parse_operand(text: str, operator: Operator, field: ContactField, today: da
     """Normalize a condition's value. Errors omit the value, which may be personal data."""
     text = text.strip()
     if field.key == EXTERNAL_ID:
-        return text
+        return normalize_id(text)
     if operator is Operator.WITHIN_DAYS:
         if not text.isdecimal() or int(text) > MAX_DAYS:
             raise SelectionError(f"{field.label}: enter a number of days from 0 to {MAX_DAYS}.")

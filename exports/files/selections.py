@@ -10,6 +10,7 @@ from pydantic import ValidationError
 
 from exports.contacts.fields import get_fields
 from exports.contacts.hashing import get_hasher
+from exports.contacts.normalization import normalize_id
 from exports.contracts.contract import Contract
 from exports.contracts.selection import Condition
 from exports.errors import SelectionError
@@ -43,7 +44,7 @@ def build_selection(
         conditions: Conditions in addition to the contract's.
         external_ids: The CRM's IDs, or None for no list. Their order and duplicates do not matter.
     """
-    ids = None if external_ids is None else sorted(set(external_ids))
+    ids = None if external_ids is None else sorted(set(map(normalize_id, external_ids)))
     stored_conditions = [condition.model_dump(mode="json") for condition in conditions]
     fingerprint = get_hasher(tenant_id).hash_id(json.dumps([stored_conditions, ids], sort_keys=True))
     contacts = Contact.objects.filter(tenant_id=tenant_id, external_id__in=ids or ())

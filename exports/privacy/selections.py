@@ -9,7 +9,7 @@ from django.db.models import Q
 
 from exports.contacts.fields import EXTERNAL_ID, get_fields
 from exports.contacts.hashing import get_hasher
-from exports.contacts.normalization import normalize, normalize_email
+from exports.contacts.normalization import normalize, normalize_email, normalize_id
 from exports.models import Contact, ContractDraft, DestinationContract, FormerIdentifiers, Selection
 from exports.states import FieldType, Operator
 
@@ -55,7 +55,7 @@ class PersonalValues:
 
     def _matches(self, key: str, text: str) -> bool:
         if key == EXTERNAL_ID:
-            return self._hasher.hash_id(text.strip()) in self._hashes
+            return self._hasher.hash_id(normalize_id(text.strip())) in self._hashes
         if (address := normalize_email(text)) and self._hasher.hash_email(address) in self._hashes:
             return True
         field = self._fields.get(key)

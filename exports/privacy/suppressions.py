@@ -12,7 +12,7 @@ from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
 
 from exports.contacts.hashing import get_hasher
-from exports.contacts.normalization import normalize_email
+from exports.contacts.normalization import normalize_email, normalize_id
 from exports.errors import ExportError
 from exports.models import Contact, PrivacyRequest
 
@@ -40,7 +40,7 @@ class Subject:
         Raise SubjectError if both are missing or the address is invalid.
         """
         hasher = get_hasher(tenant_id)
-        hashes = [hasher.hash_id(self.external_id)] if self.external_id else []
+        hashes = [hasher.hash_id(normalize_id(self.external_id))] if self.external_id else []
         if self.email:
             if not (address := normalize_email(self.email)):
                 raise SubjectError(_("Enter a valid email address."))

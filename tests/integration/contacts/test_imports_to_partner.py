@@ -1,6 +1,7 @@
 """Tests that import contacts, export them, and check the file on a real SFTP server."""
 
 import io
+import json
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
@@ -9,14 +10,14 @@ from django.db import connections
 
 from config.dev.partner import PartnerAccount
 from exports.contacts.imports import import_file
-from exports.models import Contact, ContactImport, ContactImportChunk, ImportMode
+from exports.models import ClientScope, Contact, ContactImport, ContactImportChunk, ImportMode
 from exports.privacy.disclosures import find_disclosures
 from tests.support.console.pages import sign_in_as, text_of
 from tests.support.constants import ALIASES
 from tests.support.contacts import import_text
-from tests.support.factories import ContractFactory, Recipient, RecipientFactory
+from tests.support.factories import CallerFactory, ContractFactory, Recipient, RecipientFactory
 from tests.support.privacy import deliver, erase, suppress
-from tests.support.routing import role
+from tests.support.routing import RoleClient, role
 from tests.support.worker import LocalWorker
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -145,3 +146,36 @@ def test_export_contains_all_of_an_import_or_none_of_it(partner: PartnerAccount,
 
     assert during_import == [["1,Bonn", "2,Bonn", "3,Bonn"]] * 2  # after saving the changes, and after the deletion
     assert export(recipient, local_worker) == ["1,Ulm", "2,Bonn", "4,Ulm"]
+
+
+@pytest.mark.parametrize("action", ["object", "erase", "opt_out", "delete"])
+def test_contact_whose_id_is_an_address_is_found_under_the_spelling_in_the_crm(
+    partner: PartnerAccount, local_worker: LocalWorker, action: str
+) -> None:
+    consenting = {"field": "notes", "operator": "empty"}
+    terms = {"columns": ["email"], "filters": [consenting]}
+    recipient = RecipientFactory.create(account=partner, contacts=0, terms=terms)
+    import_text(recipient.tenant, "email\nAnn@Example.org\nbob@example.org\n", "--id-column=email")
+    headers = CallerFactory.create(tenants=[recipient.tenant], scopes=ClientScope.values).headers
+    method, path, body = {
+        "object": ("POST", "privacy-requests/", {"kind": "Objection", "external_id": "Ann@Example.org"}),
+        "erase": ("POST", "privacy-requests/", {"kind": "Erasure", "external_id": "Ann@Example.org"}),
+        "opt_out": ("PUT", "contacts/Ann@Example.org/", {"values": {"notes": "opted out"}}),
+        "delete": ("DELETE", "contacts/Ann@Example.org/", {}),
+    }[action]
+
+    RoleClient().generic(method, f"/api/v1/{path}", json.dumps(body), "application/json", headers=headers)
+
+    assert export(recipient, local_worker) == ["bob@example.org"]
+
+
+def test_condition_excludes_an_id_that_is_an_address_in_any_case(
+    partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
+    excluded = {"field": "external_id", "operator": "is_not", "values": ["Ann@Example.org"]}
+    terms = {"columns": ["external_id"], "filters": [excluded]}
+    recipient = RecipientFactory.create(account=partner, contacts=0, terms=terms)
+
+    import_text(recipient.tenant, "id\nANN@example.org\nBob@Example.org\nCy\n")
+
+    assert export(recipient, local_worker) == ["Cy", "bob@example.org"]
