@@ -19,6 +19,7 @@ from exports.contacts.normalization import (
     DEFAULT_OPTIONS,
     ParseOptions,
     Parser,
+    find_addresses,
     get_parser,
     normalize_email,
     normalize_phone,
@@ -187,11 +188,7 @@ class ContactWriter:
         else:
             outcome = Outcome.CHANGED
         invalid = [key for index, key in self._typed.items() if originals[index] and not normalized[index]]
-        addresses = [address for index in self._emails if (address := normalized[index])]
-        # Some lists use addresses as IDs, without storing them in an email field.
-        id_address = normalize_email(change.external_id) if "@" in change.external_id else None
-        if id_address and id_address not in addresses:
-            addresses.append(id_address)
+        addresses = dict.fromkeys(self._list_addresses(change.external_id, originals, normalized))
         row: _ContactRow = {
             "id": stored.number,
             "external_id": change.external_id,
@@ -205,6 +202,17 @@ class ContactWriter:
             "is_changed": outcome is not Outcome.UNCHANGED,
         }
         return Saved(outcome, stored.number, invalid), row
+
+    def _list_addresses(self, external_id: str, originals: Values, normalized: Values) -> Iterator[str]:
+        """Yield the addresses through which a privacy request applies to a contact."""
+        for index in self._emails:
+            if address := normalized[index]:
+                yield address
+            elif text := originals[index]:  # An unformatted column exports an invalid value, too.
+                yield from find_addresses(text)
+        # Some lists use addresses as IDs, without storing them in an email field.
+        if "@" in external_id and (address := normalize_email(external_id)):
+            yield address
 
     def _parse(self, values: Mapping[str, str], stored: _Stored) -> tuple[Values, Values]:
         """Return a contact's original and normalized values after a change."""

@@ -112,7 +112,7 @@ class Contact(models.Model):
     normalized = ArrayField(models.TextField(null=True), db_default=[])
     has_invalid = models.BooleanField(db_default=False)
     email_hashes = ArrayField(models.BinaryField(), db_default=[])
-    """Keyed hashes of the contact's valid email addresses. An external ID that is an email address is included."""
+    """Keyed hashes of the addresses in the contact's email fields, and of an external ID that is an email address."""
     known_email_hashes = ArrayField(models.BinaryField(), db_default=[])
     """Keyed hashes of current and former addresses, for search only."""
     search_terms = SearchVectorField(null=True)

@@ -11,13 +11,14 @@ import pytest
 from django.core.management import call_command
 from django.db.models import F
 
+from config.dev.partner import PartnerAccount
 from exports.contacts.store import save_contacts
 from exports.credentials import new_key
 from exports.models import Contact, PrivacyRequest, Tenant
 from exports.privacy.requests import lift_request, record_request
 from exports.privacy.suppressions import MAX_MATCHES, Subject, SubjectError, find_suppressing_requests
 from reconciliation.recovery import recover
-from tests.support.factories import ContactFactory, ExportFactory, Recipient, TenantFactory
+from tests.support.factories import ContactFactory, ExportFactory, Recipient, RecipientFactory, TenantFactory
 from tests.support.privacy import (
     ALIASES,
     OFFICER,
@@ -135,3 +136,16 @@ def test_authorization_is_refused_if_a_contact_is_suppressed_during_the_build(
     assert run_as("worker", recover)["returned"] == 1
     assert local_worker.run(job)
     assert ADDRESS not in recipient.file_path(job).read_text()
+
+
+def test_suppression_covers_an_address_inside_an_invalid_email_value(
+    partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
+    recipient = RecipientFactory.create(account=partner, terms={"max_invalid_percent": 100})
+    values = ["Ann <Ann@example.org>", "a@work.example; ann@example.org", "mailto:ann@example.org", "ann@example.org."]
+    contacts = {value: {"email": value} for value in values}
+    save_contacts(recipient.tenant.id, contacts | {"other": {"email": "Jo <joann@example.org>"}})
+
+    suppress(recipient.tenant, email="ann@example.org")
+
+    assert get_left_out(recipient, local_worker) == set(values)
