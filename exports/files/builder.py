@@ -93,6 +93,7 @@ def build(
     contract: Contract,
     stop: StopSignal,
     *,
+    contract_id: UUID | None = None,
     name: str = "contacts.csv",
     day: date | None = None,
     conditions: Sequence[Condition] = (),
@@ -107,6 +108,7 @@ def build(
         tenant_id: The tenant whose contacts are read.
         contract: Defines the selection and the format.
         stop: Ends the build within 100 ms, even while the query waits for a lock.
+        contract_id: The contract's version. If given, the fields that it uses are cached.
         name: The file's name at the partner.
         day: The date for header and trailer records. Defaults to today in the contract's time zone.
         conditions: Narrows the contract's selection with further conditions.
@@ -121,7 +123,8 @@ def build(
     """
     copy = _CopyReader(contract, name, day or datetime.now(ZoneInfo(contract.time_zone)).date(), stop)
     try:
-        fields = get_fields(tenant_id) if conditions else _get_contract_fields(tenant_id, contract)
+        is_cacheable = contract_id is not None and not conditions
+        fields = _get_contract_fields(tenant_id, contract, contract_id) if is_cacheable else get_fields(tenant_id)
         statements = _compose_build(ContactQuery(tenant_id, contract, fields, conditions, numbers), job_id, attempt_id)
         copy.check_stop()
         with create_file(job_id, attempt_id) as stream, _borrow_connection() as connection:
@@ -161,8 +164,11 @@ class _HashedFile:
 
 
 @lru_cache(maxsize=1_024)
-def _get_contract_fields(tenant_id: UUID, contract: Contract) -> Fields:
-    """Return the fields that a contract uses. They can be cached, because a field in use is immutable."""
+def _get_contract_fields(tenant_id: UUID, contract: Contract, _contract_id: UUID) -> Fields:
+    """Return the fields that a contract version uses. They can be cached, because a field in use is immutable.
+
+    The version is part of the cache key: after a database rewind, equal terms can refer to fields in other positions.
+    """
     fields = get_fields(tenant_id)
     return {key: get_field(key, fields) for key in contract.field_keys}
 

@@ -119,6 +119,7 @@ def _build(attempt: Attempt) -> ExportFile:
             attempt.job.tenant_id,
             attempt.contract,
             attempt.stop,
+            contract_id=attempt.contract_id,
             name=attempt.final_name,
             day=attempt.file_time.date(),
             conditions=get_conditions(attempt.selection) if attempt.selection else (),

@@ -13,7 +13,7 @@ from django.utils import timezone
 
 from config.dev.partner import PartnerAccount
 from exports.actions import run_schedules
-from exports.models import CancellationRequest, DatabaseRewind, ExportJob, RewindScan, RunOutcome
+from exports.models import CancellationRequest, Contact, ContactField, DatabaseRewind, ExportJob, RewindScan, RunOutcome
 from exports.privacy.requests import lift_request
 from exports.queries.rewinds import find_open_rewind
 from exports.states import FailureReason, Status, derive_delivery_key
@@ -21,6 +21,7 @@ from reconciliation.polling import poll_due_destinations
 from tests.support import contracts
 from tests.support.console.pages import fields_of, sign_in_as, signed_in, text_of
 from tests.support.constants import ALIASES, CONTACT_COUNT
+from tests.support.contacts import import_text
 from tests.support.factories import (
     CallerFactory,
     ContractFactory,
@@ -379,3 +380,16 @@ def test_rewind_review_and_contact_page_show_the_lost_period(recipient: Recipien
     assert finish(administrator).status_code == 302
     page = administrator.get(f"/admin/contacts/{recipient.tenant.contacts.earliest('id').id}/")
     assert f"Possibly disclosed {recipient.destination.name}: {name}" in text_of(page)
+
+
+def test_worker_reads_the_right_field_after_fields_lost_in_a_database_rewind_are_added_in_another_order(
+    recipient: Recipient, partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
+    terms = {"columns": ["segment"], "credential_id": get_terms(recipient.destination).credential_id}
+    for content in ("id,segment,salary\n1,gold,secret\n", "id,salary,segment\n1,secret,gold\n"):
+        ContactField.objects.filter(key__in=("segment", "salary")).delete()
+        Contact.objects.all().delete()
+        import_text(recipient.tenant, content, "--add-fields")
+        ContractFactory.create(destination=recipient.destination, account=partner, active=True, terms=terms)
+
+        assert recipient.file_path(deliver(recipient, local_worker)).read_text() == "segment\ngold\n"
