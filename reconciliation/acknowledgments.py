@@ -148,7 +148,8 @@ def _append(session: SftpSession, awaited: AwaitedResponse, stat: StatResult) ->
     binding = _find_binding(awaited, hashes)
     if is_stale and binding is not Binding.ORIGINAL:
         return
-    if case.namesakes and binding is Binding.KEY and _is_for_namesake(awaited, hashes):
+    is_name_reused = case.contract.has_reusable_name and case.namesakes
+    if is_name_reused and binding is Binding.KEY and _is_for_namesake(awaited, hashes):
         return
     failpoint("acknowledgment.append.before")
     ExportAttemptEvent.objects.append_evidence(

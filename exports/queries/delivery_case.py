@@ -14,7 +14,7 @@ from exports.delivery.verdicts.control_files import list_files
 from exports.delivery.verdicts.evidence import Acknowledged, Binding, Evidence, decode
 from exports.delivery.verdicts.facts import Case, ExpectedFile
 from exports.models import AuthorizedFile, DestinationContract, ExportAttemptEvent, ExportJob
-from exports.states import EventKind
+from exports.states import EventKind, Status
 
 
 def load_case(job: ExportJob) -> Case | None:
@@ -34,6 +34,7 @@ def load_cases(jobs: Sequence[ExportJob]) -> dict[UUID, Case | None]:
     details: dict[tuple[UUID, UUID | None, str], list[str | None]] = defaultdict(list)
     for job_id, attempt_id, kind, detail in events.order_by("id").values_list("job_id", "attempt_id", "kind", "detail"):
         details[job_id, attempt_id, kind].append(detail)
+    replacements = _load_replacement_files(jobs)
     cases: dict[UUID, Case | None] = {}
     for job in jobs:
         claimed = details[job.id, job.attempt_id, EventKind.CLAIMED]
@@ -46,8 +47,17 @@ def load_cases(jobs: Sequence[ExportJob]) -> dict[UUID, Case | None]:
             if contract.has_reusable_name:
                 others = find_namesakes(job, contract).distinct("expected_file_sha256")
                 case = replace(case, namesakes=tuple(filter(None, map(read_expected_file, others))))
+            elif job.id in replacements:
+                case = replace(case, namesakes=(replacements[job.id],))
             cases[job.id] = case
     return cases
+
+
+def _load_replacement_files(jobs: Sequence[ExportJob]) -> dict[UUID | None, ExpectedFile]:
+    """Return the files that replacements of these exports may have delivered, by the ID of the replaced export."""
+    replaceable = [job.id for job in jobs if job.status != Status.DELIVERING]
+    replacements = ExportJob.objects.filter(replaces_job_id__in=replaceable).exclude(status=Status.FAILED)
+    return {each.replaces_job_id: file for each in replacements if (file := read_expected_file(each))}
 
 
 def find_namesakes(job: ExportJob, contract: Contract) -> QuerySet[ExportJob]:

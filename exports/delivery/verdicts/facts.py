@@ -59,7 +59,7 @@ class Case:
     original_acknowledged: bool = False
     may_overwrite: bool = False
     namesakes: tuple[ExpectedFile, ...] = ()
-    """The files that other deliveries sent under the same file name, if the contract reuses names."""
+    """The other files sent under the same name: by any export if the contract reuses names, or by a replacement."""
 
     @property
     def is_fenced(self) -> bool:
@@ -147,6 +147,8 @@ def read_facts(case: Case, expected: ExpectedFile) -> Facts:
     may_be_partial = directly and reply is not Reply.ACCEPTED
     observed = [each.after for each in results] + _find_later_checks(evidence, expected.name)
     after = _read_after(observed, planned, expected, may_be_partial=may_be_partial)
+    if reply is not Reply.ACCEPTED and _may_be_from_replacement(case, after):
+        after = After.UNKNOWN
     # An overwrite with identical bytes changes nothing visible, so it needs the server's response and a read-back.
     is_read_back = any(is_same_file(each, expected, size_identifies=False) for each in observed)
     if case.contract.overwrites and reply is Reply.ACCEPTED and is_read_back:
@@ -162,6 +164,16 @@ def read_facts(case: Case, expected: ExpectedFile) -> Facts:
         accepted_is_delivered=case.contract.accepted_is_delivered,
         immediate_pickup=case.contract.immediate_pickup,
     )
+
+
+def _may_be_from_replacement(case: Case, after: After) -> bool:
+    """Return whether a file that looks like this attempt's could have been published by its replacement."""
+    if case.contract.has_reusable_name:
+        return False
+    data = case.files[0]
+    if after is After.OURS_BY_SIZE:
+        return any(other.size == data.size for other in case.namesakes)
+    return after is After.OURS_BY_CONTENT and any(other.sha256 == data.sha256 for other in case.namesakes)
 
 
 def _discount_after_fence(case: Case) -> Iterator[Evidence]:

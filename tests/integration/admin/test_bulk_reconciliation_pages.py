@@ -3,15 +3,19 @@
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 
+from config.dev.partner import PartnerAccount
+from exports.actions.create_export import Created
 from exports.delivery.verdicts.evidence import Document
 from exports.models import BulkAction, BulkActionItem, Destination, ExportAttemptEvent, ExportJob
 from exports.states import EventKind, Status
-from tests.support import transitions
-from tests.support.console.pages import fields_of, run_bulk_actions, text_of
+from tests.support import decisions, transitions
+from tests.support.console.pages import fields_of, run_bulk_actions, sign_in_as, text_of
 from tests.support.constants import ALIASES, CONTENT, SHA256
 from tests.support.factories import BatchState, DestinationFactory, ExportBatchFactory, ExportFactory
 from tests.support.queries import reload
 from tests.support.routing import RoleClient
+from tests.support.sequences import Series
+from tests.support.worker import LocalWorker
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
@@ -213,3 +217,18 @@ def test_bulk_reconciliation_is_denied_to_operators(operator: RoleClient, approv
     job = ExportFactory.create(destination=approved_destination, unknown=True)
     sent = operator.post(f"{LIST}many/?kind=reconcile", {"job": [str(job.id)]})
     assert (sent.status_code, BulkAction.objects.count()) == (403, 0)
+
+
+@pytest.mark.parametrize("has_hash", [True, False])
+def test_file_of_a_replacement_does_not_prove_that_the_original_arrived(
+    partner: PartnerAccount, local_worker: LocalWorker, *, has_hash: bool
+) -> None:
+    series = Series(partner, local_worker)
+    lost = series.lose()
+    created = decisions.replacement(lost)
+    assert isinstance(created, Created)
+    delivered = series.deliver(created.job)
+    listed = f"name,size,sha256\n{line(delivered)}" if has_hash else str(delivered.expected_file_name)
+    staff = sign_in_as("Reconciliation staff", series.recipient.tenant)
+
+    assert "Inconclusive, left unchanged: 1" in submit_list(staff, plan(staff, lost), listed)

@@ -9,14 +9,21 @@ import pytest
 from django.utils import timezone
 
 from config.dev.partner import PartnerAccount
+from exports.actions.create_export import Created
 from exports.contracts.contract import Contract
+from exports.states import Status
 from exports.worker.fencing import begin_fencing
+from reconciliation.actions import DecisionResult
+from tests.support import decisions
+from tests.support.constants import ALIASES
 from tests.support.factories import ContractFactory, ExportFactory, RecipientFactory
 from tests.support.queries import get_export
 from tests.support.routing import run_as
+from tests.support.sequences import Series
 from tests.support.transitions import about_to_publish, append_evidence
+from tests.support.worker import LocalWorker
 
-pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
 @pytest.mark.parametrize(("changes", "folder"), [({}, "/"), ({"folder": "/new"}, "/"), ({"user": "other"}, None)])
@@ -43,3 +50,15 @@ def test_fencing_uses_folder_and_deadline_of_earlier_contract(
     assert (timezone.now() + remaining - original.delivery_authorized_at).total_seconds() == pytest.approx(
         1_060, abs=20
     )
+
+
+def test_fenced_original_is_not_proved_by_the_identical_file_of_its_replacement(
+    partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
+    series = Series(partner, local_worker)
+    with series.freeze() as original:
+        created = decisions.replacement(original)
+        assert isinstance(created, Created)
+        series.deliver(created.job)
+
+    assert decisions.reconcile(original, Status.COMPLETED, justification="") is DecisionResult.AGAINST_EVIDENCE
