@@ -157,7 +157,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         )
         | update(PRIVACY_PROGRESS),
         "suppressions": insert("hash request_id"),
-        "privacy_notices": update("due_at problem dismissed_by dismissed_reason closed_at"),
+        "privacy_notices": update("export_ids due_at problem dismissed_by dismissed_reason closed_at"),
         "former_identifiers": READ,
         "process_heartbeats": HEARTBEAT,
         "feed_events": READ,
@@ -205,7 +205,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "privacy_requests": update("process_at planned_at"),
         "suppressions": READ,
         "former_identifiers": READ,
-        "privacy_notices": insert(NOTICE) | update("due_at problem sent_to closed_at"),
+        "privacy_notices": insert(NOTICE) | update("export_ids due_at problem sent_to closed_at"),
         # The cleanup job deletes the heartbeats of stopped processes.
         "process_heartbeats": HEARTBEAT | {"DELETE": ALL},
         # The worker sends notifications, and checks each recipient's permissions first.

@@ -4,9 +4,10 @@ import base64
 import io
 import json
 import logging
-from dataclasses import asdict, dataclass
+from dataclasses import dataclass
 from datetime import timedelta
 from typing import Any, Final
+from uuid import UUID
 
 from django.core.mail import EmailMessage
 from django.utils.translation import gettext as _
@@ -46,10 +47,12 @@ class NoticeError(ExportError):
 
 @dataclass(frozen=True, slots=True)
 class Content:
-    """The personal data in a privacy notice: the person's identifiers and the latest files that included the person."""
+    """The content of a privacy notice: the person's identifiers and the latest files that included the person."""
 
     identifiers: list[Identifiers]
     files: list[str]
+    export_ids: list[UUID]
+    """The notice's exports that count as received. They are not sent to the partner."""
 
 
 def get_content(notice: PrivacyNotice) -> Content:
@@ -59,7 +62,17 @@ def get_content(notice: PrivacyNotice) -> Content:
     disclosures = find_disclosures(request.tenant_id, request.contact_ids)
     received = [each for each in disclosures if each.export.id in covered and each.may_have_arrived]
     names = dict.fromkeys(str(each.export.expected_file_name) for each in received)
-    return Content(find_identifiers(request.tenant_id, received), list(names)[:MAX_FILE_NAMES])
+    identifiers = find_identifiers(request.tenant_id, received)
+    return Content(identifiers, list(names)[:MAX_FILE_NAMES], [each.export.id for each in received])
+
+
+def close_notice(notice: PrivacyNotice, content: Content, **values: str) -> bool:
+    """Record that the partner was informed of `content`, and set `values`. Return False if it was already closed.
+
+    The notice no longer covers exports that have failed, so correcting one of them creates a new notice.
+    """
+    unsent = PrivacyNotice.objects.filter(id=notice.id, closed_at=None)
+    return bool(unsent.update(closed_at=ClockTimestamp(), export_ids=content.export_ids, **values))
 
 
 def send_next_notice() -> bool:
@@ -72,7 +85,6 @@ def send_next_notice() -> bool:
     notice = claim_next(due.order_by("due_at"), due_at=ClockTimestamp() + LEASE)
     if notice is None:
         return False
-    current = unsent.filter(id=notice.id)
     content = get_content(notice)
     try:
         sent_to = _send(notice, content)
@@ -82,10 +94,10 @@ def send_next_notice() -> bool:
             # Postpone the partner's other notices too, or its timeouts would delay every other partner. They are due
             # first next time, in case the fault is in this notice.
             due.filter(destination=notice.destination_id).update(**failure)
-        current.update(**failure)
+        unsent.filter(id=notice.id).update(**failure)
         logger.warning("privacy_notice_failed", extra={"notice_id": str(notice.id)})
     else:
-        current.update(problem="", sent_to=sent_to, closed_at=ClockTimestamp())
+        close_notice(notice, content, problem="", sent_to=sent_to)
         PrivacyRequest.objects.filter(id=notice.request_id, lifted_at=None).update(process_at=ClockTimestamp())
         logger.info("privacy_notice_sent", extra={"notice_id": str(notice.id)})
     return True
@@ -111,7 +123,7 @@ def _send(notice: PrivacyNotice, content: Content) -> str:
     if contract is None or not contract.notices_to:
         raise NoticeError(_("The contract has no address for notices. Add one, or contact the partner."))
     name = f"person-{notice.id}.json"
-    body = _serialize(notice, asdict(content))
+    body = _serialize(notice, {"identifiers": content.identifiers, "files": content.files})
     if contract.pgp_keys:
         encrypted = io.BytesIO()
         with pack(encrypted, contract.model_copy(update={"compression": Compression.NONE}), name) as stream:

@@ -11,6 +11,7 @@ from exports.ids import derive_id
 from exports.models import AuditEntry, Contact, Destination, PrivacyRequest, RequestKind, Suppression
 from exports.models.base import ClockTimestamp
 from exports.privacy.erasure import start_erasure, stop_imports
+from exports.privacy.notices import close_notice, get_content
 from exports.privacy.suppressions import (
     Subject,
     SubjectError,
@@ -129,7 +130,8 @@ def dismiss_notices(request: PrivacyRequest, destination: Destination, actor: st
     with transaction.atomic():
         PrivacyRequest.objects.filter(id=request.id, lifted_at=None).update(process_at=ClockTimestamp())
         unsent = request.notices.filter(destination=destination, closed_at=None)
-        if unsent.update(closed_at=ClockTimestamp(), dismissed_by=actor, dismissed_reason=reason):
+        closed = [close_notice(each, get_content(each), dismissed_by=actor, dismissed_reason=reason) for each in unsent]
+        if any(closed):
             AuditEntry.objects.record(actor, "Dismissed notice", request, detail=f"{destination}: {reason}")
 
 

@@ -22,12 +22,14 @@ from exports.contacts.store import save_contacts
 from exports.models import PrivacyNotice, PrivacyRequest
 from exports.models.base import ClockTimestamp
 from exports.notifications.subscribe import issue_secret
+from exports.privacy.requests import dismiss_notices
 from exports.states import Status
 from tests.support import decisions
 from tests.support.factories import ContractFactory, ExportFactory, RecipientFactory, SubscriptionFactory
 from tests.support.installation import run_service, wait_for
 from tests.support.privacy import (
     ALIASES,
+    OFFICER,
     collect_notices,
     deliver,
     deliver_unknown,
@@ -223,3 +225,24 @@ def test_maintenance_process_signs_the_privacy_notices_that_it_sends(
     (file,) = (recipient.inbox / "privacy").iterdir()
     message = decrypt(file.read_bytes(), decryptor=KEY.decryptor(), store=lambda _: [sender.extract_certificate()])
     assert len(message.valid_sigs) == 1
+
+
+@pytest.mark.parametrize("is_dismissed", [False, True])
+def test_correction_causes_a_notice_for_an_export_that_had_failed_when_the_first_notice_was_closed(
+    partner: PartnerAccount, local_worker: LocalWorker, *, is_dismissed: bool
+) -> None:
+    recipient = RecipientFactory.create(account=partner, terms={"columns": ["email"], "notices_to": "/privacy"})
+    deliver(recipient, local_worker)
+    save_contacts(recipient.tenant.id, {ID: {"email": "new@example.org"}})
+    job = deliver_unknown(recipient, local_worker)
+    request = suppress(recipient.tenant, external_id=ID)
+    process_requests()  # fails, because the partner has no folder for notices yet
+    decisions.reconcile(job, Status.FAILED)
+    if is_dismissed:
+        run_as("api", dismiss_notices, request, recipient.destination, OFFICER, "Informed by telephone")
+    PrivacyNotice.objects.update(due_at=ClockTimestamp())
+    assert "new@example.org" not in str(collect_notices(recipient))
+
+    decisions.correct_to_delivered(reload(job))
+
+    assert [each["identifiers"] for each in collect_notices(recipient)] == [[{"email": "new@example.org"}]]
