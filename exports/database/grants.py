@@ -88,7 +88,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         ),
         "outbox": insert(WAKE_UP),
         "delta_files": update("needs_resend is_discarded"),
-        "delta_rows": READ,
+        "delta_rows": update("row_hash"),
         "file_names": insert(f"{FILE_NAME} is_consumed") | {"DELETE": ALL},
         "creation_requests": insert(
             "job_id tenant_id requested_by destination_id replaces_job_id selection_id not_before web_request_id"
@@ -188,7 +188,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "authorized_files": insert("attempt_id job_id rows counts revision"),
         "exported_contacts": insert("part attempt_id members"),
         "delta_files": insert("attempt_id job_id destination_id") | {"UPDATE": "is_compacted", "DELETE": ALL},
-        "delta_rows": insert(ALL) | {"DELETE": ALL},
+        "delta_rows": insert(ALL) | {"UPDATE": "row_hash", "DELETE": ALL},
         "tenants": READ,
         "destinations": update("wake_requested_at"),
         "destination_contracts": READ,

@@ -1,17 +1,27 @@
 """Updates a destination's delta baseline (invariant I12).
 
 The baseline is the set of contact keys that the partner has, according to the files sent so far. These functions only
-set flags on `DeltaFile` records, so they are fast however many contacts the partner has. Obsolete baseline rows are
+flag files or single keys, so they are fast however many contacts the partner has. Obsolete baseline rows are
 deleted by the next build or retention run.
 """
 
+from collections.abc import Iterable
+from typing import Final
 from uuid import UUID
 
 from django.db import transaction
 
 from exports.contracts.contract import Contract
 from exports.models import DeltaFile, Destination
+from exports.sql import execute
 from exports.states import BaselineChoice
+
+# With a hash that matches no row, the key counts as changed if it is selected, and is removed as usual otherwise.
+_RESEND_KEYS: Final = """
+UPDATE delta_rows r SET row_hash = 0 FROM delta_files f
+WHERE f.id = r.file_id AND f.destination_id = %(destination_id)s AND r.row_hash IS NOT NULL
+  AND r.key_hash = ANY (ARRAY(SELECT hashtextextended(unnest(%(keys)s::text[]), 0))) AND r.key = ANY (%(keys)s::text[])
+"""
 
 
 def list_choices(old: Contract | None, new: Contract) -> tuple[BaselineChoice, ...]:
@@ -48,6 +58,11 @@ def resend_all(destination_id: UUID) -> None:
     That delta also removes the contacts that the partner has but the contract no longer selects.
     """
     _flag_files(destination_id, needs_resend=True)
+
+
+def resend_keys(destination_id: UUID, keys: Iterable[str]) -> None:
+    """Make a later delta resend the rows with these keys, if they are selected."""
+    execute(_RESEND_KEYS, {"destination_id": destination_id, "keys": list(keys)}, prepare=False)
 
 
 def reset_baseline(destination_id: UUID) -> None:

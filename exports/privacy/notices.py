@@ -18,6 +18,7 @@ from exports.contracts.versions import find_contract
 from exports.delivery.connections import open_session
 from exports.delivery.verdicts.evidence import Reply
 from exports.errors import ExportError
+from exports.files.baseline import resend_keys
 from exports.files.packing import pack
 from exports.leases import claim_next
 from exports.models import Channel, PrivacyNotice, PrivacyRequest, RequestKind, Subscription
@@ -71,6 +72,8 @@ def close_notice(notice: PrivacyNotice, content: Content, **values: str) -> bool
 
     The notice no longer covers exports that have failed, so correcting one of them creates a new notice.
     """
+    # The partner deletes these rows. They are selected again after a lift, or if another contact has the key (I12).
+    resend_keys(notice.destination_id, (value for each in content.identifiers for value in each.values()))
     unsent = PrivacyNotice.objects.filter(id=notice.id, closed_at=None)
     return bool(unsent.update(closed_at=ClockTimestamp(), export_ids=content.export_ids, **values))
 

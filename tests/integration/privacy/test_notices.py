@@ -22,7 +22,7 @@ from exports.contacts.store import save_contacts
 from exports.models import PrivacyNotice, PrivacyRequest
 from exports.models.base import ClockTimestamp
 from exports.notifications.subscribe import issue_secret
-from exports.privacy.requests import dismiss_notices
+from exports.privacy.requests import dismiss_notices, lift_request
 from exports.states import Status
 from tests.support import decisions
 from tests.support.factories import ContractFactory, ExportFactory, RecipientFactory, SubscriptionFactory
@@ -246,3 +246,23 @@ def test_correction_causes_a_notice_for_an_export_that_had_failed_when_the_first
     decisions.correct_to_delivered(reload(job))
 
     assert [each["identifiers"] for each in collect_notices(recipient)] == [[{"email": "new@example.org"}]]
+
+
+@pytest.mark.parametrize("cause", ["lifted", "address passed on"])
+def test_next_delta_restores_a_selected_contact_that_a_notice_made_the_partner_delete(
+    partner: PartnerAccount, local_worker: LocalWorker, cause: str
+) -> None:
+    terms = {"only_changes": True, "key_column": "email", "columns": ["email"], "notices_to": "/privacy"}
+    recipient = RecipientFactory.create(account=partner, terms=terms)
+    deliver(recipient, local_worker)
+    if cause == "address passed on":
+        save_contacts(recipient.tenant.id, {ID: {"email": ""}, "successor": {"email": ADDRESS}})
+        deliver(recipient, local_worker)
+    request = suppress(recipient.tenant, external_id=ID)
+    assert [each["identifiers"] for each in collect_notices(recipient)] == [[{"email": ADDRESS}]]
+    if cause == "lifted":
+        run_as("api", lift_request, request, OFFICER, "Recorded by mistake")
+
+    files = [recipient.file_path(deliver(recipient, local_worker)).read_text() for _ in range(2)]
+
+    assert files == [f"email\n{ADDRESS}\n", "email\n"]
