@@ -8,10 +8,14 @@ from uuid import UUID
 from psycopg import sql
 
 from exports.contacts.fields import get_fields, normalized_sql
+from exports.contacts.hashing import get_hasher
 from exports.contracts.versions import find_contract
 from exports.files.columns import compose_cell
+from exports.models import ContactField
 from exports.privacy.disclosures import Disclosure
+from exports.privacy.suppressions import is_placeholder
 from exports.sql import execute
+from exports.states import FieldType
 
 Identifiers = dict[str, str]
 """The values that identify a person in one exported row, keyed by column header."""
@@ -59,19 +63,28 @@ def _read_identifiers(tenant_id: UUID, contract_id: UUID, rows: list[tuple[int, 
     if contract is None or not is_postal:
         return
     columns = [each for each in contract.columns if each.field in is_postal]
-    # An invalid value, such as the address "n/a", would name everyone who has it.
-    if_valid = sql.SQL("CASE WHEN {} IS NOT NULL THEN {} END")
+    pair = sql.SQL("ARRAY[{}, {}]")
     query = _CELLS.format(
         cells=sql.SQL(", ").join(
-            if_valid.format(normalized_sql(fields[each.field]), compose_cell(each, fields, contract))
-            for each in columns
+            pair.format(normalized_sql(fields[each.field]), compose_cell(each, fields, contract)) for each in columns
         ),
         contact_ids=[contact_id for contact_id, _ in rows],
         revisions=[revision for _, revision in rows],
     )
-    for cells in execute(query.as_string(), prepare=False):
-        filled = {column: cell for column, cell in zip(columns, cells, strict=True) if cell}
+    for pairs in execute(query.as_string(), prepare=False):
+        filled = {
+            column: cell
+            for column, (value, cell) in zip(columns, pairs, strict=True)
+            if cell and _is_personal(fields[column.field], value)
+        }
         if direct := {column.title: cell for column, cell in filled.items() if not is_postal[column.field]}:
             yield direct
         elif {column.field for column in filled} >= MIN_POSTAL_FIELDS:
             yield {column.title: cell for column, cell in filled.items()}
+
+
+def _is_personal(field: ContactField, value: str | None) -> bool:
+    """Return whether a normalized value can name a person. An invalid value or placeholder names all who share it."""
+    if value is None:
+        return False
+    return field.type != FieldType.EMAIL or not is_placeholder(get_hasher(field.tenant_id).hash_email(value))

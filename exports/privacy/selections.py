@@ -11,6 +11,7 @@ from exports.contacts.fields import EXTERNAL_ID, get_fields
 from exports.contacts.hashing import get_hasher
 from exports.contacts.normalization import normalize, normalize_email, normalize_id
 from exports.models import Contact, ContractDraft, DestinationContract, FormerIdentifiers, Selection
+from exports.privacy.suppressions import is_placeholder
 from exports.states import FieldType, Operator
 
 _NAMING_OPERATORS: Final = (Operator.IS, Operator.IS_NOT, Operator.ONE_OF, Operator.CONTAINS)
@@ -35,7 +36,8 @@ class PersonalValues:
         self._fields = get_fields(tenant_id)
         self._hasher = get_hasher(tenant_id)
         contacts = list(Contact.all_objects.filter(id__in=numbers))
-        self._hashes = {*hashes, *(bytes(each) for contact in contacts for each in contact.known_email_hashes)}
+        addresses = {bytes(each) for contact in contacts for each in contact.known_email_hashes}
+        self._hashes = {*hashes, *(each for each in addresses if not is_placeholder(each))}
         versions = [contact.normalized for contact in contacts]
         versions += FormerIdentifiers.objects.filter(contact_id__in=numbers).values_list("normalized", flat=True)
         self._values = {(position, value) for each in versions for position, value in enumerate(each, start=1) if value}

@@ -74,7 +74,7 @@ def find_matches(tenant_id: UUID, subject: Subject) -> list[Match]:
     contacts = Contact.all_objects.filter(tenant_id=tenant_id)
     named = contacts.filter(id_hash__in=hashes).first()
     addresses = [*hashes, *(get_personal_addresses(named) if named else ())]
-    if any(map(_is_placeholder, hashes)):
+    if any(map(is_placeholder, hashes)):
         raise SubjectError(_("More than %d contacts share this address. Use the contact ID instead.") % MAX_MATCHES)
     found = contacts.filter(Q(id_hash__in=hashes) | Q(known_email_hashes__overlap=addresses))
     return [
@@ -85,10 +85,11 @@ def find_matches(tenant_id: UUID, subject: Subject) -> list[Match]:
 
 def get_personal_addresses(contact: Contact) -> list[bytes]:
     """Return keyed hashes of a contact's current email addresses, except placeholders such as noemail@example.com."""
-    return [address for address in map(bytes, contact.email_hashes) if not _is_placeholder(address)]
+    return [address for address in map(bytes, contact.email_hashes) if not is_placeholder(address)]
 
 
-def _is_placeholder(address: bytes) -> bool:
+def is_placeholder(address: bytes) -> bool:
+    """Return whether too many contacts have had an address, given as a keyed hash, for it to identify a person."""
     return Contact.all_objects.filter(known_email_hashes__contains=[address]).count() > MAX_MATCHES
 
 

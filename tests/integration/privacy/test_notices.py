@@ -23,6 +23,7 @@ from exports.models import PrivacyNotice, PrivacyRequest
 from exports.models.base import ClockTimestamp
 from exports.notifications.subscribe import issue_secret
 from exports.privacy.requests import dismiss_notices, lift_request
+from exports.privacy.suppressions import MAX_MATCHES
 from exports.states import Status
 from tests.support import decisions
 from tests.support.factories import ContractFactory, ExportFactory, RecipientFactory, SubscriptionFactory
@@ -266,3 +267,14 @@ def test_next_delta_restores_a_selected_contact_that_a_notice_made_the_partner_d
     files = [recipient.file_path(deliver(recipient, local_worker)).read_text() for _ in range(2)]
 
     assert files == [f"email\n{ADDRESS}\n", "email\n"]
+
+
+def test_privacy_notice_does_not_name_a_placeholder_address(partner: PartnerAccount, local_worker: LocalWorker) -> None:
+    terms = {"columns": ["external_id", "email", HASHED], "notices_to": "/privacy"}
+    recipient = RecipientFactory.create(account=partner, terms=terms)
+    save_contacts(recipient.tenant.id, {f"P{n}": {"email": "none@example.org"} for n in range(MAX_MATCHES + 1)})
+    deliver(recipient, local_worker)
+
+    erase(recipient.tenant, external_id="P0")
+
+    assert [each["identifiers"] for each in collect_notices(recipient)] == [[{"external_id": "P0"}]]

@@ -8,6 +8,7 @@ import pytest
 from exports.contacts.fields import get_fields
 from exports.contacts.store import save_contacts
 from exports.models import ContactImport, ContractDraft, ImportStatus, Selection
+from exports.privacy.suppressions import MAX_MATCHES
 from tests.support.console.pages import EXPORTS, fill, sign_in_as
 from tests.support.constants import ALIASES
 from tests.support.contacts import delete, import_text, read_values, run_imports
@@ -108,3 +109,14 @@ def test_pending_field_deletion_fails_if_another_field_reuses_the_key(german: Ge
 
     assert confirm_change(manager, preview_url).status == ImportStatus.FAILED
     assert read_values(german.tenant, "city")["ann"] == "ann@example.org"
+
+
+def test_erasure_keeps_a_condition_on_a_placeholder_address(german: GermanList) -> None:
+    placeholder = {"email": "none@example.org", "country": "DE"}
+    save_contacts(german.tenant.id, {f"P{number}": placeholder for number in range(MAX_MATCHES + 1)})
+    condition = {"field": "email", "operator": "is_not", "values": ["none@example.org"]}
+    job = german.create(selection={"conditions": [condition]})
+
+    erase(german.tenant, external_id="P0")
+
+    assert german.receive(job) == ["ann", "bob", "cy"]
