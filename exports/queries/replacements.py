@@ -4,12 +4,12 @@ from collections.abc import Collection
 from typing import Final
 from uuid import UUID
 
-from django.db.models import Q
+from django.db.models import Max, Q
 
 from exports.delivery.verdicts.evidence import Unreadable
 from exports.delivery.verdicts.facts import Case
 from exports.delivery.verdicts.proof_rules import Conclusion, Evaluator, evaluate
-from exports.models import ExportJob
+from exports.models import DatabaseRewind, ExportJob
 from exports.queries.delivery_case import load_cases
 from exports.queries.exports import any_of
 from exports.states import Status
@@ -21,7 +21,11 @@ def is_proven_unsent(original_ids: Collection[UUID]) -> bool:
     """Return whether the evidence proves that the given exports and their replacements published no file.
 
     The status `Failed` is not enough: a user may have recorded it without proof, or later evidence may contradict it.
+    The records of an export that predates a database rewind prove nothing, because a replacement may have been lost.
     """
+    rewound_at = DatabaseRewind.objects.aggregate(latest=Max("detected_at"))["latest"]
+    if rewound_at and ExportJob.objects.filter(any_of("id", original_ids), created_at__lt=rewound_at).exists():
+        return False
     same_keys = Q(any_of("id", original_ids)) | Q(any_of("replaces_job_id", original_ids))
     authorized = ExportJob.objects.filter(same_keys, delivery_authorized_at__isnull=False)
     if authorized.exclude(status=Status.FAILED).exists():

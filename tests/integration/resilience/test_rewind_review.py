@@ -5,6 +5,7 @@ after the review.
 """
 
 from datetime import timedelta
+from functools import partial
 from uuid import uuid4
 
 import pytest
@@ -13,12 +14,14 @@ from django.utils import timezone
 
 from config.dev.partner import PartnerAccount
 from exports.actions import run_schedules
+from exports.actions.create_export import Created
+from exports.actions.create_replacement import JustificationRequired
 from exports.models import CancellationRequest, Contact, ContactField, DatabaseRewind, ExportJob, RewindScan, RunOutcome
 from exports.privacy.requests import lift_request
 from exports.queries.rewinds import find_open_rewind
 from exports.states import FailureReason, Status, derive_delivery_key
 from reconciliation.polling import poll_due_destinations
-from tests.support import contracts
+from tests.support import contracts, decisions
 from tests.support.console.pages import fields_of, sign_in_as, signed_in, text_of
 from tests.support.constants import ALIASES, CONTACT_COUNT
 from tests.support.contacts import import_text
@@ -393,3 +396,15 @@ def test_worker_reads_the_right_field_after_fields_lost_in_a_database_rewind_are
         ContractFactory.create(destination=recipient.destination, account=partner, active=True, terms=terms)
 
         assert recipient.file_path(deliver(recipient, local_worker)).read_text() == "segment\ngold\n"
+
+
+def test_records_from_before_a_database_rewind_do_not_prove_that_nothing_was_sent(recipient: Recipient) -> None:
+    create_failed = partial(
+        ExportFactory.create, destination=recipient.destination, failed=True, failure_reason=FailureReason.BUILD_FAILED
+    )
+    older = create_failed()
+    recipient.file_path(older).write_text("a replacement from the lost period")
+    rewind_and_scan()
+
+    assert isinstance(decisions.replacement(older, answers=None), JustificationRequired)
+    assert isinstance(decisions.replacement(create_failed(), answers=None), Created)
