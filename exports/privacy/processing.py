@@ -101,6 +101,7 @@ def _find_possible_recipients(request: PrivacyRequest) -> set[UUID]:
     An operator must handle the notices for the returned partners, because sending them automatically could reveal a
     person whose data the partner never received (invariant I11).
     """
-    gaps = find_disclosure_gaps(request.tenant_id) if request.contact_ids else []
+    # This includes requests that match no contact, because the contact may have been lost too.
+    gaps = find_disclosure_gaps(request.tenant_id)
     notified = {notice.destination_id for notice in request.notices.all()}
     return {scan.destination_id for gap in gaps for scan in gap.scans} - notified

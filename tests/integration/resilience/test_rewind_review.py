@@ -35,7 +35,7 @@ from tests.support.factories import (
     TenantFactory,
     UserFactory,
 )
-from tests.support.privacy import collect_notices, deliver, process_requests, suppress
+from tests.support.privacy import collect_notices, deliver, erase, process_requests, suppress
 from tests.support.queries import get_terms, reload
 from tests.support.rewinds import REVIEW_URL, decide, finish, rewind_database
 from tests.support.routing import RoleClient, run_as
@@ -408,3 +408,13 @@ def test_records_from_before_a_database_rewind_do_not_prove_that_nothing_was_sen
 
     assert isinstance(decisions.replacement(older, answers=None), JustificationRequired)
     assert isinstance(decisions.replacement(create_failed(), answers=None), Created)
+
+
+def test_erasure_of_a_contact_lost_in_a_database_rewind_creates_a_task_for_the_partner(recipient: Recipient) -> None:
+    (recipient.inbox / f"contacts-{uuid4()}.csv").write_text("imported-in-the-lost-period")
+    rewind_and_scan()
+
+    request = erase(recipient.tenant, external_id="imported-in-the-lost-period")
+    process_requests()
+
+    assert "may contain the person" in request.notices.get().problem
