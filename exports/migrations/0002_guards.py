@@ -992,7 +992,12 @@ BEGIN
     RETURN QUERY
     WITH expired AS MATERIALIZED (
         SELECT e.job_id, e.attempt_id, j.delivery_authorized_at, f.attempt_id IS NOT NULL AS was_sent,
-               ARRAY[j.destination_id::text, c.terms ->> 'host', c.terms ->> 'user', c.terms ->> 'folder'] AS location,
+               ARRAY[j.destination_id::text, c.terms ->> 'host', c.terms ->> 'port', c.terms ->> 'user',
+                     c.terms ->> 'folder'] AS location,
+               -- Concurrent deliveries can arrive in any order.
+               (SELECT greatest(max(r.recorded_at), j.delivery_authorized_at) FROM public.export_attempt_events r
+                WHERE r.job_id = e.job_id AND r.attempt_id = e.attempt_id
+                  AND r.kind IN ('Finished', 'ResolvedByRecovery')) AS ended_at,
                -- A replacement does not count, because the partner may have dropped it as a repeat.
                f.attempt_id IS NOT NULL AND j.status = 'Completed' AND j.replaces_job_id IS NULL
                AND c.terms -> 'only_changes' = 'false' AND f.counts ->> 'before_narrowing' IS NULL
@@ -1009,7 +1014,7 @@ BEGIN
         SELECT location, max(delivery_authorized_at) AS at FROM expired WHERE replaces_list GROUP BY location),
     list AS (  -- a partner holds a file's contacts until a full file replaces its list (I14)
         DELETE FROM public.exported_contacts l USING expired x LEFT JOIN replaced USING (location)
-        WHERE l.attempt_id = x.attempt_id AND (NOT x.was_sent OR x.delivery_authorized_at < replaced.at)
+        WHERE l.attempt_id = x.attempt_id AND (NOT x.was_sent OR x.ended_at < replaced.at)
           AND x.job_id NOT IN (SELECT unnest(export_ids) FROM public.privacy_notices WHERE closed_at IS NULL)
         RETURNING 1),
     text AS (  -- a rejection stays, because it determines what the partner holds

@@ -55,7 +55,7 @@ FAULTS: dict[str, tuple[AbstractContextManager[Any], str]] = {
         "I11: a notice reveals",
     ),
     "retention forgets contacts that a partner holds": (
-        patch_function("exports_remove_expired", "x.delivery_authorized_at < replaced.at", "true"),
+        patch_function("exports_remove_expired", "x.ended_at < replaced.at", "true"),
         "I14: no record shows",
     ),
 }

@@ -19,9 +19,11 @@ from reconciliation.actions import DecisionResult
 from tests.support import decisions
 from tests.support.contacts import delete
 from tests.support.factories import ContractFactory, ExportFactory, Recipient, RecipientFactory
+from tests.support.faults.relay import Relay
 from tests.support.privacy import collect_notices, deliver, pass_retention_period, suppress
 from tests.support.queries import reload
-from tests.support.worker import LocalWorker
+from tests.support.waiting import WAIT_TIMEOUT_SECONDS
+from tests.support.worker import LocalWorker, paused_at
 
 if TYPE_CHECKING:
     from config.dev.partner import PartnerAccount
@@ -130,3 +132,38 @@ def test_disclosure_record_is_retained_while_partner_still_has_the_contact(
     pass_retention_period()
     assert find_disclosures(recipient.tenant.id, [number]) == []
     assert not FormerIdentifiers.objects.exists()
+
+
+def test_disclosure_record_is_retained_if_its_file_arrived_after_a_file_that_was_authorized_later(
+    partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
+    recipient = RecipientFactory.create(account=partner, terms={"keep_days": 30, "max_running": 2})
+    number = Contact.objects.get(external_id="000003").id
+    slow = ExportFactory.create(destination=recipient.destination)
+    with paused_at("delivery.before_publish") as pause:
+        attempt = local_worker.start(slow)
+        pause.wait()
+        delete(recipient.tenant, "000003")
+        deliver(recipient, local_worker)
+    assert attempt.result(WAIT_TIMEOUT_SECONDS)
+
+    pass_retention_period()
+
+    assert [each.export.id for each in find_disclosures(recipient.tenant.id, [number])] == [slow.id]
+
+
+def test_disclosure_record_is_retained_if_later_files_went_to_another_port(
+    partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
+    recipient = RecipientFactory.create(account=partner, terms={"keep_days": 30})
+    number = Contact.objects.get(external_id="000003").id
+    first = deliver(recipient, local_worker)
+    delete(recipient.tenant, "000003")
+    with Relay(partner.host, partner.port) as relay:
+        terms = {"keep_days": 30, "port": relay.port}
+        ContractFactory.create(destination=recipient.destination, account=partner, active=True, terms=terms)
+        deliver(recipient, local_worker)
+
+    pass_retention_period()
+
+    assert [each.export.id for each in find_disclosures(recipient.tenant.id, [number])] == [first.id]
