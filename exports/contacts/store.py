@@ -220,7 +220,7 @@ class ContactWriter:
             raise ContactDataError(f"Unknown fields: {', '.join(sorted(unknown))}.")
         originals = self._pad(stored.originals)
         normalized = self._pad(stored.normalized)
-        old_country = self._get_phone_country(originals, normalized)
+        old_country = self._get_own_country(originals, normalized)
         for key, text in values.items():
             index, parse = self._fields[key]
             if not text or text.isspace():
@@ -229,20 +229,18 @@ class ContactWriter:
             originals[index] = text
             if index not in self._phones:
                 normalized[index] = parse(text)
-        country = self._get_phone_country(originals, normalized)
+        country = self._get_own_country(originals, normalized)
         for index, key in self._phones.items():
             if (phone := originals[index]) and (key in values or country != old_country):
-                normalized[index] = normalize_phone(phone, country)
+                normalized[index] = normalize_phone(
+                    phone, self._options.default_country if country is None else country
+                )
         return originals, normalized
 
-    def _get_phone_country(self, originals: Values, normalized: Values) -> str:
-        """Return the country to assume for a contact's phone numbers that have no country code.
-
-        The default country applies only if the contact has no country. If the contact's country is invalid, return an
-        empty string.
-        """
+    def _get_own_country(self, originals: Values, normalized: Values) -> str | None:
+        """Return the code of a contact's country, None if it has no country, or an empty string if it is invalid."""
         if self._country is None or originals[self._country] is None:
-            return self._options.default_country
+            return None
         return normalized[self._country] or ""
 
     def _pad(self, values: Sequence[str | None]) -> Values:

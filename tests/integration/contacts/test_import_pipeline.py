@@ -356,3 +356,11 @@ def test_import_command_shows_a_progress_bar_only_on_a_terminal(
     monkeypatch.setattr(import_contacts, "tqdm", partial(tqdm, mininterval=0, miniters=1))  # draws every update
     import_text(tenant, make_csv("345"))
     assert "3 rows: 100%|" in capsys.readouterr().err
+
+
+def test_phone_number_is_parsed_again_when_the_contact_gains_the_default_country(tenant: Tenant) -> None:
+    import_text(tenant, "id,phone\n1,030 1234567\n", "--default-country=DE")
+
+    import_text(tenant, "id,country\n1,AT\n", "--default-country=AT")
+
+    assert read_values(tenant, "phone", normalized=True) == {"1": "+43301234567"}
