@@ -31,7 +31,7 @@ from exports.delivery.verdicts.facts import Case
 from exports.delivery.verdicts.proof_rules import Conclusion, Evaluator, evaluate
 from exports.failpoints import failpoint
 from exports.models import DestinationContract, ExportAttemptEvent, ExportJob
-from exports.models.base import ClockTimestamp, EvidenceJSON
+from exports.models.base import EvidenceJSON
 from exports.queries.delivery_case import find_namesakes, load_case, load_cases, read_expected_file
 from exports.states import EventKind, Status
 from reconciliation.managers import outcomes
@@ -58,11 +58,12 @@ class AwaitedResponse:
     file: ResponseFile
 
 
-def find_unacknowledged(destination_id: UUID) -> list[ExportJob]:
+def find_unacknowledged(destination_id: UUID, since: datetime) -> list[ExportJob]:
     """Return the exports that the partner may still acknowledge or reject.
 
     Exports with an unknown outcome are always included. A completed export is included until the partner's final
-    response arrives, or the contract's time limit for responses passes.
+    response arrives, or the contract's time limit for responses has passed at `since`, the time of the previous poll.
+    A pause in polling therefore hides no rejection.
     """
     version_ids: dict[tuple[int, bool], list[str]] = defaultdict(list)
     for version_id in DestinationContract.objects.filter(destination_id=destination_id).values_list("id", flat=True):
@@ -76,7 +77,7 @@ def find_unacknowledged(destination_id: UUID) -> list[ExportJob]:
     for (hours, may_reject), ids in version_ids.items():
         # A partner can acknowledge receipt and reject the content later.
         has_final_response = _has_response(accepted=False) if may_reject else _has_response()
-        is_recent = Q(status=Status.COMPLETED, delivery_authorized_at__gt=ClockTimestamp() - timedelta(hours=hours))
+        is_recent = Q(status=Status.COMPLETED, delivery_authorized_at__gt=since - timedelta(hours=hours))
         awaited |= is_recent & Exists(claims.filter(detail__in=ids)) & ~has_final_response
     return list(ExportJob.objects.filter(awaited, destination_id=destination_id).order_by("?")[:MAX_EXPORTS_PER_POLL])
 

@@ -6,19 +6,22 @@ These tests cover invariants I11, I12 and I13.
 import csv
 import hashlib
 import random
+from datetime import timedelta
 from typing import Any
 from uuid import UUID
 
 import psycopg
 import pytest
 from django.db import connection
+from django.db.models import F
 
 from config.dev.partner import PartnerAccount
 from exports.files.baseline import resend_all
-from exports.models import AuthorizedFile, Contact, DeltaFile, DeltaRow, ExportJob, Hold
+from exports.models import AuthorizedFile, Contact, DeltaFile, DeltaRow, Destination, ExportJob, Hold
 from exports.operations.pruning import remove_expired
 from exports.states import BaselineChoice, Status
 from reconciliation.actions import DecisionResult
+from reconciliation.polling import poll_due_destinations
 from tests.support import decisions, transitions
 from tests.support.audit import find_violations
 from tests.support.constants import ALIASES
@@ -318,3 +321,16 @@ def test_partner_has_the_selected_contacts_after_a_random_series_of_deltas(serie
             job, has_arrived = unknown.pop(rng.randrange(len(unknown)))
             status = Status.COMPLETED if has_arrived else Status.FAILED
             assert decisions.reconcile(reload(job), status) is DecisionResult.RECORDED
+
+
+def test_rows_are_resent_if_the_partner_rejected_them_while_it_was_not_polled(series: Series) -> None:
+    series.change_contract(rejection_name="{name}.nak", acknowledgment_hours=24)
+    save(series, TWO)
+    lines = export(series)
+    series.path(last_job(), ".nak").touch()
+    ExportJob.objects.update(delivery_authorized_at=F("delivery_authorized_at") - timedelta(hours=48))
+    Destination.objects.update(polled_at=last_job().delivery_authorized_at)  # as after a pause of two days
+
+    run_as("acknowledger", poll_due_destinations)
+
+    assert export(series) == lines
