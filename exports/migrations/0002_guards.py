@@ -569,7 +569,10 @@ LANGUAGE sql AS $erase$
     WITH sent AS MATERIALIZED (
         SELECT * FROM public.exports_keys_of_contacts(contact_ids)),
     pending AS (
-        SELECT destination_id, key FROM sent WHERE is_pending AND destination_id <> ALL (dismissed_destinations)),
+        SELECT destination_id, key FROM sent
+        WHERE is_pending AND destination_id <> ALL (dismissed_destinations)
+           -- A running build may be copying the key to a row that is not visible yet.
+           OR EXISTS (SELECT FROM public.exports_delta_files(sent.destination_id) WHERE state = 'Building')),
     candidate AS (
         SELECT f.destination_id, r.key, r.ctid AS row_id
         FROM public.delta_rows r JOIN public.delta_files f ON f.id = r.file_id

@@ -3,11 +3,14 @@
 import io
 import subprocess
 import uuid
+from datetime import timedelta
 from hashlib import sha256
 from typing import Any
 
 import pytest
 from django.db import DatabaseError, connection, connections
+from django.db.models import F
+from psycopg import sql
 from psycopg.conninfo import make_conninfo
 
 from config.dev.partner import PartnerAccount
@@ -16,6 +19,7 @@ from config.dev.stack import Stack
 from exports.actions.create_export import create_export
 from exports.contacts.imports import import_file
 from exports.contacts.lifecycle import submit_import
+from exports.files.deltas import compose_comparison
 from exports.models import (
     ContactImport,
     ContactImportChunk,
@@ -25,8 +29,10 @@ from exports.models import (
     PrivacyRequest,
     Selection,
 )
+from exports.privacy.requests import dismiss_removal
 from reconciliation.recovery import recover
 from tests.support.console.pages import signed_in, text_of
+from tests.support.database.sessions import session, wait_until_blocked_by
 from tests.support.factories import (
     ContractFactory,
     ExportFactory,
@@ -44,6 +50,7 @@ from tests.support.privacy import (
     suppress,
 )
 from tests.support.routing import role, run_as
+from tests.support.waiting import WAIT_TIMEOUT_SECONDS
 from tests.support.worker import LocalWorker, paused_at
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -200,3 +207,28 @@ def test_erase_function_refuses_without_an_erasure_request(recipient: Recipient,
     process_requests()
     with pytest.raises(DatabaseError, match=r"may not erase|no rows"), connections[alias].cursor() as cursor:
         cursor.execute("SELECT exports_erase(%s)", [objection.id])
+
+
+def test_erasure_deletes_a_key_that_a_concurrent_build_copies_from_the_baseline(
+    stack: Stack, partner: PartnerAccount, local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    recipient = RecipientFactory.create(account=partner, terms=DELTAS)
+    import_person(recipient)
+    deliver(recipient, local_worker)
+    request = erase(recipient.tenant, email=PERSON["email"])
+    collect_notices(recipient)
+    PrivacyRequest.objects.update(created_at=F("created_at") - timedelta(days=1))
+    wait = sql.SQL("SELECT pg_advisory_xact_lock(1);")
+    monkeypatch.setattr("exports.files.deltas.compose_comparison", lambda *args: compose_comparison(*args) + wait)
+
+    with session("default") as holder:
+        holder.execute("SELECT pg_advisory_lock(1)")
+        attempt = local_worker.start(ExportFactory.create(destination=recipient.destination))
+        wait_until_blocked_by(holder)
+        run_as("api", dismiss_removal, request, recipient.destination, OFFICER, "Removed by hand")
+        process_requests()
+    assert attempt.result(WAIT_TIMEOUT_SECONDS)
+    process_requests()
+
+    assert PrivacyRequest.objects.get().status == "Completed"
+    assert find_in_dump(stack) == set()
