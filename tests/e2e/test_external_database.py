@@ -130,7 +130,7 @@ def installation(servers: Stack) -> Iterator[Installation]:
     assert [process for process in children if process.is_running()] == []
 
 
-def test_installation_delivers_an_export(installation: Installation, tmp_path: Path) -> None:
+def test_installation_with_an_external_database_delivers_an_export(installation: Installation, tmp_path: Path) -> None:
     partner = installation.servers.partner.add_account("partner")
     seeded = seed_partner(installation.environment, partner, tmp_path)
 
@@ -191,7 +191,7 @@ def test_memory_stays_within_budget(installation: Installation) -> None:
     assert used / 2**20 < MAX_MEMORY_MIB
 
 
-def test_other_host_names_serve_only_monitoring_endpoints(installation: Installation) -> None:
+def test_requests_to_an_unlisted_host_name_reach_only_the_monitoring_endpoints(installation: Installation) -> None:
     assert installation.get("/healthz/live").status == 200
     assert installation.get("/metrics").status == 401
     assert b"exports_database_up 1.0" in installation.get("/metrics", Authorization="Bearer scraper").data

@@ -30,7 +30,7 @@ def test_replacement_inherits_the_delivery_key() -> None:
     assert replacement.delivery_key == original.delivery_key
 
 
-def test_approved_factory_trait_activates_a_contract_with_the_given_terms() -> None:
+def test_destination_factory_can_create_an_approved_contract_with_the_given_terms() -> None:
     destination = DestinationFactory.create(approved=True, terms={"max_running": 7})
     destination.refresh_from_db()
 

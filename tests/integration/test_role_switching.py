@@ -40,6 +40,6 @@ def test_failpoint_callback_runs_as_the_schema_owner() -> None:
     assert users == ["exports_owner"]
 
 
-def test_run_as_helper_rejects_a_lazy_queryset() -> None:
+def test_role_switching_helper_rejects_a_lazy_queryset() -> None:
     with pytest.raises(TypeError, match="lazy result"):
         run_as("worker", Tenant.objects.all)

@@ -22,7 +22,7 @@ def test_ciphertext_is_opaque_and_randomized() -> None:
     assert token != encrypt(SECRET, [NEW])
 
 
-def test_rotation_moves_ciphertext_to_the_newest_key() -> None:
+def test_key_rotation_reencrypts_a_secret_with_the_newest_key() -> None:
     token = encrypt(SECRET, [OLD])
     assert decrypt(token, [NEW, OLD]) == SECRET
     rotated = rotate(token, [NEW, OLD])

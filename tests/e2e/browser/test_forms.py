@@ -44,7 +44,7 @@ def test_user_can_subscribe_to_notifications_and_unsubscribe(
 
 
 @pytest.mark.parametrize("has_scripts", [True, False])
-def test_unknown_outcomes_are_reconciled_from_uploaded_list(
+def test_unknown_outcomes_are_reconciled_from_an_uploaded_partner_file_list(
     visit: Callable[..., Visitor], tenant: Tenant, tmp_path: Path, *, has_scripts: bool
 ) -> None:
     destination = DestinationFactory.create(approved=True, tenant=tenant)

@@ -42,9 +42,7 @@ def test_devstack_writes_usable_env_file_and_stops_on_sigint(directory: Path) ->
     assert find_processes(directory) == []
 
 
-def test_commands_find_a_local_installation_and_its_processes_need_only_its_env_file(
-    directory: Path, tmp_path: Path
-) -> None:
+def test_commands_find_a_local_installation_and_start_it_from_its_env_file(directory: Path, tmp_path: Path) -> None:
     plan = {
         "contacts_per_tenant": 0,
         "tenants": {"acme": "Acme"},
@@ -127,7 +125,7 @@ def apply_first_change(project: Path) -> None:
         pytest.param(["contacts-k1.csv", ".contacts-k1.csv.part"], CONTENT, False, id="a part left behind"),
     ],
 )
-def test_demo_check_requires_exactly_the_expected_file(
+def test_demo_verification_accepts_only_a_folder_with_exactly_the_expected_file(
     tmp_path: Path, names: list[str], content: bytes, *, is_as_intended: bool
 ) -> None:
     for name in names:

@@ -49,7 +49,7 @@ def test_client_cannot_use_request_id_of_bulk_action(destination: Destination, o
     assert response.json()["fields"] == {"request_id": ["This ID is reserved. Use a random UUID."]}
 
 
-def test_erasure_id_cannot_be_taken_by_another_tenant(tenant: Tenant) -> None:
+def test_another_tenant_cannot_use_the_id_reserved_for_an_erasure_request(tenant: Tenant) -> None:
     ContactFactory.create(tenant=tenant, external_id="C-1")
     objection = suppress(tenant, external_id="C-1")
     erasure_id = str(get_erasure_id(objection))

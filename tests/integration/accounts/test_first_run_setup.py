@@ -61,7 +61,7 @@ def test_first_run_setup_continues_with_second_factor_enrollment(browser: RoleCl
     assert response.redirect_chain[-1][0] == "/admin/account/second-factor/"
 
 
-def test_new_owner_can_briefly_set_up_a_second_factor_without_reauthentication(browser: RoleClient) -> None:
+def test_new_owner_can_add_a_second_factor_without_reauthentication_during_a_grace_period(browser: RoleClient) -> None:
     browser.post(setup_link(), FORM)
 
     assert browser.get(reverse("mfa_activate_totp")).status_code == 200

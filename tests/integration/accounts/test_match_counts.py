@@ -54,7 +54,9 @@ def test_editor_hides_match_count_if_a_condition_identifies_a_person(browser: Ro
             assert page.context["live"]["count"] is None
 
 
-def test_draft_contract_hides_the_match_count_for_a_single_person(browser: RoleClient, editor_url: str) -> None:
+def test_draft_contract_that_filters_by_email_address_does_not_show_a_contact_count(
+    browser: RoleClient, editor_url: str
+) -> None:
     fill(browser, f"{editor_url}selection/", **condition("email", ANNA["email"]))
     assert browser.get(f"{editor_url}review/").context["effect"] == "Counted once submitted"
 

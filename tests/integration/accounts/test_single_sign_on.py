@@ -73,7 +73,7 @@ def test_sso_rejects_an_unverified_or_unknown_email_address(subject: str) -> Non
     assert (User.objects.count(), SocialAccount.objects.count()) == (1, 0)
 
 
-def test_sso_is_refused_if_invitation_link_was_shared_manually(administrator: User) -> None:
+def test_sso_is_refused_for_an_account_whose_invitation_link_was_not_emailed(administrator: User) -> None:
     browser = signed_in(administrator)
     role = Group.objects.get(name="Export viewers")
     invited = fill(browser, "/admin/team/invite/", email="eve@example.com", roles=role.id, send_email="")

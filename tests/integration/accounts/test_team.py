@@ -42,7 +42,7 @@ def test_changed_access_applies_to_the_next_request(owner: User, tenant: Tenant,
     assert browser.get(page).status_code == 302
 
 
-def test_administrator_grants_only_their_own_access(administrator: User, tenant: Tenant) -> None:
+def test_administrator_cannot_grant_more_access_than_they_have(administrator: User, tenant: Tenant) -> None:
     for member in (administrator, UserFactory.create(tenants=[tenant], role=VIEWERS)):
         assert save(administrator, member, OPERATORS, tenant) == 400
         assert save(administrator, member, VIEWERS, TenantFactory.create()) == 400

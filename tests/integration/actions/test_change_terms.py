@@ -103,7 +103,7 @@ def test_editing_an_export_enqueues_a_message_for_the_new_version(
     assert claim_version(reload(job), other_destination, version=2) is Claim.CLAIMED
 
 
-def test_editing_an_export_records_the_user_the_reason_and_both_destinations(
+def test_editing_an_export_records_who_changed_its_destination_and_why(
     destination: Destination, other_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -271,7 +271,7 @@ def test_edit_detects_a_competing_change_after_a_lost_connection(
     assert TermsChange.objects.count() == 1
 
 
-def test_editing_an_export_sets_its_wake_up_time_from_the_database_clock(
+def test_editing_an_export_takes_the_woken_at_timestamp_from_the_database_clock(
     destination: Destination, other_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=destination)

@@ -38,7 +38,7 @@ def test_cancelling_a_queued_export_links_it_to_the_cancellation_request() -> No
     assert get_event_kinds(job) == []
 
 
-def test_running_export_keeps_first_stop_request() -> None:
+def test_second_stop_request_does_not_replace_the_first() -> None:
     job = ExportFactory.create(running=True)
     first = build_cancellation(job)
     second = build_cancellation(job, requested_by="user:bob")
@@ -73,7 +73,7 @@ def test_second_cancellation_is_recorded_as_already_canceled() -> None:
     assert CancellationRequest.objects.filter(job_id=job.id).count() == 2
 
 
-def test_cancellation_records_current_attempt() -> None:
+def test_cancellation_request_records_the_current_attempt_of_the_export() -> None:
     job = ExportFactory.create(running=True)
 
     request = recorded(submit(build_cancellation(job)))

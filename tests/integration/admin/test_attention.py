@@ -59,7 +59,7 @@ def test_attention_list_shows_the_oldest_export_first(operator: RoleClient, appr
     assert "Needs attention 2 Schedules" in text_of(operator.get("/admin/"))
 
 
-def test_attention_list_omits_exports_while_they_are_replaced_or_dismissed(
+def test_attention_list_omits_dismissed_exports_and_exports_with_an_active_replacement(
     operator: RoleClient, approved_destination: Destination
 ) -> None:
     replaced = failed(approved_destination)
@@ -153,7 +153,7 @@ def is_routine(detail: str) -> bool:
         return bool(cursor.fetchone()[0])
 
 
-def test_only_expected_evidence_kinds_are_routine() -> None:
+def test_only_evidence_of_normal_delivery_steps_is_classified_as_routine() -> None:
     kinds = {each.model_fields["kind"].default for each in get_args(seen.Evidence)}
     routine = {kind for kind in kinds if is_routine(json.dumps({"text": "", "kind": kind}))}
 

@@ -33,7 +33,7 @@ def list_actions(browser: RoleClient, **query: Any) -> list[str]:
     return [line.what for line in browser.get(LOG, query).context["page"].rows]
 
 
-def test_audit_log_lists_actions_of_own_tenants_newest_first(
+def test_audit_log_lists_actions_in_the_users_tenants_newest_first(
     approved_destination: Destination, operator: RoleClient
 ) -> None:
     admin = sign_in_as("Export administrators", approved_destination.tenant, username="ada")
@@ -95,7 +95,7 @@ def test_audit_log_shows_that_a_schedule_or_api_client_started_an_export(destina
     assert list_actions(admin, category="exports") == []
 
 
-def test_audit_log_records_when_an_api_client_uses_send_now(approved_destination: Destination) -> None:
+def test_audit_log_records_that_an_api_client_started_an_export_early(approved_destination: Destination) -> None:
     caller = CallerFactory.create(tenants=[approved_destination.tenant])
     body = {"destination_id": approved_destination.id, "not_before": timezone.now() + timedelta(days=1)}
     job_id = caller.post(body).json()["id"]

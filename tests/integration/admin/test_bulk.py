@@ -91,7 +91,7 @@ def test_bulk_cancel_records_an_outcome_for_each_matching_export(
     assert {row["reason"] for row in rows} == {"the wrong list"}
 
 
-def test_oversized_bulk_action_keeps_the_most_urgent_exports(
+def test_bulk_action_over_the_size_limit_selects_running_exports_before_queued_and_finished_exports(
     operator: RoleClient, destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("exports.admin.exports.bulk.MAX_EXPORTS", 3)

@@ -44,7 +44,7 @@ def outcomes(*jobs: ExportJob) -> list[str]:
     return [str(found[job.id]) for job in jobs]
 
 
-def test_bulk_reconciliation_records_only_proven_or_confirmed_outcomes(
+def test_bulk_reconciliation_completes_only_exports_that_match_the_partner_file_list(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     listed, named, missing, other = (
@@ -100,7 +100,7 @@ def test_bulk_reconciliation_rejects_exports_of_more_than_one_partner(
     assert not BulkActionItem.objects.exclude(proposal={}).exists()
 
 
-def test_bulk_reconciliation_requires_a_unique_hash_if_a_file_name_is_reused(
+def test_bulk_reconciliation_skips_exports_that_share_both_file_name_and_hash(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     approved_destination = DestinationFactory.create(

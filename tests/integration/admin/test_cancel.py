@@ -111,7 +111,9 @@ def test_cancel_page_shows_the_recorded_outcome(operator: RoleClient, destinatio
         assert "Cancelled" not in text_of(response)
 
 
-def test_resubmitted_cancel_form_records_one_request(operator: RoleClient, destination: Destination) -> None:
+def test_submitting_the_cancellation_form_twice_records_one_request(
+    operator: RoleClient, destination: Destination
+) -> None:
     job = ExportFactory.create(destination=destination, running=True)
     first, second = (fields_of(operator.get(get_url(job))) for _ in range(2))
 
@@ -124,7 +126,7 @@ def test_resubmitted_cancel_form_records_one_request(operator: RoleClient, desti
     assert "You have already made this request." in text_of(back)
 
 
-def test_each_new_cancel_form_records_a_separate_request(
+def test_each_newly_opened_cancellation_form_records_a_separate_request(
     operator: RoleClient, destination: Destination, tenant: Tenant
 ) -> None:
     job = ExportFactory.create(destination=destination, running=True)
@@ -193,7 +195,7 @@ def test_cancellation_rejects_reused_request_id(operator: RoleClient, destinatio
     assert CancellationRequest.objects.count() == 1
 
 
-def test_cancellation_outcome_page_requires_matching_export_and_tenant(
+def test_cancellation_outcome_page_returns_404_for_the_wrong_export_or_tenant(
     operator: RoleClient, destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=destination)

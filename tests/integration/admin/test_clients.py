@@ -126,7 +126,9 @@ def test_client_changes_apply_to_the_next_request(ada: RoleClient, tenant: Tenan
     assert caller.get(f"{job.id}/").status_code == 401
 
 
-def test_api_replacement_requires_token_bound_to_an_approver(ada: RoleClient, destination: Destination) -> None:
+def test_replacing_an_export_through_the_api_requires_a_token_linked_to_an_approver(
+    ada: RoleClient, destination: Destination
+) -> None:
     caller = CallerFactory.create(tenants=[destination.tenant], scopes=["replace"])
     ruth = UserFactory.create(tenants=[destination.tenant], role=APPROVERS, username="ruth")
     ruth.groups.add(Group.objects.get(name="Export administrators"))
@@ -148,7 +150,9 @@ def test_api_replacement_requires_token_bound_to_an_approver(ada: RoleClient, de
     assert f"API client {caller.name}" in text_of(ada.get(f"/admin/exports/exportjob/{replacement['id']}/change/"))
 
 
-def test_administrator_needs_all_tenants_of_a_client_except_to_revoke_tokens(ada: RoleClient, tenant: Tenant) -> None:
+def test_administrator_of_only_some_of_a_clients_tenants_can_revoke_but_not_issue_tokens(
+    ada: RoleClient, tenant: Tenant
+) -> None:
     caller = CallerFactory.create(tenants=[tenant, TenantFactory.create()])
 
     assert ada.get(get_url(caller)).status_code == 200

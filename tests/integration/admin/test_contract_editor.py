@@ -205,7 +205,7 @@ def test_contract_editor_can_move_add_and_remove_columns(ann: RoleClient, destin
     assert [column["field"] for column in submit(ann, destination).terms["columns"]] == ["phone", "email"]
 
 
-def test_preview_counts_contacts_that_are_excluded_by_invalid_values(ann: RoleClient, destination: Destination) -> None:
+def test_preview_counts_contacts_excluded_because_of_invalid_values(ann: RoleClient, destination: Destination) -> None:
     activate(destination, filters=GERMAN)
     for country in ("DE", "FR", "Atlantis"):
         ContactFactory.create(tenant=destination.tenant, country=country)
@@ -213,7 +213,7 @@ def test_preview_counts_contacts_that_are_excluded_by_invalid_values(ann: RoleCl
     assert "1 contact is left out because" in text_of(ann.get(url(destination, "selection")))
 
 
-def test_preview_lists_contacts_left_out_for_invalid_values(ann: RoleClient, destination: Destination) -> None:
+def test_preview_lists_contacts_excluded_because_of_invalid_values(ann: RoleClient, destination: Destination) -> None:
     activate(destination, filters=GERMAN)
     ContactFactory.create(tenant=destination.tenant, external_id="misspelled", country="Germny")
     ContactFactory.create(tenant=destination.tenant, country="DE", email="n/a")
@@ -228,7 +228,7 @@ def test_preview_lists_contacts_left_out_for_invalid_values(ann: RoleClient, des
 @pytest.mark.parametrize(
     ("encoding", "expected"), [("latin-1", ["euro", "turkish"]), ("windows-1252", ["turkish"]), ("utf-8", [])]
 )
-def test_previews_list_contacts_that_the_encoding_cannot_represent(
+def test_previews_list_contacts_with_characters_that_the_file_encoding_cannot_represent(
     ann: RoleClient, destination: Destination, encoding: str, expected: list[str]
 ) -> None:
     activate(destination, filters=GERMAN, columns=("given_name", "email"), encoding=encoding)
@@ -386,7 +386,7 @@ def test_generated_ssh_key_becomes_active_only_after_approval(ann: RoleClient, d
     assert public_key in text_of(ann.get(partner_page))
 
 
-def test_putty_key_is_identified_with_the_conversion_command(ann: RoleClient, destination: Destination) -> None:
+def test_putty_key_is_rejected_with_conversion_instructions(ann: RoleClient, destination: Destination) -> None:
     response = fill(ann, url(destination), private_key="PuTTY-User-Key-File-3: ssh-ed25519\r\nEncryption: none\r\n")
 
     assert "This is a PuTTY key. Convert it with “puttygen key.ppk" in text_of(response)
@@ -474,7 +474,7 @@ def test_filter_on_a_renamed_field_is_reported_instead_of_dropped(ann: RoleClien
         assert "no field city" in text_of(fill(ann, url(destination, step), reason="x"))
 
 
-def test_editor_prefills_a_declined_first_contract_only_for_its_author(
+def test_editor_is_prefilled_from_a_declined_first_proposal_only_for_its_author(
     ann: RoleClient, bob: RoleClient, destination: Destination
 ) -> None:
     decline(propose(destination, contract=make_contract(folder="/typo")))

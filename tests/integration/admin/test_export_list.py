@@ -149,7 +149,7 @@ def test_csv_download_is_refused_rather_than_truncated(
 
 
 @pytest.mark.parametrize("model_name", ["destination", "tenant"])
-def test_filter_link_works_even_if_the_dropdown_omits_its_value(
+def test_export_list_can_be_filtered_by_a_value_that_the_dropdown_omits(
     viewer: RoleClient, destination: Destination, monkeypatch: pytest.MonkeyPatch, model_name: str
 ) -> None:
     job = ExportFactory.create(destination=destination)

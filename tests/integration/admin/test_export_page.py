@@ -202,7 +202,9 @@ def test_timeline_lists_events_in_order(viewer: RoleClient, approved_destination
     ]
 
 
-def test_technical_details_contain_hash_and_raw_records(viewer: RoleClient, destination: Destination) -> None:
+def test_export_page_shows_the_file_hash_and_raw_records_under_technical_details(
+    viewer: RoleClient, destination: Destination
+) -> None:
     export = ExportFactory.create(destination=destination, completed=True)
 
     known, details = page(viewer, export).split("<details", 1)
@@ -246,7 +248,7 @@ def test_long_timeline_is_truncated_without_extra_queries(
     assert "Only the newest 20 events are shown." in text
 
 
-def test_history_row_limit_applies_to_each_export_separately(
+def test_limit_on_loaded_history_rows_applies_to_each_export_separately(
     destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     jobs = ExportFactory.create_batch(2, destination=destination, unknown=True)
@@ -278,7 +280,7 @@ class FailingPolicy(policy.BuiltInPolicy):
     ("policy_class", "message"),
     [(SundayPolicy, "On hold: Nothing goes out on a Sunday. Nothing has been sent."), (FailingPolicy, "Waiting.")],
 )
-def test_export_page_explains_the_wait_under_a_custom_policy(
+def test_export_page_explains_why_an_export_is_waiting_under_a_custom_policy(
     policy_class: type[policy.Policy],
     message: str,
     viewer: RoleClient,

@@ -64,7 +64,7 @@ def test_paused_exports_wait_until_they_are_resumed(
     assert OutboxMessage.objects.filter(job_id=job.id).count() == 2
 
 
-def test_pause_form_creates_one_hold_per_pause(administrator: RoleClient, destination: Destination) -> None:
+def test_submitting_the_pause_form_twice_creates_one_hold(administrator: RoleClient, destination: Destination) -> None:
     form = {**fields_of(administrator.get(pause_url(destination))), "reason": "The partner moves."}
     for _ in range(2):
         assert administrator.post(pause_url(destination), form).status_code == 302
@@ -77,7 +77,7 @@ def test_pause_form_creates_one_hold_per_pause(administrator: RoleClient, destin
     assert Hold.objects.get(ended_at=None).reason == "It moves again."
 
 
-def test_freeze_pauses_the_exports_of_all_tenants(
+def test_freezing_all_exports_affects_every_tenant(
     administrator: RoleClient, viewer: RoleClient, destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -130,7 +130,7 @@ def test_timeline_shows_the_release_of_a_safety_hold(operator: RoleClient, tenan
     assert "Hold ended · olga There are none this week." in text
 
 
-def test_administrator_can_end_connection_hold_but_not_concurrency_hold(
+def test_administrator_can_end_a_hold_for_an_unreachable_server_but_not_for_the_concurrency_limit(
     administrator: RoleClient, destination: Destination
 ) -> None:
     full = HoldFactory.create(destination=destination, cause=HoldCause.FULL, reason="Full.", created_by="worker-1")

@@ -54,7 +54,7 @@ def test_overview_reports_failed_exports_but_not_healthy_ones(
         (None, "The workers are busy or unavailable. 2 h ago Check health"),
     ],
 )
-def test_delayed_exports_are_listed_with_partner_age_and_reason(
+def test_overview_lists_delayed_exports_by_partner_with_the_reason_for_the_delay(
     held: dict[str, Any] | None, message: str, viewer: RoleClient, approved_destination: Destination
 ) -> None:
     if held:
@@ -117,7 +117,7 @@ def test_overview_numbers_agree_with_the_linked_lists(viewer: RoleClient, approv
     assert 'aria-label="Waiting: 2, Cancelled: 1, Delivered: 1, Preparing: 1"' in page
 
 
-def test_checklist_tracks_setup_until_the_first_delivery(viewer: RoleClient, tenant: Tenant) -> None:
+def test_overview_shows_the_setup_checklist_until_the_first_delivery(viewer: RoleClient, tenant: Tenant) -> None:
     assert overview(viewer).count("To do") == 4
     ContactFactory.create(tenant=tenant)
     destination = DestinationFactory.create(approved=True, tenant=tenant)

@@ -101,7 +101,7 @@ def test_partner_and_client_pages_require_administrator_of_the_tenant(group: str
     assert count_rows() == before
 
 
-def test_partner_pages_treat_records_of_other_tenants_as_missing() -> None:
+def test_partner_pages_return_404_for_records_of_another_tenant() -> None:
     mine = TenantFactory.create()
     inaccessible = create_records(TenantFactory.create())
     browser = sign_in_as(ADMINISTRATORS, mine)

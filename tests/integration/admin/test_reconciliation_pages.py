@@ -66,7 +66,7 @@ def submit(browser: RoleClient, path: str, page: Any, **values: str) -> Any:
     return browser.post(path, fields_of(page) | values)
 
 
-def test_reconcile_page_shows_evidence_verdict_and_consequences(
+def test_reconciliation_page_shows_the_evidence_and_explains_what_it_proves(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = create_proven_export(approved_destination)
@@ -147,7 +147,9 @@ def test_help_text_describes_evidence_required_for_correction(
     assert fill(staff, get_url(job, "correct"), **CORRECTION).status_code == (302 if size_identifies else 409)
 
 
-def test_pages_describe_a_correction_with_status_labels(staff: RoleClient, approved_destination: Destination) -> None:
+def test_pages_show_the_old_and_new_status_of_a_corrected_export(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
     job = ExportFactory.create(destination=approved_destination, completed_without_proof=True)
     fill(staff, get_url(job, "correct"), **NOT_ARRIVED["correct"])
     owner = signed_in(UserFactory.create(is_superuser=True))
@@ -199,7 +201,7 @@ def test_correcting_an_outcome_to_delivered_requires_proof(
     assert status_of(job) == Status.COMPLETED
 
 
-def test_correction_form_accepts_original_delivered_as_a_failure_reason(
+def test_correction_form_accepts_the_failure_reason_that_the_original_export_was_delivered(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     replacement = replacement_of(failed(approved_destination))
@@ -295,7 +297,7 @@ def test_statement_from_the_partner_is_recorded_once_as_evidence(
     assert (event.attempt_id, status_of(job)) == (job.attempt_id, Status.OUTCOME_UNKNOWN)
 
 
-def test_reporting_a_missing_control_file_triggers_a_poll_of_the_partners_server(
+def test_reporting_a_missing_control_file_schedules_a_poll_of_the_partner_server(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, unknown=True)
@@ -327,7 +329,7 @@ print(" ".join(str(p.name) for g in admin.site.urls[0] for p in getattr(g, "url_
 
 
 @pytest.mark.parametrize("has_role", [True, False])
-def test_reconciliation_urls_require_the_reconciler_database_role(*, has_role: bool) -> None:
+def test_reconciliation_urls_exist_only_if_the_reconciler_database_role_is_configured(*, has_role: bool) -> None:
     environment = {**os.environ, "DJANGO_SETTINGS_MODULE": "config.settings.local", "EXPORT_ROLE": "api"}
     if not has_role:
         del environment["RECONCILIATION_DATABASE_URL"]

@@ -87,7 +87,7 @@ def test_replacement_form_warns_of_a_duplicate_after_new_evidence(
     assert replacements_of(attempt) == []
 
 
-def test_replacement_form_takes_answers_from_the_recorded_evidence(
+def test_replacement_questionnaire_is_partly_answered_from_the_recorded_evidence(
     approver: RoleClient, destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=destination, publish_timed_out=True)
@@ -114,7 +114,7 @@ def doubtful(failed: ExportJob) -> ExportJob:
     return failed
 
 
-def test_partner_that_does_not_ignore_duplicates_needs_a_justification_but_no_source(
+def test_replacement_needs_a_justification_if_the_partner_does_not_ignore_duplicates(
     approver: RoleClient, doubtful: ExportJob
 ) -> None:
     answers = REPLACEMENT_ANSWERS | {"deduplicates": "no", "deduplicates_source": ""}
@@ -126,7 +126,7 @@ def test_partner_that_does_not_ignore_duplicates_needs_a_justification_but_no_so
 
 
 @pytest.mark.parametrize("missing", REPLACEMENT_ANSWERS)
-def test_replacement_form_requires_every_answer_and_its_source(
+def test_replacement_form_rejects_a_missing_answer_or_a_missing_source_for_an_answer(
     approver: RoleClient, doubtful: ExportJob, missing: str
 ) -> None:
     response = fill(approver, get_url(doubtful), **{**REPLACEMENT_ANSWERS, missing: ""})

@@ -39,7 +39,9 @@ def test_schedule_shows_next_five_runs_in_its_time_zone(ann: RoleClient, destina
     assert "At 06:30 on Monday (Europe/Berlin)" in text_of(ann.get(LIST))
 
 
-def test_overdue_run_is_kept_unless_the_schedule_times_change(ann: RoleClient, destination: Destination) -> None:
+def test_editing_a_schedule_keeps_an_overdue_run_unless_the_run_times_change(
+    ann: RoleClient, destination: Destination
+) -> None:
     fill(ann, f"{LIST}add/", destination=str(destination.id), **WEEKLY)
     schedule = Schedule.objects.get()
     due = timezone.now() - timedelta(hours=1)

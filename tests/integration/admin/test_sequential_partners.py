@@ -75,7 +75,7 @@ def test_approval_page_warns_if_delivery_order_is_not_guaranteed(series: Series)
     assert warning in text_of(approver.get(propose_change(series, publishing="direct")))
 
 
-def test_operator_resends_all_contacts(series: Series) -> None:
+def test_operator_can_resend_all_contacts_to_a_partner_that_receives_deltas(series: Series) -> None:
     tenant = series.recipient.tenant
     destination = series.recipient.destination
     operator = sign_in_as("Export operators", tenant)
@@ -102,7 +102,7 @@ def test_export_to_a_sequential_partner_can_be_run_again_but_not_replaced(series
     assert "cannot be replaced" in text_of(user.get(f"{EXPORTS}{job.id}/replace/"))
 
 
-def test_export_page_shows_that_the_previous_file_is_uncollected(series: Series) -> None:
+def test_export_page_shows_that_the_partner_has_not_collected_the_previous_file(series: Series) -> None:
     series.change_contract(file_name="people.csv")
     series.deliver()
     job = series.run()

@@ -150,7 +150,7 @@ def expires_at() -> Any:
     return Session.objects.get().expire_date
 
 
-def test_idle_timeout_is_extended_only_by_user_activity(operator: RoleClient) -> None:
+def test_background_refresh_does_not_extend_the_session_idle_timeout(operator: RoleClient) -> None:
     operator.get(LIST)
     assert timedelta(minutes=29) < expires_at() - timezone.now() <= timedelta(minutes=30)
 

@@ -59,7 +59,7 @@ def test_reviewed_export_is_created_once(operator: RoleClient, approved_destinat
     assert (job.destination_id, job.created_by) == (approved_destination.id, "user:olga")
 
 
-def test_start_form_creates_a_separate_export_for_each_partner(
+def test_submitting_the_same_start_form_for_two_partners_creates_two_exports(
     operator: RoleClient, approved_destination: Destination
 ) -> None:
     other = DestinationFactory.create(tenant=approved_destination.tenant)
@@ -157,7 +157,9 @@ def test_rerunning_a_failed_export_suggests_a_replacement(
     )
 
 
-def test_delayed_export_has_plain_text_tooltip(operator: RoleClient, approved_destination: Destination) -> None:
+def test_tooltip_with_the_start_time_of_an_export_contains_no_html(
+    operator: RoleClient, approved_destination: Destination
+) -> None:
     fill(operator, START, destination=str(approved_destination.id), confirmed="yes")
 
     assert re.search(r'title="Starts at [^<"]+"', operator.get("/admin/exports/exportjob/").text)

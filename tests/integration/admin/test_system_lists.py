@@ -19,7 +19,7 @@ REQUESTS = "/admin/exports/cancellationrequest/"
 DELIVERIES = "/admin/exports/delivery/"
 
 
-def test_outbox_page_shows_published_messages_only_in_search_results(
+def test_outbox_page_hides_published_messages_unless_the_user_searches_for_them(
     viewer: RoleClient, destination: Destination
 ) -> None:
     waiting = ExportFactory.create(destination=destination)

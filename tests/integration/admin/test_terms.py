@@ -37,7 +37,7 @@ def move(job: ExportJob, target: Destination) -> None:
     assert isinstance(run_as("api", change_terms, edit), Changed)
 
 
-def test_partner_change_is_recorded_once_with_user_and_reason(
+def test_changing_the_partner_of_an_export_is_recorded_once_with_user_and_reason(
     operator: RoleClient, destination: Destination, other_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -85,7 +85,7 @@ def submit_conflicting(operator: RoleClient, job: ExportJob, review_page: Any) -
 
 
 @pytest.mark.parametrize("same_target", [False, True])
-def test_partner_change_form_reports_a_concurrent_edit(
+def test_form_for_changing_an_exports_partner_reports_a_concurrent_edit(
     operator: RoleClient, destination: Destination, other_destination: Destination, *, same_target: bool
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -119,7 +119,7 @@ def test_partner_change_form_reports_that_the_export_is_no_longer_queued(
     assert "Cancelled before it started." in submit_conflicting(operator, ended, pages[1])
 
 
-def test_changing_the_partner_of_a_locked_export_offers_a_retry(
+def test_form_for_changing_an_exports_partner_offers_a_retry_if_the_export_is_locked(
     operator: RoleClient, destination: Destination, other_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=destination)

@@ -39,7 +39,7 @@ def post_cancellation(caller: Caller, job_id: Any, **body: Any) -> Any:
     return caller.post(body, f"{job_id}/cancellation-requests/")
 
 
-def test_cancellation_returns_201_with_record(destination: Destination, caller: Caller) -> None:
+def test_cancellation_returns_201_with_the_recorded_request(destination: Destination, caller: Caller) -> None:
     job = ExportFactory.create(destination=destination)
     request_id = str(uuid.uuid4())
 
@@ -53,7 +53,9 @@ def test_cancellation_returns_201_with_record(destination: Destination, caller: 
     assert reload(job).status == Status.CANCELED
 
 
-def test_repeated_cancellation_returns_200_with_same_record(destination: Destination, caller: Caller) -> None:
+def test_repeated_cancellation_returns_200_with_the_original_response_body(
+    destination: Destination, caller: Caller
+) -> None:
     job = ExportFactory.create(destination=destination)
     request_id = str(uuid.uuid4())
     first = post_cancellation(caller, job.id, request_id=request_id)

@@ -30,7 +30,9 @@ def nothing_was_written() -> bool:
     return not any(table.objects.exists() for table in tables)
 
 
-def test_new_export_is_stored_with_its_related_rows(caller: Caller, tenant: Tenant) -> None:
+def test_creating_an_export_also_stores_its_delivery_row_and_request_record_and_outbox_message(
+    caller: Caller, tenant: Tenant
+) -> None:
     response = caller.post(build_body(DestinationFactory.create(approved=True, tenant=tenant)))
 
     body = response.json()
@@ -43,7 +45,9 @@ def test_new_export_is_stored_with_its_related_rows(caller: Caller, tenant: Tena
     assert OutboxMessage.objects.get().job_id == uuid.UUID(body["id"])
 
 
-def test_request_id_becomes_export_id_but_not_delivery_key(caller: Caller, destination: Destination) -> None:
+def test_client_supplied_id_is_used_as_the_export_id_but_not_in_the_delivery_key(
+    caller: Caller, destination: Destination
+) -> None:
     request_id = uuid.uuid4()
 
     body = caller.post(build_body(destination, request_id)).json()
@@ -53,7 +57,7 @@ def test_request_id_becomes_export_id_but_not_delivery_key(caller: Caller, desti
     assert request_id.hex not in body["delivery_key"].replace("-", "")
 
 
-def test_new_export_stores_the_http_request_id_generated_by_the_server(
+def test_creating_an_export_stores_a_server_generated_http_request_id_instead_of_the_clients(
     caller: Caller, destination: Destination, caplog: pytest.LogCaptureFixture
 ) -> None:
     headers = caller.headers | {"x-request-id": "mine"}
@@ -136,7 +140,9 @@ def test_repeated_creation_request_returns_the_export_even_if_it_was_cancelled(
     assert again.json()["cancellable"] == "AlreadyCanceled"
 
 
-def test_all_id_conflicts_return_identical_409(caller: Caller, destination: Destination, tenant: Tenant) -> None:
+def test_every_kind_of_export_id_conflict_returns_the_same_409_response(
+    caller: Caller, destination: Destination, tenant: Tenant
+) -> None:
     request_id = uuid.uuid4()
     other = TenantFactory.create()
     caller.post(build_body(destination, request_id))
@@ -153,7 +159,7 @@ def test_all_id_conflicts_return_identical_409(caller: Caller, destination: Dest
     assert ExportJob.objects.count() == 1
 
 
-def test_other_tenants_destination_is_treated_as_unknown(
+def test_creating_an_export_for_a_destination_of_another_tenant_returns_404(
     caller: Caller,
 ) -> None:
     inaccessible = DestinationFactory.create()

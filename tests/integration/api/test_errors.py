@@ -151,7 +151,9 @@ def test_inactive_client_returns_401(caller: Caller) -> None:
     assert_error(caller.get(), 401, "NotAuthenticated")
 
 
-def test_api_returns_the_same_404_for_every_unusable_id(caller: Caller, destination: Destination) -> None:
+def test_api_returns_the_same_404_for_malformed_and_unknown_and_inaccessible_ids(
+    caller: Caller, destination: Destination
+) -> None:
     inaccessible = ExportFactory.create(destination=destination)
     stranger = CallerFactory.create()
     paths = ["x/", f"{uuid.uuid4()}/", f"{inaccessible.id}/", "%00/", "-1/", "..%2f/"]
@@ -179,7 +181,9 @@ def test_missing_and_inaccessible_exports_have_equal_query_counts(
     assert counts[0] == counts[1]
 
 
-def test_request_for_other_tenants_export_is_logged(destination: Destination, caplog: pytest.LogCaptureFixture) -> None:
+def test_request_for_an_export_of_another_tenant_is_logged(
+    destination: Destination, caplog: pytest.LogCaptureFixture
+) -> None:
     inaccessible = ExportFactory.create(destination=destination)
     stranger = CallerFactory.create()
     stranger.get(f"{inaccessible.id}/")
@@ -219,7 +223,7 @@ def test_unavailable_database_returns_503_with_retry_after(caller: Caller, desti
     assert not ExportJob.objects.exists()
 
 
-def test_error_after_a_commit_does_not_claim_a_rollback(
+def test_error_response_after_a_commit_does_not_state_that_nothing_was_saved(
     caller: Caller, destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def lose_the_database(jobs: list[ExportJob]) -> Any:

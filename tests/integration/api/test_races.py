@@ -97,7 +97,7 @@ def create_uncommitted(caller: Caller, destination: Destination, request_id: uui
 
 
 @pytest.mark.parametrize(("first_commits", "status"), [(True, 200), (False, 201)])
-def test_duplicate_request_waits_for_first_transaction(
+def test_duplicate_creation_request_waits_until_the_first_request_commits_or_rolls_back(
     caller: Caller, destination: Destination, *, first_commits: bool, status: int
 ) -> None:
     request_id = uuid.uuid4()
@@ -126,7 +126,7 @@ def test_export_creation_succeeds_if_the_database_response_is_lost_after_commit(
     assert response.json()["id"] == str(ExportJob.objects.get().id)
 
 
-def test_creation_can_be_retried_after_a_lost_database_write(
+def test_export_creation_can_be_retried_if_its_insert_never_reaches_the_database(
     caller: Caller, destination: Destination, proxy: WireProxy
 ) -> None:
     proxy.inject("create_export", Fault.DROP_REQUEST)

@@ -142,7 +142,7 @@ def test_invalid_filter_returns_400(caller: Caller, query: dict[str, str], field
     assert list(response.json()["fields"]) == [field]
 
 
-def test_list_excludes_other_tenants_exports(caller: Caller) -> None:
+def test_export_list_excludes_exports_of_other_tenants(caller: Caller) -> None:
     ExportFactory.create(destination=DestinationFactory.create())
 
     assert ids(caller.get()) == []
@@ -212,7 +212,7 @@ def test_export_without_approved_contract_is_reported_as_held(caller: Caller, de
     assert caller.get().json()["results"][0]["held"] == held
 
 
-def test_other_tenants_hold_is_not_reported(caller: Caller, tenant: Tenant) -> None:
+def test_export_response_omits_a_hold_of_another_tenant(caller: Caller, tenant: Tenant) -> None:
     job = ExportFactory.create(destination=DestinationFactory.create(approved=True, tenant=tenant))
     HoldFactory.create(tenant=TenantFactory.create(), reason="Theirs.")
 

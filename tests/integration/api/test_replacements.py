@@ -71,7 +71,7 @@ def count_replacements() -> int:
     return ExportJob.objects.exclude(replaces_job_id=None).count()
 
 
-def test_replacement_is_attributed_to_approver(caller: Caller, failed: ExportJob) -> None:
+def test_replacement_is_attributed_to_the_approver_linked_to_the_token(caller: Caller, failed: ExportJob) -> None:
     response = post_replacement(caller, failed)
 
     assert response.status_code == 201
@@ -110,7 +110,9 @@ def test_replacement_is_refused_if_the_token_has_no_approver(tenant: Tenant, fai
     assert count_replacements() == 0
 
 
-def test_replacement_requires_active_approver_of_tenant(tenant: Tenant, failed: ExportJob) -> None:
+def test_replacement_requires_an_active_user_with_the_approver_role_in_the_tenant(
+    tenant: Tenant, failed: ExportJob
+) -> None:
     inactive = UserFactory.create(tenants=[tenant], role=APPROVERS, is_active=False)
     outsider = UserFactory.create(tenants=[TenantFactory.create()], role=APPROVERS)
     operator = UserFactory.create(tenants=[tenant], role="Export operators")
@@ -138,7 +140,7 @@ def test_replacement_requires_replace_scope(tenant: Tenant, approver: User, fail
     )
 
 
-def test_other_tenants_export_is_treated_as_missing(caller: Caller, approver: User, failed: ExportJob) -> None:
+def test_replacing_an_export_of_another_tenant_returns_404(caller: Caller, approver: User, failed: ExportJob) -> None:
     stranger = bound_to(approver, TenantFactory.create())
 
     responses = [post_replacement(stranger, failed), post_replacement(caller, uuid.uuid4())]
@@ -147,7 +149,9 @@ def test_other_tenants_export_is_treated_as_missing(caller: Caller, approver: Us
     assert responses[0].content == responses[1].content
 
 
-def test_not_replaceable_error_includes_the_export_status(caller: Caller, destination: Destination) -> None:
+def test_error_for_an_export_that_cannot_be_replaced_includes_its_status(
+    caller: Caller, destination: Destination
+) -> None:
     body = assert_error(
         post_replacement(caller, ExportFactory.create(destination=destination, completed=True)), 409, "NotReplaceable"
     )
@@ -160,13 +164,17 @@ def test_not_replaceable_error_includes_the_export_status(caller: Caller, destin
     assert (body["status"], body["failure_reason"]) == ("Failed", "FinalNameOccupied")
 
 
-def test_duplicate_replacement_returns_existing_id(caller: Caller, failed: ExportJob) -> None:
+def test_second_replacement_request_returns_409_with_the_id_of_the_existing_replacement(
+    caller: Caller, failed: ExportJob
+) -> None:
     first = post_replacement(caller, failed).json()["id"]
 
     assert assert_error(post_replacement(caller, failed), 409, "ReplacementExists")["replacement_id"] == first
 
 
-def test_replacement_that_reuses_another_exports_id_returns_409(caller: Caller, failed: ExportJob) -> None:
+def test_replacement_request_that_reuses_the_id_of_another_export_returns_409(
+    caller: Caller, failed: ExportJob
+) -> None:
     assert_error(post_replacement(caller, failed, id=str(failed.id)), 409, "IdReused")
 
 

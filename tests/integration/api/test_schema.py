@@ -117,7 +117,7 @@ def test_responses_match_schema(
 @pytest.mark.soak
 @both_modes
 @pytest.mark.parametrize("operation", OPERATIONS, ids=" ".join)
-def test_responses_match_schema_under_long_fuzzing(
+def test_responses_match_the_schema_in_an_extended_fuzzing_run(
     document: OpenApiSchema,
     operation: tuple[str, str],
     client: Caller,

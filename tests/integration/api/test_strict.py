@@ -65,7 +65,7 @@ def test_unknown_body_field_creates_no_export(caller: Caller, destination: Desti
     assert not ExportJob.objects.exists()
 
 
-def test_misspelled_field_is_reported_as_both_unknown_and_missing(caller: Caller) -> None:
+def test_misspelled_field_causes_errors_for_both_the_unknown_field_and_the_missing_field(caller: Caller) -> None:
     assert set(caller.post({"destination": "x"}).json()["fields"]) == {"destination", "destination_id"}
 
 

@@ -44,7 +44,9 @@ def test_endpoint_discovery_finds_known_endpoints() -> None:
 
 
 @pytest.mark.parametrize(("name", "method"), ENDPOINTS)
-def test_other_tenants_export_is_treated_as_missing(browser: RoleClient, name: str, method: str) -> None:
+def test_export_of_another_tenant_returns_the_same_404_as_a_missing_export(
+    browser: RoleClient, name: str, method: str
+) -> None:
     theirs = ExportFactory.create(destination=DestinationFactory.create())
     stranger = CallerFactory.create(tenants=[TenantFactory.create()], scopes=ClientScope.values)
 

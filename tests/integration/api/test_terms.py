@@ -93,7 +93,9 @@ def test_edit_of_running_export_returns_409(
     assert (response.status_code, response.json()["export"]["status"]) == (409, "Running")
 
 
-def test_other_tenants_destination_is_treated_as_unknown(destination: Destination, caller: Caller) -> None:
+def test_edit_returns_the_same_error_for_an_unknown_destination_and_that_of_another_tenant(
+    destination: Destination, caller: Caller
+) -> None:
     job = ExportFactory.create(destination=destination)
     inaccessible = DestinationFactory.create(approved=True)
 
@@ -106,7 +108,7 @@ def test_other_tenants_destination_is_treated_as_unknown(destination: Destinatio
     assert responses[0].json() == responses[1].json()
 
 
-def test_other_tenants_export_returns_404(other_destination: Destination, caller: Caller) -> None:
+def test_editing_an_export_of_another_tenant_returns_404(other_destination: Destination, caller: Caller) -> None:
     inaccessible = ExportFactory.create()
 
     assert edit(caller, inaccessible, other_destination).status_code == 404

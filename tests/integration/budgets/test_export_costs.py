@@ -84,7 +84,7 @@ def test_session_prepares_each_protocol_statement_once(deliver: Callable[[], Non
         assert prepared.count(PARAMETER.sub("?", STATEMENTS[name].text)) == 1, name
 
 
-def test_disabling_seqscan_keeps_table_scans_out_of_cached_plans(deliver: Callable[[], None]) -> None:
+def test_cached_query_plans_contain_no_table_scans_while_enable_seqscan_is_off(deliver: Callable[[], None]) -> None:
     deliver()
     with connections["default"].cursor() as cursor:
         cursor.execute("VACUUM ANALYZE export_jobs, export_attempt_events, creation_requests, outbox")

@@ -98,7 +98,9 @@ def test_login_lockout_is_shared_through_redis_sentinel(servers: Stack, settings
         assert is_locked_out()
 
 
-def test_cache_hides_a_key_until_its_deletion_succeeds(servers: Stack, caplog: pytest.LogCaptureFixture) -> None:
+def test_cache_treats_a_key_as_deleted_while_redis_cannot_delete_it(
+    servers: Stack, caplog: pytest.LogCaptureFixture
+) -> None:
     cache.set("failures", 4)
     with Redis.from_url(servers.broker.url()) as redis:
         redis.replicaof("127.0.0.1", 1)  # A replica serves reads and rejects writes.

@@ -75,7 +75,7 @@ def test_clean_command_refuses_to_delete_a_real_installation(tmp_path: Path) -> 
 
 
 @pytest.mark.parametrize("arguments", [[], ["DEMO_DIR=run-data"]])
-def test_make_clean_keeps_the_data_of_make_run(tmp_path: Path, arguments: list[str]) -> None:
+def test_make_clean_does_not_delete_the_run_data_directory(tmp_path: Path, arguments: list[str]) -> None:
     for name in ("config", "exports", "reconciliation", "tests", "site", "run-data"):
         (tmp_path / name).mkdir()
     kept = [tmp_path / "run-data" / name for name in ("passwords-and-ports.json", "settings.env")]

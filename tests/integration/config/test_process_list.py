@@ -30,7 +30,7 @@ pytestmark = [
 ]
 
 
-def test_bulk_process_runs_confirmed_actions(stack: Stack, spool: Path, recipient: Recipient) -> None:
+def test_bulk_action_process_executes_confirmed_bulk_actions(stack: Stack, spool: Path, recipient: Recipient) -> None:
     jobs = [ExportFactory.create(destination=recipient.destination) for _ in range(3)]
     omar = UserFactory.create(username="omar")
     action = run_as(
@@ -71,7 +71,7 @@ def test_process_memory_is_unreadable_by_the_same_system_user(stack: Stack, spoo
             assert not can_open(f"/proc/{pid}/mem")
 
 
-def test_imports_process_runs_a_file_that_the_web_process_received(stack: Stack, spool: Path, tenant: Tenant) -> None:
+def test_import_process_imports_a_file_uploaded_to_the_web_process(stack: Stack, spool: Path, tenant: Tenant) -> None:
     headers = CallerFactory.create(tenants=[tenant], scopes=["import"]).headers
     url = RoleClient().post("/api/v1/imports/", "id,city\n1,Bonn\n", "text/csv", headers=headers)["Location"]
     assert read_values(tenant, "city") == {}

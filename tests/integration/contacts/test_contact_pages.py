@@ -83,7 +83,7 @@ def test_uploaded_file_is_imported_only_after_confirmation(manager: RoleClient, 
     assert "crm.csv Completed Upload 0 1 1 0 0" in text_of(manager.get("/admin/imports/"))
 
 
-def test_confirming_an_import_does_nothing_if_its_column_mapping_has_changed(manager: RoleClient) -> None:
+def test_confirming_an_import_does_nothing_if_its_column_mapping_changed_after_the_preview(manager: RoleClient) -> None:
     url = upload(manager, "id,x\n1,a\n")
     fill(manager, f"{url}mapping/", column_1="notes")
     run_imports()
@@ -102,7 +102,7 @@ def test_confirming_an_import_does_nothing_if_its_column_mapping_has_changed(man
     assert manager.get(f"{url}mapping/")["Location"] == url
 
 
-def test_failed_import_is_on_the_overview_until_dismissed(manager: RoleClient) -> None:
+def test_overview_shows_a_failed_import_until_it_is_dismissed(manager: RoleClient) -> None:
     url = upload(manager, "id,notes\n1,a\n1,b\n")
     fill(manager, f"{url}mapping/")
     run_imports()

@@ -61,7 +61,7 @@ def test_import_is_idempotent(caller: Caller, tenant: Tenant) -> None:
     assert call(caller, "GET imports/").json()["results"] == [result]
 
 
-def test_only_a_full_import_clears_omitted_json_keys(caller: Caller, tenant: Tenant) -> None:
+def test_field_omitted_from_a_json_record_is_cleared_only_by_a_full_import(caller: Caller, tenant: Tenant) -> None:
     first = '{"id": 1, "consent": true}\n{"id": 2, "consent": true}\nnot json\n{"id": 3, "consent": []}\n'
     second = '{"id": 1}\n{"id": 2, "consent": null}\n'
     result = import_body(caller, first, "unknown_columns=add", JSON_LINES)
@@ -177,7 +177,7 @@ def test_contact_endpoints_enforce_scope_and_tenant(caller: Caller, tenant: Tena
     )
 
 
-def test_examples_in_the_guide_work(caller: Caller, address: str, tmp_path: Path) -> None:
+def test_shell_examples_in_the_contacts_guide_work(caller: Caller, address: str, tmp_path: Path) -> None:
     (tmp_path / "contacts.csv").write_text("id,email\n1,a@example.org\n")
     environment = {
         "PATH": os.environ["PATH"],

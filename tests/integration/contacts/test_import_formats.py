@@ -116,7 +116,9 @@ LETTERS = {
 
 
 @pytest.mark.parametrize("program", EXPORTS)
-def test_headers_of_common_programs_are_mapped(tenant: Tenant, program: str) -> None:
+def test_column_headers_exported_by_common_applications_are_mapped_to_contact_fields(
+    tenant: Tenant, program: str
+) -> None:
     cells = dict(cell.split("=") for cell in EXPORTS[program].split(","))
     address = "Ann@example.org"
     has_id = "1" in cells.values()

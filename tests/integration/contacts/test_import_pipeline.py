@@ -80,7 +80,7 @@ def import_observed(tenant: Tenant, content: str, observe: Progress) -> ContactI
         return import_file(tenant.id, io.BytesIO(content.encode()), created_by="user:ann", on_progress=on_progress)
 
 
-def test_import_in_merge_mode_leaves_unrelated_data_unchanged(tenant: Tenant) -> None:
+def test_merge_import_leaves_omitted_contacts_and_fields_unchanged(tenant: Tenant) -> None:
     ContactFactory.create(tenant=tenant, external_id="1", email="old@example.org", city="Bonn")
     ContactFactory.create(tenant=tenant, external_id="3")
     other = ContactFactory.create(external_id="1", email="other@example.org")
@@ -136,7 +136,7 @@ def test_invalid_values_are_counted_on_every_import(tenant: Tenant) -> None:
         assert (get_latest().invalid, len(get_latest().problems)) == (2_100, 100)
 
 
-def test_deleted_contact_keeps_its_number_when_it_is_imported_again(tenant: Tenant, settings: Any) -> None:
+def test_deleted_contact_keeps_its_internal_id_when_it_is_imported_again(tenant: Tenant, settings: Any) -> None:
     other = ContactFactory.create()
     import_text(tenant, make_csv("12345"))
     contact = ContactFactory.create(tenant=tenant, external_id="5", email="moved@example.org", city="Bonn")
@@ -179,7 +179,7 @@ def test_import_with_risky_deletions_waits_for_confirmation(
     assert (get_latest().sample, ContactImportChunk.objects.count()) == ([], 0)
 
 
-def test_allow_deletions_option_supersedes_an_unconfirmed_import(tenant: Tenant) -> None:
+def test_import_that_allows_deletions_supersedes_an_import_awaiting_confirmation(tenant: Tenant) -> None:
     import_text(tenant, make_csv("12"))
     with pytest.raises(CommandError):
         import_text(tenant, make_csv("1"), "--full")

@@ -41,7 +41,9 @@ def export(recipient: Recipient, local_worker: LocalWorker) -> list[str]:
     return recipient.file_path(deliver(recipient, local_worker)).read_text().splitlines()[1:]
 
 
-def test_export_filters_and_formats_messy_imported_contacts(partner: PartnerAccount, local_worker: LocalWorker) -> None:
+def test_inconsistently_formatted_contacts_are_filtered_and_normalized_on_export(
+    partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
     recipient = RecipientFactory.create(
         account=partner,
         contacts=0,
@@ -106,7 +108,9 @@ def test_erasure_deletes_uploaded_files_and_blocks_reimport(partner: PartnerAcco
     assert export(recipient, local_worker) == ["2", "3"]
 
 
-def test_new_field_does_not_appear_in_earlier_disclosures(partner: PartnerAccount, local_worker: LocalWorker) -> None:
+def test_disclosure_records_omit_fields_that_were_added_after_the_export(
+    partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
     recipient = RecipientFactory.create(account=partner, contacts=0, terms={"columns": ["external_id"]})
     import_text(recipient.tenant, "id\n1\n")
     first = deliver(recipient, local_worker)
@@ -122,7 +126,7 @@ def test_new_field_does_not_appear_in_earlier_disclosures(partner: PartnerAccoun
     assert [recipient.file_path(job).read_text().splitlines()[1] for job in (first, second)] == ["1", "1,100"]
 
 
-def test_export_contains_all_of_an_import_or_none_of_it(partner: PartnerAccount, local_worker: LocalWorker) -> None:
+def test_export_never_contains_a_partially_applied_import(partner: PartnerAccount, local_worker: LocalWorker) -> None:
     recipient = RecipientFactory.create(account=partner, contacts=0, terms={"columns": ["external_id", "city"]})
     import_text(recipient.tenant, "id,city\n1,Bonn\n2,Bonn\n3,Bonn\n")
     file = io.BytesIO(b"id,city\n1,Ulm\n2,Bonn\n4,Ulm\n")

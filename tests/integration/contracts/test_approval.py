@@ -46,7 +46,7 @@ def get_applied_version_id(job: ExportJob) -> object:
     return decision.contract_id if isinstance(decision, Allow) else None
 
 
-def test_approval_by_second_user_activates_version(destination: Destination) -> None:
+def test_approval_by_a_second_user_activates_the_contract_version(destination: Destination) -> None:
     first = propose(destination)
     assert get_active_version_id(destination) is None
     assert load_versions(destination).proposed == first
@@ -86,7 +86,9 @@ def test_first_contract_approval_enqueues_waiting_exports(destination: Destinati
     assert Destination.objects.get(id=destination.id).wake_requested_at is None
 
 
-def test_author_of_any_pending_version_cannot_approve_the_contract(destination: Destination) -> None:
+def test_user_who_proposed_any_pending_contract_version_cannot_approve_the_latest_version(
+    destination: Destination,
+) -> None:
     first = propose(destination, ANN)
     assert confirm(first, ANN) is ApprovalResult.SAME_PERSON
     second = propose(destination, BOB)
@@ -99,7 +101,7 @@ def test_author_of_any_pending_version_cannot_approve_the_contract(destination: 
 
 
 @pytest.mark.parametrize("decide", [confirm, decline])
-def test_author_can_approve_other_versions_once_their_proposal_is_decided(
+def test_user_can_approve_a_contract_version_once_their_own_proposal_is_no_longer_pending(
     destination: Destination, decide: Any
 ) -> None:
     decide(propose(destination, ANN), CID)

@@ -36,7 +36,9 @@ def test_trigger_restricts_event_kinds_by_role(sandbox: Sandbox, role: str) -> N
 
 
 @pytest.mark.parametrize("role", [role for role in Role if role is not Role.OWNER])
-def test_event_kinds_are_restricted_with_production_grants(sandbox: Sandbox, role: Role) -> None:
+def test_each_role_can_insert_only_its_permitted_event_kinds_under_production_grants(
+    sandbox: Sandbox, role: Role
+) -> None:
     row = job(Status.OUTCOME_UNKNOWN)
     sandbox.seed(row)
     another = row | {"attempt_id": uuid.uuid4()}
@@ -120,7 +122,7 @@ def test_re_enqueuing_an_export_requires_an_outbox_message_for_that_export(sandb
     assert sandbox.update(Role.WORKER, row, changes, [insert_wake_up(row)], check_deferred=True) == OK
 
 
-def test_status_change_rejects_an_event_from_another_attempt_or_export(sandbox: Sandbox) -> None:
+def test_status_change_fails_if_its_event_belongs_to_another_attempt_or_export(sandbox: Sandbox) -> None:
     row = job(Status.DELIVERING)
     another = job(Status.DELIVERING)
     sandbox.seed(row, another)
@@ -146,7 +148,7 @@ def test_recovery_cannot_fail_an_export_that_has_a_publish_intent(sandbox: Sandb
     assert sandbox.update(Role.WORKER, row, changes, [publishing, end], check_deferred=True) == allowed
 
 
-def test_status_change_accepts_an_event_from_a_released_savepoint(sandbox: Sandbox) -> None:
+def test_status_change_succeeds_if_its_event_was_inserted_in_a_released_savepoint(sandbox: Sandbox) -> None:
     row = job(Status.DELIVERING)
     sandbox.seed(row)
     steps: list[Step] = [

@@ -38,7 +38,7 @@ def mark_completed(session: psycopg.Connection[Any], row: Row) -> None:
     session.execute(*update_job(row, changes_for(Status.DELIVERING, Status.COMPLETED)))
 
 
-def test_status_change_rejects_event_from_earlier_transaction(connect_as: Connect) -> None:
+def test_status_change_fails_if_its_event_was_inserted_by_an_earlier_transaction(connect_as: Connect) -> None:
     row = commit_job(connect_as, job(Status.DELIVERING))
     worker = connect_as(Role.WORKER)
     worker.execute(*insert_event(row, "Finished"))
@@ -48,7 +48,7 @@ def test_status_change_rejects_event_from_earlier_transaction(connect_as: Connec
     assert get_status(connect_as, row) == Status.DELIVERING
 
 
-def test_status_change_rejects_event_from_concurrent_transaction(connect_as: Connect) -> None:
+def test_status_change_fails_if_its_event_was_inserted_by_a_concurrent_transaction(connect_as: Connect) -> None:
     row = commit_job(connect_as, job(Status.DELIVERING))
     worker = connect_as(Role.WORKER)
     another = connect_as(Role.WORKER)
@@ -64,7 +64,7 @@ def test_status_change_rejects_event_from_concurrent_transaction(connect_as: Con
 
 @pytest.mark.parametrize("isolation", ["READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE"])
 @pytest.mark.parametrize("savepoint", [False, True])
-def test_status_change_with_its_event_commits_at_every_isolation_level(
+def test_status_change_and_its_event_commit_together_at_every_isolation_level(
     connect_as: Connect,
     isolation: str,
     savepoint: bool,  # noqa: FBT001 - passed by pytest

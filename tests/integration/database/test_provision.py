@@ -286,7 +286,9 @@ def test_provisioning_works_without_access_to_postgres_database(urls: Connection
         "OWNER TO postgres; GRANT ALL ON SCHEMA public TO PUBLIC",
     ],
 )
-def test_database_created_by_provider_is_usable(urls: ConnectionUrls, attributes: str, schema: str) -> None:
+def test_provisioning_works_on_a_database_created_by_a_hosting_provider(
+    urls: ConnectionUrls, attributes: str, schema: str
+) -> None:
     managed = as_manager(urls, attributes)
     execute_as_admin(urls, f"CREATE DATABASE {DATABASE} OWNER {MANAGER}")
     execute_as_admin(urls, f"ALTER SCHEMA public {schema}", DATABASE)
@@ -344,7 +346,7 @@ def test_error_for_a_missing_database_url_lists_the_required_settings(
         replace(urls, **missing)
 
 
-def test_provision_check_reports_differences_and_exits_with_error(provisioned: ConnectionUrls, settings: Any) -> None:
+def test_provisioning_in_check_mode_fails_if_it_finds_differences(provisioned: ConnectionUrls, settings: Any) -> None:
     settings.ADMIN_DATABASE_URL = provisioned.admin_url
     settings.ROLE_DATABASE_URLS = {role.removeprefix("exports_"): url for role, url in provisioned.role_urls.items()}
     execute_as_admin(provisioned, "ALTER ROLE exports_api CREATEDB")
@@ -375,7 +377,7 @@ def test_passwords_do_not_appear_in_server_log(server: Stack, provisioned: Conne
     assert not [role for role in Role if provisioned.passwords[role] in log]
 
 
-def test_grants_skip_roles_that_do_not_exist(urls: ConnectionUrls) -> None:
+def test_applying_grants_skips_roles_that_do_not_exist(urls: ConnectionUrls) -> None:
     password = urls.passwords[Role.OWNER]
     execute_as_admin(urls, f"CREATE ROLE exports_owner LOGIN PASSWORD '{password}'; CREATE ROLE exports_worker")
     execute_as_admin(urls, f"CREATE DATABASE {DATABASE} OWNER exports_owner")

@@ -303,7 +303,7 @@ def test_key_and_password_are_sent_in_the_order_the_server_requires(
 
 
 @pytest.mark.parametrize("algorithm", ["ssh-ed25519", "ecdsa-sha2-nistp384", "ssh-rsa"])
-def test_supported_key_types_authenticate(shared_directory: Path, algorithm: str) -> None:
+def test_authentication_succeeds_with_every_supported_ssh_key_type(shared_directory: Path, algorithm: str) -> None:
     own = make_key(algorithm)
     with run_openssh(shared_directory / f"keys-{algorithm}", host_key=algorithm) as partner:
         (shared_directory / f"keys-{algorithm}" / "authorized_keys").write_text(public_line(own) + "\n")

@@ -42,7 +42,9 @@ def test_connection_test_passes_and_leaves_the_folder_unchanged(partner: TestPar
     assert partner.names() == before
 
 
-def test_connection_test_suggests_disabling_existence_check_if_server_hides_files(shared_directory: Path) -> None:
+def test_connection_test_suggests_disabling_the_file_existence_check_if_the_server_hides_files(
+    shared_directory: Path,
+) -> None:
     with run_openssh(shared_directory / "box", HIDES_FILES) as partner:
         report, changes = run_test(partner)
         assert list(partner.root.iterdir()) == []

@@ -99,7 +99,7 @@ def test_oversized_sftp_file_handle_is_rejected(make_partner: MakePartner) -> No
     assert created.reply is Reply.NO_RESPONSE
 
 
-def test_endless_directory_listing_is_treated_as_a_missing_response(make_partner: MakePartner) -> None:
+def test_endless_directory_listing_is_treated_as_no_response_from_the_server(make_partner: MakePartner) -> None:
     with make_partner(Quirk.ENDLESS_NAMES).with_terms(existence_check=ExistenceCheck.LIST).session() as session:
         assert session.inspect(NAME).found is Found.NO_RESPONSE
 

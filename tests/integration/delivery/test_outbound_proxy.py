@@ -58,7 +58,7 @@ def proxy_url(request: pytest.FixtureRequest, tmp_path: Path, settings: Any) -> 
 
 
 @pytest.mark.usefixtures("proxy_url")
-def test_file_is_delivered_to_a_server_that_accepts_only_the_proxys_address(tmp_path: Path) -> None:
+def test_file_is_delivered_to_a_server_that_accepts_connections_only_from_the_proxy(tmp_path: Path) -> None:
     with run_openssh(tmp_path, f"AllowUsers *@{PROXY_ADDRESS}") as partner:
         export = Export(partner)
         export.deliver_completely()

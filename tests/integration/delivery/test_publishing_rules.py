@@ -97,7 +97,7 @@ def test_data_file_is_not_published_if_a_control_file_upload_fails(partner: Test
     assert partner.names() == []
 
 
-def test_data_file_is_not_uploaded_again_if_a_control_file_is_retried(
+def test_retrying_a_control_file_upload_does_not_upload_the_data_file_again(
     partner: TestPartner, behaviour: Behaviour
 ) -> None:
     seen: list[str] = []
@@ -119,7 +119,9 @@ def test_rename_requires_recorded_publish_intent(partner: TestPartner, behaviour
     assert partner.names() == []
 
 
-def test_half_completed_rename_is_not_repeated(partner: TestPartner, behaviour: Behaviour) -> None:
+def test_rename_is_not_repeated_if_the_connection_drops_partway_through_it(
+    partner: TestPartner, behaviour: Behaviour
+) -> None:
     """The server performs the rename in two steps and drops the connection between them.
 
     It first creates a hard link with the final file name, and later removes the temporary file.
@@ -257,7 +259,7 @@ def test_immediate_pickup_allows_retries_only_for_atomic_renames(
     assert ("rename" in behaviour.requests) is not offered
 
 
-def test_partner_with_a_full_disk_is_on_hold_until_a_delivery_succeeds(
+def test_full_disk_on_the_partner_server_causes_a_hold_until_a_delivery_succeeds(
     partner: TestPartner, behaviour: Behaviour
 ) -> None:
     refusals = itertools.count()

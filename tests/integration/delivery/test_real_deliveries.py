@@ -64,13 +64,13 @@ def test_replacement_overwrites_the_existing_file_if_the_partner_has_agreed(part
     assert original.delivered == replacement.content
 
 
-def test_overwrite_has_an_unknown_outcome_if_the_file_is_not_read_back(partner: TestPartner) -> None:
+def test_outcome_of_an_overwrite_is_unknown_unless_the_file_is_read_back_for_verification(partner: TestPartner) -> None:
     original = Export(partner)
     partner.put(original.file.name, b"damaged")
     assert original.replace(may_overwrite=True).deliver().conclusion is Conclusion.OUTCOME_UNKNOWN
 
 
-def test_delivery_stays_within_its_request_budget(shared_directory: Path) -> None:
+def test_delivery_does_not_exceed_the_maximum_number_of_sftp_requests(shared_directory: Path) -> None:
     """The SFTP requests are counted in OpenSSH's debug log. The version negotiation is not counted."""
     log = shared_directory / "requests.log"
     logging = f"ForceCommand /usr/lib/openssh/sftp-server -e -l DEBUG3 2>>{log}"
@@ -114,7 +114,7 @@ def test_file_over_the_proftpd_quota_is_not_delivered(shared_directory: Path, mo
         assert export.file.name not in partner.names()
 
 
-def test_overwriting_replaces_the_marker_file_and_leaves_no_trash_folder(partner: TestPartner) -> None:
+def test_overwriting_a_file_also_replaces_its_marker_file_and_leaves_no_temporary_folder(partner: TestPartner) -> None:
     partner.put("people.csv.ready", b"old")
 
     Export(partner.with_terms(**OVERWRITE_WITH_MARKER), may_overwrite=True).deliver_completely()
@@ -133,7 +133,7 @@ def test_session_cannot_move_a_file_to_a_removed_trash_folder(partner: TestPartn
     assert partner.read("later.ready") == b"later"
 
 
-def test_marker_overwrite_is_held_if_the_server_forbids_mkdir(tmp_path: Path) -> None:
+def test_export_that_must_overwrite_a_marker_file_is_held_if_the_server_forbids_mkdir(tmp_path: Path) -> None:
     with run_openssh(tmp_path, "ForceCommand internal-sftp -P mkdir") as partner:
         partner.put("people.csv.ready", b"old")
         export = Export(partner.with_terms(**OVERWRITE_WITH_MARKER), may_overwrite=True)

@@ -44,7 +44,7 @@ def test_early_authentication_response_is_not_missed(openssh: TestPartner, monke
         assert transport.auth_publickey(openssh.contract.user, load_private_key(openssh.secret)) == []
 
 
-def test_standard_name_of_curve25519_is_negotiated(tmp_path: Path) -> None:
+def test_client_connects_to_a_server_that_offers_only_curve25519_sha256(tmp_path: Path) -> None:
     with run_openssh(tmp_path, "KexAlgorithms curve25519-sha256") as partner:
         assert partner.names() == []
 

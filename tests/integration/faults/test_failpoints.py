@@ -65,7 +65,7 @@ def _restore_settings(settings: Any) -> None:
     settings.EXPORTS = settings.EXPORTS
 
 
-def test_every_failpoint_is_listed() -> None:
+def test_every_failpoint_has_a_test_scenario_or_is_explicitly_exempt() -> None:
     assert all_points() == {point for _, point in CASES} | POINTS_WITHOUT_SCENARIO
 
 

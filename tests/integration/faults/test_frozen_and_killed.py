@@ -59,7 +59,9 @@ def test_frozen_worker_cannot_authorize_delivery_of_a_requeued_export(
 
 
 @pytest.mark.parametrize("point", ["build.after", "delivery.after_close"])
-def test_frozen_worker_delivers_if_its_expired_lease_was_not_recovered(point: str, recipient: Recipient) -> None:
+def test_suspended_worker_still_delivers_if_recovery_has_not_taken_over_its_expired_lease(
+    point: str, recipient: Recipient
+) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     with run_in_child("deliver", job.id, f"{point}=stop") as worker:
         worker.wait_until_frozen()
@@ -142,7 +144,7 @@ def test_suspended_worker_does_not_publish_after_a_replacement_export_is_deliver
 
 
 @pytest.mark.parametrize(("publishing", "content"), [("rename", "checksum"), ("direct", "empty")])
-def test_poll_sends_a_marker_file_once_after_it_is_reported_missing(
+def test_partner_poll_uploads_a_marker_file_once_after_the_partner_reports_it_missing(
     partner: PartnerAccount, publishing: str, content: str
 ) -> None:
     recipient = RecipientFactory.create(

@@ -65,7 +65,7 @@ def test_long_attempt_renews_its_lease_and_delivers_once(
 
 
 @pytest.mark.usefixtures("paused")
-def test_worker_renews_an_expired_lease_and_retries_authorization(
+def test_worker_renews_an_expired_lease_and_retries_delivery_authorization(
     proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -159,7 +159,7 @@ def test_renewal_without_a_response_is_retried_before_the_lease_expires(
     assert get_transitions(job) == DELIVERED
 
 
-def test_on_demand_renewal_waits_for_the_scheduled_renewal(
+def test_on_demand_lease_renewal_waits_for_a_scheduled_renewal_in_progress(
     proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination, running=True)
@@ -176,7 +176,7 @@ def test_on_demand_renewal_waits_for_the_scheduled_renewal(
     lease.finish()
 
 
-def test_renewal_after_the_final_write_does_not_report_a_lost_lease(
+def test_lease_is_not_reported_as_lost_after_the_attempt_records_its_outcome(
     proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker, caplog: pytest.LogCaptureFixture
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -219,7 +219,7 @@ def record_calls(order: list[str], label: str, method: Callable[..., Any]) -> Ca
     return wrapper
 
 
-def test_finished_lease_is_neither_renewed_nor_reported_lost(recipient: Recipient) -> None:
+def test_lease_of_a_finished_attempt_is_neither_renewed_nor_reported_as_lost(recipient: Recipient) -> None:
     job = ExportFactory.create(destination=recipient.destination, running=True)
     lost = threading.Event()
     lease = bind_role("worker", LeaseRenewer()).start_renewing(job.id, uuid.uuid4(), lost.set, time.monotonic())

@@ -79,7 +79,7 @@ def test_cancellation_interrupted_before_commit_changes_nothing(
     assert (reload(job).status, reload(job).cancellation_request_id) == (Status.CANCELED, request.request_id)
 
 
-def test_cancellation_with_a_dropped_commit_succeeds_on_retry(
+def test_cancellation_succeeds_on_retry_if_its_commit_never_reaches_the_database(
     proxy: WireProxy, lossy_api: str, recipient: Recipient
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)

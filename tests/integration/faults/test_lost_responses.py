@@ -71,7 +71,7 @@ def test_worker_continues_after_a_lost_authorization_response(
     assert recipient.has_authorized_file(job)
 
 
-def test_export_runs_once_if_its_claim_is_dropped_during_an_outage(
+def test_export_runs_once_if_its_first_claim_never_reaches_the_database(
     proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -115,7 +115,7 @@ def test_recovery_requeues_an_export_after_a_lost_claim_response(
     assert recipient.list_files() == [recipient.file_path(job).name]
 
 
-def test_worker_uploads_nothing_if_recovery_has_resolved_its_attempt(
+def test_worker_uploads_nothing_if_recovery_has_already_marked_the_outcome_as_unknown(
     proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)

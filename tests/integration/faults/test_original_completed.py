@@ -63,7 +63,7 @@ def test_running_replacement_fails_if_the_original_is_completed(
     assert_refused_with_nothing_sent(job, recipient, spool)
 
 
-def test_authorized_replacement_continues_if_the_original_is_completed(
+def test_replacement_authorized_for_delivery_continues_even_if_the_original_export_is_completed(
     recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination, replacement=True)

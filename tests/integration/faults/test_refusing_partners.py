@@ -75,7 +75,7 @@ def test_name_conflict_after_the_initial_check_prevents_publishing(
     assert_existing_file_unchanged(recipient, job)
 
 
-def test_stop_request_takes_precedence_over_a_late_name_conflict(
+def test_stop_request_takes_precedence_over_a_file_name_conflict_that_arises_after_the_build(
     recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)

@@ -42,7 +42,7 @@ def restart(stack: Stack) -> Iterator[Callable[[], None]]:
 
 
 @each_write
-def test_blocked_write_has_a_definite_result_after_a_database_restart(
+def test_write_waiting_for_a_lock_has_a_known_result_after_a_database_restart(
     write: AttemptWrite, restart: Callable[[], None], recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     context = write.prepare(recipient, "worker")
@@ -72,7 +72,7 @@ def test_write_committed_before_a_restart_is_reported_as_applied(
 
 
 @pytest.mark.parametrize("point", ["build.after", "connect.after", "delivery.after_close", "finished.before"])
-def test_export_is_delivered_once_after_a_restart_between_writes(
+def test_export_is_delivered_once_if_the_database_restarts_between_two_writes(
     point: str, restart: Callable[[], None], recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)

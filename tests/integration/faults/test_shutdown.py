@@ -65,7 +65,7 @@ def test_build_finishes_despite_repeated_sigterm(stack: Stack, spool: Path, reci
     assert reload(late).status == Status.QUEUED
 
 
-def test_drain_timeout_releases_the_lease_and_keeps_queued_messages(
+def test_drain_timeout_releases_the_lease_and_leaves_other_messages_in_the_broker(
     stack: Stack, spool: Path, recipient: Recipient, empty_broker: redis.Redis
 ) -> None:
     jobs = [ExportFactory.create(destination=recipient.destination) for _ in range(3)]
@@ -116,7 +116,9 @@ SINGLE_ATTEMPT = {
 
 
 @pytest.mark.soak
-def test_attempt_limit_ignores_worker_restarts_during_a_build(stack: Stack, spool: Path, recipient: Recipient) -> None:
+def test_worker_restarts_during_a_build_do_not_count_toward_the_attempt_limit(
+    stack: Stack, spool: Path, recipient: Recipient
+) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     environment = worker_environment(stack.broker.url(), spool, **SINGLE_ATTEMPT)
     with ExitStack() as processes, ExitStack() as blocked:

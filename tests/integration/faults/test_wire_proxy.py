@@ -50,7 +50,7 @@ def assert_waiting(direct: psycopg.Connection, pid: int) -> None:
 INSERT = "INSERT INTO effects VALUES (%s)"
 
 
-def test_proxy_forwards_both_query_protocols_and_copy(
+def test_proxy_forwards_simple_queries_and_extended_queries_and_copy_statements(
     proxy: WireProxy, stack: Stack, direct: psycopg.Connection
 ) -> None:
     with connect_through(proxy, stack) as connection:

@@ -44,7 +44,7 @@ def test_query_error_is_reported_without_contact_data(tenant: Tenant, spool: Pat
     assert not spool.exists() or not list(spool.iterdir())
 
 
-def test_raw_database_error_quotes_contact_data(tenant: Tenant) -> None:
+def test_unsanitized_database_error_contains_contact_data(tenant: Tenant) -> None:
     ContactFactory.create(tenant=tenant, external_id="1", email="private@example.org")
 
     with pytest.raises(psycopg.Error, match="private"), connections["worker"].cursor() as cursor:
@@ -59,7 +59,7 @@ def test_unknown_field_error_lists_the_available_fields(tenant: Tenant, fields: 
         build_file(tenant, **fields)
 
 
-def test_missing_privilege_error_recommends_provision_roles(tenant: Tenant) -> None:
+def test_missing_privilege_error_recommends_running_the_provision_roles_command(tenant: Tenant) -> None:
     with connections["default"].cursor() as owner:
         owner.execute("REVOKE SELECT ON contacts FROM exports_worker")
     try:
@@ -200,7 +200,7 @@ def refill(holder: psycopg.Connection[Any], tenant: Tenant) -> None:
         holder.execute("INSERT INTO contacts (tenant_id, external_id, id_hash) VALUES (%s, %s, %s)", values)
 
 
-def test_build_includes_the_rows_of_a_concurrent_reload(
+def test_build_waits_for_a_concurrent_table_reload_and_includes_the_new_rows(
     tenant: Tenant, holder: psycopg.Connection[Any], admin_url: str
 ) -> None:
     refill(holder, tenant)
@@ -214,7 +214,7 @@ def test_build_includes_the_rows_of_a_concurrent_reload(
     assert file.rows == 2
 
 
-def test_copy_would_miss_reloaded_rows_without_the_table_lock(
+def test_copy_statement_without_a_table_lock_misses_the_rows_of_a_concurrent_table_reload(
     tenant: Tenant, holder: psycopg.Connection[Any], admin_url: str
 ) -> None:
     refill(holder, tenant)

@@ -107,7 +107,7 @@ def test_condition_that_does_not_fit_its_field_fails_the_build(tenant: Tenant) -
             select(tenant, condition)
 
 
-def test_selection_cannot_add_contacts_excluded_by_contract(tenant: Tenant) -> None:
+def test_contact_selection_cannot_add_contacts_that_the_contract_excludes(tenant: Tenant) -> None:
     german = where("country", "is", "DE")
     everyone = list(tenant.contacts.values_list("id", flat=True))
 
@@ -118,7 +118,7 @@ def test_selection_cannot_add_contacts_excluded_by_contract(tenant: Tenant) -> N
     assert (counts.selected, counts.contract_size) == (0, 4)
 
 
-def test_build_blanks_invalid_values_only_in_formatted_columns(tenant: Tenant) -> None:
+def test_invalid_values_are_left_blank_only_in_columns_that_have_a_format(tenant: Tenant) -> None:
     columns = ["country", {"field": "phone", "format": "e164"}, {"field": "email", "format": "sha256"}]
 
     file = build_file(tenant, columns=columns)
@@ -128,7 +128,7 @@ def test_build_blanks_invalid_values_only_in_formatted_columns(tenant: Tenant) -
     assert file.counts.blanked == {"phone": 1, "email": 1}
 
 
-def test_build_counts_contacts_that_are_excluded_only_by_an_invalid_value(tenant: Tenant) -> None:
+def test_build_counts_contacts_excluded_solely_because_of_an_invalid_value(tenant: Tenant) -> None:
     ContactFactory.create(tenant=tenant, country="FR", opt_out="perhaps")
 
     counts = build_file(tenant, filters=[where("country", "is", "DE"), where("opt_out", "is", "no")]).counts

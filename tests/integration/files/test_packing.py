@@ -69,7 +69,7 @@ DECOMPRESSORS: dict[Compression, Callable[[bytes], bytes]] = {
 
 @pytest.mark.parametrize("is_encrypted", [True, False])
 @pytest.mark.parametrize("compression", Compression)
-def test_content_survives_each_compression_and_encryption(
+def test_content_round_trips_through_every_combination_of_compression_and_encryption(
     compression: Compression,
     is_encrypted: bool,  # noqa: FBT001 - passed by pytest
     tenant: Tenant,
@@ -169,7 +169,7 @@ def test_exports_are_held_while_all_pgp_keys_are_expired(tenant: Tenant, key: st
     assert isinstance(run_as("worker", evaluate_contract, get_active_version_id(destination)), Allow)
 
 
-def test_key_description_has_owner_fingerprint_and_expiry(key: str, old_key: str) -> None:
+def test_pgp_key_description_includes_the_owner_and_fingerprint_and_expiry_date(key: str, old_key: str) -> None:
     (shown,) = describe_keys(key)
 
     assert "Partner <files@partner.example>, expires on 20" in shown

@@ -23,7 +23,7 @@ def unfreeze(hold: Hold) -> None:
     Hold.objects.using("api").filter(id=hold.id).update(ended_at=ClockTimestamp(), ended_by="user:ada")
 
 
-def test_authorization_is_refused_until_freeze_ends() -> None:
+def test_delivery_authorization_is_refused_while_exports_are_frozen() -> None:
     destination = DestinationFactory.create(approved=True)
     job = ExportFactory.create(destination=destination, running=True)
     hold = freeze()
@@ -39,7 +39,7 @@ def test_expired_freeze_does_not_block_authorization() -> None:
     assert transitions.authorize(job, destination) is Authorization.AUTHORIZED
 
 
-def test_pause_does_not_block_authorization_of_running_export() -> None:
+def test_pausing_a_destination_does_not_block_delivery_authorization_of_a_running_export() -> None:
     destination = DestinationFactory.create(approved=True)
     job = ExportFactory.create(destination=destination, running=True)
     HoldFactory.create(destination=destination, tenant=destination.tenant, reason="pause", created_by="user:ada")

@@ -62,7 +62,7 @@ def test_attempt_is_released_if_exports_are_frozen_during_its_build(
         (3, {"max_contacts": 2}, "The file has 3 contacts; the contract allows 2."),
     ],
 )
-def test_failed_safety_check_holds_export_until_released(
+def test_export_that_fails_a_safety_check_is_held_until_the_hold_is_released(
     local_worker: LocalWorker, partner: PartnerAccount, contacts: int, terms: dict[str, int], reason: str
 ) -> None:
     recipient = RecipientFactory.create(account=partner, contacts=contacts, terms=terms)
@@ -86,7 +86,7 @@ def test_empty_export_is_sent_if_contract_allows_it(local_worker: LocalWorker, p
     assert reload(job).status == Status.COMPLETED
 
 
-def test_released_export_is_held_again_if_safety_findings_change_substantially(
+def test_export_is_held_again_if_safety_check_results_change_substantially_after_its_release(
     local_worker: LocalWorker, partner: PartnerAccount
 ) -> None:
     recipient = RecipientFactory.create(account=partner, contacts=30, terms={"max_contacts": 20})
@@ -153,7 +153,7 @@ def test_outage_hold_records_the_connection_error(
     assert reload(job).attempt_count == 1, "no new attempt starts during the hold"
 
 
-def test_waiting_export_is_woken_when_a_slot_is_freed(
+def test_waiting_export_is_re_enqueued_when_a_concurrency_slot_becomes_free(
     local_worker: LocalWorker, partner: PartnerAccount, spool: Path
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"max_running": 1})

@@ -57,7 +57,7 @@ def were_woken(*jobs: ExportJob) -> list[bool]:
     return [len(get_wake_up_ids(job)) > 1 for job in jobs]
 
 
-def test_policy_applies_only_holds_that_cover_the_export() -> None:
+def test_policy_ignores_holds_that_do_not_apply_to_the_export() -> None:
     destination = DestinationFactory.create(approved=True)
     elsewhere = DestinationFactory.create(approved=True)
     job = ExportFactory.create(destination=destination)
@@ -76,7 +76,7 @@ def test_policy_applies_only_holds_that_cover_the_export() -> None:
     assert isinstance(evaluate_policy(job), Allow)
 
 
-def test_held_exports_are_neither_woken_nor_swept() -> None:
+def test_held_exports_are_not_re_enqueued_even_by_the_sweeper() -> None:
     held = DestinationFactory.create(approved=True)
     free = DestinationFactory.create(approved=True)
     ExportBatchFactory.create(destination=held, count=5_000)
@@ -89,7 +89,7 @@ def test_held_exports_are_neither_woken_nor_swept() -> None:
     assert [reload(job).sweep_count for job in (waiting, due)] == [0, 1]
 
 
-def test_ending_a_hold_wakes_each_export_once() -> None:
+def test_ending_a_hold_re_enqueues_each_held_export_once() -> None:
     destination = DestinationFactory.create(approved=True)
     jobs = [create_overdue_export(destination) for _ in range(3)]
     end(pause(destination))
@@ -100,7 +100,7 @@ def test_ending_a_hold_wakes_each_export_once() -> None:
     assert wake() == WakeResult()
 
 
-def test_wake_ups_are_limited_to_free_concurrency_slots() -> None:
+def test_ending_a_hold_re_enqueues_only_as_many_exports_as_the_concurrency_limit_allows() -> None:
     destination = DestinationFactory.create(approved=True, terms={"max_running": 2})
     jobs = [create_overdue_export(destination) for _ in range(5)]
     for hold in (
@@ -121,14 +121,14 @@ def test_wake_ups_are_limited_to_free_concurrency_slots() -> None:
         assert sum(were_woken(*jobs)) == number
 
 
-def test_next_export_is_not_woken_without_a_concurrency_hold() -> None:
+def test_next_export_is_not_re_enqueued_unless_the_destination_has_a_concurrency_limit_hold() -> None:
     destination = DestinationFactory.create(approved=True)
     job = create_overdue_export(destination)
     run_as("worker", wake_next, destination.id)
     assert were_woken(job) == [False]
 
 
-def test_held_export_is_woken_after_30_seconds_if_a_concurrency_slot_is_free() -> None:
+def test_held_export_is_re_enqueued_after_30_seconds_if_a_concurrency_slot_is_free() -> None:
     destination = DestinationFactory.create(approved=True, terms={"max_running": 1})
     job = ExportFactory.create(destination=destination)
     for _ in range(3):
@@ -142,7 +142,7 @@ def test_held_export_is_woken_after_30_seconds_if_a_concurrency_slot_is_free() -
     assert Hold.objects.get().ended_by == MAINTENANCE
 
 
-def test_all_exports_of_disabled_destination_are_woken_and_rejected() -> None:
+def test_all_held_exports_of_a_disabled_destination_are_re_enqueued_and_rejected() -> None:
     destination = DestinationFactory.create(approved=True, terms={"max_running": 1})
     ExportFactory.create(destination=destination, delivering=True)
     jobs = [create_overdue_export(destination) for _ in range(3)]
@@ -161,7 +161,7 @@ def test_resumed_backlog_does_not_delay_other_destinations() -> None:
     assert were_woken(alone) == [True]
 
 
-def test_ending_global_hold_does_not_wake_exports_with_another_hold() -> None:
+def test_ending_a_global_hold_does_not_re_enqueue_exports_that_have_another_hold() -> None:
     held = DestinationFactory.create(approved=True)
     guarded = DestinationFactory.create(approved=True)
     free = DestinationFactory.create(approved=True)
@@ -174,7 +174,7 @@ def test_ending_global_hold_does_not_wake_exports_with_another_hold() -> None:
     assert were_woken(*jobs) == [False, False, True]
 
 
-def test_releasing_safety_hold_wakes_only_its_export() -> None:
+def test_releasing_a_safety_hold_re_enqueues_only_the_affected_export() -> None:
     destination = DestinationFactory.create(approved=True)
     guarded = create_overdue_export(destination)
     other = create_overdue_export(destination)
@@ -184,7 +184,7 @@ def test_releasing_safety_hold_wakes_only_its_export() -> None:
     assert were_woken(guarded, other) == [True, False]
 
 
-def test_locked_export_is_woken_only_after_the_row_lock_is_released() -> None:
+def test_locked_export_is_re_enqueued_only_after_the_row_lock_is_released() -> None:
     destination = DestinationFactory.create(approved=True)
     job = create_overdue_export(destination)
     end(pause(destination))
@@ -195,7 +195,7 @@ def test_locked_export_is_woken_only_after_the_row_lock_is_released() -> None:
     assert wake().woken == 1
 
 
-def test_exports_are_woken_when_an_outage_hold_expires() -> None:
+def test_exports_are_re_enqueued_when_an_outage_hold_expires() -> None:
     destination = DestinationFactory.create(approved=True)
     job = create_overdue_export(destination)
     run_as("worker", hold_destination, destination.id, HoldCause.UNREACHABLE, "Timed out", "worker:test")

@@ -172,7 +172,7 @@ def test_authorization_deadlocks_if_it_locks_the_original_export_before_the_repl
     assert DEADLOCK in race.run(race.lock, REVERSED, race.correct)
 
 
-def test_early_clock_variant_differs_from_the_real_statement() -> None:
+def test_test_copy_of_the_authorization_sql_is_modified_to_read_the_clock_before_locking() -> None:
     assert "read_at AS evaluated_at" in EARLY_CLOCK
     assert EARLY_CLOCK.count("clock_timestamp()") == 1
     assert replace(STATEMENTS["authorize_delivery"], text=EARLY_CLOCK) != STATEMENTS["authorize_delivery"]

@@ -48,7 +48,7 @@ def find_scenarios(statement: str) -> Iterator[Interleaving]:
 
 
 @pytest.mark.parametrize("mutant", SAMPLE, ids=str)
-def test_sample_mutant_is_detected(harness: Harness, mutant: Mutant) -> None:
+def test_each_sql_mutant_in_a_sample_is_detected(harness: Harness, mutant: Mutant) -> None:
     assert is_detected(harness, mutant)
 
 

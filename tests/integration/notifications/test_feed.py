@@ -123,7 +123,7 @@ def test_only_one_process_at_a_time_assigns_event_numbers(destination: Destinati
     assert number_events() == 0, "all events are numbered"
 
 
-def test_event_numbers_keep_increasing_after_restore(destination: Destination) -> None:
+def test_event_numbers_keep_increasing_after_a_database_restore(destination: Destination) -> None:
     cancel(ExportFactory.create(destination=destination))
     run_as("worker", number_events)
     (seen,) = FeedEvent.objects.values_list("number", flat=True)
@@ -162,7 +162,7 @@ def test_invalid_cursor_returns_400(tenant: Tenant, after: str) -> None:
     assert list(response.json()["fields"]) == ["after"]
 
 
-def test_late_export_is_reported_once_unless_it_is_on_hold(tenant: Tenant, destination: Destination) -> None:
+def test_overdue_export_emits_one_event_unless_it_is_on_hold(tenant: Tenant, destination: Destination) -> None:
     late, fresh, held, guarded = [
         ExportFactory.create(destination=target)
         for target in (destination, destination, DestinationFactory.create(tenant=tenant), destination)

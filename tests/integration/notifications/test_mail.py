@@ -74,7 +74,7 @@ def test_email_contains_event_explanation_and_link(
     assert CONSOLE + reverse("admin:exports_exportjob_change", args=[job.id]) in text
 
 
-def test_events_within_interval_are_grouped_into_one_email(
+def test_events_that_occur_close_together_are_grouped_into_one_email(
     server: MailServer, tenant: Tenant, destination: Destination
 ) -> None:
     subscription = SubscriptionFactory.create(tenant=tenant, by_email=True)
@@ -174,7 +174,9 @@ def test_unsubscribe_link_requires_post(
     assert browser.post(f"{path[:-3]}00/").status_code == 404
 
 
-def test_resubscribing_skips_missed_events(server: MailServer, tenant: Tenant, destination: Destination) -> None:
+def test_reactivated_subscription_skips_events_that_occurred_while_it_was_inactive(
+    server: MailServer, tenant: Tenant, destination: Destination
+) -> None:
     subscription = SubscriptionFactory.create(tenant=tenant, by_email=True, is_active=False)
     for is_active in (False, True):
         cancel(ExportFactory.create(destination=destination))
@@ -185,7 +187,9 @@ def test_resubscribing_skips_missed_events(server: MailServer, tenant: Tenant, d
     assert "1 export to" in server.mails[0].get_content()
 
 
-def test_failed_and_waiting_imports_send_email_by_default(server: MailServer, tenant: Tenant) -> None:
+def test_default_subscription_sends_email_about_imports_that_failed_or_need_confirmation(
+    server: MailServer, tenant: Tenant
+) -> None:
     viewer = sign_in_as("Export viewers", tenant, email="vera@example.org")
     kinds = viewer.get("/admin/exports/subscription/add/").context["form"]["kinds"].value()
     assert fill(viewer, "/admin/exports/subscription/add/", kinds=kinds).status_code == 302

@@ -258,7 +258,7 @@ def test_refused_event_does_not_block_later_events(tenant: Tenant, destination: 
         assert receiver.events[-1] == (str(poison.id), False)
 
 
-def test_full_retry_queue_delays_later_events_without_loss(
+def test_full_retry_queue_delays_later_events_but_loses_none(
     webhook: Subscription, receiver: WebhookReceiver, destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("exports.notifications.retries.MAX_REFUSED_EVENTS", 2)
@@ -376,7 +376,7 @@ def test_redelivery_repeats_one_event(
 SENDER = "from exports.notifications.sending import run; run()"
 
 
-def test_event_is_resent_if_sender_dies_before_recording(
+def test_webhook_event_is_resent_if_the_sender_dies_before_recording_the_delivery(
     webhook: Subscription, receiver: WebhookReceiver, destination: Destination, stack: Stack, tmp_path: Path
 ) -> None:
     cancel(ExportFactory.create(destination=destination))

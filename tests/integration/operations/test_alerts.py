@@ -99,7 +99,7 @@ def test_healthy_system_fires_no_alert(scrape: Scrape, tmp_path: Path) -> None:
     check_firing(tmp_path, [(scrape(), 90)], set())
 
 
-def test_database_outage_fires_only_its_own_alert(scrape: Scrape, tmp_path: Path) -> None:
+def test_database_outage_fires_only_the_database_alert(scrape: Scrape, tmp_path: Path) -> None:
     with database_unavailable():
         text = scrape()
     check_firing(tmp_path, [(text, 5)], {"ExportsDatabaseDown"})
@@ -123,7 +123,7 @@ def test_stale_heartbeat_fires_component_down_alert(row: str, scrape: Scrape, tm
     check_firing(tmp_path, [(scrape(), 5)], {"ExportsComponentDown"})
 
 
-def test_idle_worker_fires_an_alert_unless_beat_is_down(scrape: Scrape, tmp_path: Path) -> None:
+def test_idle_worker_alert_is_suppressed_while_celery_beat_is_down(scrape: Scrape, tmp_path: Path) -> None:
     idle = "# TYPE exports_last_task_timestamp_seconds gauge\n"
     idle += 'exports_last_task_timestamp_seconds{queue="exports",instance="127.0.0.1:9101"} 0\n'
     check_firing(tmp_path, [(idle + scrape(), 70)], {"ExportsWorkerIdle"})
@@ -217,7 +217,7 @@ def test_partner_error_gauge_includes_the_server_message(scrape: Scrape) -> None
         (create_old_queued_export, "ExportsQueuedTooLong"),
     ],
 )
-def test_lasting_problem_fires_its_alert(
+def test_each_persistent_problem_fires_the_corresponding_alert(
     create_problem: Callable[[], object], alert: str, scrape: Scrape, tmp_path: Path
 ) -> None:
     create_problem()

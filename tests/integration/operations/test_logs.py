@@ -46,7 +46,7 @@ def logged_export(stack: Stack, spool: Path, recipient: Recipient) -> tuple[Expo
     return reload(job), "".join(log.read_text() for log in logs)
 
 
-def test_worker_logs_each_export_step_once_as_json(
+def test_worker_writes_one_json_log_record_for_each_export_step(
     logged_export: tuple[ExportJob, str],
 ) -> None:
     job, text = logged_export

@@ -93,7 +93,7 @@ def scrape(port: int) -> str:
 
 @pytest.mark.processes
 @pytest.mark.usefixtures("empty_broker")
-def test_worker_serves_metrics_while_the_dispatcher_has_a_port_conflict(
+def test_worker_serves_metrics_even_if_the_metrics_port_of_the_dispatcher_is_in_use(
     stack: Stack, spool: Path, recipient: Recipient
 ) -> None:
     port = find_free_port()

@@ -74,7 +74,7 @@ def test_only_confirmed_contacts_are_erased(recipient: Recipient, officer: RoleC
     assert [str(each) for each in Contact.objects.filter(external_id__in=(ID, "spouse", "duplicate"))] == ["spouse"]
 
 
-def test_objection_can_be_upgraded_to_an_erasure(
+def test_privacy_objection_can_be_converted_to_an_erasure_request(
     recipient: Recipient, local_worker: LocalWorker, partner: PartnerAccount, officer: RoleClient
 ) -> None:
     deliver(recipient, local_worker)

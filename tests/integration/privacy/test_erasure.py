@@ -148,7 +148,7 @@ def test_database_dump_contains_no_personal_data_after_erasure(
     assert PrivacyRequest.objects.get().status == "Completed"
 
 
-def test_erasure_completes_after_its_pending_removal_is_dismissed(
+def test_erasure_completes_after_a_privacy_officer_dismisses_the_pending_removal_at_the_partner(
     stack: Stack, partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms=DELTAS)
@@ -202,7 +202,7 @@ def test_erasure_waits_for_a_running_build(stack: Stack, partner: PartnerAccount
 
 
 @pytest.mark.parametrize("alias", ["api", "worker"])
-def test_erase_function_refuses_without_an_erasure_request(recipient: Recipient, alias: str) -> None:
+def test_sql_erase_function_raises_an_error_unless_given_an_erasure_request(recipient: Recipient, alias: str) -> None:
     objection = suppress(recipient.tenant, external_id=ID)
     process_requests()
     with pytest.raises(DatabaseError, match=r"may not erase|no rows"), connections[alias].cursor() as cursor:

@@ -100,7 +100,7 @@ def test_partner_gets_a_privacy_notice_for_an_export_that_is_still_being_deliver
         assert len(collect_notices(recipient)) == 1
 
 
-def test_privacy_requests_are_processed_again_after_a_correction_to_completed(
+def test_privacy_requests_are_processed_again_after_an_export_is_corrected_to_completed(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"columns": ["email"], "notices_to": "/privacy"})
@@ -172,7 +172,7 @@ class Unavailable(BaseHTTPRequestHandler):
         self.send_error(503)
 
 
-def test_worker_sends_a_failing_partner_only_one_privacy_notice_per_run(
+def test_worker_attempts_only_one_privacy_notice_per_run_if_the_partner_webhook_is_failing(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     with WebhookReceiver(Unavailable) as receiver:

@@ -51,7 +51,7 @@ def get_left_out(recipient: Recipient, local_worker: LocalWorker) -> set[str]:
     return left_out
 
 
-def test_suppression_covers_original_and_current_email_of_contact(
+def test_suppression_covers_both_the_original_and_the_current_email_address_of_a_contact(
     recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     request = suppress(recipient.tenant, external_id=ID)
@@ -64,7 +64,7 @@ def test_suppression_covers_original_and_current_email_of_contact(
     assert get_left_out(recipient, local_worker) == set()
 
 
-def test_suppression_applies_to_later_contacts_after_secret_rotation(
+def test_suppression_still_applies_to_newly_added_contacts_after_secrets_are_rotated(
     recipient: Recipient, local_worker: LocalWorker, settings: Any
 ) -> None:
     suppress(recipient.tenant, email="info@müller.de")

@@ -37,7 +37,7 @@ def test_beat_resumes_after_broker_outage(stack: Stack, spool: Path, empty_broke
 @pytest.mark.django_db(transaction=True)
 @pytest.mark.usefixtures("empty_broker")
 @pytest.mark.soak
-def test_schedule_creates_one_export_despite_two_beats_and_worker_restarts(stack: Stack, spool: Path) -> None:
+def test_schedule_creates_one_export_despite_two_beat_processes_and_worker_restarts(stack: Stack, spool: Path) -> None:
     due_at = timezone.now() + timedelta(seconds=5)
     schedule = ScheduleFactory.create(destination=DestinationFactory.create(), next_run_at=due_at)
     environment = worker_environment(stack.broker.url(), spool, "api")

@@ -53,7 +53,7 @@ def get_queued_ids(broker: redis.Redis) -> list[uuid.UUID]:
     return [message.message_id for message in get_queued_messages(broker)]
 
 
-def test_dispatcher_publishes_each_wake_up_with_its_outbox_id(recipient: Recipient, empty_broker: redis.Redis) -> None:
+def test_dispatcher_publishes_each_message_with_its_outbox_id(recipient: Recipient, empty_broker: redis.Redis) -> None:
     jobs = [ExportFactory.create(destination=recipient.destination) for _ in range(3)]
     rows = {row.message_id: row.job_id for row in OutboxMessage.objects.all()}
 
@@ -74,7 +74,7 @@ def test_dispatcher_limits_the_batch_size(recipient: Recipient, empty_broker: re
 
 
 @pytest.mark.parametrize("accept_mode", [AcceptMode.CLOSED, AcceptMode.RESET, AcceptMode.SILENT])
-def test_broker_outage_leaves_wake_ups_unpublished(
+def test_broker_outage_leaves_outbox_messages_unpublished(
     accept_mode: AcceptMode, recipient: Recipient, relay: Relay, empty_broker: redis.Redis
 ) -> None:
     ExportFactory.create(destination=recipient.destination)
@@ -91,7 +91,7 @@ def test_broker_outage_leaves_wake_ups_unpublished(
     assert get_unpublished_ids() == set()
 
 
-def test_wake_up_is_published_again_after_broker_timeout(
+def test_outbox_message_is_published_again_after_a_broker_timeout(
     recipient: Recipient, relay: Relay, empty_broker: redis.Redis
 ) -> None:
     ExportFactory.create(destination=recipient.destination)
@@ -108,7 +108,7 @@ def test_wake_up_is_published_again_after_broker_timeout(
     assert [message.job_id for message in get_queued_messages(empty_broker)].count(job.id) == 1
 
 
-def test_export_runs_once_if_its_wake_up_is_published_twice(
+def test_export_runs_once_if_its_outbox_message_is_published_twice(
     recipient: Recipient, empty_broker: redis.Redis, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -125,7 +125,7 @@ def test_export_runs_once_if_its_wake_up_is_published_twice(
     assert reload(job).status == Status.COMPLETED
 
 
-def test_sweeper_replaces_message_lost_by_broker(
+def test_sweeper_re_enqueues_an_export_whose_message_the_broker_lost(
     recipient: Recipient, empty_broker: redis.Redis, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -142,7 +142,7 @@ def test_sweeper_replaces_message_lost_by_broker(
     assert reload(job).status == Status.COMPLETED
 
 
-def test_concurrent_dispatchers_publish_each_wake_up_once(
+def test_concurrent_dispatchers_publish_each_outbox_message_once(
     recipient: Recipient, empty_broker: redis.Redis, local_worker: LocalWorker
 ) -> None:
     for _ in range(4):
@@ -158,7 +158,7 @@ def test_concurrent_dispatchers_publish_each_wake_up_once(
     assert get_unpublished_ids() == set()
 
 
-def test_dispatcher_publishes_wake_ups_that_commit_out_of_order(
+def test_dispatcher_publishes_outbox_messages_that_were_committed_out_of_order(
     recipient: Recipient, empty_broker: redis.Redis
 ) -> None:
     late_id = uuid.uuid4()

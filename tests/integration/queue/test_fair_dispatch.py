@@ -121,7 +121,7 @@ def test_full_queue_is_refilled_once_half_empty(depth: int, recipient: Recipient
     assert (len(get_queued_job_ids(empty_broker)), count_unpublished()) == (6, 0)
 
 
-def test_new_tenant_waits_only_for_messages_already_in_the_broker(
+def test_first_export_of_a_tenant_waits_only_for_messages_already_in_the_broker(
     depth: int, recipient: Recipient, empty_broker: redis.Redis
 ) -> None:
     add_wake_ups(uuid.uuid4(), 500)
@@ -159,7 +159,7 @@ def test_concurrent_dispatchers_serve_tenants_fairly_without_duplicates(
     assert job.id in published[:80]  # Within the first few batches.
 
 
-def test_wake_up_without_tenant_is_dispatched(recipient: Recipient, empty_broker: redis.Redis) -> None:
+def test_outbox_message_without_a_tenant_is_dispatched(recipient: Recipient, empty_broker: redis.Redis) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     with connection.cursor() as cursor:
         cursor.execute("UPDATE outbox SET tenant_id = DEFAULT")

@@ -41,7 +41,7 @@ def publish(job: ExportJob) -> None:
     OutboxMessage.objects.db_manager("dispatcher").mark_published(message_ids=get_wake_up_ids(job))
 
 
-def test_sweeper_wakes_an_export_again_only_after_30_minutes(destination: Destination) -> None:
+def test_sweeper_re_enqueues_an_export_only_after_30_minutes(destination: Destination) -> None:
     lost = ExportFactory.create(destination=destination)
     control = ExportFactory.create(destination=destination)
     backdate_wake_up(lost, seconds=31 * MINUTE)
@@ -53,7 +53,7 @@ def test_sweeper_wakes_an_export_again_only_after_30_minutes(destination: Destin
     assert [reload(lost).sweep_count, reload(control).sweep_count] == [1, 0]
 
 
-def test_new_wake_up_has_a_new_id(destination: Destination) -> None:
+def test_sweeper_gives_each_new_outbox_message_a_new_id(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     backdate_wake_up(job, seconds=31 * MINUTE)
     sweep()
@@ -63,7 +63,7 @@ def test_new_wake_up_has_a_new_id(destination: Destination) -> None:
     assert job.id not in {first, second}
 
 
-def test_export_claimed_during_sweep_is_not_woken(destination: Destination) -> None:
+def test_sweeper_does_not_re_enqueue_an_export_that_a_worker_is_claiming(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     backdate_wake_up(job, seconds=31 * MINUTE)
     with session("worker") as worker:
@@ -111,7 +111,7 @@ def test_each_sweep_increments_sweep_count(destination: Destination) -> None:
         assert reload(job).sweep_count == republished
 
 
-def test_repeated_sweeps_log_a_warning_with_the_job_id(
+def test_sweeper_logs_a_warning_if_it_re_enqueues_the_same_export_repeatedly(
     destination: Destination, caplog: pytest.LogCaptureFixture
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -126,7 +126,7 @@ def test_repeated_sweeps_log_a_warning_with_the_job_id(
     assert [record.__dict__["job_id"] for record in caplog.records] == [str(job.id)]
 
 
-def test_sweeper_does_not_report_unpublished_wake_ups_as_lost(
+def test_sweeper_does_not_report_unpublished_outbox_messages_as_lost(
     destination: Destination, caplog: pytest.LogCaptureFixture
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -164,7 +164,7 @@ def count_loss_reports(job: ExportJob) -> int:
     return reports
 
 
-def test_sweeper_reports_no_lost_wake_up_for_an_export_held_by_a_custom_policy(
+def test_sweeper_reports_no_lost_message_for_an_export_held_by_a_custom_policy(
     destination: Destination, settings: Any, caplog: pytest.LogCaptureFixture
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -178,13 +178,13 @@ def test_sweeper_reports_no_lost_wake_up_for_an_export_held_by_a_custom_policy(
     assert count_loss_reports(job) == sweeper.MIN_SWEEPS_TO_WARN + 1
 
 
-def test_sweeper_reports_no_lost_wake_up_for_an_export_without_a_contract(destination: Destination) -> None:
+def test_sweeper_reports_no_lost_message_for_an_export_without_a_contract(destination: Destination) -> None:
     Destination.objects.filter(id=destination.id).update(active_contract=None)
 
     assert count_loss_reports(ExportFactory.create(destination=destination)) == 0
 
 
-def test_sweeper_still_reports_lost_wake_ups_if_the_policy_raises_an_error(
+def test_sweeper_still_reports_lost_messages_if_the_policy_raises_an_error(
     destination: Destination, settings: Any
 ) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, policy=f"{__name__}.{FailingPolicy.__name__}")
@@ -192,7 +192,7 @@ def test_sweeper_still_reports_lost_wake_ups_if_the_policy_raises_an_error(
     assert count_loss_reports(ExportFactory.create(destination=destination)) == 2
 
 
-def test_sweep_evaluates_policy_only_for_newest_lost_wake_ups(
+def test_sweeper_evaluates_the_policy_only_for_the_newest_exports_with_lost_messages(
     destination: Destination, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
 ) -> None:
     monkeypatch.setattr(sweeper, "MAX_POLICY_CHECKS", 1)
@@ -209,7 +209,7 @@ def test_sweep_evaluates_policy_only_for_newest_lost_wake_ups(
     assert [record.__dict__["job_id"] for record in caplog.records] == [str(newer.id)]
 
 
-def test_sweep_continues_until_nothing_is_due(destination: Destination) -> None:
+def test_sweeper_processes_batches_until_no_overdue_export_remains(destination: Destination) -> None:
     jobs = [ExportFactory.create(destination=destination) for _ in range(7)]
     backdate_wake_up(*jobs, seconds=31 * MINUTE)
 
@@ -254,7 +254,7 @@ def test_next_sweep_completes_the_work_after_a_lost_connection(destination: Dest
     assert {len(get_wake_up_ids(job)) for job in jobs} == {2}
 
 
-def test_swept_export_is_claimed_only_once(destination: Destination) -> None:
+def test_export_re_enqueued_by_the_sweeper_is_claimed_only_once(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     backdate_wake_up(job, seconds=31 * MINUTE)
     sweep()

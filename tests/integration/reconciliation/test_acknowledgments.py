@@ -106,7 +106,7 @@ def test_data_file_moved_to_done_folder_counts_as_acknowledgment(server: Acknowl
     assert "example.org" not in str(list(detail))  # No contact data is stored.
 
 
-def test_control_file_must_be_published_before_its_absence_counts_as_acknowledgment(
+def test_missing_marker_file_counts_as_an_acknowledgment_only_if_the_marker_was_published(
     server: AcknowledgingServer,
 ) -> None:
     destination = server.create_destination(acknowledgment_name="{name}.ready", **MARKER_REMOVAL_TERMS)
@@ -184,7 +184,7 @@ def test_acknowledgment_does_not_complete_export_if_automatic_completion_is_off(
     assert get_responses(job) == [(Binding.ATTEMPT, True)]
 
 
-def test_poll_collects_responses_to_completed_exports_until_the_deadline(server: AcknowledgingServer) -> None:
+def test_poll_records_partner_responses_for_completed_exports_until_the_deadline(server: AcknowledgingServer) -> None:
     destination = server.create_destination()
     fresh = ExportFactory.create(destination=destination, completed=True)
     late = ExportFactory.create(destination=destination, completed=True)
@@ -248,7 +248,7 @@ def test_acknowledgment_with_wrong_hash_does_not_complete_export(server: Acknowl
     assert get_responses(job) == [(Binding.KEY, True)]
 
 
-def test_concurrent_evidence_defers_completion_to_the_next_poll(
+def test_export_is_not_completed_until_the_next_poll_if_evidence_is_added_concurrently(
     server: AcknowledgingServer,
 ) -> None:
     job = ExportFactory.create(destination=server.create_destination(), publish_timed_out=True)

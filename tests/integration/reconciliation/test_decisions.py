@@ -29,7 +29,7 @@ def get_event(job: ExportJob, kind: EventKind) -> ExportAttemptEvent:
 
 
 @pytest.mark.parametrize("status", [Status.COMPLETED, Status.FAILED])
-def test_reconciliation_keeps_the_recovery_event(status: Status) -> None:
+def test_reconciliation_keeps_the_event_that_recovery_recorded(status: Status) -> None:
     job = ExportFactory.create(delivering=True)
     transitions.append_evidence(job, transitions.about_to_publish(job))
     transitions.expire_lease(job, seconds=10_000)
@@ -40,7 +40,7 @@ def test_reconciliation_keeps_the_recovery_event(status: Status) -> None:
     assert {EventKind.RESOLVED_BY_RECOVERY, EventKind.RECONCILED} <= set(get_event_kinds(job))
 
 
-def test_committed_decision_succeeds_even_if_all_connections_are_lost(admin_url: str) -> None:
+def test_reconciliation_reports_success_if_all_database_connections_are_lost_after_commit(admin_url: str) -> None:
     job = ExportFactory.create(unknown=True)
 
     def lose_connections() -> None:
@@ -180,7 +180,7 @@ def test_export_of_another_tenant_is_not_found() -> None:
     assert not add_evidence(other_tenant_id, job.id, get_attempt_id(job), decisions.proof(job))
 
 
-def test_user_cannot_correct_their_own_reconciliation_without_self_approval() -> None:
+def test_user_can_correct_their_own_reconciliation_only_if_the_tenant_allows_self_approval() -> None:
     job = ExportFactory.create(unknown=True)
     decisions.reconcile(job)
     completed = reload(job)

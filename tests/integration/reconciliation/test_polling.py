@@ -64,7 +64,7 @@ def pass_time(*destinations: Destination, **passed: float) -> None:
 
 
 @pytest.mark.parametrize(("contract", "minutes"), [({}, 60), ({"acknowledgment_name": "{name}.ack"}, 1)])
-def test_poll_interval_is_shorter_for_partners_that_acknowledge(
+def test_poll_interval_is_shorter_for_partners_that_send_acknowledgments(
     make_destination: Callable[..., Destination], contract: dict[str, Any], minutes: int
 ) -> None:
     destination = make_destination(**contract)

@@ -26,7 +26,7 @@ def environment(stack: Stack, tmp_path: Path) -> dict[str, str]:
 
 
 @pytest.mark.usefixtures("empty_broker")
-def test_partner_worker_runs_connection_tests_without_beat(
+def test_partner_worker_runs_connection_tests_without_celery_beat(
     environment: dict[str, str], make_destination: Callable[..., Destination], tmp_path: Path
 ) -> None:
     contract = DestinationContract.objects.get(destination=make_destination())

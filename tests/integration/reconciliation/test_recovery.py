@@ -135,7 +135,9 @@ def test_server_is_not_checked_if_contract_forbids_it(reachable: Destination) ->
     assert (recover().outcome_unknown, get_check_results(job)) == (1, [])
 
 
-def test_recovery_uses_the_contract_version_of_the_claim(reachable: Destination, partner: PartnerAccount) -> None:
+def test_recovery_uses_the_contract_version_that_was_active_when_the_export_was_claimed(
+    reachable: Destination, partner: PartnerAccount
+) -> None:
     job = crash_before_publish(reachable)
     put_file(partner, job)
     ContractFactory.create(destination=reachable, active=True)  # The new server is unreachable.

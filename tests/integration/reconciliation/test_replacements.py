@@ -69,7 +69,7 @@ def test_export_of_another_tenant_cannot_be_replaced() -> None:
     )
 
 
-def test_database_rejects_replacement_with_wrong_key_tenant_or_original() -> None:
+def test_database_rejects_a_replacement_that_is_inconsistent_with_its_original_export() -> None:
     destination = DestinationFactory.create(approved=True)
     other = DestinationFactory.create(approved=True)
     original = ExportFactory.create(destination=destination, unknown=True)
@@ -114,7 +114,7 @@ def _parameters(original: ExportJob) -> dict[str, Any]:
     }
 
 
-def test_completed_replacement_prevents_another_replacement() -> None:
+def test_export_cannot_be_replaced_again_after_its_replacement_is_completed() -> None:
     destination = DestinationFactory.create(approved=True)
     original = ExportFactory.create(destination=destination, unknown=True)
     job = start_replacement(original, destination)
@@ -130,7 +130,7 @@ def test_second_replacement_is_refused_if_the_original_proved_to_be_delivered() 
     assert decisions.replacement(original) == ReplacementExists(job.id)
 
 
-def test_undelivered_replacement_allows_another_replacement() -> None:
+def test_export_can_be_replaced_again_if_its_replacement_was_not_delivered() -> None:
     destination = DestinationFactory.create(approved=True)
     original = ExportFactory.create(destination=destination, unknown=True)
     job = start_replacement(original, destination)

@@ -250,7 +250,7 @@ def test_authorization_is_refused_until_expired_lease_is_renewed(destination: De
     )
 
 
-def test_expired_attempt_with_stop_request_is_stopped(destination: Destination) -> None:
+def test_recovery_stops_an_export_that_has_an_expired_lease_and_a_stop_request(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination, running=True)
     submit(build_cancellation(job))
     expire_lease(job)

@@ -113,7 +113,9 @@ def test_exports_resume_within_a_minute_after_a_worker_restart(full_disk: FullDi
 
 
 @pytest.mark.parametrize(("renewed_seconds_ago", "is_open"), [(5, True), (35, False)])
-def test_hold_for_refused_uploads_lasts_only_while_a_worker_retries(renewed_seconds_ago: int, *, is_open: bool) -> None:
+def test_hold_for_refused_uploads_lasts_only_while_a_worker_is_retrying_the_upload(
+    renewed_seconds_ago: int, *, is_open: bool
+) -> None:
     job = ExportFactory.create(delivering=True)
     transitions.expire_lease(job, seconds=renewed_seconds_ago - 60)
     run_as("worker", holds.hold_destination, job.destination_id, HoldCause.REFUSED, NO_SPACE, "worker")

@@ -53,7 +53,7 @@ def detect() -> list[str]:
 
 @pytest.mark.parametrize("is_synchronous", [False, True])
 @pytest.mark.parametrize("signal", ["system_identifier", "timeline", "table_oid", "high_water_mark"])
-def test_timeline_change_is_not_a_rewind_under_synchronous_replication(
+def test_postgres_timeline_change_is_not_treated_as_a_database_rewind_under_synchronous_replication(
     signal: str, settings: Any, *, is_synchronous: bool
 ) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, synchronous_replication=is_synchronous)
@@ -169,7 +169,7 @@ def test_authorization_is_refused_after_in_place_restore() -> None:
 
 
 @pytest.mark.parametrize(("is_rewound", "status"), [(False, Status.FAILED), (True, Status.OUTCOME_UNKNOWN)])
-def test_outcome_is_unknown_after_a_rewind_even_without_a_publish_intent(
+def test_outcome_is_unknown_after_a_database_rewind_even_if_no_publish_intent_is_recorded(
     recipient: Recipient, local_worker: LocalWorker, status: Status, *, is_rewound: bool
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)

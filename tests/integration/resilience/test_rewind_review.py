@@ -59,7 +59,7 @@ def run_queued(local_worker: LocalWorker) -> None:
         local_worker.run(job)
 
 
-def test_export_from_before_a_rewind_is_sent_only_if_the_reviewer_releases_it(
+def test_export_created_before_a_database_rewind_is_sent_only_if_the_reviewer_releases_it(
     recipient: Recipient, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
     recorded, sent, cancelled, wanted = (ExportFactory.create(destination=recipient.destination) for _ in range(4))
@@ -110,7 +110,7 @@ def test_cancellation_warns_if_the_export_predates_a_database_rewind(
     assert ("nothing was sent" in page) is not predates_rewind
 
 
-def test_reviewer_decides_which_scheduled_runs_start_after_a_rewind(
+def test_reviewer_decides_which_scheduled_runs_start_after_a_database_rewind(
     recipient: Recipient, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
     schedule = ScheduleFactory.create(destination=recipient.destination)
@@ -134,7 +134,7 @@ def test_reviewer_decides_which_scheduled_runs_start_after_a_rewind(
     assert schedule.runs.filter(outcome=RunOutcome.MISSED).count() == 2
 
 
-def test_retried_request_sends_no_duplicate_file_after_a_rewind(
+def test_retried_request_sends_no_duplicate_file_after_a_database_rewind(
     recipient: Recipient, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
     during_freeze = uuid4()
@@ -169,7 +169,7 @@ def test_reviewer_cannot_release_an_export_once_a_scan_has_found_its_file(
         assert "File found" in text_of(finish(administrator))
 
 
-def test_delta_after_a_rewind_has_a_new_sequence_number_and_all_contacts(
+def test_delta_after_a_database_rewind_has_a_new_sequence_number_and_contains_all_contacts(
     partner: PartnerAccount, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
     delta = {"only_changes": True, "key_column": "external_id", "columns": ["external_id", "email"]}
@@ -195,7 +195,7 @@ def test_delta_after_a_rewind_has_a_new_sequence_number_and_all_contacts(
     assert (recipient.inbox / "delta-005.csv").read_text().count("@example.org") == CONTACT_COUNT
 
 
-def test_rewind_reviewer_can_set_the_next_sequence_number_for_a_day_without_files(
+def test_reviewer_of_a_database_rewind_can_set_the_next_sequence_number_for_a_day_without_files(
     partner: PartnerAccount, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"file_name": "{yyyy}-{mm}-{dd}_{nnn}.csv"})
@@ -211,7 +211,9 @@ def test_rewind_reviewer_can_set_the_next_sequence_number_for_a_day_without_file
     assert recipient.list_files() == [f"{lost_time.date()}_008.csv"]
 
 
-def test_rewind_scan_infers_delivered_files_from_response_files_and_control_files(partner: PartnerAccount) -> None:
+def test_server_scan_after_a_database_rewind_infers_deliveries_from_response_files_and_control_files(
+    partner: PartnerAccount,
+) -> None:
     terms = {
         "file_name": "people-{nnn}.csv",
         "acknowledgment_name": "done/{stem}.ok",
@@ -230,7 +232,7 @@ def test_rewind_scan_infers_delivered_files_from_response_files_and_control_file
     assert scan.error == ""
 
 
-def test_rewind_scan_ignores_the_name_patterns_of_unused_contracts(
+def test_server_scan_after_a_database_rewind_ignores_the_file_name_patterns_of_unused_contracts(
     recipient: Recipient, partner: PartnerAccount
 ) -> None:
     running = ExportFactory.create(destination=recipient.destination, running=True)
@@ -245,7 +247,9 @@ def test_rewind_scan_ignores_the_name_patterns_of_unused_contracts(
     assert RewindScan.objects.get().files == ["active-1.csv", recipient.file_path(running).name, "proposed-1.csv"]
 
 
-def test_rewind_scan_connects_to_a_new_partner_server_only_after_approval(recipient: Recipient) -> None:
+def test_server_scan_after_a_database_rewind_connects_to_a_new_partner_server_only_once_it_is_approved(
+    recipient: Recipient,
+) -> None:
     moved = get_terms(recipient.destination).model_copy(update={"host": "localhost", "file_name": "moved-{n}.csv"})
     version = contracts.propose(recipient.destination, contract=moved, is_tested=False)
     (recipient.inbox / "moved-1.csv").touch()
@@ -259,7 +263,7 @@ def test_rewind_scan_connects_to_a_new_partner_server_only_after_approval(recipi
     assert RewindScan.objects.get().files == ["moved-1.csv"]
 
 
-def test_rewind_scan_findings_are_reported_as_possible_disclosures(
+def test_files_found_on_the_server_after_a_database_rewind_are_reported_as_possible_disclosures(
     recipient: Recipient, administrator: RoleClient
 ) -> None:
     name = f"contacts-{uuid4()}.csv"
@@ -283,7 +287,7 @@ def test_rewind_scan_findings_are_reported_as_possible_disclosures(
         assert [each["file_names"] for each in gap["possible_disclosures"]] == expected
 
 
-def test_rewind_scan_reports_a_reusable_file_name_even_if_its_export_completed(
+def test_server_scan_after_a_database_rewind_reports_a_file_with_a_fixed_name_even_if_its_export_completed(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(
@@ -294,7 +298,7 @@ def test_rewind_scan_reports_a_reusable_file_name_even_if_its_export_completed(
     assert (reload(job).status, RewindScan.objects.get().files) == (Status.COMPLETED, ["people.csv"])
 
 
-def test_rewind_review_waits_for_server_scans_unless_the_partner_is_unreachable(
+def test_review_of_a_database_rewind_waits_for_server_scans_unless_the_partner_is_unreachable(
     partner: PartnerAccount, administrator: RoleClient
 ) -> None:
     RecipientFactory.create(account=partner, terms={"port": 1})
@@ -343,7 +347,7 @@ def test_review_of_a_database_rewind_requires_an_administrator_of_all_tenants() 
     assert find_open_rewind() is None
 
 
-def test_rewind_review_requires_access_even_to_inactive_tenants() -> None:
+def test_review_of_a_database_rewind_requires_access_even_to_inactive_tenants() -> None:
     administrator = sign_in_as("Export administrators", TenantFactory.create())
     TenantFactory.create(is_active=False)
     rewind_database()
@@ -351,7 +355,7 @@ def test_rewind_review_requires_access_even_to_inactive_tenants() -> None:
     assert administrator.get(REVIEW_URL).status_code == 403
 
 
-def test_notices_for_requests_that_predate_a_database_rewind_wait_for_the_review(
+def test_privacy_notices_for_requests_made_before_a_database_rewind_wait_for_the_rewind_review(
     partner: PartnerAccount, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
     def collect_ids() -> list[str]:
@@ -371,7 +375,9 @@ def test_notices_for_requests_that_predate_a_database_rewind_wait_for_the_review
     assert collect_ids() == ["000001"]
 
 
-def test_rewind_review_and_contact_page_show_the_lost_period(recipient: Recipient, administrator: RoleClient) -> None:
+def test_console_shows_the_lost_period_and_possible_disclosures_after_a_database_rewind(
+    recipient: Recipient, administrator: RoleClient
+) -> None:
     name = f"contacts-{uuid4()}.csv"
     (recipient.inbox / name).touch()
     rewind_and_scan()

@@ -79,7 +79,7 @@ def test_erasure_removes_personal_values_from_filters_on_a_renamed_field(
     assert [(each["field"], each["values"]) for each in conditions] == [("mobile", [])] * 2
 
 
-def test_deleting_a_field_clears_the_values_of_conditions_that_use_it(
+def test_deleting_a_field_clears_the_values_of_filter_conditions_on_that_field(
     german: GermanList, manager: RoleClient, operator: RoleClient
 ) -> None:
     job = german.create(selection={"conditions": [BY_PHONE]})

@@ -44,7 +44,7 @@ def run_schedule() -> Any:
     return ExportJob.objects.latest("created_at")
 
 
-def test_selection_sends_subset_of_contacts_allowed_by_contract(german: GermanList) -> None:
+def test_contact_selection_narrows_the_contacts_that_the_contract_allows(german: GermanList) -> None:
     both = {"conditions": [BERLIN], "external_ids": ["bob", "cy", "dee"]}
 
     assert german.receive(german.create()) == ["ann", "bob", "cy"]
@@ -136,7 +136,7 @@ def test_operator_can_review_and_export_a_contact_selection_in_the_console(
     assert german.receive(ExportJob.objects.get()) == ["ann"]
 
 
-def test_truncated_form_does_not_export_all_contacts(operator: RoleClient) -> None:
+def test_start_form_with_missing_filter_fields_is_rejected(operator: RoleClient) -> None:
     fields = fields_of(operator.get(START)) | BERLIN_ROW | {"confirmed": "yes"}
     del fields["filters-TOTAL_FORMS"]
 
@@ -170,7 +170,7 @@ def test_schedule_edit_applies_to_later_runs_only(german: GermanList) -> None:
     assert german.receive(run_schedule()) == ["ann", "bob", "cy"]
 
 
-def test_schedule_selection_does_not_widen_after_its_contacts_are_deleted(german: GermanList) -> None:
+def test_schedule_exports_no_contacts_once_all_of_its_selected_contacts_are_deleted(german: GermanList) -> None:
     german.change_contract(send_empty=True)
     browser = sign_in_as("Export administrators", german.tenant)
     page = fill(browser, ADD_SCHEDULE, at="06:00", external_ids="ann")["Location"]
@@ -234,7 +234,7 @@ def test_field_in_a_pending_selection_cannot_be_deleted(german: GermanList) -> N
     assert "is used by a schedule" in text_of(fill(manager, url))
 
 
-def test_schedule_narrows_by_conditions_unless_the_destination_is_sequential(german: GermanList) -> None:
+def test_schedule_can_have_filter_conditions_unless_the_destination_is_sequential(german: GermanList) -> None:
     browser = sign_in_as("Export administrators", german.tenant)
     form = {"at": "06:00", "filters-TOTAL_FORMS": "1", **BERLIN_ROW}
     assert fill(browser, ADD_SCHEDULE, **form).status_code == 302

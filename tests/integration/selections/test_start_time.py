@@ -54,7 +54,7 @@ def reach_start_time(job: ExportJob) -> None:
     Hold.objects.filter(job_id=job.id).update(until=ClockTimestamp())
 
 
-def test_export_waits_for_its_start_time_and_is_woken_once(german: GermanList) -> None:
+def test_export_is_re_enqueued_once_when_its_start_time_arrives(german: GermanList) -> None:
     job = german.run(german.create(not_before=TOMORROW.isoformat()))
 
     assert (job.status, job.attempt_count, german.recipient.list_files()) == (Status.QUEUED, 0, [])
@@ -68,7 +68,9 @@ def test_export_waits_for_its_start_time_and_is_woken_once(german: GermanList) -
     assert german.receive(job) == ["ann", "bob", "cy"]
 
 
-def test_cancellation_window_depends_on_origin_and_contract(german: GermanList, operator: RoleClient) -> None:
+def test_cancellation_window_depends_on_the_contract_and_on_how_the_export_was_started(
+    german: GermanList, operator: RoleClient
+) -> None:
     def windows() -> list[float]:
         schedule = ScheduleFactory.create(destination=german.destination)
         run_as("api", run_schedules.run)
@@ -95,7 +97,7 @@ def test_no_file_is_sent_if_the_export_is_canceled_within_the_cancellation_windo
     assert not Hold.objects.filter(released_at=None).exists()
 
 
-def test_send_now_action_wakes_the_export_and_is_recorded(german: GermanList, operator: RoleClient) -> None:
+def test_sending_an_export_early_re_enqueues_it_and_records_the_user(german: GermanList, operator: RoleClient) -> None:
     job = german.run(start(operator))
 
     operator.post(f"{EXPORTS}{job.id}/send_now/")

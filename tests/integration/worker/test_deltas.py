@@ -137,7 +137,7 @@ def test_delta_uses_the_lowest_numbered_contact_if_contacts_share_a_key(series: 
     assert export(series) == ["000001,person0@example.org,changed"]
 
 
-def test_delta_that_would_remove_everyone_is_held(series: Series) -> None:
+def test_delta_that_would_remove_all_contacts_is_held(series: Series) -> None:
     series.change_contract(send_empty=False, max_removed_percent=20)
     assert export(series) == []
     delete(series.recipient.tenant)
@@ -169,7 +169,9 @@ def test_rows_of_delta_with_unknown_outcome_are_sent_again(series: Series) -> No
 
 
 @pytest.mark.parametrize("cause", ["rejection", "correction"])
-def test_rows_are_sent_again_after_their_delta_is_rejected_or_corrected(series: Series, cause: str) -> None:
+def test_rows_are_sent_again_if_the_partner_rejects_their_delta_or_its_outcome_is_corrected_to_failed(
+    series: Series, cause: str
+) -> None:
     series.change_contract(rejection_name="{name}.nak")
     save(series, ZERO, email="new@example.org")
     delete(series.recipient.tenant, ONE)

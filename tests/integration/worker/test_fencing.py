@@ -27,7 +27,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
 @pytest.mark.parametrize(("changes", "folder"), [({}, "/"), ({"folder": "/new"}, "/"), ({"user": "other"}, None)])
-def test_fencing_uses_folder_and_deadline_of_earlier_contract(
+def test_fencing_an_earlier_attempt_uses_the_folder_and_deadline_from_its_own_contract(
     partner: PartnerAccount, changes: dict[str, Any], folder: str | None
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"deadline_seconds": 1_000, "may_remove": False})

@@ -95,7 +95,7 @@ def test_contract_change_does_not_restart_file_numbering(series: Series, other_a
     assert deliver_created_at(series) == "new_c_20260131_003.csv"
 
 
-def test_old_acknowledgment_does_not_complete_an_export_after_the_user_changes(
+def test_old_acknowledgment_does_not_complete_an_export_after_the_sftp_account_changes(
     series: Series, other_account: PartnerAccount
 ) -> None:
     series.change_contract(file_name=DAILY, acknowledgment_name="{name}.ack", acknowledgment_completes=True)
@@ -209,7 +209,9 @@ def test_replacement_keeps_the_file_name_on_a_new_sftp_account(series: Series, o
         ({"file_name": "people.csv"}, replacements.SEQUENTIAL),
     ],
 )
-def test_replacement_is_refused_after_contract_change(series: Series, change: dict[str, Any], reason: str) -> None:
+def test_replacement_is_refused_after_an_incompatible_contract_change(
+    series: Series, change: dict[str, Any], reason: str
+) -> None:
     original = series.lose()
     replacement = replace_export(original)
     with paused_at("authorize.before") as pause:

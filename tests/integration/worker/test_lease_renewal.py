@@ -154,7 +154,7 @@ def test_worker_measures_lease_expiry_from_the_time_it_sent_the_renewal(
     lease.finish()
 
 
-def test_on_demand_lease_renewal_returns_whether_the_attempt_owns_the_job(recipient: Recipient) -> None:
+def test_on_demand_lease_renewal_returns_whether_the_attempt_still_holds_the_lease(recipient: Recipient) -> None:
     own = ExportFactory.create(destination=recipient.destination, running=True)
     lost = ExportFactory.create(destination=recipient.destination, running=True)
     ExportJob.objects.filter(id=lost.id).update(attempt_id=None, status="Queued")

@@ -29,7 +29,7 @@ pytestmark = [
 ]
 
 
-def test_old_key_is_not_needed_after_reencryption(
+def test_old_credential_key_is_not_needed_after_reencryption(
     stack: Stack, spool: Path, recipient: Recipient, settings: Any
 ) -> None:
     old = settings.EXPORTS.credential_keys[0]

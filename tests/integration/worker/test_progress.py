@@ -117,7 +117,7 @@ def make_snapshot(done: int) -> ProgressSnapshot:
     return ProgressSnapshot(Phase.BUILDING, done, done * 10, None, 1.5)
 
 
-def test_progress_is_saved_only_for_the_owning_attempt(recipient: Recipient) -> None:
+def test_progress_is_saved_only_for_the_current_attempt_of_a_running_export(recipient: Recipient) -> None:
     job = ExportFactory.create(destination=recipient.destination, running=True)
     ended = ExportFactory.create(destination=recipient.destination, running=True)
     overtaken = uuid.uuid4()

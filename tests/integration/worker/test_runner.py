@@ -171,7 +171,9 @@ def test_export_stays_queued_if_its_terms_are_edited_just_before_the_claim(
     assert reload(job).status == Status.COMPLETED
 
 
-def test_concurrent_wake_ups_run_the_export_once(recipient: Recipient, local_worker: LocalWorker) -> None:
+def test_export_runs_once_if_two_workers_receive_its_message_concurrently(
+    recipient: Recipient, local_worker: LocalWorker
+) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     with paused_at("claim.before") as first:
         one = local_worker.start(job)

@@ -265,7 +265,7 @@ def test_export_waits_for_the_deadline_if_an_earlier_attempt_cannot_be_fenced(
         series.deliver()
 
 
-def test_later_identical_file_does_not_prove_earlier_delivery(series: Series) -> None:
+def test_identical_file_from_a_later_export_does_not_prove_that_an_earlier_export_was_delivered(series: Series) -> None:
     with series.freeze() as frozen:
         later = series.deliver()
     run_as("worker", remote_file_checks.check_remote_files, [frozen], "test")
@@ -290,7 +290,7 @@ def test_marker_file_is_never_published_after_its_attempt_has_been_fenced(
     assert sorted(file.name for file in series.recipient.inbox.glob("d_*")) == ["d_1.csv", "d_2.csv", "d_2.csv.ready"]
 
 
-def test_export_to_a_sequential_destination_cannot_be_replaced_under_any_contract(series: Series) -> None:
+def test_export_to_a_sequential_destination_cannot_be_replaced_even_after_a_contract_change(series: Series) -> None:
     series.change_contract(**DELTAS)
     lost = series.lose()
     assert decisions.replacement(lost) == ReplacementRefused(SEQUENTIAL)

@@ -20,7 +20,7 @@ def test_every_queue_has_a_process_with_the_right_role() -> None:
     assert {entry["options"]["queue"] for entry in app.conf.beat_schedule.values()} <= {queue for _, queue in consumed}
 
 
-def test_preload_reads_no_settings_and_starts_no_threads() -> None:
+def test_preload_module_reads_no_settings_and_starts_no_threads() -> None:
     """Import the preload module directly, because the fork server would hide an ImportError.
 
     No Django settings are configured, so any attempt to read them raises an exception.

@@ -156,7 +156,7 @@ def test_arbitrary_json_round_trips_or_fails_validation(raw: dict[str, Any]) -> 
 
 
 @given(st.text(max_size=40))
-def test_accepted_folder_has_no_path_traversal(folder: str) -> None:
+def test_contract_never_accepts_a_folder_with_path_traversal(folder: str) -> None:
     try:
         contract = Contract.model_validate(MINIMAL | {"folder": folder})
     except ValidationError:
@@ -179,7 +179,7 @@ EXPORTS = st.tuples(st.uuids().map(str), DAYS, st.integers(1, 2_000))
 
 
 @given(pattern=st.sampled_from(PATTERNS).flatmap(make_patterns), one=EXPORTS, other=EXPORTS)
-def test_unique_pattern_gives_distinct_names_to_distinct_exports(
+def test_file_name_pattern_with_a_unique_placeholder_gives_each_export_a_distinct_name(
     pattern: str, one: tuple[str, datetime, int], other: tuple[str, datetime, int]
 ) -> None:
     contract = Contract.model_validate(MINIMAL | {"file_name": pattern})

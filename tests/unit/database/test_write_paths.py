@@ -143,6 +143,6 @@ def test_statement_that_changes_the_destination_also_increments_the_export_versi
 
 
 @pytest.mark.parametrize("name", sorted(STATEMENTS))
-def test_statement_that_queues_an_export_also_writes_a_wake_up(name: str) -> None:
+def test_statement_that_queues_an_export_also_writes_an_outbox_message(name: str) -> None:
     if re.search(r"\bwoken_at\s*=", STATEMENTS[name].text) or "created AS" in STATEMENTS[name].text:
         assert re.search(r"INSERT INTO outbox", STATEMENTS[name].text), name

@@ -72,7 +72,7 @@ def test_invalid_evidence_record_is_decoded_as_unreadable(text: str) -> None:
 
 
 @given(st.binary(max_size=3 * MAX_TEXT_LENGTH) | st.text(max_size=2 * MAX_TEXT_LENGTH))
-def test_untrusted_text_is_truncated_and_printable(raw: bytes | str) -> None:
+def test_untrusted_text_is_truncated_and_made_printable(raw: bytes | str) -> None:
     shown = make_printable(raw)
 
     assert len(shown) <= MAX_TEXT_LENGTH

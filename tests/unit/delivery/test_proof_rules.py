@@ -166,13 +166,13 @@ def test_ambiguous_evidence_is_ignored_only_if_recorded_after_fencing(
         (Reply.ACCEPTED, OURS, UNKNOWN),
     ],
 )
-def test_overwrite_of_an_identical_file_needs_an_accepted_rename_and_a_hash_as_proof(
+def test_overwriting_an_identical_file_is_proven_only_by_an_accepted_rename_and_a_matching_hash(
     reply: Reply, after: StatResult, outcome: Conclusion
 ) -> None:
     assert conclude(plan(OURS_BY_CONTENT), result(reply, after), if_name_taken=IfNameTaken.OVERWRITE) is outcome
 
 
-def test_missing_file_proves_pickup_only_within_an_hour() -> None:
+def test_missing_file_proves_that_the_partner_collected_it_only_if_checked_within_an_hour() -> None:
     gone: list[Evidence] = [plan(), result(Reply.NO_RESPONSE, ABSENT, ABSENT, seconds=3_600)]
     late: list[Evidence] = [plan(), result(Reply.NO_RESPONSE, ABSENT, ABSENT, seconds=3_601)]
 
@@ -257,7 +257,7 @@ def test_partner_response_decides_the_outcome_unless_other_evidence_contradicts_
         (Evaluator.USER, [NotPublished(reason=NotPublishedReason.NAME_TAKEN)], {}, UNKNOWN),
     ],
 )
-def test_evidence_evaluator_reaches_only_its_allowed_conclusions(
+def test_conclusion_drawn_from_evidence_depends_on_who_evaluates_it(
     evaluator: Evaluator, evidence: list[Evidence], changes: dict[str, object], outcome: Conclusion
 ) -> None:
     assert conclude(*evidence, evaluator=evaluator, **changes) is outcome
@@ -276,7 +276,7 @@ def test_evidence_evaluator_reaches_only_its_allowed_conclusions(
         (ABSENT, {"original_acknowledged": True}, NotPublishedReason.ORIGINAL_DELIVERED),
     ],
 )
-def test_publishing_depends_on_what_exists_under_the_final_file_name(
+def test_existing_file_at_the_target_name_determines_whether_publishing_is_blocked(
     found: StatResult, changes: dict[str, object], reason: NotPublishedReason | None
 ) -> None:
     case = replace(Case(CONTRACT, (FILE,)), **changes)  # type: ignore[arg-type]
@@ -292,7 +292,7 @@ def test_replacement_is_blocked_once_the_partner_acknowledges_the_original_expor
     assert find_obstacle(replace(case, evidence=[]), {}) is None
 
 
-def test_partner_confirmation_completes_a_replacement_only_if_the_two_files_differ() -> None:
+def test_partner_confirmation_completes_a_replacement_only_if_its_file_differs_from_the_original() -> None:
     case = Case(CONTRACT, (FILE,), [*INCONCLUSIVE, RECEIVED])
 
     assert evaluate(replace(case, original=FILE), Evaluator.USER).conclusion is UNKNOWN

@@ -50,7 +50,7 @@ def test_oversized_or_malformed_list_is_rejected(start: bytes, lines: int, words
     ],
     ids=["unit", "too long", "unit in header", "other hash", "unknown headers"],
 )
-def test_partner_file_list_is_rejected_if_a_value_cannot_be_compared(content: bytes, message: str) -> None:
+def test_partner_file_list_is_rejected_if_it_contains_an_unusable_value(content: bytes, message: str) -> None:
     with pytest.raises(PartnerListError, match=message):
         read_partner_list(content, ["a.csv"])
 

@@ -7,7 +7,7 @@ from typing import Any
 from exports.worker.process import Drain
 
 
-def test_starting_drain_in_signal_handler_does_not_deadlock() -> None:
+def test_starting_graceful_shutdown_in_a_signal_handler_does_not_deadlock() -> None:
     drain = Drain()
     done = threading.Event()
 
