@@ -27,7 +27,7 @@ from exports.conf import get_settings
 from exports.periodic import PeriodicJob, start_periodic_threads
 
 MAX_QUEUE_LENGTH = 100
-"""The queue length at which beat stops publishing. The tasks already queued will do the same work."""
+"""The queue length at which Celery beat stops adding periodic tasks, which would only duplicate queued ones."""
 
 QUEUES = {"worker": ("exports", "maintenance"), "acknowledger": ("acknowledgments",), "api": ("bulk", "imports")}
 """The default queues of a worker, by database role."""
@@ -122,7 +122,7 @@ app.add_defaults(configure)
 
 @signals.setup_logging.connect
 def configure_logging(**_: object) -> None:
-    """Apply Django's LOGGING. Without this receiver, Celery would set the root logger's level to WARNING."""
+    """Apply Django's LOGGING setting. Without this signal handler, Celery would set the root log level to WARNING."""
     logging.config.dictConfig(settings.LOGGING)
 
 

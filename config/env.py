@@ -171,8 +171,8 @@ class Environment(_Settings):
     def derive_secret(self, purpose: str) -> str:
         """Derive a 256-bit key from MASTER_SECRET, in URL-safe Base64. Return "" if MASTER_SECRET is not set.
 
-        A derived key reveals neither the master secret nor any other key. Changing a `purpose` changes the key of
-        every existing installation.
+        A derived key reveals neither the master secret nor any other key. Never change an existing `purpose` string:
+        the derived key would change in every installation.
         """
         if not self.master_secret:
             return ""
@@ -183,7 +183,10 @@ class Environment(_Settings):
         return self.secret_key or base64.urlsafe_b64decode(self.derive_secret("django")).hex()
 
     def get_role_url(self, role: str) -> str:
-        """Return the connection string for a key of URL_VARIABLE, or an empty string if none is configured."""
+        """Return the connection string for a database role, or an empty string if none is configured.
+
+        `role` must be a key of URL_VARIABLE.
+        """
         override: str = getattr(self, URL_VARIABLE[role].lower())
         if override or not self.database_url:
             return override
@@ -229,7 +232,7 @@ _ExportVariables = create_model("ExportVariables", __base__=_PrefixedSettings, *
 VARIABLES = {
     str(field.alias): name for model in (Environment, _ExportVariables) for name, field in model.model_fields.items()
 }
-"""Every environment variable, with the name of its field in Environment or ExportSettings."""
+"""Maps the name of each supported environment variable to its field name in Environment or ExportSettings."""
 
 
 def read_environment() -> tuple[Environment, ExportSettings]:

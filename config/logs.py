@@ -22,7 +22,7 @@ SHARED_PROCESSORS: list[Any] = [
 """The structlog processors that are applied to every log record, including records from libraries."""
 
 LIBRARY_LOG_LEVELS = dict.fromkeys(("paramiko", "celery.app.trace", "celery.worker.strategy", "celery.beat"), "WARNING")
-"""Libraries whose INFO messages are redundant or irrelevant to operators."""
+"""Raises the log level of libraries whose INFO messages are redundant or irrelevant to operators."""
 
 
 def configure_structlog() -> None:

@@ -49,12 +49,14 @@ def _prctl(option: int, argument: ctypes.c_ulong | bytes) -> None:
 
 
 def run_processes(environments: Mapping[str, dict[str, str]], bind: str, drain_seconds: float) -> None:
-    """Run processes until SIGINT or SIGTERM, restarting any that exits. Removes all settings from `os.environ`.
+    """Run child processes until SIGINT or SIGTERM, restarting any process that exits.
+
+    The application's settings are first removed from `os.environ`, so that the children do not inherit them.
 
     Args:
         environments: The environment of each process to run, by its name in the process list.
         bind: The web server's address.
-        drain_seconds: How long running exports may continue after the signal.
+        drain_seconds: The time that running exports are given to finish after the signal.
 
     Raises:
         ImproperlyConfigured: A process failed its startup checks. The others have been stopped.

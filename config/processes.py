@@ -13,7 +13,7 @@ from django.core.exceptions import ImproperlyConfigured
 from config.env import URL_VARIABLE, VARIABLES, read_environment, read_variable
 
 EXIT_MISCONFIGURED = 3
-"""The exit status for an error that a restart cannot fix. It also stops gunicorn from respawning workers."""
+"""The exit status for an error that a restart cannot fix. gunicorn does not restart a worker that exits with it."""
 
 
 @dataclass(frozen=True)

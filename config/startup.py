@@ -51,7 +51,7 @@ def check(process: str) -> None:
 
 
 def freeze_gc() -> None:
-    """Exclude all existing objects from garbage collection; scanning them pauses every thread for up to 100 ms."""
+    """Exclude all existing objects from garbage collection, which would otherwise pause threads for up to 100 ms."""
     gc.freeze()
 
 

@@ -29,7 +29,7 @@ account_pages: list[URLPattern | URLResolver] = [
     path("provider/", include("allauth.socialaccount.urls")),
     path("", include("allauth.socialaccount.providers.openid_connect.urls")),
 ]
-"""A subset of django-allauth's pages: there is no open sign-up, and users cannot change their own address."""
+"""The django-allauth URLs that the console uses. Public sign-up and changing one's own email address are omitted."""
 
 urlpatterns = [
     path("", RedirectView.as_view(pattern_name="admin:index")),

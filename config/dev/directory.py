@@ -41,7 +41,7 @@ def is_listening(port: int) -> bool:
 def is_ready(host: str, port: int) -> bool:
     """Return whether the web process at this address reports that all servers and processes are up.
 
-    An unreviewed database restore or failover is ignored, because it can be reviewed only while the installation runs.
+    The check for an unreviewed database restore or failover is ignored, because that review needs a running console.
     """
     with (
         contextlib.suppress(OSError, ValueError),

@@ -20,7 +20,7 @@ CHECKS = (
 
 
 def run_check(check: tuple[str, ...]) -> bool:
-    """Run one check and print its result; return whether it passed."""
+    """Run one static check, print its result, and return whether it passed."""
     started_at = time.monotonic()
     environment = os.environ | make_environment("config.settings.base", ALLOWED_HOSTS="exports.example")
     done = subprocess.run(
@@ -32,7 +32,7 @@ def run_check(check: tuple[str, ...]) -> bool:
 
 
 def main() -> None:
-    """Run the checks, two at a time; exit with 1 if one failed."""
+    """Run the static checks, two at a time. Exit with status 1 if any check fails."""
     with ThreadPoolExecutor(2) as pool:
         sys.exit(0 if all(list(pool.map(run_check, CHECKS))) else 1)
 

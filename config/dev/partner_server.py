@@ -1,7 +1,7 @@
 """The embedded SFTP server's process: `python -m config.dev.partner_server DIR PORT`.
 
-The server offers only SFTP version 3 and journals every file operation. Tests use the journal to prove that no final
-name is written twice or exposed while incomplete.
+The server offers only SFTP version 3 and logs every file operation. Tests use the log to verify that no file is
+published twice, or appears under its final name before it is complete.
 """
 
 import asyncio

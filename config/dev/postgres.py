@@ -44,9 +44,10 @@ def find_postgres_programs() -> Path:
 
 
 def get_server_account(data: Path) -> dict[str, Any]:
-    """Return the Popen options that select PostgreSQL's system account.
+    """Return the Popen options that select the system account under which PostgreSQL runs.
 
-    PostgreSQL cannot run as root, so root starts it as the owner of `data`, or as `nobody` for a new cluster.
+    PostgreSQL cannot run as root. If the current user is root, the options select the owner of the `data` directory, or
+    the account `nobody` for a new cluster. Otherwise they are empty.
     """
     if os.geteuid() != 0:
         return {}

@@ -44,7 +44,7 @@ _stop_requested = threading.Event()
 
 
 def handle_stop_signals() -> None:
-    """Defer stop signals to the next `wait_until()` call, so that they never interrupt an operation midway."""
+    """Install handlers that defer stop signals to the next `wait_until()` call, so that no operation is interrupted."""
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, lambda *_: _stop_requested.set())
 

@@ -1,7 +1,7 @@
 """Bulk actions, which run in the background under the console's database role (invariant I9).
 
-Each export is processed in its own transaction and has its own outcome. An item runs again if a worker dies before
-saving its outcome, so every handler is idempotent.
+Each export is processed in its own transaction and has its own outcome. If a worker dies before saving an export's
+outcome, that export is processed again, so every handler must be idempotent.
 """
 
 import logging
@@ -140,7 +140,7 @@ def confirm(action: BulkAction, reason: str, proposal: dict[str, Any] | None = N
 
 
 def retry_busy(action: BulkAction) -> None:
-    """Requeue each item that ended with the outcome `BUSY` or `ERROR`, so that the bulk action processes it again."""
+    """Requeue a bulk action's `BUSY` and `ERROR` items, so that they are processed again."""
     if action.items.filter(outcome__in=(BUSY, ERROR)).update(outcome=None):
         BulkAction.objects.filter(id=action.id).update(finished_at=None)
 

@@ -37,8 +37,8 @@ def propose_contract(
 ) -> DestinationContract | None:
     """Propose a new contract version, numbered `expected_version` + 1, and request a connection test for it.
 
-    The test is deferred until approval if it would send a stored credential to a changed server. A repeated request
-    returns the same version. The caller must check the user's permission.
+    If the test would send a stored credential to a different server, it is deferred until approval. A repeated
+    request returns the same version. The caller must check the user's permission.
 
     Returns:
         The version, or None if another version was proposed in the meantime.
@@ -87,7 +87,7 @@ class ApprovalResult(Enum):
     SUPERSEDED = auto()
     """A later version exists. Only the latest version can be approved or declined."""
     SAME_PERSON = auto()
-    """The approver wrote this version, or wrote an earlier unapproved version on which this version is based."""
+    """The approver is an author of this contract version, or of an unapproved version that it is based on."""
     BASELINE_NOT_CHOSEN = auto()
     """The contract change affects delta files, but the approver did not choose a valid option for the baseline."""
     NOT_TESTED = auto()

@@ -1,7 +1,7 @@
 """Change the destination of a queued export (invariants I1, I5).
 
-One statement updates the export, increments its version, adds an outbox message and records the change. A worker that
-evaluated the old terms fails its claim, and the new message causes the new terms to be evaluated.
+One SQL statement updates the export, increments its version, adds an outbox message and records the change. A worker
+that read the export before the change can no longer claim it. The new message makes a worker evaluate the export again.
 """
 
 from __future__ import annotations
@@ -62,7 +62,7 @@ class NoSuchExport:
 
 @dataclass(frozen=True, slots=True)
 class TermsBusy:
-    """Returned when a change of destination could not be confirmed. Retry with the same expected version."""
+    """Returned when a change of destination may or may not have been saved. Retry with the same `expected_version`."""
 
     retry_after_seconds: int = RETRY_AFTER_SECONDS
 
@@ -73,7 +73,8 @@ TermsResult = Changed | NotChanged | NoSuchExport | TermsBusy
 def change_terms(edit: TermsEdit) -> TermsResult:
     """Change a queued export's destination. Idempotent.
 
-    A lock timeout or an unresolved connection loss returns TermsBusy. Other database errors are raised.
+    Return `TermsBusy` after a lock timeout, or if the connection was lost and the result is unknown. Other database
+    errors are raised.
     """
     failpoint("terms.before")
     try:

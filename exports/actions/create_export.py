@@ -35,7 +35,7 @@ logger = logging.getLogger(__name__)
 
 MAX_DELAY = timedelta(days=90)
 RETRY_TIMEOUT_SECONDS = 2.0
-"""How long transient database errors are retried. This is short, because the caller is waiting and can retry."""
+"""How long transient database errors are retried. The period is short, because the caller is waiting."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -99,7 +99,7 @@ def create_export(
         created_by: The actor recorded in the history.
         job_id: The idempotency key, which becomes the export's ID. Generated if omitted.
         selection: Narrows the export; see `build_selection()`.
-        not_before: The earliest start. A past time has no effect, so that a late retry is still valid.
+        not_before: The earliest start time. A past time is accepted, so that a delayed retry does not fail.
         from_console: Whether the request came from the console. This determines which cancellation window applies.
 
     Raises:
@@ -182,7 +182,7 @@ def _reread(request: _Request) -> Creation:
 def _check_replay(request: _Request) -> Creation:
     """Determine whether an existing export with this ID came from the same request or from a conflicting request.
 
-    The comparison uses the creation request, because the export's terms may have been edited since.
+    The comparison uses the stored `CreationRequest`, because the export's destination may have changed after creation.
     """
     recorded = CreationRequest.objects.filter(
         job_id=request.job_id,

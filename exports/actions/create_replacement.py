@@ -34,10 +34,7 @@ if TYPE_CHECKING:
 logger = logging.getLogger(__name__)
 
 RETRY_TIMEOUT_SECONDS = 5.0
-"""How long transient database errors are retried.
-
-Correcting the original export's outcome locks its row for only milliseconds.
-"""
+"""How long transient database errors, such as a lock timeout on the original export, are retried."""
 ONE_REPLACEMENT_CONSTRAINT = "uq_export_jobs_one_replacement"
 
 
@@ -138,10 +135,10 @@ Replacement = (
 
 
 def create_replacement(request: ReplacementRequest) -> Replacement:
-    """Create a replacement for a failed or unknown export.
+    """Create a replacement for an export that failed or whose outcome is unknown.
 
     If the requested export is itself a replacement, the original export is replaced instead. The caller must check that
-    `decided_by` may approve replacements in this tenant.
+    `request.decided_by` may approve replacements in the export's tenant.
     """
     original = find_original(request.tenant_id, request.replaced_job_id)
     if original is None:

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 
 MANUALLY_ENDED_CAUSES = frozenset({HoldCause.PAUSED, HoldCause.FROZEN, HoldCause.GUARD, HoldCause.UNREACHABLE})
-"""The kinds of hold that users can end. Capacity holds are excluded, because they would reopen immediately."""
+"""The hold causes that users can end. Capacity holds are excluded, because they would be recreated immediately."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -118,5 +118,5 @@ def send_now(job: ExportJob, requested_by: str) -> bool:
 
 
 def has_skipped_delay(job: ExportJob, requested_by: str) -> bool:
-    """Return whether this actor has already skipped the export's start delay with `send_now()`."""
+    """Return whether `requested_by` has already skipped the export's start delay with `send_now()`."""
     return Hold.objects.filter(job_id=job.id, cause=HoldCause.DELAYED, ended_by=requested_by).exists()

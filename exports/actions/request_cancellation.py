@@ -32,7 +32,7 @@ RETRY_AFTER_SECONDS = 1
 
 
 class ChangedUnderLockError(ExportError):
-    """The export changed under its row lock; nothing was recorded."""
+    """The export changed although its row was locked, which indicates a bug. The cancellation was not recorded."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -74,7 +74,7 @@ class BusyCause(StrEnum):
     REFUSED = "Refused"
     """The cancellation request's transaction was rolled back."""
     UNKNOWN = "Unknown"
-    """The database's response was lost, and no record of the request could be read. It may still have been applied."""
+    """The cancellation may have been applied: the database's response was lost, and no record of it could be read."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -21,7 +21,7 @@ from exports.states import Status
 
 
 class ReviewError(ExportError):
-    """A step of the review was not carried out. The message is shown to the user."""
+    """A step in the review of a database restore or failover could not be completed. The message is shown to users."""
 
 
 def send_item(rewind: DatabaseRewind, item: ReviewItem, actor: str) -> None:
@@ -87,7 +87,7 @@ def finish_review(
     One transaction advances the file sequence numbers, empties the delta baselines and unfreezes exports.
 
     Raises:
-        ReviewError: The review is incomplete, already finished, or superseded by another rewind.
+        ReviewError: The review is incomplete, already finished, or superseded by a later restore or failover.
     """
     with transaction.atomic():
         freeze = Hold.objects.filter(id=rewind.hold_id, ended_at=None)

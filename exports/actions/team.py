@@ -49,9 +49,10 @@ class InvitationLink:
 
     @property
     def confirms_address(self) -> bool:
-        """Whether the invited email address is assigned to the new account.
+        """Whether the new account may be given the email address in the invitation.
 
-        This is true if the link was emailed or the inviter is an owner. Owners can set any address anyway.
+        True if the link was emailed, which proves control of the address. Also true if the inviter is an owner, because
+        owners may set any user's address.
         """
         return self.is_emailed or self.invitation.invited_by.is_superuser
 
@@ -196,9 +197,9 @@ def read_invitation_token(token: str) -> InvitationLink:
 def accept_invitation(token: str, user: User) -> None:
     """Create the invited user with the invitation's roles and tenants, or raise InvalidLinkError.
 
-    If the link was copied instead of emailed, the inviter could have opened it. Unless the inviter is an owner, the
-    account then gets no email address. Without an address, the account cannot block other invitations to that address
-    or be matched by single sign-on.
+    A copied link does not prove control of the invited address, because the inviter could have opened the link. The
+    account is then created without an email address, unless the inviter is an owner. This keeps the account from
+    blocking other invitations to that address, and from being matched by single sign-on.
     """
     with lock_team():
         link = read_invitation_token(token)
@@ -238,7 +239,7 @@ def change_access(user: User, member: User, access: Access, *, is_active: bool) 
 
     Raises:
         PermissionDenied: `user` may not make this change.
-        UnconfirmedAccountError: An unconfirmed account would gain access that its inviter may not grant.
+        UnconfirmedAccountError: The member's email address is unconfirmed, and their inviter may not grant `access`.
     """
     with lock_team():
         # Reload both users: two owners may be demoting each other.

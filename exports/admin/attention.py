@@ -147,7 +147,8 @@ PROVIDERS: Final[list[Provider]] = [
 ]
 """The functions that supply the items of "Needs attention".
 
-Each function checks the user's permission. They run at every refresh, so their queries must be bounded and indexed.
+Each function checks the user's permission. The functions run at every page refresh, so their queries must use an index
+and a row limit.
 """
 
 

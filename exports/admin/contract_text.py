@@ -166,7 +166,7 @@ def list_changes(
 
 
 def describe_counts(counts: BuildCounts, fields: Fields) -> Iterator[str]:
-    """Yield lines of text that count the omitted or invalid contacts and values of a file (invariant I13)."""
+    """Yield lines that report how many contacts a file omits and how many values are invalid (invariant I13)."""
     reasons = (
         (counts.suppressed, "suppressed"),
         (counts.unmatched_invalid, "a condition tests an invalid value"),

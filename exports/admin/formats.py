@@ -45,7 +45,7 @@ def moment_tag(at: datetime) -> SafeString:
 
 
 def clock_tag(at: datetime, same_day_as: datetime | None = None) -> SafeString:
-    """Format a local time to the second. The date is omitted if `same_day_as` falls on the same day."""
+    """Format a local time to the second. The date is omitted if `at` and `same_day_as` fall on the same day."""
     local = timezone.localtime(at)
     is_same_day = same_day_as is not None and timezone.localdate(same_day_as) == local.date()
     return _wrap_time(at, date_format(local, "H:i:s" if is_same_day else "j M Y, H:i:s"))

@@ -23,10 +23,10 @@ if TYPE_CHECKING:
 MAX_REASON_LENGTH = 2_000
 MAX_LINE_LENGTH = 255
 MAX_CHOICES = 500
-"""The number of partners that a select box offers."""
+"""The maximum number of partners shown in a select box."""
 CONFIRMED = "confirmed"
 CHANGE = "change"
-"""`CONFIRMED` and `CHANGE` are the button names of a confirmation page."""
+"""The name of the confirmation page's button that returns the user to the form."""
 INCOMPLETE_FORM = gettext_lazy("This page is incomplete. Nothing was changed. Reload it and try again.")
 
 
@@ -90,7 +90,7 @@ def posted_data(request: HttpRequest) -> QueryDict | None:
 
 
 def current_step(request: HttpRequest, form: ActionForm) -> FormStep:
-    """Return whether to show the form, show its confirmation page, or perform the action."""
+    """Return the form's current step: showing the form, asking for confirmation, or performing the action."""
     if request.method != "POST" or CHANGE in request.POST or not form.is_valid():
         return FormStep.FILL_IN
     return FormStep.EXECUTE if CONFIRMED in request.POST else FormStep.REVIEW

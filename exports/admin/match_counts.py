@@ -1,10 +1,11 @@
 """Decides whether a user who may not view contacts can see how many contacts match a selection.
 
-A count can reveal a value: "email is X and birthday is before 1980" matches either one contact or none. Hiding small
-counts would not help, because the difference between two large counts reveals the same information.
+A count can reveal personal data. For example, the count for "email is X and birthday is before 1980" discloses whether
+that person was born before 1980. Hiding small counts would not help, because the difference between two large counts
+reveals the same information.
 
-A count is therefore withheld if its selection identifies a person. Any other count that goes beyond the approved
-contract's conditions is recorded in the audit log, and each user has a daily limit of such counts.
+A count is therefore withheld if its selection identifies a person. Any other count is recorded in the audit log, unless
+it uses only the approved contract's conditions. Each user has a daily limit on recorded counts.
 """
 
 import json
@@ -74,9 +75,9 @@ def _is_identifying(condition: Condition, fields: Fields) -> bool:
 
 
 def _describe(query: ContactQuery, conditions: Sequence[Condition]) -> str:
-    """Describe a selection for the audit log, which must not contain contact values.
+    """Describe a selection for the audit log without revealing contact values.
 
-    The description consists of the fields in the conditions and a keyed hash of the selection.
+    The description names the fields that the conditions test, and includes a keyed hash of the selection.
     """
     selection = json.dumps([str(query.tenant_id), [each.model_dump(mode="json") for each in conditions], query.numbers])
     fingerprint = salted_hmac(__name__, selection, algorithm="sha256").hexdigest()[:12]

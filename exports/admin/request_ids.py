@@ -14,7 +14,7 @@ MAX_REQUEST_NUMBER_DIGITS = 3
 def request_id_for(request: HttpRequest, action: str, subject: object) -> UUID:
     """Return an idempotency key that is the same each time a user opens an action's page (invariant I9).
 
-    A second tab, a double click and a retry therefore replay the first request. The key is derived from the session,
+    A second tab, a double click and a retry therefore count as the same request. The key is derived from the session,
     so other users cannot guess it.
 
     Args:

@@ -51,7 +51,7 @@ class RowForm(forms.Form):
 
     model: ClassVar[type[BaseModel]]
     prefix_name: ClassVar[str]
-    """The prefix of the formset, which is also the name of the contract field."""
+    """The formset's prefix, which is also the name of the contract term that the formset edits."""
     main_inputs: ClassVar[tuple[str, ...]]
     """The names of the row's main inputs. If all of them are empty, the row is ignored."""
 

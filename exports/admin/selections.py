@@ -31,7 +31,7 @@ MAX_SHOWN_IDS: Final = 50
 def describe_selection(selection: Selection) -> list[str]:
     """Describe a contact selection as lines of text.
 
-    Each condition has one line. Further lines give the number of listed contact IDs and the number of omitted entries.
+    Each condition has one line. Further lines count the contacts listed by ID, the unknown IDs and the erased values.
     """
     fields = get_fields(selection.tenant_id)
     try:

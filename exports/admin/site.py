@@ -150,7 +150,7 @@ class ConsoleSite(AdminSite):
         ]
 
     def has_permission(self, request: HttpRequest) -> bool:
-        """Return whether the user is staff and, if required, has a second factor."""
+        """Return whether the user is a staff member and meets the second factor requirement."""
         return bool(super().has_permission(request)) and has_second_factor(request.user)
 
     def admin_view(self, view: Any, cacheable: bool = False) -> Any:  # noqa: FBT001, FBT002 - the framework's signature

@@ -111,9 +111,9 @@ def describe_status(history: History, held: ActiveHold | None = None) -> StatusT
 
 
 def describe_page_status(history: History, held: ActiveHold | None) -> StatusText:
-    """Describe an export's status for its own pages.
+    """Describe an export's status for the export's detail and action pages.
 
-    Unlike `describe_status()`, this warns if a database rewind may have erased the record of a delivery.
+    Unlike `describe_status()`, this function warns if a database rewind may have erased the record of a delivery.
     """
     status = describe_status(history, held)
     if warning := _describe_lost_delivery(history):
@@ -354,9 +354,9 @@ def name_hold(hold: Hold) -> str:
 
 
 def label_outcome(text: str) -> str:
-    """Return an event's stored detail with the console's status labels, such as "Delivered" for `Completed`.
+    """Replace the status codes in an event's `detail` text with console labels, such as "Delivered" for `Completed`.
 
-    Text that does not begin with an outcome is returned unchanged.
+    Text that does not begin with a status code is returned unchanged.
     """
     detail = OutcomeDetail.parse(text)
     if not all(status in BADGES for status in detail.statuses):

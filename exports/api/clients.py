@@ -91,7 +91,7 @@ def _reject_constant(name: str) -> NoReturn:
 class ScopePermission(BasePermission):
     """A permission class that requires the API client to have the scope declared for the view's action.
 
-    An action without a declared scope must check permissions itself.
+    If an action declares no scope, this class allows every API client, and the action must do its own checks.
     """
 
     def has_permission(self, request: Request, view: Any) -> bool:

@@ -131,7 +131,7 @@ class ExportViewSet(ClientViewSet):
 
     @schema.CREATE
     def create(self, _request: Request) -> Response:
-        """Create an export. A retry with the same `id` and terms returns the same export."""
+        """Create an export. A retry with the same `id` and parameters returns the same export."""
         body = self.read_body(CreationBody)
         # The destination determines the tenant. Another tenant's destination is not found.
         destinations = self.scope.narrow(Destination.objects.select_related("tenant", "active_contract"))
@@ -266,9 +266,9 @@ class ExportViewSet(ClientViewSet):
 
 
 def respond_busy(retry_after: int = RETRY_AFTER_SECONDS, **fields: str) -> Response:
-    """Return a 503 response when the server cannot determine whether a write was committed.
+    """Return a 503 response for a write that may or may not have been committed.
 
-    An `id` in `fields` gives the client the idempotency key to retry with.
+    `fields` is added to the response body. Pass `id` to give the client the idempotency key for its retry.
     """
     detail = "The result is not known. Retry the request with the same IDs and version."
     return error_response(503, "Busy", detail, retry_after=retry_after, **fields)

@@ -94,7 +94,7 @@ class PrivacyRequestViewSet(ClientViewSet):
     def create(self, request: Request) -> Response:
         """Record a person's objection or erasure, even if no contact matches the person.
 
-        Requests with the same `id` are idempotent.
+        A retry with the same `id` returns the privacy request that was already recorded.
         """
         body = self.read_body(PrivacyRequestBody)
         subject = Subject(body.pop("external_id", ""), body.pop("email", ""))

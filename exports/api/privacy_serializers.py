@@ -47,7 +47,7 @@ class DisclosedColumnSerializer(serializers.Serializer[Any]):
 
 
 class DisclosureSerializer(serializers.Serializer[Any]):
-    """An export whose file contained the person."""
+    """An export whose file contained the person's data."""
 
     export_id = serializers.UUIDField(source="export.id")
     destination_id = serializers.UUIDField(source="export.destination_id")

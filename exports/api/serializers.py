@@ -166,7 +166,7 @@ class ListQuery(PageQuery):
 
 
 class HeldSerializer(serializers.Serializer[ActiveHold]):
-    """The reason why an export is waiting. While a delivery is being retried, the reason is the server's error."""
+    """The reason why an export is waiting. During delivery retries, `reason` is the error from the partner's server."""
 
     scope = serializers.ChoiceField(choices=[scope.value for scope in Scope])
     reason = serializers.CharField(allow_null=True)
@@ -231,7 +231,7 @@ class ExportDetailSerializer(ExportSerializer):
 
     @extend_schema_field(serializers.CharField(allow_null=True, help_text="The cause of a failure, and its remedy."))
     def get_failure_detail(self, job: ExportJob) -> str | None:
-        """Return the server's error message and the remedy; null for an export that did not fail."""
+        """Return the cause of a failure or unknown outcome, and the suggested next step. Null for other statuses."""
         return failure_detail(job) or None
 
 

@@ -70,7 +70,8 @@ def post(url: str, body: bytes, headers: dict[str, str]) -> None:
 def _send_request(url: str, body: bytes, headers: dict[str, str]) -> tuple[int, str]:
     """Send an HTTP request and return the response's status code and reason phrase.
 
-    h11 does no I/O of its own, which lets the request use the socket whose address passed the SSRF check.
+    The h11 library is used because it opens no connection itself. The request therefore goes to the IP address that
+    passed the SSRF check.
     """
     parts, host, port = _parse_url(url)
     headers = {

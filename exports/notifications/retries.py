@@ -1,7 +1,7 @@
 """Schedules a subscription's next message, with exponential backoff after failures.
 
-Email and chat messages summarize the whole backlog, so a retry includes the failed events. A webhook carries one
-event. A refused webhook event is retried separately, so that it does not block later events.
+An email or chat message summarizes all unsent events, so the next message includes those of a failed message. A webhook
+carries one event. If the receiver rejects that event, it is retried separately, so that it does not block later events.
 """
 
 from collections.abc import Sequence

@@ -21,7 +21,7 @@ def remove_expired() -> dict[str, int]:
 
 
 def prune() -> dict[str, int]:
-    """Delete working data that would otherwise grow forever, and return the number of rows deleted by table."""
+    """Delete obsolete rows from internal tables, and return the number of rows deleted from each table."""
     deleted: dict[str, int] = dict(sql.execute("SELECT table_name, deleted FROM exports_prune()"))
     logger.info("tables_pruned", extra=deleted)
     return deleted

@@ -27,9 +27,9 @@ from exports.states import EventKind, HoldCause, Status
 
 MAX_EXPORTS = 5_000
 MAX_RECENT_EVIDENCE = 5_000
-"""The number of recent evidence records that are checked for contradictions. Routine records are not counted."""
+"""The maximum number of recent, non-routine evidence records that are checked against their exports' outcomes."""
 MAX_RECENT_DECISIONS = 1_000
-"""The number of recent reconciliations that are checked for later evidence. The same limit applies to corrections."""
+"""The number of recent reconciliations, and of recent corrections, that are checked for contradicting evidence."""
 MAX_WAITING = 50
 """The maximum number of queued exports that are counted for each destination."""
 MAX_STUCK = 50
@@ -41,8 +41,8 @@ STUCK_AFTER = timedelta(minutes=2)
 def find_attention(scope: TenantScope, limit: int = MAX_EXPORTS) -> list[UUID]:
     """Return the IDs of up to `limit` exports that need a user's decision.
 
-    Exports with a failed or unknown outcome that were neither replaced nor dismissed come first, oldest first. They are
-    followed by exports held by a safety check, and exports whose outcome is contradicted by later evidence.
+    First come the `Failed` and `OutcomeUnknown` exports that were neither replaced nor dismissed, oldest first. Next
+    come exports held by a safety check, then exports whose outcome is contradicted by later evidence.
     """
     guards = Hold.objects.filter(
         cause=HoldCause.GUARD, ended_at=None, job_id=OuterRef("id"), version=OuterRef("version")
@@ -104,7 +104,8 @@ def _find_contradictions(scope: TenantScope) -> Iterator[UUID]:
 class Waiting:
     """A summary of a destination's queued exports.
 
-    It has the number of exports, the time at which the longest wait began, and any hold that applies.
+    `count` is the number of exports, `since` is the start of the longest wait, and `held` is the applicable hold, if
+    any.
     """
 
     destination: Destination

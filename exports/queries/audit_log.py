@@ -53,7 +53,7 @@ class LogLine:
 
     @property
     def records_outcome(self) -> bool:
-        """Whether `note` is the stored detail of a reconciliation or correction."""
+        """Whether this entry is a reconciliation or correction, in which case `note` contains the recorded outcome."""
         return self.what in _DECISIONS.values()
 
 
@@ -61,7 +61,7 @@ def read_audit_log(scope: TenantScope, condition: Q, *, actor: str, category: st
     """Return up to `limit` audit log entries, newest first.
 
     Args:
-        scope: The tenants to include. Only an unrestricted scope includes lines that belong to no tenant.
+        scope: The tenants to include. Only an unrestricted scope includes entries that belong to no tenant.
         condition: A filter on the fields of `LogLine`.
         actor: The name of a user or API client, or empty for all.
         category: A `Category` value, or empty for all.

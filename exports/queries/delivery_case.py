@@ -18,16 +18,16 @@ from exports.states import EventKind, Status
 
 
 def load_case(job: ExportJob) -> Case | None:
-    """Return the contract, files and evidence of the job's current attempt.
+    """Return the contract, files and evidence of the export's current attempt.
 
-    The contract is the version under which the attempt was claimed. Return None if delivery was not authorized or the
-    contract cannot be parsed.
+    The contract is the version that was active when a worker claimed the export. Return None if delivery was not
+    authorized or the contract cannot be parsed.
     """
     return load_cases([job])[job.id]
 
 
 def load_cases(jobs: Sequence[ExportJob]) -> dict[UUID, Case | None]:
-    """Return `load_case()` for each job by ID, reading all events in one query."""
+    """Map each export's ID to the result of `load_case()`, reading the events of all exports in one query."""
     events = ExportAttemptEvent.objects.filter(
         job_id__in=[job.id for job in jobs], kind__in=(EventKind.CLAIMED, EventKind.DELIVERY_EVIDENCE)
     )
@@ -93,7 +93,7 @@ def build_case(job: ExportJob, contract: Contract, file: ExpectedFile, evidence:
 
 
 def read_expected_file(job: ExportJob) -> ExpectedFile | None:
-    """Return the file recorded at delivery authorization, or None if the job was never authorized."""
+    """Return the name, size and hash of the file authorized for delivery, or None if delivery was never authorized."""
     name = job.expected_file_name
     size = job.expected_file_bytes
     sha256 = job.expected_file_sha256
@@ -111,7 +111,7 @@ def load_contract(job: ExportJob) -> Contract | None:
 
 
 def load_evidence(job: ExportJob) -> tuple[Evidence, ...]:
-    """Return the evidence of the job's current attempt, oldest first."""
+    """Return the delivery evidence of the export's current attempt, oldest first."""
     if job.attempt_id is None:
         return ()
     events = ExportAttemptEvent.objects.filter(

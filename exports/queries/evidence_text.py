@@ -135,7 +135,10 @@ def failure_detail(job: ExportJob, history: History | None = None) -> str:
 
 
 def _describe_exhaustion(job: ExportJob, history: History) -> str:
-    """Explain why an export has no attempts left. A released attempt, such as a held one, lost no worker."""
+    """Explain why an export has no attempts left.
+
+    The message blames lost workers only if no attempt was released deliberately, for example because of a hold.
+    """
     if any(event.kind == EventKind.REQUEUED_BY_RECOVERY and event.detail == RETURNED for event in history.events):
         return _("None of its {} attempts reached delivery. Nothing was sent.").format(job.attempt_count)
     return ngettext(
@@ -212,7 +215,7 @@ def is_user_decision(event: ExportAttemptEvent) -> bool:
 
 
 def get_decision_reference(event: ExportAttemptEvent) -> str:
-    """Return the reference to evidence that a user cited when reconciling or correcting an export's outcome."""
+    """Return the evidence reference that a user entered when reconciling or correcting an export's outcome."""
     return make_printable(OutcomeDetail.parse(event.detail).reference)
 
 

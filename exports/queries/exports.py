@@ -18,7 +18,7 @@ from exports.states import Status
 NEWEST_FIRST = Keyset(("created_at", "id"))
 """The sort order of export lists, which a database index supports."""
 MAX_MATCHES = 100
-"""The maximum number of exports that one ID, key or file name can match."""
+"""The maximum number of rows that each query returns in a search by ID, delivery key or file name."""
 
 access_log = logging.getLogger("exports.access")
 
@@ -45,8 +45,8 @@ def visible_exports(scope: TenantScope) -> QuerySet[Any]:
 def find_export(scope: TenantScope, job_id: UUID | None, *, actor: str) -> ExportJob | None:
     """Return an export, or None if it is missing or belongs to a tenant outside `scope`.
 
-    Both cases run the same query, so timing does not reveal whether the ID exists. The two cases differ only in the
-    access log entry, which also records `actor`.
+    The same query runs in both cases, so timing does not reveal whether the ID exists. Only the access log records
+    which case applied, together with `actor`.
     """
     rows = ExportJob.objects.select_related("tenant", "destination")
     job = rows.filter(id=job_id).first() if job_id else None
@@ -133,7 +133,7 @@ def _find_originals(keys: set[str], scope: TenantScope) -> set[UUID]:
 def _find_by_file_name(name: str, scope: TenantScope) -> set[UUID]:
     """Return the IDs of the exports with this file name.
 
-    File names that contain the export's delivery key are not searched, because the index excludes them.
+    An export is not found if its file name contains its delivery key, because the index omits such names.
     """
     has_no_key = Func(
         "delivery_key",

@@ -137,7 +137,7 @@ class History:
 
     @cached_property
     def related(self) -> list[ExportJob]:
-        """The other exports with the same delivery key, whether original or replacement."""
+        """The other exports that share this export's delivery key: its original and any replacements."""
         original = self.job.original_id
         same_key = ExportJob.objects.filter(Q(id=original) | Q(replaces_job_id=original))
         return _newest(same_key.exclude(id=self.job.id), "created_at")

@@ -28,7 +28,7 @@ from exports.states import EventKind, Status, derive_delivery_key
 
 UNFINISHED = (Status.QUEUED, Status.RUNNING, Status.DELIVERING)
 MAX_LOST_DAYS = 14
-"""The maximum number of past days for which the rewind review asks for daily file sequence numbers.
+"""The number of recent days for which the reviewer of a database rewind enters daily file sequence numbers.
 
 Each day adds one form field per partner.
 """
@@ -40,10 +40,11 @@ def find_scanned_destinations() -> QuerySet[Destination]:
 
 
 def list_possible_versions(destination: Destination, rewind: DatabaseRewind) -> list[DestinationContract]:
-    """Return the contract versions that may have been used in the period lost by a database rewind, newest first.
+    """Return the contract versions that may have been in use while the records lost in a rewind were written.
 
-    These include every version that has been active since the period began, and the versions under which unfinished
-    exports were claimed. A proposed version is also included, because its approval may have been lost.
+    The result is ordered newest first. It includes every version that has been active since `rewind.lost_from`, and the
+    versions under which unfinished exports were claimed. A proposed version is also included, because its approval may
+    have been lost.
     """
     versions = load_versions(destination)
     possible = {versions.proposed}
@@ -181,7 +182,7 @@ class Review:
         return [ReviewItem(job.id, self.partners[job.destination_id], job.created_at, job=job) for job in jobs]
 
     def filter_unfinished(self, status: Status) -> list[ReviewItem]:
-        """Return the unfinished exports with this status."""
+        """Return the review items of the unfinished exports that have the given status."""
         return [item for item in self.unfinished if item.job and item.job.status == status]
 
     @cached_property
@@ -231,9 +232,9 @@ class Review:
             yield NumberSequence(partner.destination, contract, day, is_daily, recorded, max(found, default=0))
 
     def _find_past_days(self, partner: PartnerState, contract: Contract) -> set[date]:
-        """Return the past dates whose sequence numbers a future file could reuse after a database rewind.
+        """Return the past dates whose daily sequence numbers could be reused after a database rewind.
 
-        A future file can be named after a past date, because a delayed export keeps its original date.
+        Past dates matter because the file name of a delayed export still contains the export's original date.
         """
         zone = ZoneInfo(contract.time_zone)
         first = timezone.localdate(self.rewind.lost_from, zone)

@@ -17,7 +17,7 @@ def find_open_rewind() -> DatabaseRewind | None:
 
 @dataclass(frozen=True, slots=True)
 class DisclosureGap:
-    """A period in which files may have been sent, but whose records were lost in a database rewind.
+    """A period whose records were lost in a database rewind. Files may have been sent during this period.
 
     `scans` lists the server scans that found files at the tenant's partners.
     """

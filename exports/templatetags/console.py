@@ -73,7 +73,7 @@ def badge(label: str, tone: str = "grey", mark: str = "") -> dict[str, Any]:
 
 @register.inclusion_tag("components/badge.html")
 def status_badge(status: Badge | str) -> dict[str, Any]:
-    """Render a Badge, or the badge of an export status."""
+    """Render a status badge. `status` is either a `Badge` object or an export status."""
     found = status if isinstance(status, Badge) else BADGES[status]
     return badge(str(found.label), found.tone, found.mark)
 

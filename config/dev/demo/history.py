@@ -16,7 +16,7 @@ _UNDELIVERED: Final = "SELECT 1 FROM export_jobs WHERE id = ANY(%s::uuid[]) AND 
 
 
 def add_history(owner_url: str, partners: Sequence[str], create_export: Callable[[str], str]) -> None:
-    """Deliver one export per partner for each of the last `DAYS` days, unless the database already has a history.
+    """Deliver one export per partner for each of the last `DAYS` days, unless the demo already has past exports.
 
     `create_export` takes a partner's name and returns the new export's ID.
     """

@@ -46,10 +46,10 @@ USERS = {
     "anna": "Export administrators",
     "root": None,
 }
-"""Each user's group. `root` is a superuser."""
+"""Maps each demo username to its group. The user `root` is a superuser and has no group."""
 
 HISTORY_PARTNERS = {MAILING_HOUSE: "nordwind", CATALOGUE: "nordwind", NEWSLETTER: "sonnenhof"}
-"""The demo partners that get several weeks of sample export history, and their tenants."""
+"""Maps each demo partner that gets a history of sample exports to the slug of its tenant."""
 
 PGP_KEY = Path(__file__).with_name("adline-key.asc")
 """The fictitious ad platform's PGP key pair."""

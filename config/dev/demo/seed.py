@@ -51,7 +51,10 @@ SAMPLE_COLUMNS = ("external_id", "email", "given_name", "family_name", "phone", 
 
 
 def seed(plan: Mapping[str, Any]) -> dict[str, Any]:
-    """Create the plan's missing records, and return the result described by `manage.py seed_demo --help`."""
+    """Create the sample records that `plan` lists, unless they exist. Return the resulting IDs, tokens and secrets.
+
+    `manage.py seed_demo --help` describes both formats.
+    """
     with transaction.atomic():
         tenants = {
             slug: Tenant.objects.get_or_create(slug=slug, defaults={"name": name})[0]
@@ -162,7 +165,7 @@ def seed_destination(spec: Mapping[str, Any], tenant: Tenant) -> str:
 
 
 def store_contract(destination: Destination, spec: Mapping[str, Any], latest_number: int) -> None:
-    """Store the credential and propose a contract version. Approve the version if `is_agreed` is set."""
+    """Store a demo partner's credential and propose a contract version. Approve the version if `spec["is_agreed"]`."""
     # The proposal's connection test runs later, once a worker has started.
     credential = DestinationSecret.objects.create(
         destination=destination,

@@ -21,7 +21,7 @@ from exports.models import ContactImport, ImportMode
 from exports.states import FieldType
 
 NEW_FIELD: Final = "new:"
-"""The prefix of the choice values that map a column to a new contact field. The rest is the field's type."""
+"""The prefix of a choice value that maps a column to a new contact field. The field's type follows the prefix."""
 SHOWN_EXAMPLES: Final = 3
 
 _DETECT: Final = ("", _("Detect automatically"))

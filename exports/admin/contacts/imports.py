@@ -115,7 +115,7 @@ class UploadView(ImportsMixin, ConsoleFormView):
     form_class = UploadForm
 
     def get_title(self) -> str:
-        """Return a title that names the tenant, which must be chosen before the upload."""
+        """Return a title that names the tenant into which the contacts will be imported."""
         return _("Import contacts into {}").format(self.tenant)
 
     def form_valid(self, form: UploadForm) -> HttpResponse:

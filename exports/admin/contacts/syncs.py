@@ -31,9 +31,10 @@ DEFAULT_PORTS: Final = {DatabaseEngine.POSTGRESQL: 5432, DatabaseEngine.MYSQL: 3
 PASSWORD_REMOVED: Final = "password_removed"  # noqa: S105 - the name of a form field
 """Marks a submission that lost its password because the user had to authenticate again."""
 SERVER_FIELDS: Final = ("engine", "host", "port", "database", "username", "tls_mode", "ca_certificate")
-"""The fields that identify a sync's server.
+"""The form fields that identify a sync's database server.
 
-Changing any of them requires the password again, so that the stored password is never sent to a different server.
+If any of these fields changes, the user must enter the password again. This prevents the stored password from being
+sent to a different server.
 """
 
 
@@ -96,7 +97,7 @@ class SyncForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the type
         return certificate
 
     def clean_query(self) -> str:
-        """Remove a final semicolon, since the query becomes part of another statement."""
+        """Remove any trailing semicolon, because the query is later embedded in another SQL statement."""
         return str(self.cleaned_data["query"]).replace("\r\n", "\n").rstrip("; \n")
 
     def clean(self) -> None:

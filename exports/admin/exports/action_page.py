@@ -42,11 +42,11 @@ class ExportAction:
         name: The last segment of the action's URL.
         label: The text of its button.
         permission: A permission codename of this app.
-        view: Called with the request and the export, after tenant and permission were checked.
-        is_offered: Whether to show the button. This is only a hint: the action decides under the row lock.
+        view: Called with the request and the export, after the tenant and permission checks.
+        is_offered: Whether to show the button. The action checks its preconditions again under the row lock.
         is_dangerous: Whether the button is red.
         requires_reauthentication: Whether the user must have authenticated within the last five minutes.
-        pages: The route, URL name and view of further pages with the same permission.
+        pages: The action's additional pages, each as (route, URL name, view). They require the same permission.
 
     """
 
@@ -81,8 +81,8 @@ def _list_allowed_actions(request: HttpRequest) -> list[ExportAction]:
 def find_actions(request: HttpRequest, job: ExportJob, names: Container[str] | None = None) -> dict[str, ExportAction]:
     """Return the actions that the user can currently take on an export, keyed by name and sorted by `ORDER`.
 
-    If `names` is given, only those actions are checked. List pages use this, because checking an action can cost one
-    query for each row.
+    If `names` is given, only those actions are checked. List pages pass `names`, because each check can cost one query
+    per row.
     """
     actions = [action for action in _list_allowed_actions(request) if names is None or action.name in names]
     offered = {action.name: action for action in actions if action.is_offered(job)}
@@ -151,7 +151,7 @@ def export_breadcrumbs(job: ExportJob) -> Breadcrumbs:
 def render_export_page(
     request: HttpRequest, job: ExportJob, template: str, title: str, *, status: int = 200, **context: Any
 ) -> TemplateResponse:
-    """Render an action's page with the export's current status on top."""
+    """Render the page of an action on an export, with the export's current status at the top."""
     held, _rejections = find_hold(job)
     defaults = {
         "job": job,

@@ -64,9 +64,9 @@ class BulkActionType:
     """An action that can be applied to many exports.
 
     Attributes:
-        label: The text of its button.
+        label: The text of the action's button.
         permission: A permission codename of this app.
-        title: The heading of its pages.
+        title: The heading of the action's pages.
         is_dangerous: Whether the confirmation button is red.
         make_form: Returns the confirmation form, given the posted data and the bulk action.
         plan_page: A view that replaces the default confirmation page.

@@ -48,7 +48,7 @@ TITLE = gettext_lazy("Cancel this export")
 
 
 class CancelForm(ActionForm):
-    """The form for cancelling an export. Submitting it again does not change the recorded reason."""
+    """The form for cancelling an export. If it is submitted twice, the first submission's reason is kept."""
 
     request_id = hidden_uuid()
     reason = long_text(gettext_lazy("Reason"), required=False, help_text=gettext_lazy("Shown in the timeline."))

@@ -50,7 +50,7 @@ TITLE = gettext_lazy("Change the partner")
 class TermsForm(ActionForm):
     """The form that changes an export's partner.
 
-    It submits the new partner, the reason, and the version of the export that the user saw.
+    A hidden field holds the version of the export that the user saw, so that a concurrent change can be detected.
     """
 
     expected_version = forms.IntegerField(

@@ -63,7 +63,7 @@ CSV_COLUMNS: Final = {
 
 
 class ExportListView(ConsoleView):
-    """Lists exports, newest first, or oldest first when filtered to those that need attention."""
+    """The page that lists exports, newest first. With the "Needs attention" filter, the order is oldest first."""
 
     permission_required = "exports.view_exportjob"
     template_name = "admin/exports/export_list.html"

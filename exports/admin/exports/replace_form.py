@@ -36,8 +36,8 @@ def _question(label: "StrOrPromise", help_text: "StrOrPromise") -> forms.ChoiceF
 class ReplaceForm(ActionForm):
     """The form that asks why an export is being replaced, and whether its file could be delivered twice.
 
-    If `is_unsent` is true, the records prove that nothing was sent, and the risk questions are omitted. `known` maps
-    questions to the answers that the records already provide.
+    `is_unsent` means that the export's records prove that nothing was sent. The questions about duplicate delivery
+    are then omitted. `known` maps questions to the answers that the export's records already provide.
     """
 
     request_id = hidden_uuid()

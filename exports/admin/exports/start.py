@@ -1,4 +1,4 @@
-"""The pages that start an export, send a waiting export now, or repeat a finished export."""
+"""Pages for starting a new export, skipping an export's start delay, and repeating a finished export."""
 
 import uuid
 from datetime import datetime
@@ -84,7 +84,7 @@ class StartExportView(SelectionFormView):
         return super().get_initial() | {"request_id": uuid.uuid4()}
 
     def get_previous_selection(self) -> Selection | None:
-        """Return the selection of the export that is being run again."""
+        """Return the contact selection named in the query string, if any. It is set when a user repeats an export."""
         if "selection" not in self.request.GET:
             return None
         selections = tenant_scope(self.request).narrow(Selection.objects.all())

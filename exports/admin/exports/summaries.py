@@ -28,7 +28,10 @@ class ExportRow:
 
 
 def build_rows(request: HttpRequest, jobs: Sequence[ExportJob]) -> list[ExportRow]:
-    """Summarize exports in a constant number of queries. Their destinations must already be loaded."""
+    """Return a list row for each export, using a constant number of queries.
+
+    Each export's destination must already be loaded.
+    """
     histories = load_histories(jobs)
     holds = find_holds(jobs)
     prefetch_attempts(histories.values())

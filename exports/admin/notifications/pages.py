@@ -45,7 +45,7 @@ def _get_title(kind: str) -> str:
 
 
 class AddSubscriptionView(ConsoleFormView):
-    """The page that creates a notification. Users of any role may subscribe to email notifications."""
+    """The page that creates a notification. Any user who may view exports can subscribe to email notifications."""
 
     permission_required = "exports.view_exportjob"
     form_class = SubscriptionForm
@@ -103,7 +103,7 @@ class SubscriptionView(AddSubscriptionView):
         )
 
     def form_valid(self, form: SubscriptionForm) -> HttpResponse:
-        """Save the notification. A re-enabled webhook resumes where it stopped."""
+        """Save the notification. If a webhook is re-enabled, sending resumes with its first unsent event."""
         change_subscription(self.subscription, ("destination", "kinds", "url", "interval_seconds", "is_active"))
         changed = ", ".join(str(form[name].label) for name in form.changed_data)
         audit(self.request, "Changed notification", self.subscription, changed)
@@ -172,7 +172,7 @@ class RedeliverView(BaseWebhookView):
     def event(self) -> FeedEvent:
         """The event identified by the URL.
 
-        Raises Http404 if the event belongs to another tenant, or if sending to this webhook has not reached it yet.
+        Raises Http404 if the event belongs to another tenant, or has not had its first attempt at this webhook yet.
         """
         # Sending an event ahead of its turn would move the cursor past the unsent events before it.
         last_tried = max([self.webhook.cursor, *(attempt["number"] for attempt in self.webhook.recent_attempts)])

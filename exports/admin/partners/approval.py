@@ -1,4 +1,4 @@
-"""The page of a contract version: its effect, its connection test, and the decision to approve or decline it."""
+"""The page on which a user reviews a contract version's changes and connection test, then approves or declines it."""
 
 from collections.abc import Sequence
 from datetime import timedelta
@@ -143,7 +143,7 @@ class VersionView(PartnerMixin, ConsoleFormView):
         return f"Contract with {self.destination.name}, version {self.version.version}"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the version's state and its changes since the previous approved version to the context."""
+        """Extend the context with the version's status and its differences from the previous approved version."""
         version = self.version
         earlier = next((each for each in self.versions.approved if each.version < version.version), None)
         context = super().get_context_data(

@@ -1,4 +1,4 @@
-"""The contract editor. In the first three steps, a user edits their own draft. In the fourth, they propose it."""
+"""The four-step contract editor. A user edits a private draft in steps 1 to 3, and proposes the draft in step 4."""
 
 from contextlib import suppress
 from functools import cached_property
@@ -47,7 +47,7 @@ STEPS: Final = {
     "contract_file": "File and delivery",
     "contract_review": "Test and approve",
 }
-"""The title of each step, by the suffix of its URL name."""
+"""Maps the suffix of each editor step's URL name to the step's title."""
 _FORMS: Final[dict[str, type[StepForm]]] = {
     "contract": ConnectionForm,
     "contract_selection": SelectionStepForm,
@@ -162,7 +162,7 @@ class StepView(EditorMixin, ConsoleView):
         return redirect(destination_url(self.destination, names[names.index(self.step) + 1]))
 
     def save(self, form: Any) -> bool:
-        """Save the form to the draft, and return whether the user must review this step again."""
+        """Save the form to the draft. Return True if the editor must show this step again instead of continuing."""
         self.draft.save(form.terms)
         return False
 
@@ -195,7 +195,10 @@ class StepView(EditorMixin, ConsoleView):
         return context
 
     def render_form(self, form: StepForm, terms: dict[str, Any], status: int = 200) -> HttpResponse:
-        """Render the editor step with a preview of `terms`. The preview is computed only if the template uses it."""
+        """Render the editor step with a preview of the file that the contract `terms` would produce.
+
+        The preview is computed only if the template uses it.
+        """
         live = SimpleLazyObject(lambda: self.get_preview(terms))
         return self.render_to_response(self.get_context_data(form=form, live=live), status=status)
 

@@ -92,7 +92,7 @@ class StepForm(forms.Form):
 
     @property
     def sections(self) -> Iterator[tuple[str, list[forms.BoundField], bool]]:
-        """The title and inputs of each collapsible section, and whether the section must be open to show an error."""
+        """A (title, form fields, has errors) tuple for each collapsible section. Sections with errors are expanded."""
         collapsed = set(self.plain_terms) - set(self.main_terms)
         for group, title in self.groups.items():
             inputs = [self[name] for name in group.model_fields if name in collapsed]
@@ -224,7 +224,10 @@ class FileForm(StepForm):
     main_terms = ("file_name", "time_zone", "delimiter", "encoding", "line_end", "compression", "header")
 
     def clean(self) -> None:
-        """Also reject expired PGP keys. The contract cannot, because a stored contract must stay loadable."""
+        """Validate the form, and reject expired PGP keys.
+
+        The contract model does not check expiry, because a stored contract must still load after its key expires.
+        """
         super().clean()
         keys = self.cleaned_data.get("pgp_keys")
         if keys and not find_usable_keys(keys):

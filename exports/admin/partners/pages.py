@@ -117,7 +117,7 @@ class DestinationAdmin(ConsoleAdmin):
     list_select_related = ("tenant", "active_contract")
 
     def get_urls(self) -> list[URLPattern]:
-        """Return the list and the partner pages, in place of the admin's change form."""
+        """Replace the admin's default URLs with those of the partner list and the partner pages."""
         pages = (
             ("", self.changelist_view, "changelist"),
             ("add-partner/", AddPartnerView.as_view(), "new"),
@@ -151,7 +151,7 @@ class DestinationAdmin(ConsoleAdmin):
 
     @admin.display(description="server")
     def server(self, destination: Destination) -> str | None:
-        """Show the account and server of the contract in force."""
+        """Show the SFTP account and server of the partner's active contract."""
         terms = destination.active_contract.terms if destination.active_contract else {}
         return f"{terms['user']}@{terms['host']}:{terms['port']}" if terms else None
 

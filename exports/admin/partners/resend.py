@@ -41,7 +41,7 @@ class ResendView(PartnerMixin, ConsoleFormView):
         return super().get_context_data(effects=effects, **kwargs)
 
     def form_valid(self, form: ResendForm) -> HttpResponse:
-        """Mark the delta baseline for resending, and record the action in the audit log."""
+        """Make the partner's next delta file include all contacts, and record the action in the audit log."""
         contract = find_contract(self.destination.active_contract_id)
         if contract is None or not contract.only_changes:
             form.add_error(None, "This partner does not receive deltas, so every export contains all contacts.")

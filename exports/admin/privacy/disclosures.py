@@ -43,7 +43,7 @@ def get_disclosure_context(tenant_id: UUID, contact_ids: Sequence[int]) -> dict[
 
 
 def download_disclosures(tenant_id: UUID, contact_ids: Sequence[int]) -> HttpResponse:
-    """Return the disclosure records of some contacts as a CSV attachment."""
+    """Return the disclosure records of the given contacts as a CSV attachment."""
     response = HttpResponse(content_type="text/csv; charset=utf-8")
     response["Content-Disposition"] = 'attachment; filename="disclosures.csv"'
     rows = [(_("Time (UTC)"), _("Recipient"), _("Delivery"), _("Data"))]

@@ -219,7 +219,7 @@ class DismissNoticeView(DismissView):
 
 
 class DismissRemovalView(DismissView):
-    """The page that lets an erasure finish before a delta file has removed the person from a partner's list."""
+    """The page that lets an erasure finish without waiting for a delta file to remove the person at one partner."""
 
     submit_label = gettext_lazy("Dismiss removal row")
     effect = gettext_lazy("The person's key is deleted, so no delta will remove the person from this partner's list.")

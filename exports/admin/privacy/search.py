@@ -33,10 +33,10 @@ class SearchForm(forms.Form):
 
 
 class ContactNumbersField(forms.TypedMultipleChoiceField):
-    """A form field for a list of contact numbers. `record_request` validates the numbers.
+    """A form field for a list of contact numbers, which `record_request()` validates later.
 
-    The field has no fixed choices, because a repeated submission of an erasure would then be invalid: the erased
-    contacts would no longer be among the choices.
+    The field has no fixed choices. Erased contacts would disappear from the choices, so a resubmitted erasure form
+    would fail validation.
     """
 
     def valid_value(self, value: str) -> bool:

@@ -48,7 +48,7 @@ class AuditLogView(ConsoleView):
     title = _("Audit log")
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the filter and one page of lines to the context."""
+        """Add the filter form and one page of audit log entries to the context."""
         form = AuditFilterForm(self.request.GET)
         lines = []
         if form.is_valid():

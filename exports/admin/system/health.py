@@ -38,7 +38,7 @@ RAW_RECORDS: Final = (
 def find_outages(request: HttpRequest, _scope: TenantScope) -> Iterator[AttentionItem]:
     """Yield a "Needs attention" item for each system component that is down.
 
-    If a process is down, only processes are reported, because an idle queue is then just a symptom of that outage.
+    While any process is down, idle queues are not reported, because they are only a symptom of that outage.
     """
     if not request.user.has_perm("exports.view_exportjob"):
         return

@@ -49,7 +49,7 @@ from exports.states import HoldCause, Status
 
 Links = list[tuple[str, str]]
 MAX_COUNTED = 1_000
-"""The number at which counting stops when the page shows how many exports a new hold affects."""
+"""The maximum number of exports counted when a page shows how many exports a new hold would affect."""
 FORM_TEMPLATE = "admin/exports/form.html"
 ALL_TENANTS_REQUIRED = gettext_lazy(
     "This affects the exports of all tenants, so it requires membership of every tenant."

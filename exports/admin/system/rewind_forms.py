@@ -59,8 +59,8 @@ class DecisionsForm(forms.Form):
     def get_decisions(self) -> Iterator[tuple[ReviewItem, Decision]]:
         """Yield (item, decision) for each item of the rewind review that the user has decided.
 
-        The field `others` sets a default decision for the items that were displayed but left blank. A default of
-        sending applies only to items whose file is known to be absent from the partner's server.
+        The field `others` holds the default decision for items that were displayed but left blank. If the default is to
+        send, it applies only to items whose file is known to be absent from the partner's server.
         """
         others = self.cleaned_data["others"]
         for item, field in self.rows():
@@ -105,7 +105,7 @@ class FinishForm(forms.Form):
             )
 
     def sequence_rows(self) -> list[tuple[NumberSequence, forms.BoundField]]:
-        """Return each file number sequence with the form field for its next number."""
+        """Return a (sequence, form field) pair for each sequence that numbers a partner's files."""
         return [(sequence, self[name]) for name, sequence in self._sequences.items()]
 
     def confirmations(self) -> list[forms.BoundField]:
@@ -113,5 +113,5 @@ class FinishForm(forms.Form):
         return [field for field in self if field.name not in self._sequences]
 
     def get_next_numbers(self) -> list[tuple[NumberSequence, int]]:
-        """Return each file number sequence with the next number that the reviewer entered for it."""
+        """Return a (sequence, next number) pair for each file sequence number that the reviewer entered."""
         return [(sequence, self.cleaned_data[name]) for name, sequence in self._sequences.items()]

@@ -24,11 +24,11 @@ logger = logging.getLogger(__name__)
 SIGNED_UP_AT: Final = "signed_up_at"
 SIGNED_IN_AT: Final = "signed_in_at"
 USED_AT: Final = "used_at"
-"""Session keys whose values are Unix timestamps."""
+"""The session key that holds the time of the user's last activity, as a Unix timestamp."""
 ACTIVITY_INTERVAL_SECONDS: Final = 60
 """The minimum interval between updates of a user's activity time. Each update writes the session."""
 SIGNUP_GRACE_SECONDS: Final = 300
-"""How long a new user can set up a second factor without repeating the password."""
+"""The period after sign-up in which a user can set up a second factor without entering the password again."""
 
 
 def has_second_factor(user: AbstractBaseUser | AnonymousUser) -> bool:
@@ -114,7 +114,7 @@ def limit_sessions(get_response: Callable[[HttpRequest], HttpResponse]) -> Calla
 
 
 def console_header(request: HttpRequest) -> dict[str, Any]:
-    """Add the console's header and navigation to the context of django-allauth's pages."""
+    """Return the template context that django-allauth's pages need to show the console's header and navigation."""
     if not request.path_info.startswith("/admin/account/"):
         return {}
     return {

@@ -106,7 +106,7 @@ class AddClientView(ConsoleFormView):
         return [(_("API clients"), reverse("admin:exports_client_changelist"))]
 
     def get_form_kwargs(self) -> dict[str, Any]:
-        """Limit the choices to what the user may grant."""
+        """Pass the request to the form, which offers only the tenants and scopes that the user may grant."""
         return super().get_form_kwargs() | {"request": self.request}
 
     def form_valid(self, form: ClientForm) -> HttpResponse:
@@ -208,8 +208,8 @@ class TokenForm(ActionForm):
 class IssueTokenView(BaseClientView):
     """The page that issues an API token and shows it once.
 
-    If the token may replace exports, the user who issues it must be an approver. Its replacements are always attributed
-    to that user.
+    Only an approver can issue a token that may replace exports. Every replacement made with that token is attributed to
+    that approver.
     """
 
     form_class = TokenForm

@@ -57,7 +57,7 @@ class InviteView(ConsoleFormView):
         return [(_("Team"), reverse("admin:team"))]
 
     def get_form_kwargs(self) -> dict[str, Any]:
-        """Limit the choices to what the current user may grant."""
+        """Pass the current user to the form, which offers only the roles and tenants that this user may grant."""
         return super().get_form_kwargs() | {"user": current_user(self.request)}
 
     def form_valid(self, form: InvitationForm) -> HttpResponse:

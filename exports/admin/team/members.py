@@ -150,7 +150,7 @@ class ChangeEmailView(BaseMemberView):
     extra_context = {"effects": [gettext_lazy("First verify that the owner of the address controls this account.")]}
 
     def get_initial(self) -> dict[str, Any]:
-        """For an unconfirmed account, prefill the email address from its invitation."""
+        """Prefill the address to which the member's invitation was issued, if that address is still unconfirmed."""
         unconfirmed = UnconfirmedAccount.objects.filter(user=self.member).first()
         return {"email": unconfirmed.invited_email} if unconfirmed else {}
 

@@ -21,10 +21,12 @@ logger = logging.getLogger(__name__)
 class SingleSignOnAdapter(DefaultSocialAccountAdapter):
     """Links each user to at most one OpenID Connect identity (subject).
 
-    At its first sign-in, an identity is linked to the user who has its verified email address.
+    When an identity first signs in, it is linked to the user with the same email address. The provider must have
+    verified the address.
 
-    SOCIALACCOUNT_EMAIL_AUTHENTICATION is not used, because it would give the account to every later identity with the
-    same address. It would also remove the password, which the user needs while the provider is down.
+    django-allauth's SOCIALACCOUNT_EMAIL_AUTHENTICATION is not used, because any later identity with the same address
+    could take over the account. That setting would also remove the user's password, which is needed while the provider
+    is down.
     """
 
     def pre_social_login(self, request: HttpRequest, sociallogin: SocialLogin) -> None:

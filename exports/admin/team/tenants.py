@@ -82,7 +82,7 @@ class TenantFormView(ConsoleFormView):
         return super().get_form_kwargs() | {"instance": self.instance}
 
     def form_valid(self, form: TenantForm) -> HttpResponse:
-        """Save the tenant. Its creator becomes its first member."""
+        """Save the tenant. If the tenant is new, add the current user as its first member."""
         user = current_user(self.request)
         with team.lock_team():
             tenant = form.save()

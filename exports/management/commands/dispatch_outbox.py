@@ -12,7 +12,7 @@ from exports.queue import dispatcher
 
 
 class Command(BaseCommand):
-    """Publish wake-ups from the outbox to the broker. On SIGTERM or SIGINT, finish the current batch and exit."""
+    """Publish outbox messages to the broker. On SIGTERM or SIGINT, finish the current batch and exit."""
 
     help = __doc__ or ""
     requires_system_checks = ()

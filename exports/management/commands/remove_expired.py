@@ -4,7 +4,7 @@ from exports.periodic import PeriodicCommand
 
 
 class Command(PeriodicCommand):
-    """Delete disclosure lists, evidence and working data whose retention period has ended."""
+    """Delete expired disclosure lists and delivery evidence, and obsolete rows of internal tables."""
 
     help = __doc__ or ""
     job_name = "retention"

@@ -1,7 +1,7 @@
 """Check the invariants against a live database, without writing to it.
 
-Each file in sql/ is one rule: a SELECT whose header names its invariant. Every row that it returns is a violation, or a
-notice for an anomaly that the evidence explains.
+Each file in sql/ is one audit rule: a SELECT statement with a header comment that names an invariant. Each returned row
+is a finding: either a violation of the invariant, or a notice about an anomaly that has a recorded explanation.
 """
 
 import re
@@ -15,7 +15,7 @@ from exports.sql import execute, read_header, strip_header
 
 HEADER = re.compile(r"Invariant:\s+(?P<invariant>I\d+)\s+(?P<kind>Violation|Notice):\s+(?P<description>.+)")
 RULE_TIMEOUT_SECONDS = 600
-"""The statement timeout for each rule. A rule scans each of its tables about once."""
+"""The statement timeout for each audit rule. It is long because a rule scans whole tables."""
 FETCH_SIZE = 1000
 """Findings are streamed in batches of this size to limit memory use."""
 
