@@ -48,9 +48,9 @@ class ExportSettings:
     resolve_after_seconds: PositiveFloat = 900.0
     """How long recovery waits for an unreachable partner before it records an unknown outcome."""
     sweep_after_seconds: PositiveFloat = 1800.0
-    """How long an export stays queued before the sweeper wakes it again."""
+    """How long a queued export waits before the sweeper sends the workers another wake-up message for it."""
     sweep_batch: PositiveInt = 500
-    """Maximum number of exports woken per sweep."""
+    """Maximum number of queued exports for which one sweep sends a wake-up message."""
     sweep_every_seconds: PositiveFloat = 60.0
     """Interval between sweeps."""
     clean_up_every_seconds: PositiveFloat = 300.0
@@ -104,7 +104,7 @@ class ExportSettings:
     metrics_token: str = field(default="", repr=False)
     """Bearer token for the web process's `/metrics`. Without it, the endpoint is disabled."""
     metrics_port: NonNegativeInt = 0
-    """Port for a worker's Prometheus counters; 0 disables it. `serve` assigns consecutive ports from this one."""
+    """Port for a worker's Prometheus counters; 0 disables it. `serve` assigns consecutive ports starting here."""
     metrics_address: str = "127.0.0.1"
     """Address on which the metrics port listens."""
 

@@ -43,7 +43,7 @@ class Secret:
         return cls(**plain)
 
     def to_text(self) -> str:
-        """Return the non-empty fields as unencrypted JSON. Never log or store the result."""
+        """Return the credential's non-empty fields as unencrypted JSON. Never log or store the result."""
         return json.dumps({name: value for name, value in asdict(self).items() if value})
 
 

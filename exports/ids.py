@@ -1,7 +1,7 @@
 """Deterministic IDs for records that the application creates, such as the export of a scheduled run.
 
-Clients choose the IDs of their own requests, and derived IDs are predictable. A client could take an ID before
-the application needs it. To prevent that, derived IDs come from a reserved range that clients cannot use.
+Clients choose the IDs of their own requests, and derived IDs are predictable. To prevent a client from using such an ID
+before the application does, derived IDs come from a reserved range.
 """
 
 from typing import Final

@@ -1,7 +1,8 @@
 """Model managers with one method for each protocol statement in exports/sql.
 
-The header of each .sql file documents the statement's guard and locks. A method that returns `WriteResult` reports
-whether the guard held. Database errors propagate. The managers are generic so that they need not import the models.
+The header of each .sql file documents the statement's guard (its precondition) and locks. A method that returns
+`WriteResult` reports whether the guard was satisfied. Database errors propagate. The managers are generic so that they
+need not import the models.
 """
 
 import json
@@ -131,7 +132,7 @@ class ExportJobManager(StatementManager[Model]):
         changed_by: str,
         reason: str | None,
     ) -> int | None:
-        """Move a queued export to another destination. Return its new version, or None if nothing changed."""
+        """Move a queued export to another destination. Return its new version, or None if it was not moved."""
         rows = self._execute(
             "change_terms",
             tenant_id=tenant_id,
@@ -153,7 +154,7 @@ class ExportJobManager(StatementManager[Model]):
         return self._write("cancel_queued", tenant_id=tenant_id, job_id=job_id, request_id=request_id)
 
     def request_stop(self, *, tenant_id: UUID, job_id: UUID, request_id: UUID) -> WriteResult:
-        """Record the first stop request for a running export. The caller must hold its row lock."""
+        """Record a running export's stop request, unless one exists. The caller must hold the export's row lock."""
         return self._write("request_stop", tenant_id=tenant_id, job_id=job_id, request_id=request_id)
 
     def find_for_policy(self, job_id: UUID) -> Model | None:
@@ -172,7 +173,7 @@ class ExportJobManager(StatementManager[Model]):
         return job
 
     def authorized_for_key(self, original_id: UUID) -> models.QuerySet[Model]:
-        """Return an original export and its replacements, keeping only exports whose delivery was authorized."""
+        """Return the exports whose delivery was authorized, among an original export and its replacements."""
         same_key = models.Q(id=original_id) | models.Q(replaces_job_id=original_id)
         return self.filter(same_key, delivery_authorized_at__isnull=False)
 
@@ -323,7 +324,7 @@ class ExportJobManager(StatementManager[Model]):
         )
 
     def sweep(self, *, sweep_after_seconds: float, batch: int) -> list[UUID]:
-        """Wake up to `batch` queued exports that have had no wake-up for `sweep_after_seconds`. Return their IDs."""
+        """Wake at most `batch` queued exports that have had no wake-up for `sweep_after_seconds`. Return their IDs."""
         rows = self._execute("sweep", prepare=False, sweep_after_seconds=sweep_after_seconds, batch=batch)
         return [job_id for (job_id,) in rows]
 

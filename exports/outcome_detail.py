@@ -4,8 +4,8 @@
     Reconciled                      STATUS: REFERENCE; REASON
     Corrected                       OLD_STATUS to STATUS: REFERENCE; REASON
 
-Events are append-only, so the format cannot change. Python code parses it only here. The statements in
-reconciliation/sql/ write it too, and the audit rules match its status prefix.
+Events are append-only, so the format cannot change. This module is the only Python code that parses the format. The
+statements in reconciliation/sql/ also write it, and the audit rules match the leading status.
 """
 
 from dataclasses import dataclass

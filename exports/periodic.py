@@ -28,8 +28,8 @@ class PeriodicJob:
         function: The function's dotted path. A path is used so that only processes that run the job import it.
         seconds: The interval between runs.
         queue: If set, beat sends the job to this queue, and one worker runs it.
-        threads_in: The process kinds ("web", or a Celery worker's role) in which every process runs the job in a thread
-            of its own.
+        threads_in: The kinds of process ("web", or a Celery worker's role) that run the job in a dedicated thread.
+            Every process of those kinds runs the job.
     """
 
     name: str

@@ -184,7 +184,7 @@ class Authorization(StrEnum):
     CONTRACT_CHANGED = "ContractChanged"
     """The contract changed during the attempt, so the export must start again.
 
-    This applies only to replacements and to destinations whose files must arrive in order.
+    This result occurs only for replacements and for destinations whose files must arrive in order.
     """
     NAME_NOT_RESERVED = "NameNotReserved"
     """The file name is not reserved for this export's delivery key, so the next attempt must choose a name again."""
@@ -248,7 +248,7 @@ class HoldCause(StrEnum):
 
 
 AUTOMATIC_HOLDS = frozenset({HoldCause.FULL, HoldCause.UNREACHABLE, HoldCause.REFUSED})
-"""The values of `HoldCause` for which the system opens and ends holds without a user.
+"""The causes of holds that the system opens and ends automatically.
 
 A destination has at most one open hold per cause.
 """
@@ -274,7 +274,8 @@ class BaselineChoice(StrEnum):
 class FeedKind(StrEnum):
     """The event types of the notification feed.
 
-    Database triggers derive the last part of a value from the export's status or the hold's cause.
+    For events about an export's status or a hold, a database trigger derives the part after the dot from the status or
+    the hold's cause.
     """
 
     COMPLETED = "export.Completed"

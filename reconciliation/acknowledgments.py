@@ -206,8 +206,8 @@ def _is_for_namesake(awaited: AwaitedResponse, hashes: set[str]) -> bool:
 def _find_binding(awaited: AwaitedResponse, hashes: set[str]) -> Binding:
     """Determine which delivery a partner's acknowledgment or rejection refers to (invariant I8).
 
-    The result is `ATTEMPT` for this attempt, `ORIGINAL` for the export that it replaces, or `KEY` if the response is
-    ambiguous.
+    The result is `ATTEMPT` for the awaited delivery, `ORIGINAL` for the delivery of the export being replaced, or `KEY`
+    if the response is ambiguous.
     """
     case = awaited.case
     others = {file.sha256 for other in _find_other_candidates(awaited) if (file := read_expected_file(other))}

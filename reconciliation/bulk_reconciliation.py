@@ -24,12 +24,12 @@ BATCH_SIZE: Final = 500
 class Group(StrEnum):
     """The category of an export in a bulk reconciliation.
 
-    It depends on the export's evidence and on the partner's list of received files.
+    The category depends on the export's evidence and on the partner's list of received files.
 
     Attributes:
         NAMED: The list has the file's name, but does not prove that the partner received the right content.
         MISSING: The list does not have the file's name.
-        UNCLEAR: The list is ambiguous or contradicts the evidence, or the outcome is no longer unknown.
+        UNCLEAR: The list is ambiguous or contradicts the evidence, or the export's outcome was already decided.
     """
 
     DELIVERED = "delivered"
@@ -63,7 +63,8 @@ CHANGED = "ChangedMeanwhile"
 class Proposal(TypedDict):
     """The JSON stored with each item of a bulk reconciliation.
 
-    It holds the export's classification, the export's state at that time, and its entry in the partner's list.
+    The JSON holds the export's group, the attempt ID and evidence count on which the classification was based, and the
+    size and hash from the partner's list.
     """
 
     group: str

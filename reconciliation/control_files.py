@@ -27,7 +27,7 @@ from exports.delivery.verdicts.proof_rules import find_missing_files
 def are_control_files_missing(case: Case | None) -> bool:
     """Return whether the partner has reported that control files are missing.
 
-    A report counts only if the files have not been checked or published since.
+    A report is ignored if the files were checked or published after it, or if the attempt has been fenced.
     """
     records = case.evidence if case and not case.is_fenced else ()
     relevant = [each for each in records if isinstance(each, PartnerStatement | Published | LaterCheck)]
@@ -40,7 +40,7 @@ def deliver_missing_files(
     """Publish each missing control file, and yield the results. The data file is never sent again (invariant I8).
 
     Args:
-        session: A session under the attempt's contract.
+        session: An SFTP session that uses the attempt's contract version.
         case: The attempt's files and evidence.
         attempt_id: Used in temporary file names.
         announce: Records a file just before it is published. Returns False if a later export has fenced the attempt.

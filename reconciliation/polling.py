@@ -78,7 +78,8 @@ def poll_due_destinations() -> dict[str, int]:
 def start_poll_cycle() -> list[UUID]:
     """Start a round of partner polls, and return the IDs of the destinations to poll.
 
-    This also records a heartbeat, and updates the pending connection tests and server searches.
+    This also records a heartbeat, fails interrupted connection tests, and requests any server searches that a database
+    rewind requires.
     """
     record_heartbeats({"partner_poll"})
     end_interrupted_tests()

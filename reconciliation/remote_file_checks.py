@@ -1,6 +1,6 @@
 """Checks partners' servers for the files of interrupted attempts, and records the results as evidence.
 
-If a partner has reported that control files are missing, they are delivered before the check.
+Before checking a server, this module delivers any control files that the partner has reported missing.
 
 Each destination is checked in its own thread, so that an unresponsive server does not delay the others. If a check
 outlasts the recovery run that started it, the next run uses the check's results.

@@ -1,6 +1,7 @@
-"""Searches partners' servers for files that may have been sent during the period lost in a database rewind.
+"""Searches partners' servers for delivered files whose records may have been lost in a database rewind.
 
-The search only reads. It runs as part of the partner poll, because the console cannot decrypt credentials.
+The search changes nothing on the server. It runs as part of the partner poll, because the console cannot decrypt
+credentials.
 """
 
 from collections.abc import Iterable

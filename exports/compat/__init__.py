@@ -1,1 +1,1 @@
-"""Uses of private library APIs, each with its reason and a contract test."""
+"""Wrappers around private library APIs. Each module explains why it is needed and names its contract test."""

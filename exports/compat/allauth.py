@@ -1,7 +1,7 @@
-"""The parts of django-allauth that its documentation omits.
+"""Wraps the undocumented django-allauth APIs that the console needs.
 
-- Its limit on failed sign-ins counts by username alone, so anyone could lock a user out. Only the adapter's
-  `pre_authenticate()` can change the key.
+- allauth's limit on failed sign-ins counts by username alone, so anyone could lock a user out. Only the adapter's
+  `pre_authenticate()` can change what the limit counts by.
 - `perform_login()` signs a new user in with allauth's session tracking, which Django's `login()` would bypass.
 - `rate_limit()` applies `ACCOUNT_RATE_LIMITS` to a view that is not allauth's own.
 
@@ -21,7 +21,7 @@ __all__ = ["LockoutAdapter", "perform_login", "rate_limit"]
 
 
 class LockoutAdapter(DefaultAccountAdapter):
-    """An account adapter whose subclass chooses the key by which failed sign-ins are counted."""
+    """A base account adapter that lets subclasses choose the rate limit key for failed sign-ins."""
 
     def get_lockout_key(self, request: HttpRequest, username: str) -> str:
         """Return the key under which a failed sign-in is counted."""

@@ -1,6 +1,6 @@
 """Renames, converts and deletes contact fields, provided that no contract uses them (invariant I11).
 
-A conversion or deletion rewrites stored values, so it runs as an import that reads the field's current values.
+A conversion or deletion rewrites stored values, so it runs as an import whose input is the field's current values.
 """
 
 from collections.abc import Iterator

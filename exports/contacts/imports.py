@@ -64,12 +64,12 @@ def import_file(
         created_by: The actor that the import history shows.
         mode: Whether missing contacts are deleted.
         name: The file name that the import history shows.
-        settings: The format and mapping. Missing settings are detected or remembered.
+        settings: The format and mapping. Unset values are detected or taken from an earlier import.
         allow_deletions: Confirms any number of deletions in advance.
         on_progress: Called after each batch.
 
     Returns:
-        The import in its resulting state. An error in the file results in the status Failed, not in an exception.
+        The updated import. An error in the file sets its status to `Failed` instead of raising an exception.
     """
     record = ContactImport.objects.create(
         tenant_id=tenant_id,

@@ -22,7 +22,7 @@ REMEMBERED_IMPORTS: Final = 50
 MIN_TYPE_SHARE: Final = 0.8
 """The minimum fraction of a column's sample values that must be valid for a field type to be suggested."""
 FALLBACK_TYPES: Final = (FieldType.EMAIL, FieldType.PHONE)
-"""The field types for which several imported columns can fill one field. The first non-empty value is used."""
+"""The field types that accept several imported columns per field. The first non-empty value is used."""
 
 _HEADER_HINTS: Final = {
     FieldType.PHONE: re.compile(r"phone|mobil|^tel|fax"),
@@ -177,10 +177,11 @@ def _recall_settings(record: ContactImport, header: Sequence[str]) -> ImportSett
 
 
 def describe_missing_columns(record: ContactImport, settings: ImportSettings, header: Sequence[str]) -> str:
-    """Return a sentence that lists the mapped columns of the previous import that are missing, or "" if none is.
+    """Return a warning about columns that the previous import mapped but this import lacks, or an empty string.
 
-    Their fields keep their old values, so a field such as consent could go stale unnoticed. A sync is compared with its
-    last run, and a full import with the last full import. Otherwise, the import with the most similar header is used.
+    The fields of those columns keep their old values, so a field such as consent could go stale unnoticed. A sync is
+    compared with its last run, and a full import with the last full import. Otherwise, the import with the most similar
+    header is used.
     """
     earlier = _get_earlier_imports(record)
     previous = None

@@ -86,7 +86,7 @@ class Report:
         self.add_problem("unreadable", line, f"Unreadable: {reason}.")
 
     def get_digest(self, settings: ImportSettings) -> str:
-        """Return a digest that covers the import's settings, its counts and which contacts it deletes."""
+        """Return a digest that covers the import's settings, its counts and the contacts that it deletes."""
         digest = self.deleted_hash.copy()
         digest.update(json.dumps([settings.as_json(), [self.counts[name] for name in COUNTS]], sort_keys=True).encode())
         return digest.hexdigest()
@@ -97,11 +97,11 @@ class Pipeline:
 
     Call `scan` while holding the field lock, then call `apply` inside `changing_contacts`.
 
-    Other writers can change a contact between the two steps. The import overwrites such a change only if the scan found
-    that the contact's row in the table was changed, invalid or missing.
+    Other writers can change a contact between the two steps. The import overwrites such a change only if `scan` had
+    already marked that contact for an update or deletion.
 
     Args:
-        settings: The complete import settings. Every field that they name must already exist.
+        settings: The complete import settings. Every field that the settings name must already exist.
         is_full: Whether contacts that are missing from the table are deleted.
         checkpoint: Called after each batch with the rows read and the percentage done. It raises to abort the import.
     """

@@ -18,7 +18,7 @@ from exports.contacts.values import MAX_LINE_LENGTH, UNREADABLE, to_text
 from exports.isolation import IsolatedError, run_isolated
 
 Row = tuple[int, list[str]]
-"""The one-based line on which a record starts, and its cells."""
+"""A record of an imported file: the one-based number of its first line, and its cells."""
 
 MAX_COLUMNS: Final = 1_000
 SAMPLE_ROWS: Final = 100
@@ -68,7 +68,7 @@ def read_csv(file: IO[bytes], settings: ImportSettings) -> Iterator[Row]:
 def _rate_delimiter(lines: Sequence[str], delimiter: str) -> tuple[int, int]:
     """Score a candidate delimiter by how consistently it splits the lines.
 
-    Return (number of records, cells per record) for the most common record width.
+    Find the most common number of cells per record, and return (number of such records, number of cells).
     """
     widths: Counter[int] = Counter()
     with suppress(csv.Error):

@@ -57,7 +57,7 @@ def check_folder(value: str) -> str:
 
 
 def check_notices_to(value: str) -> str:
-    """Require an email address, an HTTP(S) URL, an absolute folder path, or an empty string."""
+    """Validate where privacy notices go: an email address, an HTTP(S) URL, an absolute path, or an empty string."""
     if value.startswith("/"):
         return check_folder(value)
     if value and not _URL_OR_EMAIL.fullmatch(value):

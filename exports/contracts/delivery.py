@@ -90,13 +90,13 @@ class DeliveryTerms(Terms):
     """How files are published and acknowledged. The defaults suit an ordinary OpenSSH server."""
 
     publishing: Publishing = Publishing.RENAME
-    """Write directly if the server cannot rename files, or collects them when they are closed."""
+    """Write directly if the server cannot rename files, or if the partner collects each file when its upload ends."""
     temporary_folder: Folder = ""
     """A folder for incomplete uploads, on the same file system. Leave empty to use the delivery folder."""
     temporary_name: Annotated[str, AfterValidator(checks.check_temporary_name)] = ".{name}.part"
     """The name of an incomplete upload. The partner must ignore such names."""
     existence_check: ExistenceCheck = Field(ExistenceCheck.STAT, title="Checking for files")
-    """How to check that a file exists. Some upload-only servers allow neither method."""
+    """How to check that a file exists. Some upload-only servers allow neither a stat request nor a listing."""
     immediate_pickup: bool = Field(default=False, title="Immediate pickup")
     """The partner collects files as soon as they appear."""
     may_read: bool = Field(default=False, title="Read files back")
@@ -104,13 +104,13 @@ class DeliveryTerms(Terms):
     may_remove: bool = Field(default=True, title="Remove temporary files")
     """The server allows us to remove our own temporary files."""
     accepted_is_delivered: bool = Field(default=False, title="The server's response proves delivery")
-    """Count a file as delivered once the server accepts it. For folders that never show delivered files."""
+    """Count a file as delivered once the server accepts it. Use this if the server hides delivered files."""
     size_identifies: bool = Field(default=False, title="Name and size identify a file")
     """The partner agrees that no other file can have the same name and size."""
     control_files: tuple[ControlFile, ...] = Field((), max_length=MAX_CONTROL_FILES)
     """Small files that are published after the data file, in this order."""
     if_name_taken: IfNameTaken = Field(IfNameTaken.WAIT, title="If a reusable name is taken")
-    """Wait until the partner collects the previous file, or overwrite it."""
+    """Whether to wait until the partner collects the previous file of the same name, or to overwrite that file."""
     overwrite_agreement: Line = ""
     """Who at the partner agreed that files may be overwritten, and where that is recorded."""
 
@@ -126,9 +126,9 @@ class DeliveryTerms(Terms):
     """An acknowledgment automatically completes an export whose outcome is unknown."""
 
     console_cancellation_seconds: int = Field(60, ge=0, le=86_400, title="Cancellation window in the console (seconds)")
-    """A new export started in the console waits this long, so that a mistake can be canceled."""
+    """How long an export created in the console waits before it starts, so that a mistake can be canceled."""
     cancellation_seconds: int = Field(0, ge=0, le=86_400, title="Cancellation window for API and schedules (seconds)")
-    """A new export created by an API client or a schedule waits this long."""
+    """How long an export created by an API client or a schedule waits before it starts."""
 
     max_running: int = Field(4, ge=1, le=1_000, title="Concurrent exports")
     """The maximum number of simultaneous exports to this partner. Many servers limit connections."""
@@ -136,7 +136,7 @@ class DeliveryTerms(Terms):
     """How long a delivery may take, including reconnections."""
 
     keep_days: int = Field(1_095, ge=30, le=36_500, title="Retention (days)")
-    """How long to keep a file's delivery evidence and the record of its contacts."""
+    """How long to keep a file's delivery evidence and the record of which contacts the file contained."""
     notices_to: Annotated[Line, AfterValidator(checks.check_notices_to)] = Field("", title="Privacy notices")
     """Where to report objections and erasures (GDPR, Article 19): an email address, an https:// webhook URL, or a
     folder on the partner's server, such as /privacy."""
@@ -153,7 +153,7 @@ class DeliveryTerms(Terms):
 
     @property
     def can_fence(self) -> bool:
-        """Whether a later attempt can stop an interrupted attempt from publishing, by removing its temporary files."""
+        """Whether a later attempt can remove an interrupted attempt's temporary files to prevent their publication."""
         return self.may_remove and self.publishing is Publishing.RENAME
 
     @property

@@ -32,7 +32,7 @@ class Draft:
     """One user's changes to a destination's contract. Values may be incomplete or invalid.
 
     Only the changed terms are stored. They apply on top of the proposed or active version, so submitting an old draft
-    does not revert what others have changed since.
+    does not revert changes that other users made in the meantime.
     """
 
     def __init__(self, destination: Destination, author: str, versions: Versions) -> None:
@@ -52,7 +52,7 @@ class Draft:
 
     @property
     def is_outdated(self) -> bool:
-        """Whether another version was proposed after the draft was started."""
+        """Whether a new contract version was proposed after the draft was started."""
         return bool(self.record.base_version != self._versions.latest_number)
 
     @property

@@ -14,7 +14,7 @@ from pysequoia import Cert, Tsk, encrypt
 from pysequoia.packet import Packet, PacketPile, PublicKeyAlgorithm, SignatureType
 
 EXPIRY_WARNING_PERIOD: Final = timedelta(days=30)
-"""How long before a key expires the warning starts. This leaves time to obtain and approve a new key."""
+"""How many days in advance to warn that a PGP key will expire, so that a new key can be obtained and approved."""
 MAX_CHARACTERS: Final = 100_000
 """The maximum length of the key text.
 
@@ -154,7 +154,7 @@ def describe_keys(text: str) -> Iterator[str]:
 
 
 def find_expiry(text: str) -> datetime | None:
-    """Return the latest expiry time of the PGP keys, or None if it is more than EXPIRY_WARNING_PERIOD away."""
+    """Return when the last of the PGP keys expires, or None if that is more than EXPIRY_WARNING_PERIOD from now."""
     last = max((key.expires_at for key in read_keys(text)), default=_NEVER)
     return last if last < datetime.now(UTC) + EXPIRY_WARNING_PERIOD else None
 

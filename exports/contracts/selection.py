@@ -74,7 +74,7 @@ class Column(ContractPart):
     format: ColumnFormat = ColumnFormat.AS_STORED
     """How values are written."""
     value: Line = ""
-    """The text of a constant, or the partner's words for `true/false` or `added/changed/removed`."""
+    """The text of a constant column, or the words to write in place of `true/false` or `added/changed/removed`."""
 
     @property
     def title(self) -> str:
@@ -142,7 +142,7 @@ class SelectionTerms(Terms):
     send_empty: bool = Field(default=False, title="Send empty files")
     """Send a file even if no contacts are selected. By default, such an export is held for review."""
     check_size_change: bool = Field(default=True, title="Hold on a large change in size")
-    """Hold an export if the selection is under half or over twice its size at the last delivery."""
+    """Hold an export if it selects less than half or more than twice as many contacts as the last delivery."""
     max_contacts: int | None = Field(None, ge=1, title="Maximum contacts in a file")
     """An export with more contacts than this is held for review. Leave empty for no limit."""
     max_removed_percent: int = Field(20, ge=0, le=100, title="Maximum removals in a delta (%)")

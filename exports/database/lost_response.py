@@ -1,4 +1,4 @@
-"""Determines whether a database write was applied when its response was lost.
+"""Determines whether a database write was applied, after the response to the write was lost.
 
 The result comes from reading the row again, and is never guessed from the exception (invariant I6).
 """

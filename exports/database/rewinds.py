@@ -1,4 +1,4 @@
-"""Detects a database rewind (a loss of committed transactions), and freezes all exports until a user reviews it.
+"""Detects a database rewind (a loss of committed transactions), and freezes all exports pending a user's review.
 
 Every invariant assumes that a committed transaction stays committed. After a restore, or a failover to a lagging
 replica, a delivered or canceled export can appear as queued again. Four signals reveal a rewind:
@@ -6,8 +6,8 @@ replica, a delivered or canceled export can appear as queued again. Four signals
 * the system identifier changes when the data is loaded into another cluster;
 * the WAL timeline changes with a promotion or a point-in-time recovery;
 * the OID of `export_jobs` changes when a dump is restored;
-* after a disk snapshot is restored, the database's time of the last check is older than the copy of that time in Redis
-  (the high-water mark).
+* after a disk snapshot is restored, the time of the last rewind check is older in the database than in Redis, which
+  keeps a copy (the high-water mark).
 
 The check runs on every new connection, before the application can use it. Workers repeat it every second to keep the
 mark current.
@@ -84,9 +84,9 @@ def check_on_connect(connection: BaseDatabaseWrapper, **_: object) -> None:
 def check_for_rewind() -> bool:
     """Freeze all exports if the database has lost committed transactions, and advance the high-water mark.
 
-    The mark is the time of the last check, as stored in Redis. It is read before the database is queried, and written
-    after the commit. It is therefore never ahead of an intact database, even if many processes run this check
-    concurrently.
+    The mark is the time of the last check, as stored in Redis. The mark is read before the database is queried, and
+    written after the commit. Concurrent checks therefore never make the mark newer than the time stored in an intact
+    database.
 
     Returns:
         False if the check is incomplete, because Redis is unreachable or the database has not been migrated.

@@ -87,11 +87,11 @@ def get_session(using: str) -> DatabaseSession | None:
 
 
 def end_session(old: DatabaseSession | None, using: str) -> bool:
-    """Use this thread's new connection to terminate the database session `old`.
+    """Terminate the lost database session `old` from this thread's current connection to the same database.
 
     Returns:
         True if the old session can no longer commit. False if that is uncertain, because the session did not exit in
-        time or the new connection reached a different server.
+        time or the current connection reached a different server.
     """
     if old is None:
         return True

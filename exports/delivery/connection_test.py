@@ -43,7 +43,7 @@ def run_connection_test(
 
     Args:
         contract: The contract to test.
-        open_session: Opens a session under a contract, or raises ConnectError.
+        open_session: Opens an SFTP session to a contract's server, or raises ConnectError.
         save: Called with the partial report after each step.
     """
     seconds = min(contract.timeout_seconds, MAX_RESPONSE_SECONDS)
@@ -216,7 +216,7 @@ class _Test:
         return False
 
     def _replace(self, session: SftpSession) -> None:
-        """Test whether the server overwrites an existing file on rename. The step passes in either case."""
+        """Test whether the server overwrites an existing file on rename. Either behavior passes the test."""
         self._write(session, self._second, b"2")
         response = session.rename(self._second, self._renamed, replace=False)
         _check_connection(session)

@@ -75,7 +75,7 @@ class DeliveryRecorder(Protocol):
         """Put the partner's other exports on hold."""
 
     def hold_unreachable(self, error: Exception) -> None:
-        """Put the partner's other exports on hold until a periodic poll finds that the server works again."""
+        """Put the partner's other exports on hold until a periodic poll can use the partner's server again."""
 
     def end_hold(self) -> None:
         """End the partner's `Refused` hold after a successful delivery."""
@@ -177,7 +177,7 @@ class DeliveryConnection:
             self.session.set_deadline(SHUTDOWN_SECONDS)
 
     def end_hold(self) -> None:
-        """End the partner's `Refused` hold, if this delivery opened it."""
+        """End the partner's `Refused` hold, if this delivery opened the hold."""
         if self._is_held:
             self._recorder.end_hold()
 

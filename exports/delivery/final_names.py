@@ -54,7 +54,7 @@ class FinalNames:
         recorder: DeliveryRecorder,
     ) -> None:
         self.before: StatResults = {}
-        """The stat result of each final file name before the first try to publish. The caller sets this attribute."""
+        """The stat result of each final file name, taken before any file was published. Set by the caller."""
         self._contract: Final = contract
         self._directly: Final = contract.publishing is Publishing.DIRECT
         self._connection: Final = connection

@@ -23,8 +23,8 @@ class PartnerRefusedError(ExportError):
 class EarlierFile:
     """A temporary file or trash folder left by an earlier attempt.
 
-    Until the monotonic time `harmless_at`, that attempt could still publish the file or move a file into the folder.
-    `folder` is None if the current delivery cannot remove the file.
+    Until the monotonic time `harmless_at`, that attempt could still publish the temporary file or move a file into the
+    trash folder. `folder` is the remote parent folder, or None if the current delivery cannot remove the leftover.
     """
 
     name: str

@@ -112,8 +112,8 @@ class PartnerDelivery:
         empty temporary file.
 
         Returns:
-            None if the delivery may proceed, or a verdict if a final name is taken or the export being replaced was
-            delivered after all.
+            None if the delivery may proceed. A verdict if a final name is taken, or if this export is a replacement and
+            the original export's file turns out to have arrived.
 
         Raises:
             ConnectError: There is no stable connection.
@@ -247,7 +247,7 @@ class PartnerDelivery:
         return self._may_try_again(remaining, results)
 
     def _complete(self, session: SftpSession) -> dict[str, StatResult]:
-        """Finish all uploads, and return a stat result for each file's final name."""
+        """Finish all uploads, then check whether each file's final name is in use and return the stat results."""
         files = self._unpublished
         if self._directly:
             observed = session.stat_many([file.expected.name for file in files])
@@ -331,14 +331,14 @@ class PartnerDelivery:
     def _record_end(self, reason: NotPublishedReason, text: str) -> None:
         """Record why the delivery was aborted.
 
-        The record is `NotPublished` only if there is no `AboutToPublish` record. Otherwise a file may have arrived, and
-        the record is `Interrupted`.
+        If the attempt has already recorded `AboutToPublish`, a file may have arrived, so `Interrupted` is recorded.
+        Otherwise `NotPublished` is recorded.
         """
         is_announced = any(isinstance(each, AboutToPublish) for each in self._case.evidence)
         self._record(Interrupted(step=reason, text=text) if is_announced else NotPublished(reason=reason, text=text))
 
     def _record_collected_on_close(self) -> None:
-        """Record that the partner collected a file while it still had its temporary name.
+        """Record that the partner collected a file before the file was renamed to its final name.
 
         The partner's exports are paused until a user intervenes.
         """

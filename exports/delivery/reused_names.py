@@ -49,9 +49,9 @@ def remove_control_file(
 ) -> None:
     """Remove an earlier delivery's control file by moving it to a trash folder (invariant I12).
 
-    SFTP has no conditional removal, so a frozen worker could resume and remove a later export's file. Instead, the
-    attempt creates a trash folder, confirms that it still owns the export, and moves the file into that folder. A later
-    export removes the folder before it publishes, so a worker that resumes afterwards can no longer move a file.
+    SFTP has no conditional removal, so a frozen worker could resume and remove a later export's file. To prevent that,
+    the attempt creates a trash folder, confirms that it still owns the export, and moves the file into that folder. A
+    later export removes the folder before it publishes, so a worker that resumes afterwards can no longer move a file.
 
     Raises:
         RetryableError: A request failed.

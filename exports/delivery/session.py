@@ -93,7 +93,7 @@ class SftpSession:
         return self._read_content(self._path(name, folder), observed, opened)
 
     def open_early(self, names: Sequence[str], folder: str = "") -> dict[str, Callable[[], bytes]]:
-        """Start opening files for reading, and return the pending handles by name.
+        """Start opening files for reading. For each name, return a function that waits for the file's handle.
 
         This lets the open and stat requests share one round trip. The result is empty unless the contract allows
         reading and the server processes requests in order.

@@ -40,8 +40,8 @@ class CollectedOnCloseError(Exception):
 class File:
     """One file of a delivery, and the state of its upload.
 
-    `open` opens the local content or raises OSError. `is_checked` is set once the upload has been verified. The file is
-    then never uploaded again, because a temporary file that disappears afterwards must have been renamed.
+    `open` opens the local content or raises OSError. `is_checked` is set once the upload has been verified. A verified
+    file is never uploaded again: if its temporary name disappears, the file must have been published.
     """
 
     expected: ExpectedFile
@@ -94,7 +94,7 @@ class TemporaryFiles:
         return observed, None
 
     def complete(self, session: SftpSession, files: Sequence[File], progress: Progress) -> dict[str, StatResult]:
-        """Upload and verify the unfinished files, and return the stat results of the final names.
+        """Upload and verify the unfinished files, and return a stat result for each file's final name.
 
         Raises:
             RetryableError: A request failed, or an upload is damaged.
@@ -123,7 +123,8 @@ class TemporaryFiles:
     ) -> dict[str, StatResult]:
         """Upload the remaining files, and return the stat results of their temporary and final names.
 
-        If files are opened so that their content can be verified, the pending handles are added to `opened`.
+        Unverified files may also be opened for reading. For each of them, a function that waits for the handle is added
+        to `opened`.
         """
         with ExitStack() as writing:  # Started uploads are finished even if a later file is refused.
             for file in files:
@@ -195,7 +196,7 @@ class TemporaryFiles:
     def _take_empty(self, session: SftpSession) -> OpenFile | None:
         """Return the handle of the empty file that `create_first` opened.
 
-        Return None if the handle was already taken or belongs to another session.
+        Return None if the handle was already returned by an earlier call or belongs to another SFTP session.
         """
         opened_in, opened = self._empty or (None, None)
         self._empty = None
@@ -228,8 +229,8 @@ class TemporaryFiles:
         """Determine why an uploaded file is missing after it was closed.
 
         The server may show new files late, the quota may be exceeded, or the partner may have collected the file. To
-        distinguish the last two causes, a one-byte probe file is uploaded. If it stays on the server, the cause was the
-        quota.
+        distinguish the last two causes, a one-byte probe file is uploaded. If the probe file stays on the server, the
+        quota is assumed to be the cause.
         """
         observed = self._poll_until_found(session, file.temporary)
         if observed.found is not Found.ABSENT:

@@ -55,7 +55,7 @@ def apply_contract_change(
 def resend_all(destination_id: UUID) -> None:
     """Make the next delta resend every selected contact.
 
-    That delta also removes the contacts that the partner has but the contract no longer selects.
+    That delta also removes any previously sent contacts that the contract no longer selects.
     """
     _flag_files(destination_id, needs_resend=True)
 

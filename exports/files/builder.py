@@ -298,9 +298,10 @@ class _CopyReader:
         return lines, False
 
     def _finish_lines(self, lines: list[memoryview]) -> bytes:
-        r"""Convert COPY output to file content: move each line's contact number to `contacts`, and set the line ending.
+        r"""Convert COPY output to file content, with the contract's line endings and without contact numbers.
 
-        The number is the first cell: \x and 16 hexadecimal digits, in quotes if the contract quotes all cells.
+        The numbers are added to `contacts`. Each number is the first cell of its line: \x and 16 hexadecimal digits, in
+        quotes if the contract quotes all cells.
         """
         quote_length = int(self._contract.quotes_all)
         digits = slice(2 + quote_length, 18 + quote_length)

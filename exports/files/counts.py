@@ -19,9 +19,9 @@ class BuildCounts(BaseModel):
     For a delta, this includes unchanged contacts, which are not in the file.
     """
     before_narrowing: int | None = None
-    """The number of contacts that the contract selects before the export's own filters apply.
+    """The number of contacts that the contract selects, before the export's one-off selection narrows them.
 
-    None if the export has no selection of its own.
+    None if the export has no one-off selection.
     """
     suppressed: int = 0
     """The number of contacts that match the filters but are suppressed by a privacy request."""
@@ -48,5 +48,5 @@ class BuildCounts(BaseModel):
 
     @property
     def contract_size(self) -> int:
-        """The number of contacts selected by the contract alone, ignoring the export's own selection."""
+        """The number of contacts selected by the contract alone, ignoring the export's one-off selection."""
         return self.selected if self.before_narrowing is None else self.before_narrowing

@@ -34,8 +34,8 @@ def find_file_time(job: ExportJob, contract: Contract) -> datetime:
     """Return the time for the date placeholders in an export's file name.
 
     This is the due time of a scheduled export, the start time of a delayed export, and otherwise the creation time. A
-    replacement uses its original's time. A delta that is built after a newer export uses the current time, so that
-    names sort in the order in which the partner must apply the files.
+    replacement uses the time of the export that it replaces. If a file with a later time has already been sent, a delta
+    uses the current time, so that names sort in the order in which the partner must apply the files.
     """
     original = job
     # A worker's export already carries its start time, which saves a query for each attempt.
@@ -105,9 +105,9 @@ def next_sequence_number(destination_id: UUID, contract: Contract, day: date) ->
 
 
 def advance_sequence(destination_id: UUID, contract: Contract, day: date, next_number: int) -> None:
-    """Advance the sequence number of a destination's file names to at least `next_number`, as after a database restore.
+    """Advance the sequence number of a destination's file names to at least `next_number`.
 
-    The sequence never moves backward.
+    This is needed after a database restore, for example. The sequence never moves backward.
     """
     names = FileName.objects.filter(destination_id=destination_id)
     period = _get_period(contract, day)

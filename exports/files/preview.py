@@ -45,11 +45,11 @@ class Preview:
     unmatched_invalid: int | None
     """The number of contacts that are excluded only because they have an invalid value in a filtered field."""
     invalid_contacts: list[ContactReference]
-    """Examples of such contacts, if the user may view contacts."""
+    """Examples of contacts that are excluded because of an invalid value. Empty unless the user may view contacts."""
     has_unencodable: bool
     """Whether a selected contact has a character that the contract's encoding cannot represent."""
     unencodable_contacts: list[ContactReference]
-    """Examples of such contacts, if the user may view contacts."""
+    """Examples of contacts with a character that cannot be encoded. Empty unless the user may view contacts."""
 
 
 def preview_file(query: ContactQuery, *, show_contacts: bool, show_count: bool = True) -> Preview:

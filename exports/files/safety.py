@@ -14,7 +14,7 @@ from exports.contracts.selection import SelectionTerms
 from exports.files.counts import BuildCounts
 
 TOLERANCE_PERCENT: Final = 10
-"""How much the value measured by a failed safety check may change before a user must accept it again.
+"""How much the value in an accepted safety finding may change before a user must accept the finding again.
 
 A released export is built again, and its contacts may have changed in the meantime.
 """

@@ -68,7 +68,7 @@ def save_selection(selection: Selection) -> None:
 def get_conditions(selection: Selection) -> list[Condition]:
     """Return a selection's conditions.
 
-    Raise SelectionError if a condition has lost its values through an erasure or the deletion of a field.
+    Raise SelectionError if a condition was emptied by a privacy erasure or by the deletion of a contact field.
     """
     try:
         return [Condition.model_validate(condition) for condition in selection.conditions]

@@ -98,11 +98,12 @@ class LiveContactManager(models.Manager["Contact"]):
 class Contact(models.Model):
     """A contact, or the tombstone of a deleted contact.
 
-    `id` is the contact's number. It is never reused and survives deletion and re-import (invariant I14). A tombstone
-    has no external ID and no values, only `id_hash` and `known_email_hashes`.
+    `id` is the contact's number. The number is never given to another contact, and stays the same if the contact is
+    deleted and imported again (invariant I14). A tombstone has no external ID and no values, only `id_hash` and
+    `known_email_hashes`.
 
-    `originals` and `normalized` are indexed by `ContactField.position`, and may end before the last field. An empty
-    value is NULL in both arrays. An invalid value is NULL only in `normalized`.
+    `originals` and `normalized` are indexed by `ContactField.position`, and may be shorter than the list of fields. An
+    empty value is NULL in both arrays. An invalid value is NULL only in `normalized`.
     """
 
     tenant = models.ForeignKey(Tenant, on_delete=models.PROTECT, related_name="contacts", db_index=False)

@@ -9,7 +9,7 @@ from exports.models.base import ClockTimestamp, unconstrained_foreign_key
 
 
 class Dismissal(models.Model):
-    """A user's decision that a failed or unknown export needs no further action. Append-only.
+    """A user's decision to take no further action on an export that is `Failed` or `OutcomeUnknown`. Append-only.
 
     Only an export's latest row applies. A row with `is_undone` reverses the previous dismissal.
     """
@@ -66,7 +66,8 @@ class BulkAction(models.Model):
 class BulkActionItem(models.Model):
     """One export in a bulk action, with its outcome. Items run in ID order.
 
-    Some actions store a `proposal`: the decision for this export that the user was shown before confirming.
+    Some actions store a `proposal`: the planned change to this export, which the user reviews before confirming the
+    action.
     """
 
     id = models.BigAutoField(primary_key=True)

@@ -25,7 +25,10 @@ class Destination(models.Model):
     polled_at = models.DateTimeField(null=True, editable=False)
     """When the partner's server was last polled for acknowledgments and leftover files."""
     wake_requested_at = models.DateTimeField(null=True, editable=False)
-    """If set, the maintenance worker must wake the exports that were queued at this time (invariant I5)."""
+    """When a wake-up of this destination's queued exports was requested, or None if no request is pending.
+
+    The maintenance worker performs the wake-up (invariant I5).
+    """
 
     class Meta:
         db_table = "destinations"

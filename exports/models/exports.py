@@ -132,7 +132,7 @@ class ExportAttemptEvent(StatementOwned):
 
 
 class CancellationRequest(StatementOwned):
-    """A request to cancel an export, with its outcome and the export's state at the time. Append-only."""
+    """A request to cancel an export, with its outcome and the export's state when the request arrived. Append-only."""
 
     pk = models.CompositePrimaryKey("tenant_id", "id")
     tenant = unconstrained_foreign_key("exports.Tenant")

@@ -20,7 +20,7 @@ class ImportMode(models.TextChoices):
 
 
 class ImportSource(models.TextChoices):
-    """The front end that created an import."""
+    """The origin of an import, such as the console, the API or a database sync."""
 
     CONSOLE = "console", _("Upload")
     API = "api", _("REST API")

@@ -55,7 +55,7 @@ class Channel(models.TextChoices):
 
 
 class Interval(models.IntegerChoices):
-    """The minimum number of seconds between two messages. Events in between are batched."""
+    """The minimum number of seconds between a subscription's notifications. Events in between are sent together."""
 
     MINUTE = 60, "Once a minute"
     HOUR = 3600, "Once an hour"
@@ -91,7 +91,7 @@ class Subscription(models.Model):
     recent_attempts = models.JSONField(default=list, editable=False)
     """Recent attempts to send a notification, newest first.
 
-    Each entry has the time, the first event, the number of events and any error.
+    Each entry has the time, the notification's first event, the number of events and any error.
     """
 
     class Meta:

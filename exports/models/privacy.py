@@ -29,22 +29,25 @@ class PrivacyRequest(models.Model):
     subject_hash = models.BinaryField()
     """The concatenated keyed hashes of the submitted contact ID and email address. Used to recognize a retry."""
     contact_ids = ArrayField(models.BigIntegerField(), default=list)
-    """The numbers of the contacts that were confirmed to be the person in this request."""
+    """The numbers of the contacts that were confirmed to belong to the person who made the request."""
     created_by = models.TextField()
     created_at = models.DateTimeField(db_default=ClockTimestamp())
     process_at = models.DateTimeField(db_default=ClockTimestamp(), null=True)
     """When a worker should next process this request, or None if processing is complete."""
     planned_at = models.DateTimeField(null=True)
-    """When a worker finished creating partner notices for all the exports that began before this request."""
-    mentioned_in = ArrayField(models.UUIDField(), default=list)
-    """The contract versions whose conditions contain a value of the erased person.
+    """When a worker finished creating the partner notices for this request.
 
-    These values cannot be erased, because versions are immutable.
+    The notices cover all exports that began before the request was recorded.
+    """
+    mentioned_in = ArrayField(models.UUIDField(), default=list)
+    """The contract versions whose filter conditions contain the erased person's data.
+
+    That data cannot be erased, because contract versions are immutable.
     """
     dismissed_removals = ArrayField(models.UUIDField(), default=list)
-    """The destinations for which a user waived sending the delta row that removes the erased person."""
+    """The destinations for which a user allowed the erasure to finish before a delta file removes the person."""
     erased_at = models.DateTimeField(null=True)
-    """When the erasure deleted the last of the person's identifiers."""
+    """When the erasure finished deleting the person's identifiers."""
     lifted_by = models.TextField(default="")
     lifted_reason = models.TextField(default="")
     lifted_at = models.DateTimeField(null=True)

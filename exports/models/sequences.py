@@ -64,7 +64,7 @@ class DeltaFile(models.Model):
     needs_resend = models.BooleanField(db_default=False)
     is_discarded = models.BooleanField(db_default=False)
     is_compacted = models.BooleanField(db_default=False)
-    """Whether compaction has run for this file. Compaction deletes the older `DeltaRow` records that it supersedes."""
+    """Whether compaction has run for this file. Compaction deletes the `DeltaRow` records that the file supersedes."""
 
     class Meta:
         db_table = "delta_files"

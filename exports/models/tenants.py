@@ -110,7 +110,7 @@ class Client(models.Model):
     is_active = models.BooleanField("active", default=True)
 
     is_authenticated = True
-    """Django REST framework requires this attribute on `request.user`."""
+    """Always true. Django REST framework requires this attribute on `request.user`."""
 
     class Meta:
         db_table = "api_clients"
@@ -121,7 +121,7 @@ class Client(models.Model):
 
 
 class ClientToken(models.Model):
-    """An API token, stored as a hash. It can be shown only when it is issued."""
+    """An API token, stored as a hash. The token itself is shown only once, when it is issued."""
 
     digest = models.CharField(primary_key=True, max_length=64)
     prefix = models.CharField(max_length=8)

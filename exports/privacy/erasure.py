@@ -1,7 +1,7 @@
 """Erases a person's data.
 
-Contact values are deleted immediately. Identifiers are kept until partners have been sent the privacy notices and the
-delta rows that remove the person.
+Contact values are deleted immediately. The person's identifiers are kept until the privacy notices, and the delta files
+that remove the person, have been sent to partners.
 """
 
 from typing import Final
@@ -23,7 +23,7 @@ from exports.sql import execute
 MAX_LOCK_WAIT_SECONDS: Final = 20
 """How long an erasure waits for the contact store's lock.
 
-A stopped import releases the lock after its current batch, normally within two seconds.
+The erasure stops any running import, which releases the lock after its current batch, normally within two seconds.
 """
 
 

@@ -30,7 +30,7 @@ The delay equals the request's age, limited to the range from MIN_DELAY to MAX_D
 COMMIT_MARGIN: Final = timedelta(minutes=1)
 """The time allowed for a privacy request's transaction to commit.
 
-Exports and corrections that begin within this time may not have seen the request.
+Exports and corrections that begin within this time may have read the database before the request was committed.
 """
 
 
@@ -95,11 +95,11 @@ def _plan_notices(request: PrivacyRequest) -> None:
 
 
 def _find_possible_recipients(request: PrivacyRequest) -> set[UUID]:
-    """Return the partners that may have received the person's data in an unrecorded file.
+    """Return the partners that may have received the person's data in a file that the database has no record of.
 
     Such files are found after a database restore or failover. Partners that already have a privacy notice are excluded.
-    An operator must handle the notices for the returned partners, because sending them automatically could reveal a
-    person whose data the partner never received (invariant I11).
+    An operator must handle the notices for the returned partners, because an automatic notice could disclose the person
+    to a partner that never received the person's data (invariant I11).
     """
     # This includes requests that match no contact, because the contact may have been lost too.
     gaps = find_disclosure_gaps(request.tenant_id)

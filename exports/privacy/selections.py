@@ -27,7 +27,7 @@ class PersonalValues:
     Args:
         tenant_id: The person's tenant.
         numbers: The numbers of the person's contacts.
-        hashes: Keyed hashes of the person's IDs and addresses, even if no contact has that ID or address.
+        hashes: Keyed hashes of the person's IDs and addresses, including those that match no contact.
     """
 
     def __init__(self, tenant_id: UUID, numbers: Collection[int], hashes: Collection[bytes]) -> None:

@@ -64,8 +64,8 @@ class Match:
 def find_matches(tenant_id: UUID, subject: Subject) -> list[Match]:
     """Return the contacts that may be the person in a privacy request.
 
-    The result includes the contact with the subject's ID. It also includes every contact that has or once had the
-    subject's email address, or an email address of that first contact.
+    A contact matches if it has the subject's ID. A contact also matches if it has or once had either the subject's
+    email address or an email address of the contact with that ID.
 
     Raises:
         SubjectError: The subject is invalid, or more than MAX_MATCHES contacts have the given address.

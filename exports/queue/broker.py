@@ -1,6 +1,7 @@
 """Publishes, acknowledges and requeues wake-ups: messages that prompt a worker to read an export's row.
 
-The broker holds no state that matters. It may lose, duplicate, delay or reorder messages without harm (invariant I5).
+The database is the source of truth, so the broker may lose, duplicate, delay or reorder messages without harm
+(invariant I5).
 """
 
 import logging

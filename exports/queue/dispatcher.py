@@ -53,8 +53,8 @@ class DispatchResult:
 def run_once(limit: int, after_tenant: UUID = NO_TENANT) -> DispatchResult:
     """Publish one batch of wake-ups. Database and broker errors propagate, and leave the batch unpublished.
 
-    The broker's queue is refilled to EXPORT_DISPATCH_DEPTH once it is half empty. Concurrent dispatchers may each
-    refill it.
+    Once the broker's queue has shrunk to half of EXPORT_DISPATCH_DEPTH, it is refilled up to that limit. Concurrent
+    dispatchers can together exceed the limit.
 
     Args:
         limit: The maximum batch size.

@@ -156,7 +156,7 @@ class ProcessStatus:
 
 
 def read_heartbeats() -> tuple[list[ComponentStatus], list[ProcessStatus]]:
-    """Return the status of each monitored component, and all recorded processes, most recently seen first."""
+    """Return a pair: the status of each monitored component, and the recorded processes (latest heartbeat first)."""
     rows = ProcessHeartbeat.objects.annotate(now=ClockTimestamp()).order_by("-seen_at", "process_id")
     ages: dict[str, float] = {}
     processes = []

@@ -1,4 +1,4 @@
-"""Holds, which are recorded reasons why queued exports wait, and the wake-ups that follow when a hold ends.
+"""Opens and ends holds (recorded reasons why queued exports wait), and wakes the exports when a hold ends.
 
 See invariant I5.
 
@@ -31,12 +31,12 @@ from exports.states import HoldCause, Status
 logger = logging.getLogger(__name__)
 
 HOLD_SECONDS: Final = {HoldCause.UNREACHABLE: 15.0, HoldCause.REFUSED: 40.0}
-"""Maps the cause of a hold to how long the hold lasts unless it is extended.
+"""The lifetime of a hold in seconds, by cause. A hold can be extended before it expires.
 
 A hold whose cause is not listed does not expire.
 
 The partner poll extends an `Unreachable` hold. A `Refused` hold is extended while a worker retries the refused
-delivery, so it expires within a minute after that worker has stopped.
+delivery, so the hold expires within a minute after that worker has stopped.
 """
 REFUSED_EXTENSION: Final = timedelta(seconds=15)
 IN_FLIGHT_WINDOW: Final = timedelta(seconds=30)
@@ -109,7 +109,10 @@ def hold_full(destination_id: UUID, created_by: str) -> None:
 
 
 def hold_for_review(job: ExportJob, findings: Sequence[Finding], created_by: str) -> None:
-    """Hold this version of an export until a user reviews the failed safety checks and releases the export."""
+    """Hold an export until a user reviews its failed safety checks and releases it.
+
+    The hold applies only to the export's current version.
+    """
     Hold.objects.get_or_create(
         job_id=job.id,
         version=job.version,
@@ -125,7 +128,10 @@ def hold_for_review(job: ExportJob, findings: Sequence[Finding], created_by: str
 
 
 def hold_uncollected(job: ExportJob, name: str, created_by: str) -> None:
-    """Hold this version of an export until the partner has collected the previous file of the same name."""
+    """Hold an export until the partner has collected the previous file of the same name.
+
+    The hold applies only to the export's current version.
+    """
     Hold.objects.get_or_create(
         job_id=job.id,
         version=job.version,
@@ -156,7 +162,7 @@ def wake_next(destination_id: UUID) -> None:
 
 @dataclass(frozen=True, slots=True)
 class WakeResult:
-    """The result of one run of the job that ends holds: how many exports it woke and how many holds it released."""
+    """The number of exports woken and holds released by one run of the periodic job that ends holds."""
 
     woken: int = 0
     released: int = 0
@@ -265,7 +271,7 @@ def _find_wakeable(*conditions: Q) -> QuerySet[Destination]:
 
 
 def _find_waiting(hold: Hold, before: datetime | None) -> QuerySet[Destination]:
-    """Return the destinations that have exports waiting to be woken, within the scope of `hold`.
+    """Return the destinations that `hold` applies to and that have exports waiting to be woken.
 
     If `before` is given, only exports whose last wake-up is older than that time count.
     """
@@ -296,7 +302,7 @@ def _count_free_slots(destination: Destination, since: datetime) -> int:
 def _wake(destination_id: UUID, batch: int, woken_before: datetime | str, job_id: UUID | None) -> int:
     """Add wake-up messages to the outbox for up to `batch` exports of a destination.
 
-    The exports that were woken longest ago come first.
+    The exports with the oldest previous wake-up come first.
     """
     if batch == 0:
         return 0
@@ -312,7 +318,7 @@ def _wake(destination_id: UUID, batch: int, woken_before: datetime | str, job_id
 
 
 def _release(hold: Hold) -> int:
-    """Set `released_at` on a hold if the hold has ended or no exports are waiting for it.
+    """Set `released_at` on a hold if the hold has ended or no longer delays any export.
 
     Return the number of updated rows, which is 0 or 1.
     """

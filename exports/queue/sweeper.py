@@ -1,7 +1,7 @@
 """The safety net for lost wake-ups: writes a new wake-up for each export that has been queued too long (invariant I5).
 
-No matter where a message was lost, the loss shows as an old `woken_at` on the export. Each batch is one conditional
-statement. It skips locked rows and leaves them to the next sweep. A redundant wake-up is harmless, because only one
+Every lost message, whatever the cause, leaves its export with an old `woken_at`. Each batch is one conditional
+statement, which skips locked rows and leaves them to the next sweep. A redundant wake-up is harmless, because only one
 claim can succeed.
 """
 

@@ -26,7 +26,7 @@ _BUFFER_BYTES: Final = 16 * 1024
 _SEND_BYTES: Final = 32_600
 """The number of bytes that are sent in one SSH packet.
 
-Servers accept 32 KiB, but buffers just under that size are copied ten times slower (AMD EPYC, glibc 2.36).
+Servers accept 32 KiB, but copying a buffer of almost exactly that size is ten times slower (AMD EPYC, glibc 2.36).
 """
 _MAX_EXTENSIONS: Final = 64
 

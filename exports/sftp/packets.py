@@ -42,7 +42,7 @@ OPEN_READ: Final = 0x01
 OPEN_WRITE_NEW: Final = 0x02 | 0x08 | 0x20
 """The SFTP open flags for creating a file that must not exist yet: `WRITE`, `CREAT` and `EXCL`."""
 OPEN_WRITE_UNUSED: Final = OPEN_WRITE_NEW | 0x10
-"""The SFTP open flags of OPEN_WRITE_NEW plus `TRUNC`. Servers based on Node.js ssh2 require `TRUNC`.
+"""The SFTP open flags in OPEN_WRITE_NEW, plus `TRUNC`, which servers based on Node.js ssh2 require.
 
 Use these flags only for unused names: a server that ignores EXCL would truncate an existing file.
 """

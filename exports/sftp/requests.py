@@ -25,7 +25,7 @@ POSIX_RENAME: Final = "posix-rename@openssh.com"
 CHECK_FILE: Final = "check-file-name"
 LIMITS: Final = "limits@openssh.com"
 OPENSSH_ONLY: Final = "lsetstat@openssh.com"
-"""The SFTP extension that identifies OpenSSH's own SFTP server, because no other server announces it.
+"""An SFTP extension that only OpenSSH's own SFTP server announces. It is used to recognize that server.
 
 The SSH identification string is not enough, because other SFTP servers can also run behind sshd.
 """

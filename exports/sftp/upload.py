@@ -23,11 +23,11 @@ WRITE_BYTES: Final = 32_256
 MAX_WRITE_BYTES: Final = 260_000
 """The size of an SFTP write request for servers that allow large requests.
 
-It equals eight SSH packets, which is just under OpenSSH's limit.
+A request of this size fits in eight SSH packets and is just under OpenSSH's limit.
 """
 
 MIN_LIMIT_QUERY_BYTES: Final = 1024 * 1024
-"""The file size from which an upload queries the server's maximum size for write requests.
+"""The minimum file size for which an upload queries the server's size limit for write requests.
 
 For smaller files, the query costs more time than larger writes save.
 """

@@ -1,7 +1,7 @@
 """Raw SQL execution and the registry of protocol statements.
 
 Every write to an export is one conditional statement in its own .sql file (invariant I1), with a header that documents
-its contract. Application code calls these statements through the managers in `exports.managers`.
+its guard and locks. Application code calls these statements through the managers in `exports.managers`.
 
 Planner hints
 -------------
@@ -10,7 +10,8 @@ rows before ANALYZE runs again, so a plan that was chosen for an empty queue mus
 would not help: the right ones exist, but stale statistics make a wrong plan look cheaper. Two hints prevent such plans:
 
 - Statements that find a row by ID compare `status || ''`, which no index matches. With a plain `status`, the planner
-  prefers a partial index such as that of queued exports, expects it to be empty, and scans the queue for every claim.
+  prefers a partial index such as the index of queued exports, expects that index to be empty, and scans the queue for
+  every claim.
 - The worker, acknowledger and dispatcher roles set `enable_seqscan = off`. A sequential scan is the cheapest plan for
   a small table, and would stay in use as the table grows. Bulk operations on contacts choose their own setting.
 

@@ -133,7 +133,7 @@ class Attempt:
         )
 
     def hold_unreachable(self, error: Exception) -> None:
-        """Put the partner's exports on hold until a periodic poll finds that the server works again."""
+        """Put the partner's exports on hold until a periodic poll can use the partner's server again."""
         has_new_host_key = isinstance(error, ConnectError) and error.kind is ConnectFailure.HOST_KEY
         self.hold(HoldCause.UNREACHABLE, str(error), has_new_host_key=has_new_host_key)
 
@@ -148,7 +148,7 @@ class Attempt:
     def _write_hold(self, write: Callable[[], object]) -> None:
         """Store a hold or a wake-up message in the database. Errors are logged instead of raised.
 
-        A failed write is repeated by a later attempt or a periodic job.
+        If the write fails, a later attempt or a periodic job repeats it.
         """
         try:
             self.write_idempotent(write)

@@ -24,10 +24,10 @@ logger = logging.getLogger(__name__)
 
 
 def run_attempt(attempt: Attempt, claimed_at: float) -> None:
-    """Prepare an export and, if it is authorized, deliver it.
+    """Prepare an export's file and, if the delivery is authorized, send the file to the partner.
 
-    If the first try fails, the delivery continues in the background and this function returns, so that a failing
-    partner cannot occupy all of the worker's threads.
+    If the first try to send the file fails, the delivery continues in the background and this function returns, so that
+    a failing partner cannot occupy all of the worker's threads.
 
     Args:
         attempt: The claimed attempt.

@@ -96,8 +96,9 @@ def _find_attempts_for_key(attempt: Attempt) -> list[_EarlierAttempt]:
 def _mark_predecessors(attempt: Attempt) -> list[_EarlierAttempt]:
     """Mark the destination's earlier attempts as fenced, and return them with their temporary files.
 
-    The fence is recorded before the temporary names are read. A process that publishes a late control file uses the
-    opposite order: it records the name, then checks for a fence. At least one process therefore sees the other's write.
+    The fence is recorded before the temporary names are read. A process that publishes a missing control file after its
+    attempt has ended uses the opposite order: it records the name, then checks for a fence. At least one process
+    therefore sees the other's write.
     """
     predecessors = []
     params = {"destination_id": attempt.job.destination_id, "is_sequential": attempt.contract.is_sequential}
@@ -150,7 +151,7 @@ def _fence(attempt: Attempt, earlier: _EarlierAttempt) -> Iterator[EarlierFile]:
 def _remove_with_old_account(attempt: Attempt, contract: Contract, file: EarlierFile) -> bool:
     """Remove an earlier attempt's file using that attempt's SFTP account, and return whether the file is gone.
 
-    The current account cannot be used, because the same path may lead to a different folder.
+    The current account cannot be used, because the same path may refer to a different folder in that account.
     """
     if not contract.may_remove:
         return False

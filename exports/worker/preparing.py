@@ -204,7 +204,8 @@ def _authorize(attempt: Attempt, file: ExportFile) -> bool:
 def _authorize_once(attempt: Attempt, file: ExportFile) -> Authorization:
     """Record which contacts the file contains, and try once to authorize the delivery.
 
-    The contact bitmap is stored in pieces. The authorization statement stores the last piece.
+    The contacts are recorded as a bitmap, in one or more pieces. The SQL statement that authorizes the delivery also
+    stores the last piece.
     """
     *earlier, last = split(file.contacts)
     for piece in earlier:

@@ -16,8 +16,8 @@ class Drain:
     """Tracks the graceful shutdown of a worker after SIGTERM.
 
     The worker immediately stops claiming exports. Builds and uploads continue for EXPORT_DRAIN_SECONDS. After that,
-    attempts whose delivery is not yet authorized are released, and uploads that have not begun publishing end as not
-    delivered. A released attempt does not count toward the attempt limit.
+    attempts whose delivery is not yet authorized are released, and deliveries that have not begun to publish their
+    files are aborted. A released attempt does not count toward the attempt limit.
     """
 
     def __init__(self) -> None:

@@ -17,7 +17,7 @@ from exports.models.base import ClockTimestamp
 from exports.sql import execute, strip_header
 
 MAX_AGE = timedelta(days=1)
-"""How long a progress row is kept after the worker that wrote it was killed."""
+"""How long a progress row is kept after its last update. This removes the rows left by killed workers."""
 
 _SAVE = strip_header(Path(__file__).with_name("save_progress.sql").read_text(encoding="utf-8"))
 

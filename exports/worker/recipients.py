@@ -27,7 +27,8 @@ SELECT exports_contains_suppressed(%(tenant_id)s::uuid, %(revision)s::bigint, %(
 class Recipients:
     """A piece of the bitmap that records which contacts a file contains.
 
-    The bitmap is stored in numbered parts. `parts` lists the numbers, and `members` holds the concatenated bits.
+    A piece consists of one or more numbered parts of the bitmap. `parts` lists the part numbers, and `members` holds
+    the concatenated bits of those parts.
     """
 
     parts: list[int]

@@ -35,7 +35,7 @@ class RetryThreads:
     def join(self, *, give_up_at: float) -> None:
         """Wait for all threads until the `time.monotonic()` deadline `give_up_at`.
 
-        A thread that is still running then ends with the process, and recovery resolves its attempt.
+        A thread that outlasts the deadline ends when the process exits, and recovery resolves the thread's attempt.
         """
         for thread in list(self._threads):
             thread.join(max(0.0, give_up_at - time.monotonic()))

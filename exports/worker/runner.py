@@ -27,11 +27,12 @@ logger = logging.getLogger(__name__)
 
 
 def run_wake_up(job_id: UUID, acknowledge: Callable[[], None], worker: WorkerProcess) -> None:
-    """Process one wake-up. The message is only a hint; the job row determines what happens.
+    """Process one wake-up. The message is only a hint; the export's row determines what happens.
 
     Args:
         job_id: The export named in the message.
-        acknowledge: Called once the export is claimed or needs no work. Otherwise the broker redelivers the message.
+        acknowledge: Called once the export is claimed or needs no work. If it is not called, the broker redelivers the
+            message.
         worker: The current worker process.
     """
     if worker.drain.has_begun:
@@ -102,7 +103,10 @@ def _reject(job: ExportJob, rejection: Reject) -> None:
 
 
 def _has_spool_space() -> bool:
-    """Return whether the spool is usable. Without this check, a full disk would fail one export after another."""
+    """Return whether the local spool directory is usable and has enough free space.
+
+    Without this check, a full disk would make one export after another fail.
+    """
     try:
         require_space()
     except SpoolError as error:

@@ -1,6 +1,7 @@
 """Polls for stop requests and saves the progress of running attempts, using one thread and connection per process.
 
-Polling only makes a stop faster: authorization refuses a stopped export in any case.
+Polling only makes an export stop sooner. Even without polling, a stop request prevents the delivery from being
+authorized.
 """
 
 import logging

@@ -65,8 +65,8 @@ class AttemptWrites:
     def claim(self, job: ExportJob, contract_id: UUID, max_running: int) -> Claim:
         """Claim the export for this attempt.
 
-        If the row is still `Queued` after a lost response, the result is `UNKNOWN`, and the message is redelivered
-        (invariant I5).
+        If the database's response is lost and the export is still `Queued`, the result is `UNKNOWN`, and the wake-up
+        message is redelivered (invariant I5).
         """
 
         def write() -> Claim:
@@ -104,7 +104,7 @@ class AttemptWrites:
         Args:
             file: The built file.
             final_name: The file's name at the partner.
-            recipients: The last piece of the file's disclosure record.
+            recipients: The last piece of the bitmap that records which contacts the file contains.
             lease_until: The monotonic time until which transient errors are retried.
         """
 

@@ -80,7 +80,7 @@ class ListForm(ActionForm):
         return self.cleaned_data
 
     def read(self, names: list[str]) -> dict[str, set[ListedFile]]:
-        """Return the entries for these file names from the partner's list of received files.
+        """Parse the partner's list of received files, and return its entries for the files in `names`.
 
         Raise PartnerListError if the list is invalid.
         """
@@ -119,7 +119,7 @@ class DecisionForm(ActionForm):
 
     @property
     def groups(self) -> list[Group]:
-        """The groups of exports to reconcile: those with a proved outcome, and those that the user selected."""
+        """The groups of exports to reconcile: all groups with a proved outcome, plus any that the user selected."""
         return [*PROVED, *(Group(name) for name in ("named", "missing") if self.cleaned_data.get(name))]
 
     def clean(self) -> dict[str, Any]:

@@ -43,7 +43,7 @@ class AttemptCase:
 
     @property
     def sides(self) -> list[tuple[str, list[tuple[str, datetime]]]]:
-        """The evidence for display, in three groups: for delivery, against delivery and inconclusive.
+        """The evidence in three groups for display: supporting delivery, contradicting delivery, and inconclusive.
 
         Each group has a title and a list of (description, time) pairs.
         """

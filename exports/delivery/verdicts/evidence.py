@@ -54,9 +54,10 @@ class NotPublishedReason(StrEnum):
 
 
 class Binding(StrEnum):
-    """Which delivery an acknowledgment refers to.
+    """Identifies the delivery that a partner's acknowledgment or rejection refers to.
 
-    `KEY` means that the acknowledgment could refer to any delivery with the same file name.
+    `ATTEMPT` is the current attempt's delivery, and `ORIGINAL` is that of the export being replaced. `KEY` means any
+    delivery with the same file name.
     """
 
     ATTEMPT = "attempt"

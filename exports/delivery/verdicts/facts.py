@@ -23,9 +23,9 @@ from exports.delivery.verdicts.evidence import (
 )
 
 MAX_CHECK_DELAY_SECONDS: Final = 3_600.0
-"""The time after publishing within which a missing file counts as collected by the partner.
+"""A published file that is found missing within this many seconds counts as collected by the partner.
 
-If the file is first found missing after this time, a clean-up job may have removed it instead.
+A file that is first found missing later than this may have been removed by a clean-up job instead.
 """
 
 
@@ -272,7 +272,7 @@ def _read_temporary(results: list[PublishedFile], *, is_direct_and_unsent: bool)
 
 
 def find_acknowledgments(case: Case, binding: Binding) -> list[Acknowledged]:
-    """Return the partner's acknowledgments and rejections that refer to the delivery indicated by `binding`.
+    """Return the partner's acknowledgments and rejections that have the given `Binding`.
 
     The list is empty if the contract defines neither acknowledgment files nor rejection files.
     """

@@ -107,12 +107,12 @@ def _is_invisible(facts: Facts) -> bool:
 
 
 def _both_gone(facts: Facts) -> bool:
-    """Return whether the final name was free before publishing, and both it and the temporary name are absent now."""
+    """Return whether a file is missing under both its temporary and final names, and the final name was unused."""
     return facts.before is Before.FREE and facts.after is After.GONE and facts.temporary is Temporary.GONE
 
 
 def _as_before(facts: Facts) -> bool:
-    """Return whether the final name is still free, or still belongs to the same file as before publishing."""
+    """Return whether publishing left the final name as it was: unused, or used by the same earlier file."""
     free = facts.before is Before.FREE and facts.after is After.GONE
     return free or facts.after is After.AS_BEFORE
 
@@ -172,7 +172,8 @@ If no rule matches, the outcome is `OutcomeUnknown`.
 def is_unpublished(facts: Facts) -> bool:
     """Return whether a file is still unpublished.
 
-    This is the case if the temporary file still exists and nothing has changed under the final name.
+    A file is unpublished if the server accepted no request to publish it, its temporary file still exists, and its
+    final name is still unused or still belongs to the same earlier file.
     """
     return facts.reply is not Reply.ACCEPTED and facts.temporary is Temporary.PRESENT and _as_before(facts)
 
@@ -213,7 +214,7 @@ def evaluate_files(case: Case) -> Verdict:
 
 
 def find_missing_files(case: Case) -> list[ExpectedFile]:
-    """Return the control files that are not known to have arrived, although the delivery's data file did."""
+    """If a delivery's data file arrived, return the control files whose arrival is not proved."""
     arrived = [apply_rules(read_facts(case, file)).conclusion is Conclusion.COMPLETED for file in case.files]
     return [file for file, has_arrived in zip(case.files, arrived, strict=True) if arrived[0] and not has_arrived]
 
@@ -307,8 +308,8 @@ def _identifies(case: Case, statement: PartnerStatement) -> bool:
 def _may_conclude(evaluator: Evaluator, verdict: Verdict, case: Case) -> bool:
     """Return whether `evaluator` is allowed to record this verdict as the outcome of a delivery.
 
-    Recovery may not base an outcome on a server's refusal or a partner's statement. The poll that collects
-    acknowledgments may mark an export as `Completed` only if the contract allows that.
+    Recovery may not base an outcome on a server's refusal or a partner's statement. The partner poll may record only
+    `Completed`, and only if the contract sets `acknowledgment_completes`.
     """
     completed = verdict.conclusion is Conclusion.COMPLETED
     match evaluator:
