@@ -88,7 +88,10 @@ class Bench:
     def process(
         self, name: str, command: Sequence[str], role: str, *, descriptor: int | None = None, **variables: str
     ) -> Iterator[Process]:
-        """Run Python with the arguments in `command` until the block ends. `role` becomes its EXPORT_ROLE."""
+        """Run a Python subprocess until the block ends.
+
+        `command` lists the interpreter's arguments. `role` is the value of the environment variable EXPORT_ROLE.
+        """
         self._process_counts[name] = self._process_counts.get(name, 0) + 1
         unique = f"{name}-{self._process_counts[name]}"
         environment = {**self.values, "PYTHONUNBUFFERED": "1", "EXPORT_ROLE": role, **variables}
@@ -100,7 +103,7 @@ class Bench:
             processes.stop([unique])
 
     def alias(self, name: str, role: str, database: str) -> str:
-        """Register a Django alias that connects to another database with a role's credentials, and return its name."""
+        """Register a Django database alias that connects to `database` as `role`, and return the alias."""
         from django.db import connections  # noqa: PLC0415 - Django is set up after this module is read
 
         connections.databases[name] = {**connections.databases[role], "NAME": database}

@@ -20,7 +20,10 @@ _Params = ParamSpec("_Params")
 
 @dataclass(frozen=True, slots=True)
 class Figure:
-    """A measured value with an optional target, either `at_least` or `at_most`. `detail` has the raw numbers."""
+    """A benchmark measurement with an optional target, which is either `at_least` or `at_most`.
+
+    `detail` contains the raw numbers from which the value was calculated.
+    """
 
     measure: str
     value: float
@@ -44,9 +47,9 @@ class Figure:
 
 @dataclass
 class PartResult:
-    """The result of one benchmark part.
+    """The figures, duration and machine load of one benchmark part.
 
-    Contains the figures, duration and machine load. If the part was skipped or failed, contains the reason.
+    If the part was skipped or failed, `skipped` or `failed` contains the reason.
     """
 
     part: str

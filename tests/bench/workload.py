@@ -76,7 +76,7 @@ def create_in_background(destination: Destination, per_second: float) -> Iterato
 
 
 def wait_for_status(ids: Sequence[UUID], status: Status) -> None:
-    """Wait until all the exports have `status`. Raise TimeoutError otherwise."""
+    """Wait until all the given exports have `status`. Raise TimeoutError after `MAX_WAIT_SECONDS`."""
     last = ExportJob.objects.filter(id=ids[-1], status=status)  # cheap to poll, which matters on a small machine
     others = ExportJob.objects.filter(id__in=ids).exclude(status=status)
     if not wait_until(lambda: last.exists() and not others.exists(), MAX_WAIT_SECONDS):

@@ -73,7 +73,10 @@ def find_in_memory(process: psutil.Process, values: dict[str, str]) -> set[str]:
 
 @pytest.fixture(scope="module")
 def servers() -> Iterator[Stack]:
-    """Run a PostgreSQL server on which `admin` and the application's roles can use only one database, over TLS."""
+    """Run a PostgreSQL server that is restricted like a managed service.
+
+    Every role except the superuser must use TLS and can connect only to the database `crm`.
+    """
     programs = sorted(Path("/usr/lib/postgresql").glob("*/bin/postgres")) or skip_or_fail(
         "PostgreSQL with TLS is missing"
     )

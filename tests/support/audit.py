@@ -7,7 +7,7 @@ from tests.support.routing import role
 
 
 def run_audit(alias: str = "auditor", rules: Sequence[Rule] = RULES) -> list[Finding]:
-    """Run the audit rules under the database role of `alias`, and return their findings."""
+    """Run the audit rules, and return their findings. `alias` is the Django database alias to connect with."""
     with role(alias):
         return list(audit(rules))
 

@@ -59,7 +59,7 @@ def import_text(tenant: Tenant, content: str | bytes, *arguments: str, name: str
 
 
 def preview_and_confirm(browser: RoleClient, import_url: str, **mapping: str) -> None:
-    """Take a paused import through the console's mapping and preview pages, and run it."""
+    """Submit an import's column mapping in the console, confirm the preview, and run the import."""
     assert fill(browser, f"{import_url}mapping/", **mapping).status_code == 302
     run_imports()
     assert fill(browser, import_url, action="confirm").status_code == 302

@@ -1,4 +1,4 @@
-"""Test helpers that reconcile, correct and replace exports. Each kind of decision is made by a different user."""
+"""Test helpers that reconcile, correct and replace exports. Each of these three actions uses a different user."""
 
 import uuid
 from dataclasses import replace

@@ -32,7 +32,7 @@ class Demo:
 
 @contextmanager
 def running_demo() -> Iterator[Demo]:
-    """Start the demo, wait until its sample exports are ready, and yield it. Remove the demo when the block exits."""
+    """Start the demo, wait until its sample exports are ready, and yield a `Demo`. Delete its data afterwards."""
     directory = Path(tempfile.mkdtemp(prefix="contact-exports-demo-"))
     command = RunningCommand("manage.py", "demo", directory)
     try:

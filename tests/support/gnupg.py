@@ -30,7 +30,10 @@ class GnuPG:
 
 @contextmanager
 def run_gnupg() -> Iterator[GnuPG]:
-    """Yield a temporary keyring. Its path is short, because it contains the agent's Unix socket."""
+    """Yield a `GnuPG` with a temporary keyring.
+
+    The keyring's directory has a short path, because the path of gpg-agent's Unix socket is limited in length.
+    """
     if shutil.which("gpg") is None:
         skip_or_fail("gpg is not installed")
     with tempfile.TemporaryDirectory(prefix="gpg", ignore_cleanup_errors=True) as home:

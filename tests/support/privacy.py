@@ -55,9 +55,9 @@ def deliver(recipient: Recipient, local_worker: LocalWorker) -> ExportJob:
 
 
 def collect_notices(recipient: Recipient) -> list[dict[str, Any]]:
-    """Process privacy requests, then collect the resulting notices from the partner's /privacy folder.
+    """Process privacy requests, and return the data of each notice in the partner's /privacy folder.
 
-    The notice files are removed, and their data is returned.
+    The notice files are deleted after they are read.
     """
     folder = recipient.inbox / "privacy"
     folder.mkdir(exist_ok=True)

@@ -33,7 +33,7 @@ TIMINGS = {
     "EXPORT_RECOVER_EVERY_SECONDS": "0.5",
     "EXPORT_RESOLVE_AFTER_SECONDS": "5",
 }
-"""Shortened timing settings for test processes, in roughly the same ratios as in production."""
+"""Shortened timing settings for test processes. The ratios between the settings are roughly those of production."""
 
 
 def worker_environment(broker_url: str, spool: Path, role: str = "worker", **extra: str) -> dict[str, str]:

@@ -58,9 +58,9 @@ class Series:
 
     @contextmanager
     def freeze(self, point: str = "delivery.before_publish", job: ExportJob | None = None) -> Iterator[ExportJob]:
-        """Pause a worker at a failpoint for the duration of the block.
+        """Pause a worker at a failpoint until the block ends, and yield the export that the worker is running.
 
-        The worker's export is marked as `OutcomeUnknown`, as recovery would do, and then yielded.
+        During the pause, the export's status is set to `OutcomeUnknown`, as recovery would set it.
         """
         job = job or ExportFactory.create(destination=self.recipient.destination)
         with paused_at(point) as pause:

@@ -44,7 +44,10 @@ SECONDARY_INDEXES = """
       AND indexrelid NOT IN (SELECT conindid FROM pg_constraint)"""
 HISTORY = Path(__file__).with_name("history.sql")
 USERS = {"a superuser": None, "medium tenant": "tenant-7", "dormant tenant": "tenant-20"}
-"""The tenant slug of each benchmark user. These users were chosen because their query plans differ the most."""
+"""Maps each benchmark user to a tenant slug, or to None for the superuser.
+
+These users were chosen because their query plans differ the most.
+"""
 
 
 @dataclass(slots=True)
@@ -118,7 +121,8 @@ def _measure_as_user(alias: str, slug: str | None) -> list[PageTiming]:
 def _measure_pages(browser: RoleClient, pages: list[Page], times: int) -> Iterator[PageTiming]:
     """Measure the queries and response times of each page.
 
-    If a page is reached by submitting a form, the slower of the two requests is recorded.
+    A page that is reached through a form takes two steps: submitting the form and loading the page. The time of the
+    slower step is recorded.
     """
     for page in pages:
         path = resolve_url(browser, page)

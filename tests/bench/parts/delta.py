@@ -30,9 +30,9 @@ CHANGE_ONE_PERCENT = "UPDATE contacts SET originals[2] = %s WHERE tenant_id = %s
 
 
 def run(bench: Bench) -> Iterator[Figure]:
-    """Benchmark the time to build delta files, including the time to compact their baseline.
+    """Benchmark building delta files, including the time to compact their baseline.
 
-    The measurement of many consecutive deltas uses the small data set.
+    A long series of deltas runs on the small data set. A delta is compared with a full file on the large data set.
     """
     with run_partner() as partner, deployment.run_workers(bench, 1), deployment.run_dispatcher(bench):
         count = bench.sizes.small_contacts

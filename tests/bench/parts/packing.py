@@ -1,4 +1,4 @@
-"""Benchmarks the application against `gzip | gpg` at compressing and encrypting a large file."""
+"""Compares the application's speed at compressing and encrypting a large file with that of `gzip | gpg`."""
 
 import random
 import subprocess

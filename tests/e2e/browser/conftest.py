@@ -27,7 +27,10 @@ def _require_chromium() -> str:
 
 @pytest.fixture(scope="module")
 def chromium(django_db_setup: None) -> Iterator[Browser]:  # noqa: ARG001 - order
-    """Start a browser for one test module. Playwright occupies the main thread until the browser closes."""
+    """Start a browser for one test module.
+
+    Playwright's event loop runs in the main thread until the browser closes.
+    """
     program = _require_chromium()
     with pytest.MonkeyPatch.context() as patch, sync_playwright() as playwright:
         # Django otherwise refuses queries in a thread with a running event loop.

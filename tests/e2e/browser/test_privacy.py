@@ -1,4 +1,4 @@
-"""Browser tests for recording a contact's objection to being exported, and for lifting the suppression."""
+"""Browser tests for recording a person's objection to the export of their data, and for lifting that objection."""
 
 from collections.abc import Callable
 

@@ -1,4 +1,4 @@
-"""Signing in, in a real browser: with an authenticator app, a passkey and the company's OpenID Connect provider."""
+"""Browser tests for signing in with an authenticator app, a passkey or an OpenID Connect provider."""
 
 from collections.abc import Callable, Iterator
 from dataclasses import replace

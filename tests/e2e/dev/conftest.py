@@ -33,7 +33,10 @@ def private_directory() -> Iterator[Path]:
 
 @pytest.fixture
 def nobody() -> dict[str, Any]:
-    """Return the Popen options for the `nobody` account. Skip the test unless it runs as root."""
+    """Return the Popen options that run a process as the system user `nobody`.
+
+    Skip the test unless it runs as root and `setpriv` is installed.
+    """
     if os.geteuid() != 0 or shutil.which("setpriv") is None:
         pytest.skip("needs root and setpriv to start something as another account")
     return get_server_account(Path("/nonexistent"))

@@ -80,7 +80,7 @@ def test_devstack_interrupted_during_migration_leaves_no_processes(directory: Pa
 
 @pytest.mark.soak
 def test_demo_still_runs_after_following_the_first_change_tutorial(directory: Path, tmp_path: Path) -> None:
-    """The demo's second run must cope with an occupied port 8000, existing data and a new database column."""
+    """The demo runs twice. Before the second run, the tutorial's changes are applied and port 8000 is occupied."""
     run = RunningCommand("manage.py", "demo", directory, "--once")
     assert run.wait() == 0, run.output
     assert_every_outcome(run, directory)

@@ -1,6 +1,6 @@
-"""Tests for the number of contacts that match a filter.
+"""Tests for showing how many contacts match a filter to a user who may not view contacts.
 
-If the user may not view contacts, the number is either hidden or its display is recorded in the audit log.
+The console either hides the count, or shows it and adds an entry to the audit log.
 """
 
 from datetime import timedelta
@@ -34,7 +34,7 @@ def editor_url(destination: Destination) -> str:
 
 @pytest.fixture
 def browser(administrator: User, tenant: Tenant) -> RoleClient:
-    """Sign in a user who edits contracts and starts exports for a tenant with two contacts."""
+    """Create two contacts, and return a test client for a user who may edit contracts and start exports."""
     ContactFactory.create(tenant=tenant, city="Berlin", **ANNA)
     ContactFactory.create(tenant=tenant, city="Bonn", external_id="C-2")
     administrator.groups.add(Group.objects.get(name="Export operators"))

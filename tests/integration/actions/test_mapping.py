@@ -1,4 +1,4 @@
-"""The SQL statements for cancellations return exactly the columns that the Django models define."""
+"""The SQL statements for cancellations return the same columns, in the same order, as the Django models."""
 
 from __future__ import annotations
 

@@ -74,7 +74,7 @@ INVALID_DATA = {"reason": "x", "confirmed": "yes"}
 
 @dataclass(frozen=True)
 class TenantPages:
-    """One tenant's records, for building console URLs."""
+    """One tenant's export, cancellation request and holds, from which the tests build console URLs."""
 
     tenant: Tenant
     job: ExportJob

@@ -1,4 +1,4 @@
-"""Tests for resolving many unknown delivery outcomes at once, using the partner's list of received files."""
+"""Tests for bulk reconciliation, which resolves unknown outcomes from a list of the files that a partner received."""
 
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile

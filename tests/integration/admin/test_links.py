@@ -1,4 +1,4 @@
-"""The console shows each role only links that it may open."""
+"""A user with any role can open every link that the console shows to that user."""
 
 import re
 from html import unescape
@@ -20,10 +20,10 @@ EXPORT = "/admin/exports/exportjob/*/change/"
 
 
 def classify_url(url: str) -> set[tuple[str, str]]:
-    """Return keys that let the crawler skip equivalent URLs.
+    """Return keys that identify the kind of page at `url`, so that the crawler can skip similar URLs.
 
-    Each key is a (URL pattern, query parameter name) pair. Export pages use their full path instead of a pattern,
-    because their links depend on the export's status.
+    Each key is a pair of a path and a query parameter name. IDs in the path are replaced by `*`, except on export
+    pages, whose links differ with the export's status.
     """
     parts = urlsplit(url)
     page = IDS.sub("*", parts.path)

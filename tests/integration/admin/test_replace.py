@@ -1,6 +1,6 @@
-"""Tests for the page that replaces an export (invariant I8).
+"""Tests for the page on which a user replaces an export (invariant I8).
 
-They cover the form's questions, refused replacements, and agreements to overwrite the partner's file.
+They cover the form's questions, refused requests, and the partner's agreement that a file may be overwritten.
 """
 
 from datetime import timedelta

@@ -78,7 +78,7 @@ def test_audit_json_output_lists_rules_and_findings() -> None:
 
 
 def test_audit_rules_do_not_time_out_on_large_tables(monkeypatch: pytest.MonkeyPatch) -> None:
-    """An audit rule with quadratic cost would exceed the statement timeout on 5,000 exports."""
+    """The test audits 5,000 exports. An audit rule whose cost grew quadratically would time out."""
     destination = DestinationFactory.create(approved=True)
     ExportBatchFactory.create(destination=destination, state=BatchState.PUBLISHED, count=4_000, expired_seconds=-60)
     ExportBatchFactory.create(destination=destination, state=BatchState.LAST_ATTEMPT, count=1_000, expired_seconds=-60)

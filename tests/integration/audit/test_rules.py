@@ -1,7 +1,7 @@
-"""The audit accepts valid export histories. For every condition of every audit rule, it detects a violation.
+"""Tests that the audit accepts valid exports and detects a violation of each condition in each audit rule.
 
-Each violation is injected into a valid export and then rolled back. The injection uses the table owner's role,
-which bypasses grants and triggers.
+Each test case corrupts a valid export in a transaction that is rolled back. It uses the table owner's role to bypass
+grants and triggers.
 """
 
 from collections.abc import Callable, Iterator
@@ -57,9 +57,9 @@ def keep_only_request(outcome: str, changes: str) -> str:
 
 
 def claimed_under(terms: str) -> str:
-    """Return SQL that changes the terms of an attempt's contract.
+    """Return SQL that makes an attempt appear to have been claimed under different contract terms.
 
-    The SQL inserts a modified copy of the contract and links the attempt to that copy.
+    The SQL copies the attempt's contract, merges the JSON in `terms` into the copy, and links the attempt to the copy.
     """
     return f"""WITH changed AS (
         INSERT INTO destination_contracts (id, destination_id, version, terms, reason, created_by)
@@ -73,7 +73,7 @@ SECOND_REQUEST = "(SELECT id FROM cancellation_requests WHERE job_id = %(job)s A
 
 
 def privacy_request(kind: str) -> str:
-    """Return SQL that adds a contact to the export's file and records an earlier privacy request for that contact."""
+    """Return SQL that records a contact as exported despite an earlier privacy request for that contact."""
     return f"""
     WITH contact AS (
         INSERT INTO contacts (id, tenant_id, external_id, id_hash)

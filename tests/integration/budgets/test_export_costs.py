@@ -62,7 +62,7 @@ def test_consecutive_exports_share_one_sftp_connection(deliver: Callable[[], Non
 
 
 def test_export_needs_one_round_trip_per_statement(deliver: Callable[[], None]) -> None:
-    """The COPY statement that reads the contacts is not counted, because it uses libpq directly."""
+    """The counts exclude the COPY statement that reads the contacts, because that statement uses libpq directly."""
     deliver()
     connections["worker"].close_if_unusable_or_obsolete()  # as before each Celery task
 

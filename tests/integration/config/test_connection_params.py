@@ -1,4 +1,4 @@
-"""Contract test for the undocumented Django method that `exports.compat.connection_params` uses."""
+"""Tests that an undocumented Django method still behaves as `exports.compat.connection_params` expects."""
 
 import psycopg
 import pytest

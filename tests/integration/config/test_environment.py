@@ -1,4 +1,4 @@
-"""Tests for TLS verification of Redis and mail servers, and for commands that need no configured installation."""
+"""Tests for verifying the TLS certificates of Redis and mail servers, and for the help and clean-up commands."""
 
 import os
 import shutil

@@ -49,7 +49,7 @@ def get_role_urls() -> list[str]:
 
 
 ROLE_BY_PREFIX = {"migration": "owner"}
-"""Maps the prefix of a database URL variable to the EXPORT_ROLE value. Identical names are omitted."""
+"""Maps the prefix of a database URL variable to its EXPORT_ROLE value, if the two differ."""
 COMMANDS = {
     "worker": ("-m", "celery", "-A", "config", "worker"),
     "dispatcher": ("manage.py", "dispatch_outbox"),

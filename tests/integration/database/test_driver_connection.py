@@ -1,4 +1,4 @@
-"""Contract test for the undocumented Django attribute that `exports.compat.driver_connection` uses."""
+"""Tests that an undocumented Django attribute still behaves as `exports.compat.driver_connection` expects."""
 
 import pytest
 from django.db import connections

@@ -1,4 +1,4 @@
-"""Contract test for exports.compat.psycopg_timeout."""
+"""Tests that psycopg still supports the response timeout that `exports.compat.psycopg_timeout` adds."""
 
 import psycopg
 import pytest

@@ -24,10 +24,10 @@ PERMITTED_TO_OTHERS = {
     ("complete_acknowledged", Role.WORKER),
     ("complete_acknowledged", Role.RECONCILER),
 }
-"""The (SQL statement, database role) pairs that are permitted but not intended.
+"""The (SQL statement, database role) pairs in which the role can run a statement that is meant for other roles.
 
-The role's privileges allow the statement, although the statement's header comment does not list the role.
-The triggers still apply to these pairs.
+The role's privileges allow the statement, although the statement's header comment does not list the role. The triggers
+still check the statement's writes.
 """
 
 

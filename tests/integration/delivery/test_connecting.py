@@ -232,7 +232,10 @@ class InteractiveServer(PasswordServer):
 
 
 def test_password_is_sent_by_keyboard_interactive_authentication(tmp_path: Path) -> None:
-    """Like SSH servers written in Go, AsyncSSH disconnects if the authentication service is requested twice."""
+    """The client must request the SSH authentication service only once.
+
+    The test server (AsyncSSH) disconnects on a second request, as SSH servers written in Go do.
+    """
     key = make_key()
     with run_asyncssh(InteractiveServer, server_host_keys=[key], sftp_factory=True) as port:
         contract = make_contract(port, "anybody", public_line(key), tmp_path)
@@ -272,7 +275,7 @@ class TwoMethodServer(paramiko.ServerInterface):
 def test_key_and_password_are_sent_in_the_order_the_server_requires(
     methods: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """The test server disconnects if the client requests the SSH authentication service a second time."""
+    """The client must request the SSH authentication service only once, or the test server disconnects."""
     server: Any = paramiko.auth_handler.AuthHandler
     accept = server._parse_service_request
     handlers = list[Any]()

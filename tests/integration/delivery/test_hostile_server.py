@@ -27,9 +27,9 @@ def make_partner(tmp_path: Path) -> Iterator[MakePartner]:
     "quirk", [Quirk.NONE, Quirk.REORDERS, Quirk.REFUSES_ONE_WRITE, Quirk.QUOTA_STATUS, Quirk.OMITS_TYPE]
 )
 def test_content_arrives_intact_despite_server_quirks(make_partner: MakePartner, quirk: Quirk) -> None:
-    """One of the simulated servers refuses a single write request out of 200.
+    """In one test case, the server refuses a single write request in the middle of the upload.
 
-    The client must detect the refusal, because the uploaded file still has the correct size.
+    The uploaded file still has the correct size, so only the response to that request reveals the missing data.
     """
     export = Export(make_partner(quirk), content=bytes(range(252)) * (MANY_WRITES // 252))
     export.deliver_completely()

@@ -43,9 +43,9 @@ def partner(tmp_path: Path, behaviour: Behaviour) -> Iterator[TestPartner]:
 
 
 def test_frozen_worker_cannot_publish_after_its_export_is_replaced(partner: TestPartner) -> None:
-    """The original export pauses just before it renames its file.
+    """The original export's worker pauses just before it renames the uploaded file.
 
-    During the pause, a replacement export is delivered and the partner collects that file.
+    During the pause, a replacement export is delivered, and the partner collects the replacement's file.
     """
     original = Export(partner)
     replacement = original.replace()
@@ -149,7 +149,7 @@ def test_rename_is_not_repeated_if_the_connection_drops_partway_through_it(
 def test_delayed_rename_is_awaited_and_not_repeated(
     partner: TestPartner, behaviour: Behaviour, monkeypatch: pytest.MonkeyPatch, min_wait: float, upload: float
 ) -> None:
-    """The worker waits for a rename at least as long as the upload took, because some servers rename by copying."""
+    """Some servers rename a file by copying it, so the worker allows a rename at least as much time as the upload."""
     monkeypatch.setattr(final_names, "MIN_RENAME_WAIT_SECONDS", min_wait)
 
     async def delay(request: str, files: FlakyFiles) -> None:
@@ -167,7 +167,10 @@ def test_delayed_rename_is_awaited_and_not_repeated(
 def test_rename_between_two_existence_checks_is_not_mistaken_for_a_lost_file(
     partner: TestPartner, behaviour: Behaviour
 ) -> None:
-    """The server completes a delayed rename just after the client has checked that the temporary file exists."""
+    """The server completes a delayed rename between two of the client's checks.
+
+    The client has already found the temporary file, and has not yet checked the final file name.
+    """
     stats = itertools.count()
 
     async def drop(request: str, files: FlakyFiles) -> None:
@@ -202,7 +205,7 @@ def test_retried_rename_records_a_new_publish_intent(partner: TestPartner, behav
 def test_accepted_rename_is_not_repeated_after_a_reconnect(partner: TestPartner, behaviour: Behaviour) -> None:
     """The connection drops after the server confirms the rename.
 
-    The partner then collects the file before the worker can check that it exists.
+    The partner collects the published file before the worker can check that the file exists.
     """
 
     async def take_and_drop(request: str, files: FlakyFiles) -> None:
@@ -221,9 +224,9 @@ def test_accepted_rename_is_not_repeated_after_a_reconnect(partner: TestPartner,
 def test_accepted_rename_is_not_repeated_if_the_temporary_name_remains(
     partner: TestPartner, behaviour: Behaviour
 ) -> None:
-    """The server keeps the temporary file after the rename.
+    """The server confirms the rename but keeps the temporary file, and the partner collects the published file.
 
-    Once the partner has collected the published file, the folder therefore looks as if no rename had happened.
+    The folder then looks as if the rename had never happened.
     """
     export = Export(partner)
 

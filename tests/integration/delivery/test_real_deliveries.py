@@ -82,7 +82,7 @@ def test_delivery_does_not_exceed_the_maximum_number_of_sftp_requests(shared_dir
 
 
 def test_failed_upload_closes_all_handles(shared_directory: Path) -> None:
-    """A file handle left open for reading would stop the server from freeing the deleted file's disk space."""
+    """A server cannot free the disk space of a deleted file while a client still has that file open."""
     log = shared_directory / "requests.log"
     logging = f"ForceCommand /usr/lib/openssh/sftp-server -e -l DEBUG3 -P write 2>>{log}"
     with run_openssh(shared_directory / "refusing", logging) as partner:

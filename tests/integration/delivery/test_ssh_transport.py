@@ -1,4 +1,7 @@
-"""Contract tests for the private paramiko APIs in `exports.compat.ssh_transport`. Each workaround has one test."""
+"""Tests that paramiko's private APIs still behave as `exports.compat.ssh_transport` expects.
+
+There is one test for each workaround in that module.
+"""
 
 import socket
 from contextlib import closing

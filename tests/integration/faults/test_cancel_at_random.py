@@ -80,7 +80,7 @@ class RandomCanceler:
         connections["worker"].close()
 
     def _cancel_if_due(self, moment: str) -> None:
-        """Send two background cancellation requests if the current export is due to be canceled at `moment`."""
+        """Send two cancellation requests in the background if `moment` is the failpoint chosen for this export."""
         job: ExportJob = self._local.job
         if self._moments.get(job.id) == moment:
             del self._moments[job.id]

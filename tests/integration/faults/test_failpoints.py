@@ -36,7 +36,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 CASES = [(scenario, point) for scenario in SCENARIOS for point in scenario.points]
 SINGLE_TRANSACTION = {"create", "reject", "cancel", "edit", "sweep", "wake", "requeue", "exhaust", "stop expired"}
-"""Scenarios with a single transaction. They have no clean-up code, so testing SIGKILL is sufficient."""
+"""Crash scenarios that run a single transaction. They have no clean-up code, so only SIGKILL is tested."""
 
 
 def get_marks(scenario: Scenario, point: str) -> list[pytest.MarkDecorator]:
@@ -61,7 +61,7 @@ multi_step_cases = pytest.mark.parametrize(
 
 @pytest.fixture(autouse=True)
 def _restore_settings(settings: Any) -> None:
-    """Make pytest-django restore the setting that `crash_and_recover()` overwrites."""
+    """Restore `settings.EXPORTS` after the test, because `crash_and_recover()` overwrites that setting."""
     settings.EXPORTS = settings.EXPORTS
 
 

@@ -124,9 +124,9 @@ def test_recovery_completes_the_export_if_its_worker_freezes_after_the_rename(po
 def test_suspended_worker_does_not_publish_after_a_replacement_export_is_delivered(
     recipient: Recipient, local_worker: LocalWorker
 ) -> None:
-    """The partner has already collected the replacement's file, so the file name is free again.
+    """The partner collects the replacement export's file before the original export's worker resumes.
 
-    A name conflict therefore cannot stop the original export's worker from publishing a duplicate.
+    The file name is then free again, so the test shows that a duplicate is prevented even without a name conflict.
     """
     original = ExportFactory.create(destination=recipient.destination)
     with run_in_child("deliver", original.id, "delivery.before_publish=stop") as worker:

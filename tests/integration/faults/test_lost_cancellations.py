@@ -42,7 +42,7 @@ STEPS: dict[str, Callable[[str], bool]] = {
     "update": registered("cancel_queued"),
     "insert": registered("record_cancellation"),
 }
-"""The statements that precede the commit."""
+"""The SQL statements that a cancellation's transaction runs before it commits."""
 LOSSES = (Fault.CUT_REPLY, Fault.DROP_REQUEST)
 each_loss = pytest.mark.parametrize("loss", LOSSES, ids=[loss.name for loss in LOSSES])
 

@@ -35,7 +35,7 @@ DELIVERED = ["Claimed", "DeliveryAuthorized", "Finished"]
 
 @pytest.fixture(autouse=True)
 def _short_rereads(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Shorten the timeout for rereading a row while the database is unreachable."""
+    """Shorten the time for which the worker tries to reread an export's row after a lost database response."""
     monkeypatch.setattr(lost_response, "REREAD_SECONDS", 0.3)
 
 
@@ -132,7 +132,7 @@ def test_worker_uploads_nothing_if_recovery_has_already_marked_the_outcome_as_un
 
 
 def resolve_as_unknown(job: ExportJob) -> None:
-    """Expire the lease, and resolve the attempt as OutcomeUnknown as recovery would."""
+    """Expire the export's lease, and set its status to `OutcomeUnknown`, as recovery would."""
     expire_lease(job)
     expired = reload(job).attempt_id
     assert expired is not None

@@ -1,4 +1,4 @@
-"""After any kind of connection failure, the worker's result for a database write matches what was committed."""
+"""Tests that the worker reports each database write correctly after each kind of connection failure."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=[*ALIASES, "lossy"])
 RETRYING_WRITES = [write for write in ATTEMPT_WRITES if write.retries()]
-"""The writes that retry automatically until the worker's deadline."""
+"""The worker's database writes that are retried automatically until a deadline."""
 each_write = pytest.mark.parametrize("write", ATTEMPT_WRITES, ids=[write.name for write in ATTEMPT_WRITES])
 
 

@@ -157,7 +157,7 @@ def create_recipient(server: TestPartner, account: PartnerAccount) -> Recipient:
 
 
 def poll(job: ExportJob, after_seconds: int = 60) -> bool:
-    """Poll the partner as if `after_seconds` had passed, and return whether the hold on the partner has ended."""
+    """Advance all holds by `after_seconds`, poll the partner's server, and return whether every hold has ended."""
     passed = timedelta(seconds=after_seconds)
     Hold.objects.update(created_at=F("created_at") - passed, until=F("until") - passed)
     BY_NAME["acknowledge"].act(job.id, "acknowledger")

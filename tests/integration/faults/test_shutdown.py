@@ -112,7 +112,7 @@ SINGLE_ATTEMPT = {
     "EXPORT_DRAIN_SECONDS": "1",
     "EXPORT_MAX_ATTEMPTS": "1",
 }
-"""With a limit of one attempt, the export fails if any restart counts as an attempt."""
+"""Settings that allow only one attempt, so that the export fails if a worker restart uses up an attempt."""
 
 
 @pytest.mark.soak
@@ -150,7 +150,7 @@ def test_worker_restarts_during_a_build_do_not_count_toward_the_attempt_limit(
 
 
 def seconds_of_last_build(job: ExportJob) -> float:
-    """Return the seconds between the last claim and delivery authorization, by the database clock."""
+    """Return the seconds from the export's last claim to its delivery authorization, using the database's clock."""
     events = ExportAttemptEvent.objects.filter(job_id=job.id).order_by("id")
     claimed = events.filter(kind="Claimed").last()
     authorized = events.get(kind="DeliveryAuthorized")

@@ -25,7 +25,7 @@ RECOVERY = tuple(
 )
 PAIRS = tuple(product(BY_NAME["deliver"].points, (*BY_NAME["deliver"].points, *RECOVERY)))
 RECOVERY_STEPS = 3
-"""The second crash can occur in recovery, in the second attempt, or in that attempt's recovery."""
+"""The number of steps in which the second crash can occur: recovery, the second attempt, and its recovery."""
 
 
 @pytest.mark.parametrize("pair", PAIRS, ids=[f"{first}-then-{second}" for first, second in PAIRS])

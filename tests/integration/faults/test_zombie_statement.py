@@ -1,8 +1,8 @@
-"""A worker loses its connection while its write is waiting for a lock.
+"""Tests for a worker that loses its database connection while its write is waiting for a lock.
 
-The worker's session stays alive on the server (a zombie), and could commit after the worker has reread the row. The
-worker therefore terminates the old session first. A negative control shows that the write commits late if the session
-is not terminated.
+The orphaned (zombie) session stays alive on the server, and could still commit the write. The worker must therefore
+terminate that session before it rereads the export's row. A negative control shows that the write otherwise commits
+late.
 """
 
 from __future__ import annotations
@@ -28,9 +28,9 @@ if TYPE_CHECKING:
 pytestmark = pytest.mark.django_db(transaction=True, databases=[*ALIASES, "lossy"])
 
 BLOCKING_WRITES = [write for write in ATTEMPT_WRITES if isinstance(write.statement, str) and write.name != "evidence"]
-"""The writes that a row lock blocks. The foreign key check of an evidence insert does not conflict with the lock."""
+"""The worker's database writes that wait for a lock on the export's row. Inserting evidence does not wait."""
 NON_RETRYING_WRITES = [write for write in BLOCKING_WRITES if not write.retries()]
-"""The writes that leave retrying to the caller."""
+"""The writes in `BLOCKING_WRITES` that are not retried automatically."""
 
 
 @dataclass

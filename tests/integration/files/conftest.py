@@ -19,7 +19,7 @@ from tests.support.factories import TenantFactory
 
 @pytest.fixture
 def spool(tmp_path: Path, settings: Any) -> Path:
-    """Return the spool directory of this test, which does not exist yet."""
+    """Configure a spool directory for this test, and return its path. The directory is not created."""
     settings.EXPORTS = replace(get_settings(), spool_dir=tmp_path / "spool")
     return tmp_path / "spool"
 

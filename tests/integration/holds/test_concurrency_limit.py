@@ -19,9 +19,9 @@ CLAIM = STATEMENTS["claim"].text
 
 
 def claim_concurrently(text: str) -> list[str]:
-    """Use the SQL in `text` to claim two exports in overlapping transactions, and return both results.
+    """Claim two exports in overlapping transactions, and return the results of both claims.
 
-    Both exports have the same destination, whose concurrency limit is one.
+    `text` is the SQL of the claim statement. The exports share a destination that allows one running export at a time.
     """
     destination = DestinationFactory.create(approved=True)
     first = ExportFactory.create(destination=destination)

@@ -1,7 +1,7 @@
-"""If a safety check fails, the export is put on hold before its delivery is authorized.
+"""Tests for safety checks, which put an export on hold before its delivery is authorized.
 
-A user who releases the hold accepts only the failures that were shown. If the next build fails a check differently, the
-export can be put on hold again.
+Releasing the hold accepts only the findings that the user saw. If the rebuilt file has a new or worse finding, the
+export is put on hold again.
 """
 
 from datetime import UTC, datetime, timedelta

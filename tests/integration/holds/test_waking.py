@@ -1,4 +1,4 @@
-"""When a hold ends, its exports are woken, but no more than the concurrency limit allows (invariant I5)."""
+"""When a hold ends, the waiting exports get wake-up messages, up to the concurrency limit (invariant I5)."""
 
 from datetime import timedelta
 from typing import Any
@@ -42,7 +42,7 @@ def end(hold: Hold) -> None:
 
 
 def create_overdue_export(destination: Destination) -> ExportJob:
-    """Create a queued export that was last woken an hour ago."""
+    """Create a queued export whose last wake-up message is an hour old."""
     job = ExportFactory.create(destination=destination)
     transitions.backdate_wake_up(job, seconds=3600)
     return job

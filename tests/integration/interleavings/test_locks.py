@@ -123,10 +123,9 @@ DEADLOCK = "40P01"
 
 
 class CorrectionRace:
-    """A race between a worker and a reconciler.
+    """A race between a worker that authorizes a replacement export and a reconciler that corrects the original.
 
-    The worker authorizes a replacement. Meanwhile, the reconciler locks the replacement and corrects the original
-    export.
+    The reconciler's transaction also locks the replacement's row.
     """
 
     def __init__(self, harness: Harness) -> None:

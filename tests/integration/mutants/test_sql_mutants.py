@@ -1,6 +1,6 @@
-"""Mutation tests: removing any guard from a statement must make an interleaving test fail.
+"""Mutation tests: if any guard is removed from an SQL statement, an interleaving test must fail.
 
-Mutants run as the owner, so that grants and triggers cannot compensate for the missing guard.
+The mutated statements run as the table owner, so that grants and triggers cannot compensate for the missing guard.
 """
 
 from collections.abc import Iterator

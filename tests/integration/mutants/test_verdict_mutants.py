@@ -1,4 +1,7 @@
-"""Mutation tests: if any one condition is removed from the proof rules, at least one unit test must fail."""
+"""Mutation tests for the proof rules, which decide whether a file was delivered.
+
+If any one condition is removed from the rules, at least one unit test must fail.
+"""
 
 import ast
 import os

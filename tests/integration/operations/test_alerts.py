@@ -1,4 +1,4 @@
-"""Evaluates deploy/alerts.yml against real metrics: each alert fires for its own cause only."""
+"""Tests that evaluate deploy/alerts.yml against real metrics. Each fault must fire only the alerts meant for it."""
 
 import json
 import shutil
@@ -56,9 +56,9 @@ def find_promtool() -> str:
 
 
 def check_firing(directory: Path, scrapes: Iterable[tuple[str, int]], expected: set[str]) -> None:
-    """Replay a series of Prometheus scrapes, and assert that exactly the expected alerts are firing at the end.
+    """Replay Prometheus scrapes, and assert that exactly the `expected` alerts are firing at the end.
 
-    Each item of `scrapes` is the text of the metrics and the number of minutes for which it is repeated.
+    Each item of `scrapes` is a pair: the output of the metrics endpoint, and how many minutes that output lasts.
     """
     phases = [(_samples(text), minutes * SCRAPES_PER_MINUTE) for text, minutes in scrapes]
     interval = f"{60 // SCRAPES_PER_MINUTE}s"

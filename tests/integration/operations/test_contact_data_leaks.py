@@ -36,7 +36,7 @@ def create_marked_recipient(account: PartnerAccount, **terms: Any) -> Recipient:
 
 
 def dump_other_tables() -> str:
-    """Return every row of every table but the contacts themselves, as text."""
+    """Return the rows of all tables except `contacts`, as text."""
     tables = sorted(model._meta.db_table for model in apps.get_models(include_auto_created=True))
     found = []
     with connections["default"].cursor() as cursor:

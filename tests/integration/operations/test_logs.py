@@ -32,7 +32,7 @@ WEB_REQUEST = "a-web-request"
 
 @pytest.fixture
 def logged_export(stack: Stack, spool: Path, recipient: Recipient) -> tuple[ExportJob, str]:
-    """Deliver an export, and return it with the combined output of the worker and dispatcher."""
+    """Deliver an export. Return the export and the combined log output of the worker and the dispatcher."""
     with bound_contextvars(request_id=WEB_REQUEST):
         run_as("api", create_export, recipient.destination, "client:crm")
     job = ExportJob.objects.get()

@@ -19,7 +19,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=[*ALIASES, "reten
 
 
 def backdate(job: ExportJob, days: int) -> None:
-    """Backdate the export's claims by `days`, and give it a placeholder disclosure list."""
+    """Backdate the export's claim events by `days`, and add a placeholder list of exported contacts."""
     if job.attempt_id:
         ExportedContacts.objects.create(part=0, attempt_id=job.attempt_id, members=b"\1")
     with connections["default"].cursor() as cursor:
@@ -31,10 +31,10 @@ def backdate(job: ExportJob, days: int) -> None:
 
 
 def get_retained(job: ExportJob) -> tuple[bool, set[bool]]:
-    """Return what remains of an export's records after the retention job.
+    """Return which of an export's records the retention job has kept.
 
-    The result is a pair: whether the list of exported contacts exists, and a set of booleans that show whether the
-    evidence records still have their text.
+    The result is a pair. The first item is whether the list of exported contacts exists. The second is a set that
+    contains True if any evidence record has its text, and False if any has lost its text.
     """
     events = ExportAttemptEvent.objects.filter(job_id=job.id, kind=EventKind.DELIVERY_EVIDENCE)
     has_list = ExportedContacts.objects.filter(attempt_id=get_attempt_id(job)).exists()

@@ -1,7 +1,7 @@
 """Random sequences of operations never violate invariants I8 and I11-I14.
 
-EXPORT_TEST_ORACLE_STEPS sets the length of the long run. EXPORT_TEST_SEED sets the first seed of that run and
-enables shrinking.
+Two environment variables configure the long-running test. EXPORT_TEST_ORACLE_STEPS sets the number of operations.
+EXPORT_TEST_SEED sets the first seed and lets Hypothesis shrink a failing sequence.
 """
 
 import os

@@ -1,4 +1,7 @@
-"""Message acknowledgment and redelivery with a real worker. Contract tests for the Celery and kombu helpers."""
+"""Tests for message acknowledgment and redelivery with a real worker.
+
+They also check that Celery and kombu still behave as the application's helpers expect.
+"""
 
 import signal
 from pathlib import Path
@@ -29,7 +32,7 @@ DELIVERED = ["Claimed", "DeliveryAuthorized", "Finished"]
 
 
 def dispatch_export(recipient: Recipient) -> ExportJob:
-    """Create an export and publish its wake-up."""
+    """Create an export, and publish its wake-up message to the broker."""
     job = ExportFactory.create(destination=recipient.destination)
     run_as("dispatcher", dispatcher.run_once, 10)
     return job

@@ -1,6 +1,6 @@
-"""The dispatcher loses no wake-ups, even if the broker or database fails (invariant I5).
+"""The dispatcher loses no wake-up messages, even if the broker or database fails (invariant I5).
 
-A wake-up is marked as published only after it has been sent.
+A message is marked as published only after it has been sent to the broker.
 """
 
 import uuid

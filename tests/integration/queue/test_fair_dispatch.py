@@ -46,7 +46,7 @@ def count_unpublished() -> int:
 
 @pytest.fixture
 def depth(settings: Any) -> int:
-    """Set a small EXPORT_DISPATCH_DEPTH, and return it."""
+    """Set EXPORT_DISPATCH_DEPTH, the limit on the length of the broker's queue, to a small number, and return it."""
     settings.EXPORTS = replace(settings.EXPORTS, dispatch_depth=7)
     return 7
 

@@ -1,4 +1,4 @@
-"""Each worker runs its host's periodic jobs, such as the spool clean-up, without Celery beat."""
+"""Each worker cleans up the spool directory on its own machine, even if Celery beat is not running."""
 
 import os
 import uuid

@@ -1,4 +1,7 @@
-"""The sweeper wakes overdue exports, and warns about repeatedly lost wake-ups (invariant I5)."""
+"""Tests for the sweeper, which creates a new wake-up message for an export that is queued too long (invariant I5).
+
+The sweeper logs a warning if an export's messages are lost repeatedly.
+"""
 
 import json
 import logging

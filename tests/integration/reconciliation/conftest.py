@@ -17,7 +17,10 @@ def destination() -> Destination:
 
 @pytest.fixture
 def make_destination(partner: PartnerAccount) -> Callable[..., Destination]:
-    """Return a function that creates a destination on the test's SFTP account. Its arguments are contract terms."""
+    """Return a function that creates a destination on the test's SFTP account.
+
+    The function takes contract terms as keyword arguments.
+    """
     return lambda **terms: DestinationFactory.create(
         approved=True, contract__account=partner, terms={"may_read": False} | terms
     )

@@ -137,9 +137,9 @@ def test_second_concurrent_reconciliation_returns_already_decided() -> None:
 
 
 def prepare_decision(action: str) -> tuple[ExportJob, Callable[[], Any]]:
-    """Create an export, and return it with a function that reconciles or corrects it to `Failed`.
+    """Create an export, and return the export and a function that reconciles or corrects it to `Failed`.
 
-    The function submits a decision based on the evidence that existed when the export was created.
+    The decision is prepared now, so it does not take into account evidence that is added before the function is called.
     """
     if action == "reconcile":
         job = ExportFactory.create(unknown=True)

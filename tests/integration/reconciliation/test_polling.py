@@ -258,7 +258,7 @@ def test_connection_test_runs_without_an_active_contract(make_destination: Calla
 def test_connection_test_does_not_send_credential_to_unapproved_server(
     make_destination: Callable[..., Destination],
 ) -> None:
-    """If the credential were sent, one user could steal a stored password by proposing their own server."""
+    """A user must not be able to steal a stored password by testing a contract that names the user's own server."""
     destination = make_destination()
     ContractDecision.objects.create(
         contract_id=get_contract_version(destination).id,

@@ -1,4 +1,4 @@
-"""Tests for races in which recovery takes over an attempt while the worker is writing to the same export.
+"""Tests for races between recovery, which takes over an expired attempt, and that attempt's worker.
 
 Recovery and the worker use separate database sessions.
 """

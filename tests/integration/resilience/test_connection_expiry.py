@@ -1,4 +1,4 @@
-"""Contract test for the private Django attribute that `exports.compat.connection_expiry` uses."""
+"""Tests that a private Django attribute still behaves as `exports.compat.connection_expiry` expects."""
 
 import pytest
 from django.db import close_old_connections, connections

@@ -1,4 +1,4 @@
-"""The retention command deletes old working data, and keeps history and everything still in use."""
+"""The retention command deletes rows that are no longer needed, and keeps export history and rows in use."""
 
 from datetime import datetime, timedelta
 

@@ -112,7 +112,7 @@ def tls_url(stack: Stack, tmp_path: Path) -> Iterator[str]:
 
 @pytest.fixture
 def sentinel_url(stack: Stack, tmp_path: Path) -> Iterator[str]:
-    """Provide a URL that reaches the broker through the second of two Sentinels. The first is down."""
+    """Provide a broker URL that lists two Redis Sentinels, of which only the second is running."""
     with run_sentinel(stack, tmp_path) as url:
         yield url
 

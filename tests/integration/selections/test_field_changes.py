@@ -33,7 +33,7 @@ def get_field_url(german: GermanList, key: str, page: str = "") -> str:
 
 
 def confirm_change(manager: RoleClient, preview_url: str) -> ContactImport:
-    """Compute the preview of a field change, confirm it if possible, and return the finished import."""
+    """Preview a change to a contact field, confirm the change if possible, and return the import that applies it."""
     run_imports()
     fill(manager, preview_url, action="confirm")
     run_imports()

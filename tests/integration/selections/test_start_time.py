@@ -1,4 +1,4 @@
-"""An export stays Queued until its start time and cancellation window have passed (invariant I5)."""
+"""An export stays queued until its start time has arrived and its cancellation window has ended (invariant I5)."""
 
 import uuid
 from dataclasses import replace

@@ -54,7 +54,7 @@ TWO = "000002"
 
 @pytest.fixture
 def series(partner: PartnerAccount, local_worker: LocalWorker) -> Series:
-    """Return a `Series` for a partner that receives deltas and already has the first delta, with two contacts."""
+    """Return a `Series` for a partner that receives delta files. The first file, with two contacts, is delivered."""
     series = Series(partner, local_worker, **TERMS)
     assert export(series) == ["000000,person0@example.org,new", "000001,person1@example.org,new"]
     return series
@@ -297,7 +297,7 @@ def test_dismissing_a_pending_removal_erases_the_contact_key_immediately(series:
 
 @pytest.mark.parametrize("steps", [15, pytest.param(40, marks=pytest.mark.soak)])
 def test_partner_has_the_selected_contacts_after_a_random_series_of_deltas(series: Series, steps: int) -> None:
-    """Deliveries randomly succeed, fail or end with an unknown outcome that is reconciled later."""
+    """Each delivery randomly succeeds, fails, or has an unknown outcome that is reconciled later."""
     rng = random.Random(15)  # noqa: S311 - reproducible test data
     at_partner = {ZERO: "person0@example.org", ONE: "person1@example.org"}
     unknown: list[tuple[ExportJob, bool]] = []

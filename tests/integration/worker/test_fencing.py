@@ -1,4 +1,7 @@
-"""A worker fences an earlier attempt using the folder and deadline in that attempt's contract, not its own."""
+"""Tests for fencing an earlier attempt after the contract has changed.
+
+The worker must use the folder and the deadline from the earlier attempt's contract, not from the current contract.
+"""
 
 import time
 from datetime import timedelta

@@ -29,7 +29,7 @@ if TYPE_CHECKING:
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 
 TIMEOUT_SECONDS = 20
-"""Well below the contract's response timeout of 60 seconds."""
+"""How long a test waits for the attempt to end. This is well below the contract's 60-second response timeout."""
 
 
 @pytest.fixture
@@ -50,7 +50,7 @@ def stuck(
     transactional_db: None,  # noqa: ARG001 - the database exists first
     local_worker: LocalWorker,
 ) -> tuple[ExportJob, Future[bool]]:
-    """Start an attempt whose partner stops responding during the handshake or the first stat."""
+    """Start an attempt whose SFTP server stops responding, either during or just after the SSH handshake."""
     job = ExportFactory.create(
         destination=RecipientFactory.create(account=replace(partner, port=relay.port)).destination
     )

@@ -34,7 +34,7 @@ pytestmark = [
 
 
 class LeaseHolder:
-    """A lease renewer for tests. It records the leases that it holds and the jobs whose lease was lost."""
+    """A test wrapper for `LeaseRenewer` that records each lease, and each export whose lease was lost."""
 
     def __init__(self, using: str = "worker") -> None:
         self.renewer = bind_role(using, LeaseRenewer())
@@ -51,7 +51,7 @@ class LeaseHolder:
 
 @pytest.fixture
 def holder() -> Iterator[LeaseHolder]:
-    """Yield a lease holder, and finish its leases after the test."""
+    """Yield a `LeaseHolder`, and stop renewing its leases after the test."""
     holder = LeaseHolder()
     yield holder
     for lease in holder.leases:

@@ -1,4 +1,4 @@
-"""The stop watcher passes stop requests to the running attempts of its process."""
+"""Tests for the stop watcher, the thread that notifies a worker's running attempts of stop requests."""
 
 from __future__ import annotations
 

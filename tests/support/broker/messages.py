@@ -1,4 +1,4 @@
-"""Reads queued and unacknowledged wake-ups directly from Redis."""
+"""Reads queued and unacknowledged wake-up messages directly from Redis."""
 
 import base64
 import json

@@ -44,7 +44,7 @@ class QuietRequestHandler(WSGIRequestHandler):
 
 @contextmanager
 def serving() -> Iterator[str]:
-    """Serve on a free loopback port, and yield the base URL without a trailing slash."""
+    """Serve the application on a free loopback port, and yield the base URL without a trailing slash."""
     server = ThreadedWSGIServer(("127.0.0.1", 0), QuietRequestHandler)
     server.set_app(WSGIHandler())
     thread = threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.05}, daemon=True)

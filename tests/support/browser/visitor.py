@@ -74,7 +74,7 @@ class Visitor:
         self.context.add_cookies([{"name": "sessionid", "value": session_key, "domain": "localhost", "path": "/"}])
 
     def submit_password(self, username: str) -> None:
-        """Submit the sign-in form, with the export list as the next page."""
+        """Submit the sign-in form. A successful sign-in redirects to the export list."""
         self.page.goto("/admin/login/?next=/admin/exports/exportjob/")
         self.page.get_by_label("Username").fill(username)
         self.page.get_by_label("Password").fill(PASSWORD)

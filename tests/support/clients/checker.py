@@ -1,7 +1,7 @@
 """Check that the clients' HTTP responses agree with each other, with the database and with the delivered files.
 
-Each response implies a set of states that the export could have had during the request. The export must be able to pass
-through those states in the order of the responses, and end in its final state in the database.
+Each response shows which states an export could have had during the request. There must be a valid sequence of state
+changes that explains all responses in order and ends in the state stored in the database.
 """
 
 from __future__ import annotations
@@ -93,9 +93,10 @@ class Observation:
 
 @dataclass(frozen=True, slots=True)
 class Response:
-    """The result of one try of an HTTP request. Times are Unix timestamps from the clock that the database uses.
+    """The result of sending an HTTP request once. Each retry has its own `Response`.
 
-    `request` is the idempotency key that retries share. Reads have no key.
+    `request` is the idempotency key, which is empty for reads. Times are Unix timestamps from the same clock as the
+    database's.
     """
 
     action: str
@@ -123,8 +124,8 @@ class Row:
 class Snapshot:
     """The state of the database and the delivered files at the end of a test.
 
-    `exports` is keyed by export ID. `requests` maps request IDs to their result and time. `files` maps each
-    destination and delivery key to a file hash.
+    `exports` is keyed by export ID. `requests` maps request IDs to their result and time. `files` maps (destination,
+    delivery key) pairs to file hashes.
     """
 
     exports: Mapping[str, Row]

@@ -75,7 +75,10 @@ Client = Callable[[Operation], ParsedResponse]
 
 
 def send_with_retries(client: Client, operation: Operation, history: list[Response]) -> None:
-    """Send an operation, retrying until a response arrives, and append every attempt to `history`."""
+    """Send an operation, and retry a limited number of times if no response arrives.
+
+    The result of each HTTP request is appended to `history`.
+    """
     record = operation.job if operation.action in {"create", "replace"} else operation.request
     for pause in RETRY_DELAYS:
         time.sleep(pause)

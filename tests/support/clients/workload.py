@@ -25,7 +25,10 @@ Additional clients would only queue, and would time out on a busy machine.
 EXPORTS_PER_FAULT = 8
 """The average number of exports that the test creates for each injected fault."""
 PROBABILITIES = {"read": 0.7, "cancel": 0.4, "edit": 0.3, "replace": 0.2}
-"""The probability that a test client performs each operation on an export. A repeat is half as likely."""
+"""The probability that a test client performs each operation on an export.
+
+The client may also perform the operation a second time, with half that probability.
+"""
 Step = tuple[int, Operation | None]
 """One step of a test workload, as (client index, operation). If the operation is None, the step injects a fault."""
 API = 0

@@ -185,7 +185,7 @@ def _records(tenant: Tenant) -> Iterator[tuple[str, str]]:
 
 
 def _keys(tenant: Tenant) -> dict[str, Any]:
-    """Return the primary key of one record per model, or None if the model has no record."""
+    """Map model names to the primary key of a sample record, or to None if the tenant has no such record."""
     claimed = ExportJob.objects.filter(tenant=tenant, attempt_id__isnull=False).order_by("-created_at", "-id").first()
     of_job = {"job_id": claimed.id if claimed else None}
     rows: dict[str, Any] = {

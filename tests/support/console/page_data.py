@@ -44,9 +44,9 @@ class PageData:
         self.caller = CallerFactory.create(tenants=[self.tenant])
 
     def grow(self, count: int) -> None:
-        """Add more test data to the console's list and detail pages.
+        """Add `count` partners and `count` sets of exports, so that the console's pages have more rows to show.
 
-        Adds `count` partners and `count` sets of exports. The newest finished exports also get more events.
+        Also add events to the newest completed, failed and unknown-outcome exports.
         """
         for number in range(count):
             self._add_partner()

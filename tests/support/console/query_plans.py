@@ -73,9 +73,10 @@ def _make_recorder(found: list[CapturedQuery], alias: str) -> Any:
 
 
 def find_full_scans(queries: list[CapturedQuery], tables: frozenset[str] = GROWS_WITH_EXPORTS) -> set[str]:
-    """Describe each query that needs a full scan of one of `tables`.
+    """Return a description of each query that needs a full scan of one of `tables`.
 
-    Sequential scans are disabled, so the planner uses one only if no index applies. Each SQL text is checked once.
+    The queries are planned with sequential scans disabled, so a plan contains such a scan only if no index applies.
+    Repeated queries are checked once.
     """
     full_indexes = _list_full_indexes()
     distinct = {(query.alias, query.text): query for query in reversed(queries)}

@@ -25,7 +25,10 @@ def capture_statements(alias: str) -> Iterator[list[str]]:
 
 @contextmanager
 def capture_round_trips() -> Iterator[list[str]]:
-    """Record this thread's database round trips. Each entry is the name of the connection's database role."""
+    """Yield a list that gets one entry for each database round trip in this thread.
+
+    Each entry is the name of the database role that made the round trip.
+    """
     roles: list[str] = []
     wait = psycopg.Connection.wait
     thread = threading.current_thread()

@@ -49,7 +49,7 @@ class Sandbox:
         self.set_role(SUPERUSER)
 
     def grant_all(self) -> None:
-        """Grant every role all privileges on the protocol tables, so that only the triggers can reject a write."""
+        """Grant every role all privileges on the trigger-protected tables, so that only triggers can reject a write."""
         self.connection.execute(f"CREATE ROLE {UNRELATED_ROLE}")
         roles = sql.SQL(", ").join(map(sql.Identifier, NON_OWNER_ROLES))
         grant = "GRANT ALL ON {} TO {}; GRANT USAGE ON SCHEMA public TO {}"
@@ -80,7 +80,7 @@ class Sandbox:
         *,
         check_deferred: bool = False,
     ) -> str:
-        """Update a job as `role`, run the `extra` statements, and roll back. Return OK or the SQLSTATE."""
+        """Update an export as `role`, run the `extra` statements, and roll back. Return OK or the error's SQLSTATE."""
         return self.attempt(role, update_job(row, changes), *extra, check_deferred=check_deferred)
 
     def value(self, query: str, *parameters: Any) -> Any:

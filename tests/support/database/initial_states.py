@@ -58,7 +58,7 @@ _OF_STATUS: dict[Status, Callable[[], Row]] = {
 
 
 def job(status: Status, **values: Any) -> Row:
-    """Return the column values of a job in the given status. `values` overrides individual columns."""
+    """Return the column values of an export in the given status. `values` overrides individual columns."""
     key = uuid.uuid4()
     row: Row = {
         "id": key,
@@ -78,13 +78,13 @@ def job(status: Status, **values: Any) -> Row:
 
 
 def replacement(original: Row, status: Status, **values: Any) -> Row:
-    """Return the column values of a job that replaces `original`."""
+    """Return the column values of an export that replaces `original`."""
     inherited = {name: original[name] for name in ("tenant_id", "delivery_key", "destination_id")}
     return job(status, **inherited, replaces_job_id=original["id"], replacement_reason="asked to", **values)
 
 
 def insert(connection: psycopg.Connection[Any], row: Row) -> None:
-    """Insert a job with its delivery key and the events that its status implies."""
+    """Insert an export with its delivery key and the events that its status implies."""
     if row.get("replaces_job_id") is None:
         connection.execute(
             "INSERT INTO deliveries (tenant_id, delivery_key, original_job_id) VALUES (%s, %s, %s)",

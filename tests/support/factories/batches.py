@@ -101,7 +101,8 @@ FROM batch
 class ExportBatchFactory(Factory[list[tuple[UUID, str]]]):
     """Creates `count` exports in `state`, and returns the ID and file name of each.
 
-    Queued exports were last woken two hours ago. The leases of all other exports expired `expired_seconds` ago.
+    A queued export's last wake-up message is two hours old. In any other state, the export's lease expired
+    `expired_seconds` ago.
     """
 
     class Meta:

@@ -115,7 +115,7 @@ def _get_default_terms(account: PartnerAccount | None) -> dict[str, Any]:
 
 
 def _store_password(destination: Destination, password: str | None) -> uuid.UUID:
-    """Store a credential and return its ID. Without a password, return an ID that matches no credential."""
+    """Store a password as a credential, and return its ID. If `password` is None, return a random, unused ID."""
     if password is None:
         return uuid.uuid4()
     ciphertext = encrypt(Secret(password=password), get_settings().credential_keys)
@@ -148,7 +148,7 @@ class OverwriteAgreementFactory(DjangoModelFactory[OverwriteAgreement]):
 
 
 class ScheduleFactory(DjangoModelFactory[Schedule]):
-    """Creates a yearly export schedule with a run that is due and may still be started."""
+    """Creates a yearly export schedule. This year's run is due, and its start window is still open."""
 
     class Meta:
         model = Schedule

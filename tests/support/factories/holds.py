@@ -9,9 +9,10 @@ from exports.states import HoldCause
 
 
 class HoldFactory(DjangoModelFactory[Hold]):
-    """Creates a pause. Pass the `destination` or `tenant` that it applies to; by default, it applies to all exports.
+    """Creates a hold, by default a pause of all exports.
 
-    The `frozen` trait creates a freeze instead, and the `ended` trait ends the hold without waking its exports.
+    Pass `destination` or `tenant` to limit the hold's scope. The `frozen` trait creates a freeze instead of a pause.
+    The `ended` trait creates a hold that has already ended, and creates no wake-up messages.
     """
 
     class Meta:

@@ -69,7 +69,10 @@ class AttemptWrite:
     event: str | None
 
     def prepare(self, recipient: Recipient, using: str) -> WriteContext:
-        """Create an export in the state that this database write requires. The write will use the alias `using`."""
+        """Create an export in the state that this database write requires, and return a `WriteContext`.
+
+        `using` is the Django database alias through which the write will be sent.
+        """
         job = self.arrange(recipient)
         attempt_id = reload(job).attempt_id or uuid.uuid4()
         writes = bind_role(

@@ -42,9 +42,9 @@ def _imports_failpoint(tree: ast.Module) -> bool:
 
 
 def _names(argument: ast.expr, tree: ast.Module) -> Iterator[str]:
-    """Yield the failpoint names that an argument in the source code can evaluate to.
+    """Yield every name that can result from the source code expression passed to a failpoint.
 
-    The argument must be a string literal or an f-string with one parameter.
+    The expression must be a string literal, or an f-string that consists of one variable and a fixed suffix.
     """
     if isinstance(argument, ast.Constant):
         yield str(argument.value)

@@ -91,7 +91,7 @@ def _cancel(job_id: uuid.UUID, using: str) -> None:
 
 
 def _wake_and_stop(job_id: uuid.UUID, using: str) -> None:
-    """Run an export that a user cancels just before its build starts."""
+    """Run an export, and request that it stop just before its build starts."""
     failpoints.arm("build.before", lambda: _request_stop(job_id, using))
     try:
         wake(job_id, using)

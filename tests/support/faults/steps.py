@@ -65,7 +65,7 @@ class ChildProcess:
 
 
 def start(points: str, work: Callable[..., object], *arguments: Any) -> ForkServerProcess:
-    """Call `work` in a child process. `points` arms failpoints, in the format of EXPORT_FAILPOINTS."""
+    """Call `work` in a child process. `points` lists the failpoints to enable, in the format of EXPORT_FAILPOINTS."""
     database = connections["default"].settings_dict["NAME"]
     process = _FORKING.Process(
         target=_run_child, args=(points, database, get_settings(), work, *arguments), daemon=True

@@ -128,7 +128,7 @@ class WireProxy(Relay):
     def find(self, text: str) -> InjectedFault | None:
         """Return the fault to inject for this SQL statement, if any.
 
-        Each call advances the countdown of the pending faults that match the statement.
+        A fault triggers on the nth statement that it matches, and each call counts as one statement.
         """
         with self._faults_lock:
             for injected in [each for each in self._faults if each.matches(text)]:

@@ -24,10 +24,7 @@ _FOREIGN = "another tenant's "
 
 
 def actions_on(setup: Setup) -> list[Action]:
-    """Return all transactions to test against an initial database state.
-
-    Their order is fixed and their names unique.
-    """
+    """Return all transactions to test against an initial database state, in a fixed order and with unique names."""
     found = [action for history in setup.histories for action in _job_actions(setup, history)]
     names = [action.name for action in found]
     assert len(set(names)) == len(names), "two actions have one name"

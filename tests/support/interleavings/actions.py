@@ -38,7 +38,7 @@ WOKEN_BEFORE = "woken before the moment given"
 def parameters(call: Call, index: int) -> dict[str, Any]:
     """Return a value for every parameter that the SQL statements use.
 
-    `index` gives each session its own worker name.
+    `index` is the number of the database session, and gives each session a different worker name.
     """
     return _identities(call) | _actors(call, index) | _values(call) | _texts(call) | _found(call)
 
@@ -144,7 +144,7 @@ class StatementCall:
     text: str | None = None
 
     def code(self, result: Result) -> str:
-        """Convert the statement's response to a result code."""
+        """Convert the database's response to a short result code that can be compared with the model's prediction."""
         if result.sqlstate is not None:
             return TAKEN if result.sqlstate == UNIQUE_VIOLATION else f"error {result.sqlstate}: {result.error}"
         return _RESULT_CODES.get(self.statement, _applied)(result.rows, self.call)
@@ -323,7 +323,10 @@ class Actor:
         self.began = self.is_blocked = True
 
     def receive(self, result: Result) -> str:
-        """Pass the database's response to the transaction's generator, and return the statement's result code."""
+        """Process the database's response to the current statement, and return that statement's result code.
+
+        If the statement succeeded, its response determines the transaction's next statement.
+        """
         assert self.step is not None
         self.is_blocked = False
         code = self.step.code(result)

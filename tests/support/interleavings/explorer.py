@@ -17,7 +17,7 @@ from tests.support.interleavings.setups import Setup
 
 POLL_SECONDS = 0.001
 STEP_TIMEOUT_SECONDS = 10.0
-"""The time within which a statement must return or block."""
+"""How long the test waits for an SQL statement to return or to become blocked by a lock."""
 
 MAX_TRIES = 30
 """The maximum number of tries for one interleaving. On a busy machine, a short lease can expire too early."""
@@ -209,9 +209,10 @@ class ScheduleRun:
         self._advance(actor)
 
     def _advance(self, actor: Actor) -> None:
-        """Run the transaction steps that give the same result in any order.
+        """Run a transaction's next step if its timing cannot affect the result.
 
-        These steps are plain reads, and the end of a failed or empty transaction.
+        Such steps are a plain read, the rollback of a failed transaction, and the commit of a transaction that does not
+        affect other sessions.
         """
         if actor.session.has_failed:
             self._end(actor, ROLLBACK)
@@ -265,9 +266,9 @@ def explore(harness: Harness, scenario: Interleaving) -> Iterator[ScheduleOutcom
 
 
 def _play(harness: Harness, scenario: Interleaving, choices: Choices, known: set[str]) -> ScheduleOutcome | None:
-    """Run the concurrent transactions in one particular order.
+    """Run the concurrent transactions in the order given by `choices`, and return the outcome.
 
-    Return None if PostgreSQL wakes the blocked sessions in an order that differs from the earlier run.
+    Return None if that order cannot be reproduced, because PostgreSQL keeps unblocking the sessions in another order.
     """
     other_orders = 0
     for _ in range(MAX_TRIES):

@@ -46,7 +46,7 @@ NAMES = {str(uid(name)): name for name in (ORIGINAL, REPLACEMENT, SIBLING, *_CRE
 
 
 def message_of(job_name: str, number: int) -> str:
-    """Return the name that identifies one of an export's outbox messages in the model."""
+    """Return the model's name for the outbox message with the given number that belongs to an export."""
     return f"{job_name} wake-up {number}"
 
 
@@ -70,9 +70,10 @@ HOLD = "hold"
 
 
 class Hold(Enum):
-    """The kinds of hold that an interleaving test can start with. A hold is a recorded reason why exports wait.
+    """The holds that can exist at the start of an interleaving test.
 
-    Each value is (cause, destination, tenant, export version), optionally followed by (ended, duration, export name).
+    Each value is a tuple of the hold's cause, destination, tenant and export version. Three more items are optional:
+    whether the hold has ended, its duration, and the name of its export.
     """
 
     NONE = None
@@ -91,7 +92,7 @@ class Hold(Enum):
 
 
 class Woken(Enum):
-    """The time of a queued export's last wake-up message. Each value is an SQL expression."""
+    """How long ago a queued export's last wake-up message was created. Each value is SQL for that timestamp."""
 
     JUST_NOW = "clock_timestamp()"
     LATELY = "date_trunc('second', clock_timestamp()) - interval '1 minute'"

@@ -104,7 +104,7 @@ class Harness:
             assert not violated, f"{setup.name} is not a valid initial state: {violated}"
 
     def expire(self) -> bool:
-        """Wait until the short leases expire. Return False if they had already expired."""
+        """Wait until the test's short-lived leases expire. Return False if they expired before this call."""
         query = f"SELECT clock_timestamp() >= '{self._expires_at}'"
         was_current = self.owner.execute(query) == [("f",)]
         while self.owner.execute(query) == [("f",)]:
@@ -127,10 +127,10 @@ class Harness:
         return result
 
     def inspect(self, ending: Hashable) -> tuple[dict[str, Facts], list[str]]:
-        """Return each export's database state, keyed by export name, and any invariant violations.
+        """Return each export's database state, keyed by export name, and a list of invariant violations.
 
-        The audit is skipped if it has already passed for the same `ending`, because runs with the same ending leave
-        identical rows.
+        `ending` identifies the final state of the test run. If an earlier run with the same `ending` passed the audit,
+        the audit is not repeated.
         """
         self._schedule_count += 1
         if self._schedule_count % _VACUUM_EVERY == 0:

@@ -60,7 +60,7 @@ def key_of(name: str) -> str:
 
 
 def request_of(job: Job, outcome: str) -> str:
-    """Return the name that identifies a cancellation request in the initial test data."""
+    """Return the model's name for an export's cancellation request with the given outcome."""
     return f"{job.name} {outcome}"
 
 
@@ -162,7 +162,7 @@ def _inserts(histories: list[History]) -> Iterable[str]:
 
 
 def _count_ends(history: History) -> int:
-    """Return the number of outcomes that an export has had, including reconciliations and corrections."""
+    """Return how many outcomes were recorded for an export: the first, plus each reconciliation and correction."""
     if history.job.status in {Status.QUEUED, Status.RUNNING, Status.DELIVERING}:
         return 0
     return 1 + sum(event.kind in {EventKind.RECONCILED, EventKind.CORRECTED} for event in history.events)

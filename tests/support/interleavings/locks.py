@@ -53,10 +53,10 @@ class Transactions:
         mine.required_locks = MODELS[step.statement].required_locks(self._view(name), step.call)
 
     def waits_for(self, name: str, step: StatementCall, *, certain_only: bool = True) -> set[str]:
-        """Acquire a session's locks in order, stopping at the first conflict.
+        """Acquire a session's locks in the model, and return the names of the sessions that block it.
 
-        Return the names of the blocking sessions. If `certain_only` is False, locks that depend on the query plan
-        also count as blocking.
+        Locks are acquired in order until the first conflict. Some locks are taken only under certain query plans; they
+        cause a conflict only if `certain_only` is False.
         """
         mine = self.open[name]
         for wanted in mine.required_locks:

@@ -25,7 +25,10 @@ from tests.support.interleavings.rules import (
 
 
 def slot_of(original: str | None) -> str:
-    """Return the model's lock name for an original export's entry in the index `uq_export_jobs_one_replacement`."""
+    """Return the name of the modeled lock that allows only one active replacement of the export `original`.
+
+    The lock represents an entry in the unique index `uq_export_jobs_one_replacement`.
+    """
     return f"the slot of {original}"
 
 
@@ -283,9 +286,9 @@ class WakeWaiting:
         return []
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
-        """Wake the modeled export if it is queued and unlocked.
+        """Record a new wake-up message for the modeled export if the export is queued and not locked.
 
-        Any applicable hold except `Full` prevents the wake-up.
+        Skip an export that is on hold, unless the hold's cause is the concurrency limit (`Full`).
         """
         job = view.job(call.target)
         waits = job.status is Status.QUEUED and job.woken is not Woken.JUST_NOW and job.destination == call.destination

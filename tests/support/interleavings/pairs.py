@@ -44,7 +44,7 @@ def all_pairs() -> list[Interleaving]:
 
 
 def _find_conflicts(setup: Setup, rows: Rows) -> Iterator[tuple[Action, Action]]:
-    """Yield the pairs of transactions in which one transaction blocks, affects or enables the other."""
+    """Yield the pairs of transactions in which one transaction can block the other or change its effect."""
     actions = [action for action in actions_on(setup) if not action.is_edge]
     after = {action.name: _apply(rows, action) for action in actions}
     touched = {action.name: _touches(setup.jobs, action) for action in actions}
@@ -67,9 +67,9 @@ def _pairs_of(setup: Setup, one: Action, other: Action) -> Iterator[Interleaving
 
 
 def _conflict_key(rows: Rows, one: Action, other: Action) -> Hashable:
-    """Return a key that identifies equivalent pairs of actions.
+    """Return a key that is equal for pairs of actions that conflict in the same way.
 
-    The key consists of the expected results of running the two actions in each order.
+    The key contains each action's expected results when it runs first and when it runs second.
     """
     is_one_export = one.call.target == other.call.target
     return frozenset(

@@ -74,7 +74,7 @@ class Call:
     The default is large because the exports in the test data were authorized days ago.
     """
     evidence_count: int = 0
-    """The number of evidence records that the caller evaluated."""
+    """The number of evidence records on which the statement's caller based its decision."""
     allow_same_person: bool = False
     outcome: str = ""
     found: tuple[Any, ...] = ()
@@ -128,7 +128,7 @@ class Rule:
     """
 
     def target(self, job: Job, call: Call) -> Status | None:
-        """Return the job's status after the statement, or None if no transition applies."""
+        """Return the export's status after the SQL statement, or None if no transition applies."""
         found = {
             to
             for origin, to in self.transitions

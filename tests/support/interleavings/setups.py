@@ -33,7 +33,7 @@ class Setup:
 
     @property
     def subject(self) -> History:
-        """The export under test. This is the setup's second export if it has two, and otherwise its only export."""
+        """The history of the export under test: `other` if it is set, and otherwise `original`."""
         return self.other or self.original
 
     @property

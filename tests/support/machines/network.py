@@ -56,7 +56,7 @@ class Network:
 
 
 def one_machine() -> Network:
-    """Return a network whose three machines are all the local host. Does not require root."""
+    """Return a network of three simulated machines that all use the local host's address. Does not require root."""
     return Network("127.0.0.1", tuple(Machine(name, "127.0.0.1") for name in "abc"))
 
 

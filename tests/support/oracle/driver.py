@@ -188,7 +188,10 @@ class Product:
         return notices.filter(export_ids__contains=[job_id]).exists()
 
     def get_disclosures(self) -> dict[int, dict[tuple[str, UUID], list[str]]]:
-        """Return the columns that were recorded as disclosed to each partner, keyed by contact and export."""
+        """Return the column headers that the application recorded as disclosed.
+
+        The result is keyed by partner index, and then by (contact ID, export ID).
+        """
         people = {number: person for person, number in self.numbers.items()}
         records: dict[int, dict[tuple[str, UUID], list[str]]] = defaultdict(dict)
         with role("api"):
@@ -305,10 +308,10 @@ class Product:
         return status
 
     def correct(self, job_id: UUID, *, is_delivered: bool) -> str:
-        """Request a correction of an export's outcome, and return the export's resulting status.
+        """Request a correction of an export's outcome, and return the export's status afterwards.
 
-        The application may refuse in only two cases: if two replacements of one export would then count as delivered,
-        or if the partner cannot identify the delivery because another file has the same name and content.
+        Fail the test if the application refuses the correction, except for two valid reasons: two replacements of one
+        export would count as delivered, or another export's file has the same name and content.
         """
         correct = decisions.correct_to_delivered if is_delivered else decisions.correct
         result = correct(get_export(job_id))

@@ -198,9 +198,9 @@ class Oracle(RuleBasedStateMachine):
     # Privacy requests
 
     def suppress(self) -> None:
-        """Search for a person, and record a privacy request (an objection or an erasure).
+        """Search for a person, and record an objection or an erasure request for the matching contacts.
 
-        The request covers the matching contacts. At random, one of those contacts is left out.
+        Sometimes one of the matching contacts is left out of the request.
         """
         text = self._choose("search", [*IDS, *list(EMAILS)[:4]])
         found = self.product.search(text)
@@ -278,9 +278,9 @@ class Oracle(RuleBasedStateMachine):
         export.is_corrected = True
 
     def _find_exports(self, condition: Callable[[Export], bool]) -> list[tuple[int, Export]]:
-        """Return the exports that meet a condition and are within their retention period.
+        """Return a (partner index, export) pair for each export that meets `condition`.
 
-        Each export is paired with the index of its partner.
+        Exports whose retention period has ended are omitted.
         """
         return [
             (index, export)
@@ -356,13 +356,13 @@ class Oracle(RuleBasedStateMachine):
 def run_oracle(servers: Servers, *, steps: int, first_seed: int, shrinks: bool = False) -> Counter[str]:
     """Run at least `steps` random operations, and return how often each operation took effect.
 
-    The operations are split into independent sequences, called histories. Each history has its own seed, counting up
-    from `first_seed`, so that a failing history can be repeated alone. If one seed generated several histories,
-    Hypothesis would spend most of its time on near-copies of one of them.
+    The operations are split into independent sequences. Each sequence has its own seed, counting up from `first_seed`,
+    so that a failing sequence can be repeated alone. Separate seeds also keep Hypothesis from generating many nearly
+    identical sequences.
 
     Raises:
-        AssertionError: An invariant was violated. The message begins with the invariant's number, and the exception's
-            notes list the steps.
+        AssertionError: An invariant was violated. The message begins with the invariant's number, and the
+            exception's notes list the steps.
     """
     counts: Counter[str] = Counter()
     options = settings(

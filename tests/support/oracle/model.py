@@ -71,7 +71,10 @@ class Terms:
         return self.reports_rejections and self.has_unique_names
 
     def matches(self, values: Values) -> bool:
-        """Return whether a contact passes the country filter. If a filter is set, an empty or invalid country fails."""
+        """Return whether a contact passes the contract's country filter.
+
+        A contact with an empty or invalid country passes only if the contract has no filter.
+        """
         country = COUNTRIES[values["country"]]
         if self.country.startswith("not "):
             return country not in ("", self.country.removeprefix("not "))
@@ -93,7 +96,7 @@ class Terms:
 
 @dataclass(eq=False)
 class Request:
-    """An active privacy request, with its confirmed contacts and permanently suppressed email addresses."""
+    """The reference model's record of an active privacy request: the contacts and email addresses that it covers."""
 
     people: set[str]
     addresses: set[str]

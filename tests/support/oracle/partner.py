@@ -111,8 +111,8 @@ class Partner:
         self.excused: set[str] = set()
         """The IDs of erased contacts that are allowed to remain on the partner's list.
 
-        The application deleted their keys at a time when it owed the partner no removal row. Only a privacy notice can
-        now remove these contacts from the list.
+        A delta file need not remove an erased contact if the contract had no removal rows or an export's status was
+        wrong. Only a privacy notice can then remove the contact.
         """
         self._delivery_keys: dict[str, str] = {}
 
@@ -202,7 +202,7 @@ class Partner:
             self.notified |= cells.items()
 
     def check_disclosures(self, records: dict[tuple[str, UUID], list[str]]) -> None:
-        """Check that the application's records of who was exported match the sent files (invariant I14).
+        """Check that the application's disclosure records match the files that the partner received (invariant I14).
 
         A record may be missing only if its retention period has ended.
         """

@@ -166,7 +166,10 @@ async def _stop(server: Any) -> None:
 
 @contextmanager
 def collect_files_immediately(root: Path) -> Iterator[Counter[str]]:
-    """Simulate a partner that removes each published file within milliseconds. Yield a counter of the file names."""
+    """Simulate a partner that removes each published file within milliseconds.
+
+    Yield a `Counter` of how many times each file name was collected.
+    """
     taken: Counter[str] = Counter()
     is_over = threading.Event()
 

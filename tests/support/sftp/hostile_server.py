@@ -43,7 +43,7 @@ MAX_WRITE_FILE = "longest-write"
 
 
 class Quirk(StrEnum):
-    """A way in which the deliberately faulty SFTP server misbehaves."""
+    """A protocol error or oddity that the hostile SFTP test server can simulate."""
 
     NONE = auto()
     REORDERS = auto()

@@ -88,7 +88,7 @@ class _WithSecret(connections.SessionPool):
 
 @dataclass
 class MemoryRecorder:
-    """An in-memory `DeliveryRecorder` for tests. `announce()` returns the result of the `may_publish` callback."""
+    """An in-memory `DeliveryRecorder` for tests. The `may_publish` callback decides whether a file may be published."""
 
     evidence: list[Evidence] = field(default_factory=list)
     holds: list[tuple[HoldCause, str]] = field(default_factory=list)
@@ -183,9 +183,9 @@ class Export:
         return verdict
 
     def deliver_until_held(self) -> Verdict:
-        """Run the delivery until it puts the partner's exports on hold, and return the delivery's verdict.
+        """Run the delivery until it requests a hold, then stop it and return its verdict.
 
-        The delivery is then shut down, so that it does not retry until its deadline.
+        Without the stop, the delivery would keep retrying until its deadline.
         """
         with closing(self.plan()) as delivery:
             self.recorder.on_hold = delivery.request_shutdown

@@ -18,7 +18,7 @@ ZONES = {
     "America/Santiago": time(0, 0),
     "Asia/Kolkata": time(2, 30),
 }
-"""A local time that DST skips in each zone, except for Asia/Kolkata, which has no DST."""
+"""Maps each time zone to a local time that is skipped when DST begins. Asia/Kolkata is a control without DST."""
 
 
 def format_due_times(line: str, zone: str, after: datetime, count: int) -> list[str]:

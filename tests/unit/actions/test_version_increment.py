@@ -34,7 +34,7 @@ def test_version_increment_check_includes_the_statements_of_both_apps() -> None:
 
 
 def test_statement_that_omits_the_version_increment_is_detected() -> None:
-    """Negative control: remove the version increment from the real statement."""
+    """Negative control: the check must fail for the `change_terms` statement if its version increment is removed."""
     text = STATEMENTS["change_terms"].text
     assert writes_terms_without_increment(text.replace("version = j.version + 1, ", ""))
     assert not writes_terms_without_increment(text)

@@ -1,4 +1,4 @@
-"""Contract test for the private PyMySQL API in `exports.compat.mysql`."""
+"""Tests that a private PyMySQL API still behaves as `exports.compat.mysql` expects."""
 
 from typing import Any
 from unittest.mock import Mock

@@ -27,7 +27,7 @@ WRITES_SQL = re.compile(
 RETENTION = re.compile(r"\$retention\$.*?\$retention\$", re.DOTALL)
 """Matches the retention functions, which are the only ones allowed to delete expired history."""
 DEMO_HISTORY = PROJECT / "config" / "dev" / "demo" / "backdate.sql"
-"""Builds the demo's data set as the schema owner. It is excluded from the production image."""
+"""The SQL script that builds the demo's history as the schema owner. The production image omits this script."""
 MODELS = {
     "ExportJob",
     "Delivery",

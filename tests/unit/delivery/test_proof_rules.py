@@ -54,7 +54,10 @@ EVERY_COMBINATION = [
 
 
 def expect(facts: Facts) -> Conclusion:
-    """Return the expected delivery conclusion, from a separate, order-independent model of the proof rules."""
+    """Return the conclusion that the proof rules should reach for `facts`.
+
+    This is a second implementation of the rules, which does not depend on the order in which they are evaluated.
+    """
     accepted = facts.reply is Reply.ACCEPTED
     free = facts.before is Before.FREE
     gone = facts.after is After.GONE

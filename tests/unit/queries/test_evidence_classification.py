@@ -1,4 +1,4 @@
-"""Tests that classify a single evidence record as evidence for or against delivery."""
+"""Tests for classifying an evidence record by whether it supports or contradicts a file's delivery."""
 
 from typing import Any
 

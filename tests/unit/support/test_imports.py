@@ -1,4 +1,4 @@
-"""Shared test code lives in tests/support, so that each test module can be moved or deleted on its own."""
+"""No module imports a test module or a conftest, so that each test module can be moved or deleted on its own."""
 
 import ast
 from collections.abc import Iterator
