@@ -108,7 +108,7 @@ class BoundedScheduler(Scheduler):
     """A scheduler that limits queue length, because Redis never removes expired messages from a queue."""
 
     def apply_async(self, entry: Any, producer: Any = None, advance: bool = True, **options: Any) -> Any:  # noqa: FBT001, FBT002 - inherited signature
-        """Send one periodic task, unless MAX_QUEUE_LENGTH messages wait in its queue or the broker is unavailable."""
+        """Send one periodic task, unless the broker is unavailable or the task's queue is full (MAX_QUEUE_LENGTH)."""
         try:
             if get_redis_client(producer.channel).llen(entry.options["queue"]) < MAX_QUEUE_LENGTH:
                 return super().apply_async(entry, producer=producer, advance=advance, **options)
@@ -135,7 +135,7 @@ def close_stale_connections(**_: object) -> None:
 
 @signals.beat_init.connect
 def start_beat(sender: Any, **_: object) -> None:
-    """Run the startup checks for beat, and exit if they fail."""
+    """Run the startup checks for Celery beat, and exit if a check fails."""
 
     def stop(*_: object) -> None:
         # Celery's handler only raises SystemExit, which is lost if it causes another error while a task is being sent.

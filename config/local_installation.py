@@ -29,7 +29,7 @@ def format_env_file(variables: Mapping[str, str]) -> str:
 
 
 def load_defaults(variables: Mapping[str, str]) -> None:
-    """Add variables to the environment, except those already set as NAME or NAME_FILE."""
+    """Add `variables` to the environment, skipping any variable that is already set as NAME or NAME_FILE."""
     for name, value in variables.items():
         setting = name.removesuffix("_FILE")
         if not os.environ.get(setting) and not os.environ.get(f"{setting}_FILE"):
@@ -39,8 +39,8 @@ def load_defaults(variables: Mapping[str, str]) -> None:
 def use_local_installation() -> None:
     """Load the settings of a local installation, unless the environment already configures a database.
 
-    A real installation takes precedence over the demo even while it is stopped, so that real data is never imported
-    into the demo by accident.
+    Even a stopped `make run` installation takes precedence over the demo, so that real data is never imported into the
+    demo by accident.
     """
     if any(value and name.removesuffix("_FILE").endswith("DATABASE_URL") for name, value in os.environ.items()):
         return

@@ -63,7 +63,10 @@ def logging_config(*, as_json: bool | None) -> dict[str, Any]:
 
 
 def _redact_paths(_logger: Any, _method: str, line: str) -> str:
-    """Redact the secret tokens of links from a log line, and the IDs of contacts, which may be email addresses."""
+    """Redact secret link tokens and contact IDs from the URL paths in a log line.
+
+    Contact IDs are redacted because they may be email addresses.
+    """
     line = re.sub(r"(/account/link/\w+/|/unsubscribe/)[\w:%/-]+", r"\1[redacted]", line)
     # An ID can contain any printable character, so this extends to the end of the JSON string or of the line.
     return re.sub(r'(/api/v1/contacts/)(?:[^"\\\n]|\\.)+', r"\1[redacted]", line)

@@ -29,7 +29,7 @@ class ProcessType:
     """The secret environment variables that the process receives in addition to its database credentials."""
 
     def get_arguments(self, bind: str) -> list[str]:
-        """Return the module name followed by its arguments."""
+        """Return the name of the Python module to run, followed by its command-line arguments."""
         return self.arguments.format(bind=bind).split()
 
     def get_command(self, bind: str) -> list[str]:

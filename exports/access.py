@@ -21,7 +21,7 @@ Rows = TypeVar("Rows", bound=QuerySet[Any])
 
 @dataclass(frozen=True, slots=True)
 class TenantScope:
-    """The tenants that a user or API client may access. None means all tenants, and is used for owners."""
+    """The tenants that a user or API client may access. For owners, `tenant_ids` is None, meaning all tenants."""
 
     tenant_ids: frozenset[UUID] | None
 

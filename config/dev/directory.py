@@ -41,7 +41,8 @@ def is_listening(port: int) -> bool:
 def is_ready(host: str, port: int) -> bool:
     """Return whether the web process at this address reports that all servers and processes are up.
 
-    The check for an unreviewed database restore or failover is ignored, because that review needs a running console.
+    A database restore or failover that awaits review does not affect the result, because the review takes place in the
+    console.
     """
     with (
         contextlib.suppress(OSError, ValueError),

@@ -130,7 +130,10 @@ class _SlowSFTPServer(JournalingSFTPServer):
 
 
 class _AuthenticatingServer(asyncssh.SSHServer):
-    """Authenticates by password or key. The accounts file is read each time, so new accounts need no restart."""
+    """An SSH server that authenticates by password or public key.
+
+    It rereads the accounts file for each authentication, so adding an account does not require a restart.
+    """
 
     def __init__(self, accounts: Path) -> None:
         self._accounts = accounts

@@ -146,7 +146,7 @@ def retry_busy(action: BulkAction) -> None:
 
 
 def run() -> None:
-    """Process confirmed bulk actions until none remain or the time limit passes. Requires the `api` role."""
+    """Process confirmed bulk actions until none remain or the time limit passes. Requires the `api` database role."""
     run_until_idle(run_batch, MAX_RUN_SECONDS)
 
 

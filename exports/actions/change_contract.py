@@ -68,7 +68,8 @@ def propose_contract(
 def request_connection_test(version: DestinationContract, requested_by: str) -> bool:
     """Request a connection test of a contract version, unless a test is already pending.
 
-    Return False if testing this version is not allowed.
+    Return False if the version is neither active nor proposed, or if the test would send a stored credential to a
+    different server or account.
     """
     with transaction.atomic():
         if not _lock_versions(version.destination).may_test(version):
@@ -153,9 +154,9 @@ def decide_contract(
 
 
 def list_baseline_choices(versions: Versions) -> tuple[BaselineChoice, ...]:
-    """Return the approver's options for the delta baseline when approving the latest contract version.
+    """Return the options for keeping or resetting the delta baseline when the latest contract version is approved.
 
-    There are no options if the change does not affect delta files.
+    The result is empty if the contract change requires no decision about the baseline.
     """
     old, new = _load_change(versions)
     if new is None or versions.active is None:
@@ -171,7 +172,7 @@ def _load_change(versions: Versions) -> tuple[Contract | None, Contract | None]:
 
 
 def is_tested(version: DestinationContract) -> bool:
-    """Return whether a connection test of this version was successful."""
+    """Return whether a contract version has passed a connection test."""
     tests = ConnectionTest.objects.filter(contract=version, finished_at__isnull=False)
     return tests.filter(report__problem="").exists()
 

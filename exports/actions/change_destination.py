@@ -20,7 +20,7 @@ def create_destination(tenant: Tenant, name: str, *, destination_id: UUID) -> De
 
 
 def change_destination(destination: Destination, *, name: str, is_enabled: bool) -> bool:
-    """Set a destination's name and whether it accepts exports. The caller must check access to the tenant.
+    """Rename, enable or disable a destination. The caller must check access to the tenant.
 
     Return False, without changing anything, if the tenant has another destination with this name.
     """

@@ -46,10 +46,10 @@ class Changed:
 
 @dataclass(frozen=True, slots=True)
 class NotChanged:
-    """Returned when a change of destination is rejected. `job` is the export's current state.
+    """Returned when a request to change an export's destination is rejected. `job` is the export's current state.
 
-    A change is rejected if the export is no longer queued, has a different version, is a replacement, or cannot use the
-    destination.
+    The request is rejected if the export is no longer queued, is not at `expected_version`, is a replacement, or cannot
+    use the new destination.
     """
 
     job: ExportJob
@@ -62,7 +62,10 @@ class NoSuchExport:
 
 @dataclass(frozen=True, slots=True)
 class TermsBusy:
-    """Returned when a change of destination may or may not have been saved. Retry with the same `expected_version`."""
+    """Returned when it is unknown whether an export's new destination was saved.
+
+    Retry with the same `expected_version`.
+    """
 
     retry_after_seconds: int = RETRY_AFTER_SECONDS
 

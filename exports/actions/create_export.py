@@ -180,7 +180,7 @@ def _reread(request: _Request) -> Creation:
 
 
 def _check_replay(request: _Request) -> Creation:
-    """Determine whether an existing export with this ID came from the same request or from a conflicting request.
+    """Return `Repeated` if an identical request created the export with the requested ID, otherwise `IdReused`.
 
     The comparison uses the stored `CreationRequest`, because the export's destination may have changed after creation.
     """

@@ -1,9 +1,11 @@
 """Creates a replacement for an export that failed or whose outcome is unknown.
 
-A replacement is a new export that reuses the original's delivery key (invariant I8). A named user must approve it, and
-the original never changes. The SQL statement checks the original's status under a row lock. If the records cannot rule
-out a duplicate delivery, the approver answers questions about that risk. The answers are saved with the reason for the
-replacement.
+A replacement is a new export that reuses the original export's delivery key (invariant I8). A named user must approve
+the replacement, and the original never changes. The SQL statement that inserts the replacement checks the original's
+status under a row lock.
+
+If the original's records cannot rule out a duplicate delivery, the approver answers questions about that risk. The
+answers are saved with the reason for the replacement.
 """
 
 from __future__ import annotations
@@ -97,7 +99,8 @@ class ReplacementRefused:
 class ReplacementExists:
     """Returned when an export cannot be replaced because it already has a replacement.
 
-    The existing replacement is in progress, was delivered, or found the original export's file on the server.
+    An existing replacement blocks a new one if it is in progress or delivered. It also does so if it failed because the
+    original export's file was already on the partner's server.
     """
 
     job_id: UUID | None
@@ -155,9 +158,9 @@ def create_replacement(request: ReplacementRequest) -> Replacement:
 
 
 def find_original(tenant_id: UUID, job_id: UUID) -> ExportJob | None:
-    """Return the export that the given export replaces, or the given export if it is not a replacement.
+    """Return the export with ID `job_id` or, if that export is a replacement, the original that it replaces.
 
-    Return None if the tenant has no such export.
+    Return None if the tenant has no export with that ID.
     """
     jobs = ExportJob.objects.filter(tenant_id=tenant_id)
     job: ExportJob | None = jobs.filter(id=job_id).first()
@@ -206,7 +209,7 @@ class _PlannedReplacement:
         return self._check_replay()
 
     def validate(self) -> Replacement | None:
-        """Return the reason for rejecting the request, or None if it is valid."""
+        """Return the reason for rejecting the replacement request, or None if the request is valid."""
         if reason := find_refusal(self.original):
             return ReplacementRefused(reason)
         answers = self.request.answers
@@ -258,9 +261,9 @@ class _PlannedReplacement:
         return ReplacementExists(self._find_existing_replacement())
 
     def _find_existing_replacement(self) -> UUID | None:
-        """Return the ID of the replacement export that conflicts with this request.
+        """Return the ID of the existing replacement that prevents the original export from being replaced again.
 
-        Return None if that export has since ended without delivering a file.
+        Return None if the conflicting replacement has meanwhile ended without a delivery.
         """
         others = ExportJob.objects.filter(tenant_id=self.original.tenant_id, replaces_job_id=self.original.id)
         found_original = others.filter(failure_reason=FailureReason.ORIGINAL_DELIVERED)
@@ -276,7 +279,7 @@ class _PlannedReplacement:
         )
 
     def _check_replay(self) -> Replacement:
-        """Determine whether the export with this ID came from the same request or from a conflicting request."""
+        """Return `Repeated` if the same replacement request created the export `job_id`, otherwise `IdReused`."""
         recorded = CreationRequest.objects.filter(
             job_id=self.job_id,
             tenant_id=self.original.tenant_id,
@@ -287,7 +290,10 @@ class _PlannedReplacement:
 
 
 def _format_reason(request: ReplacementRequest) -> str:
-    """Format the reason for a replacement, appending each of the approver's answers and its source."""
+    """Format the reason for a replacement, followed by the approver's answers about duplicate delivery.
+
+    Each answer includes its source, if the approver gave a source.
+    """
     answers = request.answers
     if answers is None:
         return f"{request.reason.strip()}\nThe records prove that nothing was sent."

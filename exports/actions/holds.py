@@ -107,7 +107,7 @@ def end_hold(request: EndHoldRequest) -> HoldEnded | AlreadyEnded | NotEndable:
 
 
 def send_now(job: ExportJob, requested_by: str) -> bool:
-    """Let a delayed export start now instead of at its planned time. Other holds on the export still apply.
+    """End the hold that delays an export until its planned start time. Other holds on the export still apply.
 
     Return whether the export was waiting for its start time.
     """

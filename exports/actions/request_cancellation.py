@@ -106,7 +106,10 @@ def request_cancellation(request: CancellationInput) -> CancellationResult:
 
 
 def _get_result_code(result: CancellationResult) -> str:
-    """Return the outcome to log. A replay is labelled separately, so that each outcome is counted once."""
+    """Return the result code to log for a cancellation request.
+
+    An idempotent replay is logged as "Repeated", so that the original outcome is not counted twice.
+    """
     if isinstance(result, Recorded):
         return "Repeated" if result.repeated else result.request.outcome
     return type(result).__name__
@@ -227,7 +230,10 @@ def _not_found(request: CancellationInput) -> NotFound:
 
 
 def _get_log_fields(request: CancellationInput) -> dict[str, str]:
-    """Return the IDs to log. The field name `request_id` is reserved for the HTTP request."""
+    """Return the IDs to log for a cancellation request.
+
+    The request's ID is logged as `cancellation_id`, because the log field `request_id` identifies the HTTP request.
+    """
     return {
         "job_id": str(request.job_id),
         "tenant_id": str(request.tenant_id),

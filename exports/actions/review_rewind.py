@@ -25,9 +25,9 @@ class ReviewError(ExportError):
 
 
 def send_item(rewind: DatabaseRewind, item: ReviewItem, actor: str) -> None:
-    """Approve an export or a missed scheduled run during the review of a database restore or failover.
+    """Record the decision to send an export or a missed scheduled run after a database rewind. Idempotent.
 
-    The item is sent once exports are unfrozen. Idempotent.
+    Nothing is sent until exports are unfrozen.
     """
     if item.schedule is not None:
         _record_missed_run(item.schedule, item, RunOutcome.STARTED)
@@ -36,12 +36,12 @@ def send_item(rewind: DatabaseRewind, item: ReviewItem, actor: str) -> None:
 
 
 def drop_item(rewind: DatabaseRewind, item: ReviewItem, actor: str) -> None:
-    """Record the decision not to send an item that was reviewed after a database restore or failover. Idempotent.
+    """Record the decision not to send an export or a missed scheduled run after a database rewind. Idempotent.
 
-    An export is canceled. A scheduled run is recorded as missed.
+    For an export, this requests cancellation. For a scheduled run, it records the run as missed.
 
     Raises:
-        ReviewError: The cancellation was not recorded.
+        ReviewError: The export's cancellation was not recorded.
     """
     if item.schedule is not None:
         _record_missed_run(item.schedule, item, RunOutcome.MISSED)

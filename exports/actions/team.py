@@ -34,7 +34,7 @@ class InvalidLinkError(ExportError):
 
 
 class UnconfirmedAccountError(ExportError):
-    """The inviter may control this account. An owner must confirm its email address before it gets more access."""
+    """The inviter might control this account. An owner must confirm its email address before granting more access."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,7 +49,7 @@ class InvitationLink:
 
     @property
     def confirms_address(self) -> bool:
-        """Whether the new account may be given the email address in the invitation.
+        """Whether an account created through this link gets the invited email address.
 
         True if the link was emailed, which proves control of the address. Also true if the inviter is an owner, because
         owners may set any user's address.
@@ -107,8 +107,8 @@ def may_grant(user: User, access: Access) -> bool:
 def may_manage(user: User, member: User) -> bool:
     """Return whether `user` may change the access of `member`.
 
-    A member's roles apply in all of their tenants, so adding a role or a tenant also extends their existing access. The
-    user must therefore be able to grant everything that the member already has.
+    `user` must be allowed to grant all the access that `member` already has. This is because every role applies in
+    every tenant of a member: a new role takes effect in the existing tenants, and the existing roles in a new tenant.
     """
     return may_grant(user, Access.of_user(member)) and (user.is_superuser or not member.user_permissions.exists())
 
@@ -119,7 +119,10 @@ def make_setup_token() -> str | None:
 
 
 def check_setup_token(token: str) -> None:
-    """Raise InvalidLinkError unless the token is valid. Users are never deleted, so setup can happen only once."""
+    """Raise InvalidLinkError if the first-run setup token is invalid or a user already exists.
+
+    Users are never deleted, so setup can happen only once.
+    """
     try:
         signing.loads(token, salt=_SETUP_SALT, max_age=SETUP_LINK_LIFETIME)
     except signing.BadSignature as error:
@@ -151,10 +154,10 @@ def audit_tenant(user: User, action: str, tenant: Tenant) -> None:
 
 
 def invite(inviter: User, email: str, access: Access) -> Invitation:
-    """Create an invitation, replacing any that `inviter` sent to this address before.
+    """Create an invitation, and delete any earlier invitations from `inviter` to the same email address.
 
     Raises:
-        PermissionDenied: The inviter may not grant this access.
+        PermissionDenied: `inviter` is not allowed to grant `access`.
     """
     with lock_team():
         if not may_grant(inviter, access):
@@ -180,8 +183,8 @@ def read_invitation_token(token: str) -> InvitationLink:
     """Validate the token of an invitation link.
 
     Raises:
-        InvalidLinkError: The token is forged, expired, revoked or used; the address now has an account; or the
-            inviter may no longer grant this access.
+        InvalidLinkError: The token is forged, expired, revoked or used; an account already has the invited email
+            address; or the inviter is no longer allowed to grant the invitation's roles and tenants.
     """
     try:
         invitation_id, is_emailed = signing.Signer(salt=_INVITATION_SALT).unsign_object(token)
@@ -197,9 +200,10 @@ def read_invitation_token(token: str) -> InvitationLink:
 def accept_invitation(token: str, user: User) -> None:
     """Create the invited user with the invitation's roles and tenants, or raise InvalidLinkError.
 
-    A copied link does not prove control of the invited address, because the inviter could have opened the link. The
-    account is then created without an email address, unless the inviter is an owner. This keeps the account from
-    blocking other invitations to that address, and from being matched by single sign-on.
+    An invitation has an emailed link and a link that the inviter can copy. The copied link does not prove control of
+    the invited email address, because the inviter could have opened that link. An account created with the copied link
+    therefore gets no email address, unless the inviter is an owner. Without an address, the account cannot block other
+    invitations to the invited address or be matched by single sign-on.
     """
     with lock_team():
         link = read_invitation_token(token)
@@ -226,7 +230,10 @@ def set_email(owner: User, member: User, email: str) -> None:
 
 
 def revoke_invitation(user: User, invitation: Invitation) -> None:
-    """Invalidate an invitation's link. The caller has checked that `user` administers one of its tenants."""
+    """Delete an invitation, which invalidates its links.
+
+    The caller must check that `user` administers at least one of the invitation's tenants.
+    """
     with lock_team():
         _audit(user, "Revoked invitation", invitation, Access.of_invitation(invitation))
         invitation.delete()
@@ -238,8 +245,9 @@ def change_access(user: User, member: User, access: Access, *, is_active: bool) 
     Users cannot deactivate themselves or give up ownership, so an active owner always remains.
 
     Raises:
-        PermissionDenied: `user` may not make this change.
-        UnconfirmedAccountError: The member's email address is unconfirmed, and their inviter may not grant `access`.
+        PermissionDenied: `user` is not allowed to make this change.
+        UnconfirmedAccountError: The member's email address is unconfirmed, and the change adds access that the user
+            who invited the member is not allowed to grant.
     """
     with lock_team():
         # Reload both users: two owners may be demoting each other.
@@ -259,7 +267,7 @@ def change_access(user: User, member: User, access: Access, *, is_active: bool) 
 
 
 def remove_from_tenants(user: User, member: User, tenants: Collection[Tenant]) -> None:
-    """End a member's access to `tenants`. The caller has checked that `user` administers them.
+    """End a member's access to `tenants`. The caller must check that `user` administers those tenants.
 
     Raises:
         PermissionDenied: The member is an owner, and `user` is not.

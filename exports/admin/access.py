@@ -57,7 +57,7 @@ def tenant_scope(request: HttpRequest) -> TenantScope:
 
 @per_request
 def available_tenants(request: HttpRequest) -> list[Tenant]:
-    """Return the tenants that the switcher offers, ordered by name."""
+    """Return the tenants that the user can select in the sidebar, ordered by name."""
     return list(tenant_scope(request).narrow(Tenant.objects.order_by("name"), "id"))
 
 
@@ -87,9 +87,9 @@ def selected_scope(request: HttpRequest) -> TenantScope:
 
 
 def current_tenant(request: HttpRequest) -> Tenant:
-    """Return the selected tenant. If the user has only one tenant, return that tenant.
+    """Return the selected tenant or, if none is selected, the user's only tenant.
 
-    Raise TenantRequiredError if neither applies.
+    Raise TenantRequiredError if no tenant is selected and the user does not have exactly one tenant.
     """
     if tenant := selected_tenant(request):
         return tenant

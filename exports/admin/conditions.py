@@ -31,7 +31,7 @@ class ConditionForm(RowForm):
         self.add_field_picker()
 
     def from_row(self, row: Row) -> dict[str, Any]:
-        """Join the condition's values into one input."""
+        """Convert a filter condition to the form's input values, joining its list of values into one string."""
         values = row.get("values", ())
         return row | {"value": join_values(values) if row.get("operator") == Operator.ONE_OF else "".join(values)}
 
@@ -45,7 +45,7 @@ class ConditionForm(RowForm):
         return row | {"values": [value.strip() for value in values if value.strip()]}
 
     def check_record(self, record: Condition) -> None:
-        """Check the operator and the values against the field's type."""
+        """Check that the condition's operator and values suit the type of its contact field."""
         compose_condition(record, self.contact_fields)
 
 

@@ -1,4 +1,4 @@
-"""Readable descriptions of contract terms and build counts."""
+"""Readable descriptions of contract terms, and of the counts recorded when an export file is built."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from enum import StrEnum
@@ -77,7 +77,7 @@ def describe_choice(choice: StrEnum) -> str:
 
 
 def describe_host_key(key: str) -> str:
-    """Return a public key's type and fingerprint, or the text itself if it is not a key."""
+    """Return a host key's type and fingerprint. If `key` cannot be parsed, return it unchanged."""
     try:
         return f"{key.split(maxsplit=1)[0]} {fingerprint(decode_host_key(key))}"
     except (ValueError, IndexError):

@@ -51,7 +51,10 @@ class KeysetChangeList(CursorChangeList):
         self.title = str(self.model_admin.list_title) or capfirst(str(self.opts.verbose_name_plural))
 
     def load_page(self, request: HttpRequest, rows: QuerySet[Any]) -> list[Any]:
-        """Return one page of the selected tenant's rows. An invalid cursor redirects to the first page."""
+        """Return one page of `rows`, limited to the selected tenant if there is one.
+
+        An invalid pagination cursor causes a redirect to the first page.
+        """
         if selected_tenant(request):
             rows = self.model_admin.narrow(rows, selected_scope(request))
         try:

@@ -4,8 +4,8 @@ A count can reveal personal data. For example, the count for "email is X and bir
 that person was born before 1980. Hiding small counts would not help, because the difference between two large counts
 reveals the same information.
 
-A count is therefore withheld if its selection identifies a person. Any other count is recorded in the audit log, unless
-it uses only the approved contract's conditions. Each user has a daily limit on recorded counts.
+A count is therefore withheld if the selection identifies a person. Any other count is shown and recorded in the audit
+log, up to a daily limit for each user. A count that uses only the approved contract's conditions is not recorded.
 """
 
 import json

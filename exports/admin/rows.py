@@ -28,7 +28,7 @@ class TypedSelect(forms.Select):
         self.types = types
 
     def create_option(self, *args: Any, **kwargs: Any) -> dict[str, Any]:
-        """Add the `data-types` attribute."""
+        """Add a `data-types` attribute that lists the contact field types to which the option applies."""
         option = super().create_option(*args, **kwargs)
         option["attrs"]["data-types"] = " ".join(self.types.get(option["value"], ()))
         return option
@@ -79,7 +79,7 @@ class RowForm(forms.Form):
         return row
 
     def to_row(self) -> Row:
-        """Convert the submitted inputs to a record's JSON, whether or not they are valid."""
+        """Convert the submitted inputs, including invalid ones, to the JSON data of a pydantic record."""
         return {name: self[name].data if name in self.errors else self.cleaned_data[name] for name in self.fields}
 
     def check_record(self, record: Any) -> None:
@@ -116,7 +116,7 @@ class RowFormSet(forms.BaseFormSet):  # type: ignore[type-arg] # generic to the 
 
     @property
     def rows(self) -> list[Row]:
-        """The submitted rows that are not blank. They may be invalid."""
+        """The data of all submitted rows that are not blank, including invalid rows."""
         # Without this check, a truncated request would read as "no conditions".
         if not self.management_form.is_valid():
             raise BadRequest("The form is incomplete.")

@@ -31,7 +31,8 @@ MAX_SHOWN_IDS: Final = 50
 def describe_selection(selection: Selection) -> list[str]:
     """Describe a contact selection as lines of text.
 
-    Each condition has one line. Further lines count the contacts listed by ID, the unknown IDs and the erased values.
+    Each condition has one line. Further lines give the number of contacts listed by ID, of IDs that matched no contact,
+    and of values that erasure requests have removed from the selection.
     """
     fields = get_fields(selection.tenant_id)
     try:
@@ -111,7 +112,7 @@ class SelectionForm(ActionForm):
         return _("Unknown IDs ({:,}): {}").format(len(self.unknown_ids), shown)
 
     def clean(self) -> None:
-        """Build the selection, and check it against the partner's contract."""
+        """Build the contact selection from the conditions and IDs, and check it against the partner's contract."""
         super().clean()
         if self.errors or self.partner is None:
             return
@@ -132,7 +133,8 @@ class SelectionForm(ActionForm):
     def _get_external_ids(self, partner: Destination) -> set[str] | None:
         """Return the contact IDs to export, or None if the export is not restricted by ID.
 
-        If the user keeps the previous ID list but all of those contacts have been deleted, the result is an empty set.
+        If the user reuses an earlier selection's ID list and all of its contacts have been deleted, that list yields an
+        empty set rather than None.
         """
         ids = {line.strip() for line in self.cleaned_data["external_ids"].splitlines()} - {""}
         if self.previous is not None and self.cleaned_data.get("keep_list"):

@@ -191,7 +191,7 @@ def _add_contradiction(text: StatusText, history: History) -> StatusText:
 def describe_next(job: ExportJob, held: ActiveHold | None, rejections: tuple[str, ...]) -> str:
     """Describe what will happen to an export if no user intervenes.
 
-    `rejections` lists any reasons why the policy will reject the export.
+    `rejections` lists any reasons why the export will not be allowed to start.
     """
     match Status(job.status):
         case Status.QUEUED if rejections:

@@ -51,9 +51,9 @@ SAMPLE_COLUMNS = ("external_id", "email", "given_name", "family_name", "phone", 
 
 
 def seed(plan: Mapping[str, Any]) -> dict[str, Any]:
-    """Create the sample records that `plan` lists, unless they exist. Return the resulting IDs, tokens and secrets.
+    """Create any missing sample records that `plan` lists, and return the resulting IDs, tokens and secrets.
 
-    `manage.py seed_demo --help` describes both formats.
+    `manage.py seed_demo --help` describes the formats of the plan and the result.
     """
     with transaction.atomic():
         tenants = {
@@ -152,7 +152,10 @@ def seed_subscription(to: str, tenant: Tenant) -> str | None:
 
 
 def seed_destination(spec: Mapping[str, Any], tenant: Tenant) -> str:
-    """Create a destination, update its contract if the plan has changed, and return its ID."""
+    """Create a sample destination if it is missing, bring its contract in line with `spec`, and return its ID.
+
+    If `spec["is_agreed"]` is false, an existing contract is left unchanged.
+    """
     destination, _ = Destination.objects.get_or_create(
         tenant=tenant, name=spec["name"], defaults={"is_enabled": spec["is_enabled"]}
     )

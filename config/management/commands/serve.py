@@ -24,10 +24,10 @@ class Command(BaseCommand):
         parser.add_argument("names", nargs="*", metavar="PROCESS", help=f"any of: {', '.join(PROCESSES)}")
 
     def handle(self, *_: Any, names: list[str], **__: Any) -> None:
-        """Serve until SIGINT or SIGTERM.
+        """Run the application's processes until SIGINT or SIGTERM.
 
-        If only one process is named, that process replaces the current one, so that no parent process is left holding
-        the master secret.
+        If only one process is named, this command replaces itself with that process (`execve`), so that no parent
+        process keeps the master secret in memory.
         """
         if not set(names) <= PROCESSES.keys() or len(set(names)) < len(names):
             raise CommandError(f"Choose from these processes, each at most once: {', '.join(PROCESSES)}.")

@@ -30,7 +30,7 @@ logger = logging.getLogger(__name__)
 
 
 class ContactListView(ConsoleView):
-    """Lists a tenant's contacts by ID, or the results of a search."""
+    """The page that lists a tenant's contacts in ID order, or the contacts that match a search."""
 
     permission_required = "exports.view_contact"
     template_name = "admin/exports/contacts/list.html"
@@ -75,7 +75,7 @@ class ContactView(ConsoleView):
         return str(self.contact)
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Return the breadcrumb of the contact list."""
+        """Return a breadcrumb that links to the contact list."""
         return [(_("Contacts"), reverse("admin:exports_contact_changelist"))]
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:

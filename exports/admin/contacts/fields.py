@@ -48,7 +48,7 @@ class FieldListView(ConsoleView):
     title = gettext_lazy("Fields")
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the fields to the context."""
+        """Add the tenant's contact fields to the context."""
         return super().get_context_data(contact_fields=ContactField.objects.filter(tenant=self.tenant), **kwargs)
 
 
@@ -64,15 +64,15 @@ class FieldFormView(ConsoleFormView):
         return get_object_or_404(fields, id=self.kwargs["pk"]) if self.kwargs else None
 
     def get_title(self) -> str:
-        """Return a title that names the field, or the tenant of a new field."""
+        """Return a title that names the contact field being edited, or the tenant to which a field is being added."""
         return self.field.label if self.field else _("Add a field to {}").format(self.tenant)
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Return the breadcrumb of the field list."""
+        """Return a breadcrumb that links to the list of contact fields."""
         return [(_("Fields"), reverse("admin:fields"))]
 
     def get_initial(self) -> dict[str, Any]:
-        """Return the field's current definition."""
+        """Return the contact field's current definition as the form's initial values."""
         return forms.model_to_dict(self.field) if self.field else {}
 
     def get_form(self, _form_class: Any = None) -> FieldForm:
@@ -90,7 +90,7 @@ class FieldFormView(ConsoleFormView):
         return form
 
     def form_valid(self, form: FieldForm) -> HttpResponse:
-        """Save the field. If its type changes, redirect to a preview of the conversion."""
+        """Save the contact field. If its type changes, redirect to a preview of the converted contact values."""
         try:
             with transaction.atomic():
                 return self._change(self.field, form) if self.field else self._add(form)
@@ -137,7 +137,7 @@ class DeleteFieldView(ConsoleFormView):
 
     @cached_property
     def field(self) -> ContactField:
-        """The field identified by the URL."""
+        """The contact field identified by the URL."""
         return get_object_or_404(tenant_scope(self.request).narrow(ContactField.objects.all()), id=self.kwargs["pk"])
 
     def get_title(self) -> str:
@@ -145,7 +145,7 @@ class DeleteFieldView(ConsoleFormView):
         return _("Delete the field {} and its values?").format(self.field.label)
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Return the breadcrumb of the field list."""
+        """Return a breadcrumb that links to the list of contact fields."""
         return [(_("Fields"), reverse("admin:fields"))]
 
     def form_valid(self, form: forms.Form) -> HttpResponse:

@@ -77,7 +77,7 @@ class ImportsMixin(ConsoleMixin):
     kwargs: dict[str, Any]
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Return the breadcrumb of the import list."""
+        """Return a breadcrumb that links to the import list."""
         return [(_("Imports"), reverse("admin:imports"))]
 
     @cached_property
@@ -154,7 +154,7 @@ class MappingView(ImportsMixin, ConsoleFormView):
         return super().dispatch(request, *args, **kwargs)
 
     def get_title(self) -> str:
-        """Return a title that names the file or sync."""
+        """Return a title that names the import's source: an uploaded file or a database sync."""
         return _("Map the columns of {}").format(ImportSummary(self.record).name)
 
     def get_cancel_url(self) -> str:
@@ -179,11 +179,11 @@ class ImportView(ImportsMixin, ConsoleView):
     template_name = "admin/exports/contacts/import.html"
 
     def get_title(self) -> str:
-        """Return a title that names the file or sync."""
+        """Return a title that names the import's source: an uploaded file or a database sync."""
         return ImportSummary(self.record).name
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the import and its mapping to the context."""
+        """Add the import and its column mapping to the context."""
         settings = ImportSettings.model_validate(self.record.settings)
         mapped = [(name, key, settings.field_types.get(key)) for name, key in sorted(settings.columns.items()) if key]
         return super().get_context_data(item=ImportSummary(self.record), record=self.record, mapped=mapped, **kwargs)

@@ -101,7 +101,10 @@ class SyncForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the type
         return str(self.cleaned_data["query"]).replace("\r\n", "\n").rstrip("; \n")
 
     def clean(self) -> None:
-        """Check the password and the schedule, and set `changed` to the names of the changed settings."""
+        """Validate the database sync's password, CA certificate and schedule.
+
+        Also store the names of the modified settings in `self.changed`.
+        """
         if self.errors:
             return
         data = self.cleaned_data
@@ -143,7 +146,8 @@ class SyncFormView(SyncMixin, ConsoleFormView):
     def dispatch(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
         """Require recent authentication.
 
-        django-allauth keeps an interrupted submission in the session, unencrypted, so the password is removed from it.
+        While the user reauthenticates, django-allauth stores the submitted form data in the session, unencrypted. The
+        database password is therefore removed from that data first.
         """
         try:
             response: HttpResponseBase = reauthentication_required(super().dispatch)(request, *args, **kwargs)
@@ -156,7 +160,7 @@ class SyncFormView(SyncMixin, ConsoleFormView):
         return response
 
     def get_title(self) -> str:
-        """Return a title that names the sync, or the tenant of a new sync."""
+        """Return a title that names the database sync being edited, or the tenant to which a sync is being added."""
         return self.sync.name if self.kwargs else _("Connect a database to {}").format(self.tenant)
 
     def get_form_kwargs(self) -> dict[str, Any]:
@@ -164,10 +168,10 @@ class SyncFormView(SyncMixin, ConsoleFormView):
         return {**super().get_form_kwargs(), "instance": self.sync if self.kwargs else None}
 
     def form_valid(self, form: SyncForm) -> HttpResponse:
-        """Save the sync.
+        """Save the database sync.
 
-        If the change may affect the imported data, start a run so that the user can review the column mapping and the
-        preview.
+        If the new settings may affect the imported data, start an import that waits for the user to review its column
+        mapping and preview.
         """
         if not self.kwargs:
             form.instance.tenant = self.tenant
@@ -183,7 +187,10 @@ class RunSyncView(SyncMixin, View):
     """The view that runs a database sync on demand."""
 
     def post(self, request: HttpRequest, **_kwargs: Any) -> HttpResponse:
-        """Queue a run of the sync. If `review` is posted, the run pauses for the user to review the mapping."""
+        """Queue a run of the database sync.
+
+        If the POST data contains `review`, the run pauses for the user to review the column mapping.
+        """
         record = start_sync(self.sync, actor_name(request.user), needs_review="review" in request.POST)
         return redirect("admin:import", record.id)
 

@@ -134,7 +134,10 @@ def plan_view(request: HttpRequest) -> HttpResponseBase:
 
 
 def _check_permission(request: HttpRequest, kind: str) -> None:
-    """Raise Http404 for an unknown action, and PermissionDenied if the user lacks its permission."""
+    """Check that the user may perform the bulk action `kind`.
+
+    Raise Http404 if `kind` is unknown, and PermissionDenied if the user lacks a required permission.
+    """
     if kind not in BULK_ACTION_TYPES:
         raise Http404
     require_permission(request, "exports.view_exportjob")
@@ -259,7 +262,7 @@ class Result(NamedTuple):
 
 
 def _list_results(request: HttpRequest, action: BulkAction, limit: int | None = None) -> list[Result]:
-    """Return a bulk action's result for each export that the user may access. Successful results come last."""
+    """Return a bulk action's per-export results, limited to the user's tenants. Successful results come last."""
     items = tenant_scope(request).narrow(action.items.all(), "job__tenant_id")
     ordered = items.alias(is_done=Q(outcome__in=SUCCESSFUL_OUTCOMES, outcome__isnull=False)).order_by(
         "is_done", "outcome", "id"
@@ -270,7 +273,7 @@ def _list_results(request: HttpRequest, action: BulkAction, limit: int | None = 
 
 @require_safe
 def download_results_view(request: HttpRequest, action_id: UUID) -> HttpResponse:
-    """Return each export's outcome as CSV."""
+    """Return a CSV file with a bulk action's outcome for each export."""
     action = _get_action_or_404(request, action_id)
     text = io.StringIO()
     writer = csv.writer(text)

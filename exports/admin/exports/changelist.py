@@ -109,7 +109,7 @@ def _count_statuses(exports: QuerySet[ExportJob]) -> Counter[str]:
 
 
 def _build_tabs(counts: Counter[str]) -> Iterator[tuple[str, str, str]]:
-    """Yield each tab's parameter value, label and formatted count."""
+    """Yield the query string value, label and formatted export count for each tab of the export list."""
     for key, (label, statuses) in TABS.items():
         count = sum(counts[status] for status in statuses)
         yield key, str(label), format_count(count, MAX_TAB_COUNT) if count else ""
@@ -148,7 +148,7 @@ class ExportJobAdmin(ConsoleAdmin):
     """Serves the export pages under the admin's standard URLs."""
 
     def get_urls(self) -> list[URLPattern]:
-        """Return the URL patterns of the list, bulk actions and single exports."""
+        """Return the URL patterns for the export list, the bulk action pages and the pages of individual exports."""
         view = self.admin_site.admin_view
         return [
             path("", view(ExportListView.as_view()), name="exports_exportjob_changelist"),

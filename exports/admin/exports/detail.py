@@ -96,7 +96,10 @@ def _list_buttons(
 
 
 def _describe_content(history: History) -> dict[str, Any]:
-    """Return the context of `export_content.html`: what the file contains, or would contain if it were built now."""
+    """Return the context of `export_content.html`, which describes the contents of an export's file.
+
+    For a queued export, the description is based on the partner's active contract.
+    """
     job = history.job
     version = job.destination.active_contract if job.status == Status.QUEUED else history.contract_version
     contract = find_contract(version.id) if version else None
@@ -137,7 +140,7 @@ def _compare_with_previous(history: History) -> str:
 
 
 def _dump_records(history: History) -> Iterator[tuple[str, int, str]]:
-    """Yield the name, row count and JSON of each table that has rows about the export."""
+    """Yield (table name, row count, rows as JSON) for each database table that has rows about the export."""
     single = (history.job, history.request, history.file, history.progress)
     tables: list[list[Any]] = [[each] for each in single if each is not None]
     tables += [history.events, history.cancellations, history.outbox_messages, history.terms, history.rejections]

@@ -22,7 +22,7 @@ class DismissForm(ActionForm):
 
 @require_http_methods(["GET", "HEAD", "POST"])
 def dismiss_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
-    """Dismiss the export, or undo the dismissal if it is already dismissed."""
+    """Serve the page that dismisses an export from "Needs attention", or restores a dismissed export."""
     undo = is_dismissed(job.id)
     form = DismissForm(posted_data(request))
     if request.method == "POST" and form.is_valid():

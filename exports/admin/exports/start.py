@@ -84,7 +84,10 @@ class StartExportView(SelectionFormView):
         return super().get_initial() | {"request_id": uuid.uuid4()}
 
     def get_previous_selection(self) -> Selection | None:
-        """Return the contact selection named in the query string, if any. It is set when a user repeats an export."""
+        """Return the contact selection named in the query string, if any.
+
+        The query string names a selection when a user repeats an export.
+        """
         if "selection" not in self.request.GET:
             return None
         selections = tenant_scope(self.request).narrow(Selection.objects.all())

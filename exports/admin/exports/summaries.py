@@ -28,7 +28,7 @@ class ExportRow:
 
 
 def build_rows(request: HttpRequest, jobs: Sequence[ExportJob]) -> list[ExportRow]:
-    """Return a list row for each export, using a constant number of queries.
+    """Return an `ExportRow` for each export, using a constant number of queries.
 
     Each export's destination must already be loaded.
     """

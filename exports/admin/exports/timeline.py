@@ -19,7 +19,7 @@ from exports.states import RETURNED, TERMINAL, EventKind, Status
 
 @dataclass(frozen=True, slots=True)
 class Entry:
-    """One line of the timeline."""
+    """One entry in an export's timeline."""
 
     at: datetime
     title: str

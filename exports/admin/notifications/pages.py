@@ -52,7 +52,7 @@ class AddSubscriptionView(ConsoleFormView):
     title = gettext_lazy("Add a notification")
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Return breadcrumbs that link to the list page."""
+        """Return a breadcrumb that links to the notification list."""
         return [(_("Notifications"), reverse("admin:exports_subscription_changelist"))]
 
     def get_form_kwargs(self) -> dict[str, Any]:
@@ -123,7 +123,7 @@ class BaseWebhookView(ConsoleFormView):
         return get_object_or_404(find_subscriptions(self.request), pk=self.kwargs["pk"], channel=Channel.WEBHOOK)
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Return breadcrumbs that link to the list page and the webhook."""
+        """Return breadcrumbs that link to the notification list and the webhook's page."""
         return [
             (_("Notifications"), reverse("admin:exports_subscription_changelist")),
             (str(self.webhook), reverse("admin:exports_subscription_change", args=[self.webhook.pk])),
@@ -138,7 +138,7 @@ class IssueSecretView(BaseWebhookView):
     submit_label = gettext_lazy("Issue secret")
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Explain how the signing secret is rotated."""
+        """Add an explanation of how the webhook's signing secret is used and rotated to the context."""
         effects = (
             _("The secret is shown once. The receiver uses it to verify the signature of each request."),
             _("For {} hours, requests are also signed with earlier secrets.").format(
@@ -172,7 +172,8 @@ class RedeliverView(BaseWebhookView):
     def event(self) -> FeedEvent:
         """The event identified by the URL.
 
-        Raises Http404 if the event belongs to another tenant, or has not had its first attempt at this webhook yet.
+        Raises Http404 if the event belongs to another tenant, or if sending it to this webhook has not been attempted
+        yet.
         """
         # Sending an event ahead of its turn would move the cursor past the unsent events before it.
         last_tried = max([self.webhook.cursor, *(attempt["number"] for attempt in self.webhook.recent_attempts)])
@@ -200,7 +201,7 @@ class SubscriptionAdmin(ConsoleAdmin):
     empty_text = gettext_lazy("No notifications yet. Add one to learn about problems without opening the console.")
 
     def get_urls(self) -> list[URLPattern]:
-        """Replace the admin's add and change pages, and add the webhook pages."""
+        """Return the URL patterns for adding and editing notifications, and for the webhook pages."""
         view = self.admin_site.admin_view
         return [
             path("add/", view(AddSubscriptionView.as_view()), name="exports_subscription_add"),
@@ -235,7 +236,7 @@ class SubscriptionAdmin(ConsoleAdmin):
 
     @admin.display(description=gettext_lazy("status"))
     def state(self, subscription: Subscription) -> str:
-        """Show whether messages are being delivered."""
+        """Show whether the notification is enabled, disabled or failing."""
         if not subscription.is_active:
             return _("Disabled")
         if subscription.failing_since is None:

@@ -92,7 +92,7 @@ class VersionView(PartnerMixin, ConsoleFormView):
 
     @cached_property
     def destination(self) -> Destination:
-        """The version's partner."""
+        """The partner to which the contract version belongs."""
         return self.version.destination
 
     @cached_property
@@ -123,15 +123,15 @@ class VersionView(PartnerMixin, ConsoleFormView):
 
     @cached_property
     def is_ready(self) -> bool:
-        """Whether the version is ready for approval.
+        """Whether the contract version is ready for approval.
 
-        It must have passed its connection test, unless that test can run only after approval.
+        A version is ready if it has passed a connection test, or if its connection can be tested only after approval.
         """
         return self.versions.redirects_credential(self.version.terms) or is_tested(self.version)
 
     @cached_property
     def baseline_choices(self) -> tuple[BaselineChoice, ...]:
-        """The approver's options for the delta baseline, from which the partner's next delta file is computed."""
+        """The approver's options for keeping or resetting the baseline from which the partner's deltas are computed."""
         return list_baseline_choices(self.versions) if self.is_proposed and not self.needs_other_approver else ()
 
     def get_form_kwargs(self) -> dict[str, Any]:
@@ -215,7 +215,7 @@ class VersionView(PartnerMixin, ConsoleFormView):
         return self.render_to_response(self.get_context_data(form=form, notice=notice), status=409)
 
     def _adapt_to_server(self) -> HttpResponse:
-        """Propose the next version with the settings that the connection test suggests."""
+        """Propose a new contract version with the settings that the connection test suggests."""
         version = self.version
         contract = find_contract(version.id)
         if contract is not None and self.is_proposed:

@@ -110,7 +110,7 @@ class EditorMixin(PartnerMixin):
         return f"Contract with {self.destination.name}"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the draft and the steps to the context."""
+        """Add the draft contract and the editor's steps to the context."""
         names = list(STEPS)
         earlier = names[: names.index(self.step)]
         return super().get_context_data(
@@ -162,7 +162,10 @@ class StepView(EditorMixin, ConsoleView):
         return redirect(destination_url(self.destination, names[names.index(self.step) + 1]))
 
     def save(self, form: Any) -> bool:
-        """Save the form to the draft. Return True if the editor must show this step again instead of continuing."""
+        """Save the form's values in the draft contract.
+
+        Return True if the editor must show this step again instead of continuing.
+        """
         self.draft.save(form.terms)
         return False
 
@@ -211,16 +214,20 @@ class ConnectionStep(StepView):
     template_name = "admin/exports/partner/step_connection.html"
 
     def get_form(self, terms: dict[str, Any], data: QueryDict | None = None, **kwargs: Any) -> StepForm:
-        """Return the form, with the fetched host keys as choices.
+        """Return the connection form, offering the host keys fetched from the partner's server as choices.
 
-        The keys were fetched by the editor or by the latest connection test.
+        Both the contract editor and the latest connection test can supply a host key.
         """
         tests = ConnectionTest.objects.filter(contract=self.versions.latest).order_by("-requested_at")
         offered = (self.draft.record.offered_host_key, tests.values_list("report__offered_host_key", flat=True).first())
         return super().get_form(terms, data, offered_keys=[key for key in offered if key], **kwargs)
 
     def save(self, form: ConnectionForm) -> bool:
-        """Store a new credential, and fetch the host key of a new server."""
+        """Save the connection settings in the draft contract, and store the credential if the user entered one.
+
+        Fetch the server's host key if the server has changed or no host key is known. Return True if the settings are
+        valid but the user must still verify the fetched key.
+        """
         previous_server = (self.draft.terms["host"], self.draft.terms["port"])
         if form.secret:
             stored = store_credential(self.destination, form.secret, actor_name(self.request.user))
@@ -246,7 +253,10 @@ class SelectionStep(StepView):
     template_name = "admin/exports/partner/step_selection.html"
 
     def save(self, form: SelectionStepForm) -> bool:
-        """Save the step to the draft, filling in the columns from any chosen preset or pasted header row."""
+        """Save the conditions and columns in the draft contract.
+
+        If the user chose a preset or pasted a header row, it determines the columns.
+        """
         filled: dict[str, Any] = {}
         if preset := load_presets().get(form.cleaned_data.get("preset", "")):
             filled = preset.get_terms()
@@ -293,7 +303,7 @@ class ReviewStep(EditorMixin, ConsoleFormView):
         return {"fingerprint": self.draft.fingerprint, "reason": "" if self.versions.latest else "New partner."}
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the draft's problems to the context. If it has none, add its differences from the active contract."""
+        """Add the draft contract's problems to the context or, if it is valid, its changes to the active version."""
         context = super().get_context_data(**kwargs)
         if self.problems:
             return context | {
@@ -321,7 +331,7 @@ class ReviewStep(EditorMixin, ConsoleFormView):
         return super().post(request, *args, **kwargs)
 
     def form_valid(self, form: ProposalForm) -> HttpResponse:
-        """Propose the draft, unless it differs from the one that the user reviewed."""
+        """Propose the draft contract for approval, unless the draft has changed since the user reviewed it."""
         if self.problems:
             return self.form_invalid(form)
         if form.cleaned_data["fingerprint"] == self.draft.fingerprint:
@@ -351,7 +361,7 @@ class DiscardDraftView(EditorMixin, View):
         return redirect(destination_url(self.destination))
 
     def post(self, request: HttpRequest, **_: Any) -> HttpResponse:
-        """Discard the draft and return to the partner."""
+        """Discard the draft contract and redirect to the partner's page."""
         self.draft.discard()
         messages.success(request, "Your draft was discarded.")
         return redirect(destination_url(self.destination))

@@ -39,7 +39,10 @@ class SecretTextarea(forms.Textarea):
 
 
 def make_input(name: str) -> forms.Field:
-    """Return the input for a contract term. It accepts any text, so that a draft can keep an invalid value."""
+    """Return the form field for a contract term.
+
+    Text and number fields accept any text, so that a draft contract can keep an invalid value.
+    """
     info = Contract.model_fields[name]
     options: dict[str, Any] = {"label": get_label(name), "help_text": info.description, "required": False}
     if not info.is_required():

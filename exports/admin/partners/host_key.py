@@ -29,10 +29,10 @@ class HostKeyForm(forms.Form):
 
 
 class HostKeyView(PartnerMixin, ConsoleFormView):
-    """Proposes a new contract version after the partner's host key has changed.
+    """The page that proposes a new contract version after the partner's host key has changed.
 
-    The version is a copy of the active contract with the new key. No credential is sent to the server until the version
-    is approved.
+    The new version is a copy of the active contract, except that it has the new host key. No credential is sent to the
+    server until the version is approved.
     """
 
     permission_required = "exports.add_destinationcontract"
@@ -67,7 +67,10 @@ class HostKeyView(PartnerMixin, ConsoleFormView):
         return {"host_key": self.server_key}
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the old and new fingerprints to the context. If the key cannot be proposed, add the reason."""
+        """Add the fingerprints of the approved host keys and the server's current host key to the context.
+
+        Also add anything that prevents proposing the current key, such as a connection error.
+        """
         host_keys = self.contract.host_keys if self.contract else ()
         return super().get_context_data(
             contract=self.contract,

@@ -60,7 +60,7 @@ class PartnerView(PartnerMixin, ConsoleView):
         return self.destination.name
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Return breadcrumbs that link to the list page."""
+        """Return a breadcrumb that links to the partner list."""
         return get_breadcrumbs()
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
@@ -146,7 +146,7 @@ class DestinationAdmin(ConsoleAdmin):
 
     @admin.display(description="state")
     def state(self, destination: Any) -> str:
-        """Render the partner's badge."""
+        """Render the partner's status badge."""
         return render_to_string("components/badge.html", get_state(destination, is_held=destination.is_held))
 
     @admin.display(description="server")
@@ -166,7 +166,7 @@ class DestinationContractAdmin(ConsoleAdmin):
     list_select_related = ("destination", "decision")
 
     def get_urls(self) -> list[URLPattern]:
-        """Replace the admin's change form with the version's page."""
+        """Return the URL patterns, with `VersionView` in place of the admin's change form."""
         view = self.admin_site.admin_view(VersionView.as_view())
         return [
             path("<uuid:contract_id>/change/", view, name="exports_destinationcontract_change"),

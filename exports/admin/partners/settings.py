@@ -55,7 +55,7 @@ class AddPartnerView(ConsoleFormView):
         return f"Add a partner of {self.tenant.name}"
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Return breadcrumbs that link to the list page."""
+        """Return a breadcrumb that links to the partner list."""
         return get_breadcrumbs()
 
     def get_initial(self) -> dict[str, Any]:
@@ -63,7 +63,7 @@ class AddPartnerView(ConsoleFormView):
         return {"destination_id": uuid.uuid4()}
 
     def form_valid(self, form: AddPartnerForm) -> HttpResponse:
-        """Create the partner and the user's first draft."""
+        """Create the partner, and start a draft contract for the user to edit."""
         data = form.cleaned_data
         is_repeated = self.tenant.destinations.filter(id=data["destination_id"]).exists()
         destination = create_destination(self.tenant, data["name"], destination_id=data["destination_id"])

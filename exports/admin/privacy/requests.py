@@ -1,4 +1,4 @@
-"""The list of privacy requests, a request's page and its actions."""
+"""Pages that list privacy requests, show a single request, and perform actions on a request."""
 
 from collections.abc import Iterator
 from functools import cached_property
@@ -55,7 +55,7 @@ class RequestListView(ConsoleView):
     title = gettext_lazy("Privacy requests")
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add a page of requests to the context."""
+        """Add one page of privacy requests to the context."""
         rows = selected_scope(self.request).narrow(PrivacyRequest.objects.select_related("tenant"))
         page = paginate(self.request, rows.prefetch_related("notices"), Keyset(("created_at", "id")))
         return super().get_context_data(page=page, **kwargs)
@@ -73,11 +73,11 @@ class RequestMixin(ConsoleMixin):
         return get_object_or_404(visible, id=self.kwargs["request_id"])
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Return breadcrumbs that link to the list page."""
+        """Return a breadcrumb that links to the list of privacy requests."""
         return [(_("Privacy requests"), reverse("admin:privacy_requests"))]
 
     def get_success_url(self) -> str:
-        """Return the URL of the request's page."""
+        """Return the URL of the privacy request's page."""
         return reverse("admin:privacy_request", args=[self.privacy_request.id])
 
 
@@ -88,7 +88,7 @@ class RequestView(RequestMixin, ConsoleView):
     template_name = "admin/exports/privacy/request.html"
 
     def get_title(self) -> str:
-        """Return the request's display name."""
+        """Return the privacy request's display name."""
         return str(self.privacy_request)
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
@@ -113,7 +113,7 @@ class RequestView(RequestMixin, ConsoleView):
         )
 
     def post(self, request: HttpRequest, **_kwargs: Any) -> HttpResponse:
-        """Download the disclosure records, or retry the failed notices now."""
+        """Download the person's disclosure records, or retry the privacy notices that could not be sent to partners."""
         shown = self.privacy_request
         if "download" in request.POST:
             audit(request, "Downloaded disclosure records", shown)
@@ -143,7 +143,7 @@ class ActionView(RequestMixin, ConsoleFormView):
     effect: Promise
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Return breadcrumbs that link to the list page and the request."""
+        """Return breadcrumbs that link to the list of privacy requests and to this privacy request's page."""
         return [*super().get_breadcrumbs(), (str(self.privacy_request), self.get_success_url())]
 
 
@@ -163,7 +163,7 @@ class LiftView(ActionView):
 
 
 class EraseView(ActionView):
-    """The page that turns a person's objection into an erasure request, which deletes their data."""
+    """The page that erases the data of a person who has objected, by turning the objection into an erasure request."""
 
     permission_required = "exports.add_privacyrequest"
     form_class = forms.Form
@@ -199,7 +199,7 @@ class DismissView(ActionView):
         return get_object_or_404(Destination, tenant=self.privacy_request.tenant_id, id=self.kwargs["destination_id"])
 
     def get_title(self) -> str:
-        """Return the action's label and the partner's name."""
+        """Return a title made of the submit button's label and the partner's name."""
         return f"{self.submit_label}: {self.destination}"
 
 
@@ -212,14 +212,17 @@ class DismissNoticeView(DismissView):
     )
 
     def form_valid(self, form: ReasonForm) -> HttpResponse:
-        """Dismiss the partner's unsent notices."""
+        """Dismiss the privacy request's notices that have not yet been sent to this partner."""
         actor = actor_name(self.request.user)
         requests.dismiss_notices(self.privacy_request, self.destination, actor, form.cleaned_data["reason"])
         return super().form_valid(form)
 
 
 class DismissRemovalView(DismissView):
-    """The page that lets an erasure finish without waiting for a delta file to remove the person at one partner."""
+    """The page that stops an erasure from waiting for a partner's next delta file.
+
+    Normally, an erasure finishes only after a delta file has removed the person from the partner's contact list.
+    """
 
     submit_label = gettext_lazy("Dismiss removal row")
     effect = gettext_lazy("The person's key is deleted, so no delta will remove the person from this partner's list.")

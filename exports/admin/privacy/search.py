@@ -35,8 +35,8 @@ class SearchForm(forms.Form):
 class ContactNumbersField(forms.TypedMultipleChoiceField):
     """A form field for a list of contact numbers, which `record_request()` validates later.
 
-    The field has no fixed choices. Erased contacts would disappear from the choices, so a resubmitted erasure form
-    would fail validation.
+    The field does not restrict the numbers to existing contacts. If it did, submitting an erasure form a second time
+    would fail validation, because the contacts would already be erased.
     """
 
     def valid_value(self, value: str) -> bool:
@@ -62,9 +62,9 @@ class ConfirmationForm(forms.Form):
     confirms_erasure = forms.BooleanField(label=_("I understand that an erasure cannot be undone"), required=False)
 
     def clean(self) -> None:
-        """Require the confirmation checkbox for an erasure.
+        """Require the confirmation checkbox if the user requests an erasure.
 
-        The erasure button is next to the objection button, so it could be clicked by mistake.
+        This guards against a misclick, because the buttons for erasure and objection are next to each other.
         """
         is_confirmed = self.cleaned_data.pop("confirms_erasure")
         if self.cleaned_data.get("kind") == RequestKind.ERASURE and not is_confirmed:
@@ -80,7 +80,7 @@ class SearchView(ConsoleFormView):
     title = _("Find a person")
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Return breadcrumbs that link to the list page."""
+        """Return a breadcrumb that links to the list of privacy requests."""
         return [(str(_("Privacy requests")), reverse("admin:privacy_requests"))]
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:

@@ -38,7 +38,7 @@ class AddScheduleView(SelectionFormView):
     audit_action = "Created schedule"
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Return breadcrumbs that link to the list page."""
+        """Return a breadcrumb that links to the schedule list."""
         return [(_("Schedules"), reverse("admin:exports_schedule_changelist"))]
 
     def form_valid(self, form: ScheduleForm) -> HttpResponse:
@@ -87,12 +87,12 @@ class ScheduleView(AddScheduleView):
         return Destination.objects.filter(id=self.schedule.destination_id)
 
     def get_previous_selection(self) -> Selection | None:
-        """Return the schedule's selection."""
+        """Return the schedule's contact selection, if any."""
         selection: Selection | None = self.schedule.selection
         return selection
 
     def get_initial(self) -> dict[str, Any]:
-        """Return the schedule's values."""
+        """Return the schedule's current settings as the form's initial values."""
         return get_initial_values(self.schedule)
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
@@ -110,7 +110,7 @@ class ScheduleView(AddScheduleView):
         )
 
     def save(self, form: ScheduleForm) -> Schedule:
-        """Update the schedule. Exports that were already started keep their selection."""
+        """Update the schedule. Its existing exports keep the contact selection with which they were created."""
         rows = Schedule.objects.filter(id=self.schedule.id)
         rows.update(**form.get_values(self.schedule))
         return rows.get()
@@ -126,7 +126,7 @@ class ScheduleAdmin(ConsoleAdmin):
     empty_text = gettext_lazy("No schedules yet. Add one to export to a partner automatically.")
 
     def get_urls(self) -> list[URLPattern]:
-        """Replace the admin's add and change pages."""
+        """Return the URL patterns, with the schedule pages in place of the admin's add and change forms."""
         return [
             path("add/", self.admin_site.admin_view(AddScheduleView.as_view()), name="exports_schedule_add"),
             path(
@@ -151,7 +151,7 @@ class ScheduleAdmin(ConsoleAdmin):
 
     @admin.display(description=gettext_lazy("schedule"))
     def times(self, schedule: Schedule) -> str:
-        """Describe the cron expression."""
+        """Show when the schedule runs."""
         return str(schedule)
 
     @admin.display(description=gettext_lazy("partner"))
@@ -161,7 +161,7 @@ class ScheduleAdmin(ConsoleAdmin):
 
     @admin.display(description=gettext_lazy("contacts"))
     def contacts(self, schedule: Schedule) -> str:
-        """Show whether the schedule exports all of the contract's contacts or only a selection."""
+        """Show whether the schedule exports all contacts that the partner's contract allows, or only some of them."""
         return _("Selected") if schedule.selection_id else _("All in the contract")
 
     @admin.display(description=gettext_lazy("next run"))

@@ -67,7 +67,7 @@ class HealthView(ConsoleView):
     title = _("Health")
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Extend the context with the components, the processes and links to the raw records."""
+        """Add each system component's health, the list of processes and links to debugging pages to the context."""
         components, processes = read_heartbeats()
         return super().get_context_data(
             components=[

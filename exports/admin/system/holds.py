@@ -121,7 +121,8 @@ class HoldAdmin(ConsoleAdmin):
 def may_end(request: HttpRequest, hold: Hold) -> bool:
     """Return whether the user may end a hold.
 
-    Operators can end holds caused by safety checks. Other holds require an administrator.
+    Operators can end a hold that a safety check opened. Any other hold that can be ended manually requires an
+    administrator.
     """
     cause = HoldCause(hold.cause)
     if hold.ended_at is not None or cause not in MANUALLY_ENDED_CAUSES:
@@ -180,7 +181,10 @@ class PauseForm(ActionForm):
 
 @require_http_methods(["GET", "HEAD", "POST"])
 def pause_view(request: HttpRequest) -> HttpResponseBase:
-    """Pause the partner or tenant in the query string. An invalid or inaccessible ID raises Http404."""
+    """Serve the page that pauses the exports of the partner or tenant named in the query string.
+
+    Raise Http404 if the partner or tenant does not exist or the user may not access it.
+    """
     require_permission(request, "exports.add_hold")
     scope = tenant_scope(request)
     if destination_id := as_uuid(request.GET.get("destination", "")):

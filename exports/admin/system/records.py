@@ -43,10 +43,10 @@ class ExportAttemptEventAdmin(ConsoleAdmin):
     def get_search_results(
         self, request: HttpRequest, queryset: QuerySet[Any], search_term: str
     ) -> tuple[QuerySet[Any], bool]:
-        """Search events by export ID.
+        """Search attempt events by export ID.
 
-        Without a search term, only the newest `MAX_SCANNED_EVENTS` events are considered, unless the user may access
-        all tenants.
+        If there is no search term and the user's access is limited to specific tenants, only the newest
+        `MAX_SCANNED_EVENTS` events are considered.
         """
         if search_term.strip():
             return queryset.filter(job_id=as_uuid(search_term.strip())), False
@@ -77,7 +77,7 @@ class ExportAttemptEventAdmin(ConsoleAdmin):
 
     @admin.display(description=gettext_lazy("recorded"))
     def recorded(self, event: ExportAttemptEvent) -> SafeString:
-        """Show the age of the event."""
+        """Show how long ago the attempt event was recorded."""
         return time_tag(event.recorded_at)
 
 
@@ -97,7 +97,7 @@ class OutboxMessageAdmin(ConsoleAdmin):
         queryset: QuerySet[Any],
         search_term: str,
     ) -> tuple[QuerySet[Any], bool]:
-        """Search by export or message ID. Without a search term, list unpublished messages."""
+        """Search outbox messages by export ID or message ID. Without a search term, list the unpublished messages."""
         if not search_term.strip():
             return queryset.filter(published_at=None), False
         searched_id = as_uuid(search_term.strip())
@@ -110,12 +110,12 @@ class OutboxMessageAdmin(ConsoleAdmin):
 
     @admin.display(description=gettext_lazy("written"))
     def created(self, message: OutboxMessage) -> SafeString:
-        """Show the age of the message."""
+        """Show how long ago the outbox message was created."""
         return time_tag(message.created_at)
 
     @admin.display(description=gettext_lazy("sent to the broker"))
     def published(self, message: OutboxMessage) -> SafeString | str:
-        """Show when the message was published."""
+        """Show when the outbox message was published to the broker."""
         return time_tag(message.published_at) if message.published_at else "—"
 
 

@@ -25,9 +25,9 @@ class Decision(TextChoices):
 
 
 class DecisionsForm(forms.Form):
-    """The form for deciding whether to send each unfinished export or missed run after a database rewind.
+    """The form for deciding which unfinished exports and missed scheduled runs to send after a database rewind.
 
-    Each item has an optional form field, whose name is the item's export ID.
+    Each export or run has an optional form field, named after its export ID.
     """
 
     others = forms.ChoiceField(
@@ -53,7 +53,7 @@ class DecisionsForm(forms.Form):
             )
 
     def rows(self) -> list[tuple[ReviewItem, forms.BoundField]]:
-        """Return each item under review with the form field for its decision."""
+        """Return an (item, decision field) pair for each export or missed scheduled run under review."""
         return [(item, self[str(item.export_id)]) for item in self.items]
 
     def get_decisions(self) -> Iterator[tuple[ReviewItem, Decision]]:
@@ -73,7 +73,8 @@ class DecisionsForm(forms.Form):
 class FinishForm(forms.Form):
     """The form that finishes the review after a database rewind (a restore or failover that lost data).
 
-    The reviewer enters the next file sequence numbers, and confirms that the lost changes have been made again.
+    The reviewer enters the next sequence numbers for partners' files, and confirms that the changes lost in the rewind
+    have been made again.
     """
 
     cancellations = forms.BooleanField(label=gettext_lazy("Cancellations and pauses are entered again"))

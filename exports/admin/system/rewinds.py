@@ -35,7 +35,7 @@ def may_review(request: HttpRequest) -> bool:
 def list_open_rewind(request: HttpRequest, _scope: TenantScope) -> Iterator[AttentionItem]:
     """Yield a "Needs attention" item if a database rewind awaits review.
 
-    Users who may not review the rewind get no item. They see only the banner.
+    Users who may not review the rewind get no item, but still see the banner that reports that exports are frozen.
     """
     rewind = find_open_rewind()
     if rewind is not None and may_review(request):
@@ -57,7 +57,7 @@ class RewindReviewView(ConsoleView):
 
     @cached_property
     def review(self) -> Review | None:
-        """The review of the database rewind that is currently open, if any."""
+        """The `Review` of the database rewind that awaits review, or None if there is no such rewind."""
         rewind = find_open_rewind()
         return Review(rewind) if rewind else None
 

@@ -34,8 +34,8 @@ SIGNUP_GRACE_SECONDS: Final = 300
 def has_second_factor(user: AbstractBaseUser | AnonymousUser) -> bool:
     """Return whether the user meets the second factor requirement.
 
-    The user needs an authenticator app or a passkey, unless the requirement is turned off. The session needs no further
-    check, because sign-in always asks for the second factor if the user has one.
+    The user must have set up an authenticator app or a passkey, unless the requirement is turned off. There is no need
+    to check that this session used the second factor, because sign-in always requires it once it is set up.
     """
     if not get_settings().second_factor:
         return True
@@ -65,9 +65,9 @@ class AccountAdapter(LockoutAdapter):
         return False
 
     def get_lockout_key(self, request: HttpRequest, username: str) -> str:
-        """Count failed sign-ins for each combination of username and client network.
+        """Return the key under which failed sign-ins are counted: the username combined with the client's network.
 
-        A limit on the username alone would let anyone lock a user out.
+        Counting by username alone would let anyone lock a user out.
         """
         return f"{username} from {_get_network(self.get_client_ip(request))}"
 

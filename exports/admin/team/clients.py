@@ -86,7 +86,7 @@ class BaseClientView(ConsoleFormView):
         return get_object_or_404(clients, id=self.kwargs["client_id"])
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Return breadcrumbs that link to the list page and the client."""
+        """Return breadcrumbs that link to the list of API clients and to this client's page."""
         return [
             (_("API clients"), reverse("admin:exports_client_changelist")),
             (self.client.name, reverse("admin:exports_client_change", args=[self.client.id])),
@@ -102,7 +102,7 @@ class AddClientView(ConsoleFormView):
     title = gettext_lazy("Add an API client")
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Return breadcrumbs that link to the list page."""
+        """Return a breadcrumb that links to the list of API clients."""
         return [(_("API clients"), reverse("admin:exports_client_changelist"))]
 
     def get_form_kwargs(self) -> dict[str, Any]:
@@ -130,7 +130,7 @@ class ClientView(BaseClientView):
         return self.client.name
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Return breadcrumbs that link to the list page."""
+        """Return a breadcrumb that links to the list of API clients."""
         return super().get_breadcrumbs()[:1]
 
     def get_form_kwargs(self) -> dict[str, Any]:
@@ -217,7 +217,7 @@ class IssueTokenView(BaseClientView):
     submit_label = gettext_lazy("Issue token")
 
     def has_permission(self) -> bool:
-        """Require the user to have all the access that the API client has, because the page reveals its token."""
+        """Require the user to have all the access that the API client has, because the page shows a new API token."""
         return super().has_permission() and may_change(self.request, self.client)
 
     def get_form(self, form_class: Any = None) -> Any:
@@ -229,7 +229,7 @@ class IssueTokenView(BaseClientView):
         return form
 
     def form_valid(self, form: TokenForm) -> HttpResponse:
-        """Issue the token."""
+        """Issue the API token and show it once."""
         approver = current_user(self.request) if form.cleaned_data.get("may_replace") else None
         if approver and not can_approve(approver, [tenant.id for tenant in self.client.tenants.all()]):
             form.add_error("may_replace", _("You are not a replacement approver. An approver must issue this token."))
@@ -274,7 +274,7 @@ class RevokeTokenView(BaseClientView):
 
     @cached_property
     def token(self) -> ClientToken:
-        """The token identified by the URL."""
+        """The API token identified by the URL."""
         return get_object_or_404(self.client.tokens, prefix=self.kwargs["prefix"])
 
     def get_title(self) -> str:
@@ -282,7 +282,7 @@ class RevokeTokenView(BaseClientView):
         return _("Revoke token {}").format(self.token)
 
     def form_valid(self, form: forms.Form) -> HttpResponse:  # noqa: ARG002 - the framework's signature
-        """Delete the token."""
+        """Revoke the API token by deleting it."""
         with transaction.atomic():
             self.token.delete()
             audit_client(self.request, "Revoked token", self.client, str(self.token))
@@ -291,7 +291,7 @@ class RevokeTokenView(BaseClientView):
 
 
 class ClientAdmin(ConsoleAdmin):
-    """Lists the clients that serve any of the user's tenants."""
+    """Lists the API clients that have access to at least one of the user's tenants."""
 
     keyset = Keyset(("name",), descending=False)
     tenant_path = "tenants"
@@ -299,7 +299,7 @@ class ClientAdmin(ConsoleAdmin):
     empty_text = gettext_lazy("No API clients yet. Add one to let another system use the REST API.")
 
     def get_urls(self) -> list[URLPattern]:
-        """Replace the admin's add and change pages, and add the token pages."""
+        """Return the URL patterns for adding and editing API clients, and for issuing and revoking their tokens."""
         view = self.admin_site.admin_view
         revoke = view(RevokeTokenView.as_view())
         return [
