@@ -48,7 +48,7 @@ class Secret:
 
 
 def encrypt(secret: Secret, keys: Sequence[str]) -> bytes:
-    """Encrypt a credential with the newest key, and return the token to store."""
+    """Encrypt a credential with the newest encryption key, and return the ciphertext."""
     text = secret.to_text()
     if len(text) > _MAX_SECRET_LENGTH:
         raise SecretError("The credential is too long.")
@@ -56,7 +56,7 @@ def encrypt(secret: Secret, keys: Sequence[str]) -> bytes:
 
 
 def decrypt(token: bytes, keys: Sequence[str]) -> Secret:
-    """Decrypt a stored token, or raise SecretError if none of the keys matches."""
+    """Decrypt a stored credential. Raise SecretError if none of the encryption keys can decrypt it."""
     try:
         text = _load_keyring(keys).decrypt(token)
     except InvalidToken:
@@ -66,7 +66,7 @@ def decrypt(token: bytes, keys: Sequence[str]) -> Secret:
 
 
 def rotate(token: bytes, keys: Sequence[str]) -> bytes:
-    """Re-encrypt a stored token with the newest key, or raise SecretError if none of the keys matches."""
+    """Re-encrypt a stored credential with the newest encryption key. Raise SecretError if no key can decrypt it."""
     try:
         return _load_keyring(keys).rotate(token)
     except InvalidToken:

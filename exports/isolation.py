@@ -43,8 +43,8 @@ def run_isolated(
     Args:
         function: The function's dotted path. It receives `source` as a file, and yields small JSON values.
         source: The input, which is read from its current position.
-        failure: The error message to use unless the function raises an ExportError, whose own message is used.
-        on_wait: Called every WAIT_SECONDS while the child is silent. It raises to stop the child.
+        failure: The default error message. If the function raises ExportError, that error's message is used instead.
+        on_wait: Called every WAIT_SECONDS while the child produces no output. It can raise to stop the child.
 
     Raises:
         IsolatedError: The function did not finish.
@@ -91,7 +91,7 @@ def _read_lines(descriptor: int, on_wait: Callable[[], None]) -> Iterator[bytes]
 
 
 def limit_cpu(seconds: float) -> None:
-    """End this child process after `seconds` more of CPU time, unless the function is called again."""
+    """Limit the calling child process to `seconds` more of CPU time. Each call replaces the previous limit."""
     signal.setitimer(signal.ITIMER_PROF, seconds)
 
 

@@ -52,8 +52,8 @@ def lease_next(due: QuerySet[RowT], duration: timedelta) -> RowT | None:
 def get_retry_delay(failing_for: timedelta, minimum: timedelta, maximum: timedelta) -> timedelta:
     """Return the delay before the next retry.
 
-    The delay equals `failing_for`, clamped between `minimum` and `maximum`. This gives exponential backoff without a
-    retry counter.
+    The delay equals `failing_for` (how long the work has been failing), clamped between `minimum` and `maximum`. This
+    gives exponential backoff without a retry counter.
     """
     return min(max(failing_for, minimum), maximum)
 

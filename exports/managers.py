@@ -71,7 +71,7 @@ class ExportJobManager(StatementManager[Model]):
         window_seconds: int = 0,
         web_request_id: str | None = None,
     ) -> WriteResult:
-        """Create an export with its delivery key, creation request and first wake-up.
+        """Create an export, together with its delivery key, its creation request and its first outbox message.
 
         The export does not start until `not_before` has been reached and `window_seconds` have passed.
 
@@ -105,7 +105,7 @@ class ExportJobManager(StatementManager[Model]):
     ) -> WriteResult:
         """Create a replacement export, or return `REFUSED` if the original cannot be replaced.
 
-        The new export is held for `window_seconds`, so that it can still be canceled.
+        The replacement waits for `window_seconds` before starting, which leaves time to cancel it.
 
         Raises:
             IntegrityError: The ID is in use, or another replacement exists (uq_export_jobs_one_replacement).
@@ -150,15 +150,21 @@ class ExportJobManager(StatementManager[Model]):
         return self.model(*rows[0]) if rows else None
 
     def cancel_queued(self, *, tenant_id: UUID, job_id: UUID, request_id: UUID) -> WriteResult:
-        """Cancel a queued export. The caller must hold its row lock and record the request before committing."""
+        """Cancel a queued export.
+
+        The caller must have locked the export's row, and must record a cancellation request in the same transaction.
+        """
         return self._write("cancel_queued", tenant_id=tenant_id, job_id=job_id, request_id=request_id)
 
     def request_stop(self, *, tenant_id: UUID, job_id: UUID, request_id: UUID) -> WriteResult:
-        """Record a running export's stop request, unless one exists. The caller must hold the export's row lock."""
+        """Record a request to stop a running export, unless such a request was already recorded.
+
+        The caller must have locked the export's row.
+        """
         return self._write("request_stop", tenant_id=tenant_id, job_id=job_id, request_id=request_id)
 
     def find_for_policy(self, job_id: UUID) -> Model | None:
-        """Return an export annotated with the values that the policy needs, or None if the export does not exist.
+        """Return an export annotated with the inputs of the export policy, or None if the export does not exist.
 
         This query runs for every export. It is prepared SQL because an equivalent QuerySet takes ten times as long.
         """
@@ -173,7 +179,7 @@ class ExportJobManager(StatementManager[Model]):
         return job
 
     def authorized_for_key(self, original_id: UUID) -> models.QuerySet[Model]:
-        """Return the exports whose delivery was authorized, among an original export and its replacements."""
+        """Return an original export and its replacements, omitting any whose delivery was never authorized."""
         same_key = models.Q(id=original_id) | models.Q(replaces_job_id=original_id)
         return self.filter(same_key, delivery_authorized_at__isnull=False)
 
@@ -228,7 +234,7 @@ class ExportJobManager(StatementManager[Model]):
     def return_lease(self, *, job_id: UUID, attempt_id: UUID) -> WriteResult:
         """Release a running attempt's lease, so that recovery requeues the export.
 
-        The attempt does not count toward the attempt limit.
+        The released attempt does not count toward the export's maximum number of attempts.
         """
         return self._write("return_lease", job_id=job_id, attempt_id=attempt_id)
 
@@ -287,7 +293,7 @@ class ExportJobManager(StatementManager[Model]):
     def finish_failed(
         self, *, job_id: UUID, attempt_id: UUID, worker_id: str, reason: FailureReason, detail: str | None
     ) -> WriteResult:
-        """Mark a running export as `Failed`, before its delivery was authorized."""
+        """Mark a running export as `Failed`. This applies only to an export whose delivery is not yet authorized."""
         return self._write(
             "finish_failed",
             job_id=job_id,
@@ -331,7 +337,9 @@ class ExportJobManager(StatementManager[Model]):
     def wake_waiting(
         self, *, destination_id: UUID, batch: int, woken_before: datetime | str, job_id: UUID | None
     ) -> list[UUID]:
-        """Wake a destination's queued exports, starting with the longest waiting, and return the exports' IDs.
+        """Create wake-up messages for a batch of a destination's queued exports, and return the exports' IDs.
+
+        The exports that have waited longest are woken first.
 
         Args:
             destination_id: The destination whose hold ended or that has a free slot.
@@ -356,7 +364,7 @@ class AttemptEventManager(StatementManager[Model]):
     def append_evidence(self, *, job_id: UUID, attempt_id: UUID, observed_by: str, detail: str) -> WriteResult:
         """Append delivery evidence to an attempt.
 
-        Return `REFUSED` if the export never had that attempt (invariant I6).
+        Return `REFUSED` if `attempt_id` does not identify one of the export's attempts (invariant I6).
         """
         return self._write(
             "append_evidence", job_id=job_id, attempt_id=attempt_id, observed_by=observed_by, detail=detail
@@ -367,8 +375,9 @@ class AttemptEventManager(StatementManager[Model]):
     ) -> PublishingResult:
         """Record that an attempt is about to publish its files.
 
-        The write is refused if the delivery was authorized more than `deadline_seconds` ago. `detail` is an encoded
-        `AboutToPublish` record. Without this record, recovery concludes that nothing arrived.
+        Nothing is recorded if the delivery was authorized more than `deadline_seconds` ago. `detail` is an encoded
+        `AboutToPublish` record. If an attempt is interrupted and has no such record, recovery concludes that no file
+        reached the partner.
         """
         [(result,)] = self._execute(
             "record_publishing",
@@ -460,7 +469,7 @@ class OutboxManager(StatementManager[Model]):
     """The model manager with which the dispatcher locks outbox messages and marks them as published."""
 
     def take(self, *, batch: int, after_tenant: UUID) -> list[WakeUp]:
-        """Lock up to `batch` unpublished wake-ups until the transaction ends.
+        """Return up to `batch` unpublished outbox messages, locking them until the transaction ends.
 
         Tenants are served round-robin in ID order, starting after `after_tenant`.
         """

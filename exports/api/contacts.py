@@ -134,7 +134,7 @@ class ContactViewSet(ClientViewSet):
         return Response(status=204)
 
     def handle_exception(self, exc: Exception) -> Response:
-        """Return a 503 `Busy` response if the request timed out waiting for the tenant's lock."""
+        """Return a 503 `Busy` response if the request timed out because the tenant's contacts were locked."""
         if is_lock_timeout(exc):
             return error_response(
                 503, "Busy", "An import is saving its changes. Repeat the request.", retry_after=RETRY_AFTER_SECONDS

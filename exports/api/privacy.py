@@ -124,8 +124,8 @@ class PrivacyRequestViewSet(ClientViewSet):
 def _choose_contacts(kind: str, matches: list[Match]) -> list[int] | None:
     """Choose the contacts that a privacy request applies to, when the client has not listed them.
 
-    Return None if the client must choose. An erasure cannot be undone, so a contact is chosen for it only if the match
-    is unambiguous.
+    Return None if the client must choose. An erasure cannot be undone, so it is applied automatically only to a contact
+    that matches unambiguously.
     """
     if kind == RequestKind.OBJECTION:
         return [each.contact.id for each in matches]

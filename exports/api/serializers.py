@@ -266,7 +266,7 @@ class DestinationSerializer(serializers.ModelSerializer[Destination]):
         fields = ("id", "name", "tenant", "tenant_id", "is_enabled", "contract_version", "accepts_selection")
 
     def get_accepts_selection(self, destination: Destination) -> bool:
-        """Return whether exports to the destination can be narrowed."""
+        """Return whether an export to this destination may have a `selection` that narrows its contacts."""
         contract = find_contract(destination.active_contract_id)
         return contract is None or not contract.is_sequential
 

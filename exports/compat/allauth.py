@@ -24,7 +24,7 @@ class LockoutAdapter(DefaultAccountAdapter):
     """A base account adapter that lets subclasses choose the rate limit key for failed sign-ins."""
 
     def get_lockout_key(self, request: HttpRequest, username: str) -> str:
-        """Return the key under which a failed sign-in is counted."""
+        """Return the rate limit key under which a failed sign-in is counted."""
         raise NotImplementedError
 
     def on_sign_in_failed(self, request: HttpRequest) -> None:
@@ -32,7 +32,7 @@ class LockoutAdapter(DefaultAccountAdapter):
         raise NotImplementedError
 
     def pre_authenticate(self, request: HttpRequest, **credentials: Any) -> None:
-        """Apply the limit on failed sign-ins to the key from `get_lockout_key()`."""
+        """Enforce the rate limit on failed sign-ins, using the rate limit key from `get_lockout_key()`."""
         key = self.get_lockout_key(request, credentials.get("username", ""))
         # The library adds the Host header to the key, and ALLOWED_HOSTS accepts any port and spelling of the host.
         request = copy(request)

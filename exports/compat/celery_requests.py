@@ -1,8 +1,8 @@
 """Lets a Celery task acknowledge its message while it is still running.
 
-Reason: Celery acknowledges either before or after a task, but a wake-up must be acknowledged right after the claim.
-With an earlier acknowledgment, a crash would lose the wake-up. With a later one, the broker would redeliver the wake-up
-during a long export (invariant I5).
+Reason: Celery acknowledges either before or after a task, but a wake-up message must be acknowledged right after the
+worker claims the export. With an earlier acknowledgment, a crash would lose the wake-up. With a later one, the broker
+would redeliver the wake-up during a long export (invariant I5).
 
 Custom request classes are public API. This module also relies on the undocumented fact that the thread pool calls
 `on_accepted` in the thread that then runs the task.

@@ -1,4 +1,4 @@
-"""The headers that common CRMs and address books use for the default fields."""
+"""The column names that common CRMs and address books use for this application's default contact fields."""
 
 import re
 from typing import Final

@@ -47,7 +47,10 @@ def find_partners_using(field: ContactField) -> list[str]:
 
 
 def rename_field(field: ContactField, key: str) -> None:
-    """Change a field's key. Raise ContactDataError if the field is in use or the key is malformed or taken."""
+    """Change a contact field's key.
+
+    Raise ContactDataError if the field is in use, or if the new key is malformed or already exists.
+    """
     validate_key(key)
     with transaction.atomic():
         lock_fields(field.tenant_id)
@@ -67,13 +70,19 @@ def rename_field(field: ContactField, key: str) -> None:
 def request_conversion(
     field: ContactField, field_type: FieldType, settings: ImportSettings, created_by: str
 ) -> ContactImport:
-    """Queue an import that previews a change of a field's type. `settings` specifies how to parse the stored values."""
+    """Queue a preview of changing a contact field's type. The preview runs as an import.
+
+    `settings` specifies how to parse the field's stored values.
+    """
     settings = settings.replace(field_types={field.key: field_type})
     return _queue_preview(field, f"Change {field.label} to {field_type}", settings, created_by)
 
 
 def request_deletion(field: ContactField, created_by: str) -> ContactImport:
-    """Queue an import that previews the deletion of a field. Raise ContactDataError if the field is in use."""
+    """Queue a preview of deleting a contact field. The preview runs as an import.
+
+    Raise ContactDataError if the field is in use.
+    """
     _require_unused(field)
     return _queue_preview(field, f"Delete the field {field.label}", ImportSettings(deletes_field=True), created_by)
 
@@ -104,9 +113,9 @@ def read_field(tenant_id: UUID, settings: ImportSettings) -> Table:
 
 @contextmanager
 def changing_field(tenant_id: UUID, settings: ImportSettings) -> Iterator[None]:
-    """Convert or delete a field. The body of the `with` block must rewrite the field's values.
+    """Change a contact field's type, or delete the field. The `with` block must rewrite the field's values.
 
-    The caller must hold the field lock and the store lock.
+    The caller must already have called `lock_fields` and `lock_store`.
 
     Raises:
         ContactDataError: The field is in use, or a suppressed contact could be exported after the change.
@@ -164,9 +173,9 @@ def _queue_preview(field: ContactField, name: str, settings: ImportSettings, cre
 
 
 def _remap_columns(field: ContactField, key: str) -> None:
-    """Replace a field's key in the column mappings saved by earlier imports.
+    """Replace a contact field's key with `key` in the column mappings saved by earlier imports.
 
-    If the new key is empty, later imports ignore the column.
+    If `key` is empty, later imports ignore the columns that were mapped to the field.
     """
     imports = ContactImport.objects.filter(tenant_id=field.tenant_id, settings__has_key="columns")
     for record in imports.exclude(source=ImportSource.FIELD).only("settings"):

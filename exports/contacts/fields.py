@@ -45,7 +45,7 @@ def add_field(tenant_id: UUID, key: str, label: str, field_type: FieldType) -> C
     """Add a field, which is empty for all contacts.
 
     Raises:
-        ContactDataError: The key is malformed or taken, or the tenant has too many fields.
+        ContactDataError: The field key is malformed or already exists, or the tenant has too many fields.
 
     """
     validate_key(key)
@@ -63,7 +63,7 @@ def add_field(tenant_id: UUID, key: str, label: str, field_type: FieldType) -> C
 
 
 def original_sql(field: ContactField, table: str = "contact") -> sql.Composable:
-    """Return the SQL expression for a field's value as imported, which is NULL if the value is empty.
+    """Return an SQL expression for a contact field's original value, before normalization. An empty value is NULL.
 
     `table` is the query's alias for the `contacts` table.
     """

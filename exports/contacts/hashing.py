@@ -13,7 +13,10 @@ HASH_BYTES: Final = 16
 
 
 class Hasher:
-    """Hashes identifiers under one tenant's key. An ID and an address with the same text have different hashes."""
+    """Hashes contact IDs and email addresses with one tenant's secret key.
+
+    The same text has a different hash as an ID than as an email address.
+    """
 
     def __init__(self, key: bytes) -> None:
         self._key = key

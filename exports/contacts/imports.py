@@ -62,7 +62,7 @@ def import_file(
         tenant_id: The tenant whose contacts are changed.
         file: A seekable CSV, XLSX or JSON Lines file.
         created_by: The actor that the import history shows.
-        mode: Whether missing contacts are deleted.
+        mode: Whether existing contacts that are missing from the file are deleted.
         name: The file name that the import history shows.
         settings: The format and mapping. Unset values are detected or taken from an earlier import.
         allow_deletions: Confirms any number of deletions in advance.

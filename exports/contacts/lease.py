@@ -34,8 +34,8 @@ class ImportLease:
     A thread renews the lease on a separate database connection, because the import's own transaction is uncommitted.
 
     Attributes:
-        owned: A queryset that contains the import only while this attempt owns it. Every status change goes through
-            this queryset, so an attempt that has lost its lease changes nothing.
+        owned: A queryset that contains the import only while this lease is in force. Every status change goes through
+            this queryset, so a worker that has lost its lease changes nothing.
     """
 
     def __init__(self, record: ContactImport, on_progress: Progress | None = None) -> None:
@@ -57,7 +57,7 @@ class ImportLease:
         self._thread.join(get_settings().lease_seconds)
 
     def checkpoint(self, rows_read: int, percent: int) -> None:
-        """Record progress. Raise ImportStoppedError if the attempt no longer owns the import."""
+        """Record an import's progress. Raise ImportStoppedError if the import was canceled or its lease was lost."""
         self._rows_read = rows_read
         self._percent = percent
         if self._on_progress:

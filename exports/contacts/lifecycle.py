@@ -30,7 +30,7 @@ def submit_import(record: ContactImport, file: IO[bytes]) -> None:
 def start_sync(sync: DatabaseSync, created_by: str, *, needs_review: bool = False) -> ContactImport:
     """Queue an import for a database sync, or return the import that is already in progress.
 
-    A sync's first import waits for a user to map the columns.
+    The first import of a database sync waits for a user to map the columns to contact fields.
     """
     with transaction.atomic():
         DatabaseSync.objects.select_for_update(no_key=True).get(id=sync.id)

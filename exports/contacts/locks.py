@@ -20,7 +20,7 @@ def lock_fields(tenant_id: UUID) -> None:
 
 
 def lock_store(tenant_id: UUID) -> None:
-    """Lock a tenant's contacts. An import holds this lock only while it writes the changed rows."""
+    """Lock a tenant's contacts against other writers. An import holds this lock only while saving its changes."""
     _lock(f"exports.contacts:{tenant_id}")
 
 

@@ -57,10 +57,10 @@ def suggest_settings(record: ContactImport, header: Sequence[str]) -> ImportSett
 
 
 def resolve_settings(record: ContactImport, table: Table) -> ImportSettings:
-    """Return the complete settings with which an import reads a table.
+    """Return an import's settings, with the column mapping for `table` completed and validated.
 
     Raises:
-        ContactDataError: The mapping is incomplete or inconsistent.
+        ContactDataError: The column mapping is incomplete or inconsistent.
     """
     settings = suggest_settings(record, table.header)
     if settings.id_column is None:
@@ -97,9 +97,9 @@ def validate_columns(settings: ImportSettings, fields: Mapping[str, ContactField
 
 
 def with_new_fields(settings: ImportSettings, types: Mapping[str, FieldType], taken: Collection[str]) -> ImportSettings:
-    """Return a copy of `settings` that creates a new field for each header in `types`.
+    """Return a copy of the import settings in which each column in `types` is mapped to a new contact field.
 
-    The generated field keys avoid the keys in `taken`.
+    `taken` lists the existing field keys, which are not reused.
     """
     columns = dict(settings.columns)
     field_types = dict(settings.field_types)
@@ -124,7 +124,7 @@ def suggest_types(header: Sequence[str], sample: Sequence[Sequence[str]]) -> dic
 def suggest_date_order(sample: Sequence[Sequence[str]]) -> DateOrder:
     """Infer the order of day, month and year from sample dates.
 
-    Default to year first if they are ambiguous or mixed.
+    Return `YMD` if the samples are ambiguous or use different orders.
     """
     values = {value for row in sample for value in row if value}
     day_first = {value for value in values if normalize_date(value, DateOrder.DMY)}
@@ -170,7 +170,7 @@ def _get_earlier_imports(record: ContactImport) -> QuerySet[ContactImport]:
 
 
 def _recall_settings(record: ContactImport, header: Sequence[str]) -> ImportSettings:
-    """Return the settings of whichever recent import has the most columns in common with `header`."""
+    """Return the settings of the recent import whose columns best match `header`."""
     stored = _get_earlier_imports(record).values_list("settings", flat=True)[:REMEMBERED_IMPORTS]
     candidates = [each for each in map(ImportSettings.model_validate, stored) if each.id_column in header]
     return max(candidates, key=lambda each: len({*each.columns, each.id_column} & set(header)), default=AUTOMATIC)
@@ -179,9 +179,9 @@ def _recall_settings(record: ContactImport, header: Sequence[str]) -> ImportSett
 def describe_missing_columns(record: ContactImport, settings: ImportSettings, header: Sequence[str]) -> str:
     """Return a warning about columns that the previous import mapped but this import lacks, or an empty string.
 
-    The fields of those columns keep their old values, so a field such as consent could go stale unnoticed. A sync is
-    compared with its last run, and a full import with the last full import. Otherwise, the import with the most similar
-    header is used.
+    The fields of those columns keep their old values, so a field such as consent could go stale unnoticed. For a
+    database sync, the previous import is that sync's last run. For a full import, it is the last full import. For any
+    other import that a user reviews, it is the recent import with the most similar header.
     """
     earlier = _get_earlier_imports(record)
     previous = None

@@ -181,10 +181,11 @@ def fold(text: str) -> str:
 
 
 def _normalize_unicode(form: Literal["NFC", "NFKC", "NFKD"], text: str) -> str:
-    """Normalize text in pieces, which end before an ASCII character if possible. Such a split changes nothing.
+    """Apply Unicode normalization to text, splitting long text into pieces to limit the running time.
 
-    Python sorts a run of combining marks in quadratic time without releasing the GIL. A megabyte would stop every
-    thread of the process for minutes.
+    Python sorts a run of combining marks in quadratic time without releasing the GIL, so a megabyte of them would block
+    every thread for minutes. Where possible, the text is split before an ASCII character, because a split there does
+    not affect the result.
     """
     if len(text) <= _MAX_PIECE_LENGTH or text.isascii():
         return unicodedata.normalize(form, text)

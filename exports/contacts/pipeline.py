@@ -1,8 +1,8 @@
 """Imports rows into a tenant's contacts in two steps: first find the changed rows, then save them.
 
-Each contact stores a hash of the row that it was imported from. The first step discards the rows with an unchanged hash
-and spools the others to a temporary file. A daily import therefore costs little more than reading the file, and locks
-the contacts only briefly. Memory use is limited to a few batches of rows, plus a few bits per contact.
+Each contact stores a hash of its source row. The first step discards the rows with an unchanged hash and writes the
+other rows to a temporary file. A daily import therefore costs little more than reading the file, and locks the contacts
+only briefly. Memory use is limited to a few batches of rows, plus a few bits per contact.
 """
 
 import json
@@ -79,8 +79,8 @@ class Report:
     def reject(self, line: int, reason: str) -> None:
         """Count an unreadable row as skipped, and record it as a problem.
 
-        Unlike a row that is skipped on purpose, it may belong to an existing contact. A full import would then delete
-        that contact as missing.
+        Unlike a row that is skipped on purpose, an unreadable row may describe an existing contact. A full import would
+        delete that contact, because the contact appears to be missing from the data.
         """
         self.counts["skipped"] += 1
         self.add_problem("unreadable", line, f"Unreadable: {reason}.")
@@ -236,7 +236,10 @@ class Pipeline:
         self._report.skip(line, "duplicate of an earlier row")
 
     def _remove_unchanged(self, batch: _Batch) -> None:
-        """Remove the rows that are unchanged since the last import from the batch, and count them in the report."""
+        """Remove unchanged rows from `batch`, and count them in the import report.
+
+        A row is unchanged if its hash equals the hash stored with its contact.
+        """
         found = self._query(_FIND, ids=json.dumps(list(batch)))
         numbers = BitMap64([row[1] for row in found])
         repeated = set(numbers & self._scanned)
@@ -256,7 +259,7 @@ class Pipeline:
         self._report.counts["unchanged"] += len(unchanged)
 
     def _remove_duplicates(self, batch: _Batch) -> None:
-        """Remove the rows whose ID also occurs in an earlier batch."""
+        """Remove a row from `batch` if an earlier batch of the same import had a row with the same external ID."""
         for external_id, number, stored_hash, _ in self._query(_FIND, ids=json.dumps(list(batch))):
             if number in self._finished:
                 line, row_hash, _ = batch.pop(external_id)

@@ -78,7 +78,11 @@ def _rate_delimiter(lines: Sequence[str], delimiter: str) -> tuple[int, int]:
 
 
 def _detect_encoding(file: IO[bytes], declared: str | None) -> str:
-    """Choose the encoding by byte order mark, then by the user's setting, then by the first non-ASCII block."""
+    """Return a file's character encoding.
+
+    A byte order mark takes precedence over `declared`. If there is neither, the encoding is guessed from the first
+    block that contains non-ASCII bytes.
+    """
     file.seek(0)
     start = file.read(3)
     if known := next((name for mark, name in _BYTE_ORDER_MARKS.items() if start.startswith(mark)), declared):

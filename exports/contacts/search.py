@@ -32,7 +32,7 @@ SELECT id FROM matching LIMIT %(limit)s
 
 
 def is_searchable(field: ContactField) -> bool:
-    """Return whether a field's values are indexed. Indexing all fields would slow imports down severalfold."""
+    """Return whether a field is in the search index. Indexing every field would make imports several times slower."""
     return field.type in {FieldType.EMAIL, FieldType.PHONE} or field.key.endswith(("name", "company"))
 
 
@@ -46,7 +46,7 @@ def search_contacts(tenant_id: UUID, text: str, limit: int) -> list[Contact]:
 
     Exact matches of an ID or email address come first, followed by the contacts that match all words of `text`.
 
-    Exact matches use keyed hashes, so they include deleted contacts and former addresses.
+    Exact matches are found by hash, so the search also finds deleted contacts and former email addresses.
     """
     contacts = Contact.all_objects.filter(tenant_id=tenant_id)
     hasher = get_hasher(tenant_id)

@@ -166,8 +166,8 @@ class ContactWriter:
     def _skip_erased(self, rows: list[_ContactRow], results: dict[str, Saved]) -> list[_ContactRow]:
         """Filter out the rows that would re-create an erased person, and set their results to ERASED.
 
-        A row for an existing contact is kept even if it has an erased person's email address. Such a contact is
-        excluded from exports, but is still updated.
+        A row that updates an existing contact is kept, even if the row contains an erased person's email address. That
+        contact is updated, but is excluded from exports.
         """
         additions = {
             row["external_id"]: [row["id_hash"], *row["email_hashes"]]
@@ -204,7 +204,7 @@ class ContactWriter:
         return Saved(outcome, stored.number, invalid), row
 
     def _list_addresses(self, external_id: str, originals: Values, normalized: Values) -> Iterator[str]:
-        """Yield the addresses through which a privacy request applies to a contact."""
+        """Yield a contact's email addresses, which are used to match the contact to privacy requests."""
         for index in self._emails:
             if address := normalized[index]:
                 yield address
@@ -238,7 +238,10 @@ class ContactWriter:
         return originals, normalized
 
     def _get_own_country(self, originals: Values, normalized: Values) -> str | None:
-        """Return the code of a contact's country, None if it has no country, or an empty string if it is invalid."""
+        """Return a contact's country code.
+
+        Return None if the contact has no country, or an empty string if the stored country is invalid.
+        """
         if self._country is None or originals[self._country] is None:
             return None
         return normalized[self._country] or ""
@@ -269,7 +272,7 @@ def _bytea(value: bytes) -> str:
 def changing_contacts(tenant_id: UUID) -> Iterator[None]:
     """Run a block in one transaction that locks the tenant's contacts.
 
-    A concurrent build sees either all of the block's changes or none.
+    An export that is built at the same time sees either all of the block's changes or none.
     """
     with transaction.atomic():
         lock_store(tenant_id)

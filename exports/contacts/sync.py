@@ -1,6 +1,6 @@
 """Downloads the result of a database sync's query.
 
-The query runs in a child process, because the server decides how much the drivers allocate and how long they wait.
+The query runs in a child process, because a remote server can make a database driver use unlimited memory and time.
 """
 
 import io
@@ -21,7 +21,7 @@ RESOLVE_TIMEOUT_SECONDS: Final = 10
 
 
 def download(sync: DatabaseSync, file: IO[bytes], checkpoint: Progress) -> None:
-    """Write the complete result of a sync's query to `file`, as UTF-8 CSV with a header.
+    """Write the complete result of a database sync's query to `file`, as UTF-8 CSV with a header.
 
     Raises:
         ContactDataError: The server is not allowed or not reachable, or the query did not complete.
@@ -42,7 +42,7 @@ def download(sync: DatabaseSync, file: IO[bytes], checkpoint: Progress) -> None:
 
 
 def _build_request(sync: DatabaseSync) -> dict[str, object]:
-    """Return the attributes of a `SyncRequest`, with the addresses that passed the SSRF check."""
+    """Return the `SyncRequest` arguments for a database sync, including the server's SSRF-checked IP addresses."""
     settings = get_settings()
     password = decrypt(bytes(sync.ciphertext), settings.credential_keys).password
     addresses = resolve(

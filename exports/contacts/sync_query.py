@@ -66,7 +66,10 @@ class SyncRequest:
 
 
 def read_csv(request: IO[bytes]) -> Iterator[tuple[int, str]]:
-    """Run the `SyncRequest` in a JSON file. Yield the number of rows read so far, and the next part of the CSV."""
+    """Run a database sync's query, and yield the result as pairs of (rows read so far, chunk of CSV text).
+
+    `request` is a file that contains a `SyncRequest` as JSON.
+    """
     limit_cpu(MAX_CPU_SECONDS)
     sync = SyncRequest(**json.load(request))
     query = _query_postgresql if sync.is_postgresql else _query_mysql

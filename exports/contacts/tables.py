@@ -60,9 +60,9 @@ class Table:
     def _find_footer(self, rows: Sequence[Row], id_index: int) -> int:
         """Return the index in `rows` at which the file's footer starts, or `len(rows)` if there is no footer.
 
-        A row with a single value could be a report's title or a contact with only an ID. Such a row is part of the
-        footer in two cases: it is directly above the footer and has only one cell, or it follows a blank line and has a
-        line such as "Total" somewhere below it.
+        A row with a single value could be a report's title or a contact with only an ID. Such a row counts as part of
+        the footer if it has only one cell and is directly above another footer row. It also counts if it follows a
+        blank line and a later row starts with a word such as "Total".
         """
         start = len(rows)
         has_keyword = False
@@ -178,7 +178,7 @@ def _find_header(rows: Sequence[Row], settings: ImportSettings) -> int:
 
 
 def _is_contact(header: Sequence[str], sample: Sequence[list[str]], settings: ImportSettings) -> bool:
-    """Return whether the supposed header row looks like a contact's data.
+    """Return whether a candidate header row appears to contain a contact's data instead of column names.
 
     Column names are kept in the import history, so they must not contain personal data.
     """

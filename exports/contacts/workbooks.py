@@ -1,4 +1,4 @@
-"""Reads XLSX workbooks. It runs in a child process, because a small workbook can demand any amount of work."""
+"""Reads XLSX workbooks in a child process, because even a small file can take unlimited time and memory to parse."""
 
 import zipfile
 from collections.abc import Iterator
@@ -23,7 +23,7 @@ _TOO_LARGE: Final = "The workbook is too large. Save it as CSV."
 
 
 def read_rows(file: IO[bytes]) -> Iterator[tuple[int, list[object], int]]:
-    """Yield the number and values of each row of the first sheet that has values, and the position in the file."""
+    """Yield (row number, cell values, file offset) for each non-empty row of a workbook's first sheet."""
     limit_cpu(MAX_CPU_SECONDS)
     _check_size(file)
     sheet: Any = openpyxl.load_workbook(file, read_only=True, data_only=True, keep_links=False).worksheets[0]

@@ -145,7 +145,7 @@ def describe_character(character: str) -> str:
 
 
 def drop_comments(lines: object) -> object:
-    """Remove the comment lines that ssh-keyscan prints from a list of host keys."""
+    """Return a list of host keys without the comment lines that ssh-keyscan adds."""
     if isinstance(lines, list | tuple):
         return [line for line in lines if not str(line).lstrip().startswith("#")]
     return lines

@@ -58,7 +58,7 @@ class Contract(DeliveryTerms, FileTerms, SelectionTerms, ConnectionTerms):
     def _find_related_name_conflicts(self) -> Iterator[tuple[str, str]]:
         """Yield conflicts in the names of the control, acknowledgment and rejection files.
 
-        Each name must be distinct, and must keep all placeholders of the data file's name.
+        Each name must be distinct, and must contain every placeholder in the data file's name pattern.
         """
         patterns = [("control_files", control.pattern) for control in self.control_files]
         if self.acknowledgment_name and self.acknowledged_by is AcknowledgedBy.APPEARS:

@@ -82,7 +82,7 @@ class ControlFile(ContractPart):
         return ("{stem}" if self.replaces_extension else "{name}") + self.suffix
 
     def get_name(self, data_name: str) -> str:
-        """Return the name of this control file for a data file."""
+        """Return the name that this control file has when it accompanies the given data file."""
         return expand_name(self.pattern, data_name)
 
 

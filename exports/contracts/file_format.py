@@ -96,7 +96,8 @@ class FileTerms(Terms):
     def quotes_all(self) -> bool:
         """Whether every value is quoted.
 
-        This is always true for spreadsheet-safe files, because a spreadsheet may assume a different delimiter.
+        This is always true if `spreadsheet_safe` is set, because a spreadsheet program may split unquoted values at a
+        character other than the file's delimiter.
         """
         return self.quote_all or self.spreadsheet_safe
 

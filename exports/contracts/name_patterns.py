@@ -1,7 +1,7 @@
 """File name patterns, such as `contacts_{yyyy}{mm}{dd}_{nnn}.csv`.
 
-A pattern with the delivery key or a sequence number is *unique*: no two delivery keys get the same name (invariant I8).
-Any other pattern is *reusable*.
+A pattern is *unique* if it contains a placeholder for the delivery key or a sequence number. Exports with different
+delivery keys then never get the same file name (invariant I8). Any other pattern is *reusable*.
 """
 
 import re

@@ -154,7 +154,7 @@ def describe_keys(text: str) -> Iterator[str]:
 
 
 def find_expiry(text: str) -> datetime | None:
-    """Return when the last of the PGP keys expires, or None if that is more than EXPIRY_WARNING_PERIOD from now."""
+    """Return the latest expiry time of the PGP keys, or None if a key is valid beyond EXPIRY_WARNING_PERIOD."""
     last = max((key.expires_at for key in read_keys(text)), default=_NEVER)
     return last if last < datetime.now(UTC) + EXPIRY_WARNING_PERIOD else None
 

@@ -88,9 +88,9 @@ class Column(ContractPart):
 
     @property
     def words(self) -> list[str]:
-        """The words that the column can contain.
+        """The labels that a boolean column or a change marker column writes to the file.
 
-        They stand for (true, false) in a boolean column, and for (added, changed, removed) in a change marker.
+        The order is (true, false) for a boolean column, and (added, changed, removed) for a change marker column.
         """
         return self.value.split("/")
 
@@ -160,7 +160,7 @@ class SelectionTerms(Terms):
 
     @property
     def key_index(self) -> int:
-        """The position of the key column in `columns`. Only valid for deltas."""
+        """The index in `columns` of the key column, which identifies contacts. Valid only for delta contracts."""
         return [column.title for column in self.columns].index(self.key_column)
 
     def find_conflicts(self) -> Iterator[tuple[str, str]]:

@@ -74,8 +74,8 @@ class Versions:
     def redirects_credential(self, terms: Mapping[str, Any]) -> bool:
         """Return whether `terms` would send a stored credential to a different server or account.
 
-        Each credential is tied to the host, port, user and host keys of one contract version. If the active version
-        uses the credential, that version applies. Otherwise the earliest version with the credential applies.
+        Each credential is tied to the host, port, user and host keys of one contract version. That is the active
+        version if it uses the credential, and otherwise the earliest version that uses the credential.
         """
         credential_id = terms.get("credential_id")
         with_credential = [version for version in self.all if version.terms.get("credential_id") == credential_id]

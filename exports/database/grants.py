@@ -16,12 +16,12 @@ EDIT: Privileges = {"SELECT": ALL, "INSERT": ALL, "UPDATE": ALL, "DELETE": ALL}
 
 
 def insert(columns: str) -> Privileges:
-    """Return the privileges to read the whole table and to insert into the given columns."""
+    """Return the privileges SELECT (on all columns of a table) and INSERT (on the given columns)."""
     return {"SELECT": ALL, "INSERT": columns}
 
 
 def update(columns: str) -> Privileges:
-    """Return the privileges to read the whole table and to update the given columns."""
+    """Return the privileges SELECT (on all columns of a table) and UPDATE (on the given columns)."""
     return {"SELECT": ALL, "UPDATE": columns}
 
 

@@ -78,7 +78,7 @@ def provision(urls: ConnectionUrls, *, reset_passwords: bool = False) -> list[st
 
     Args:
         urls: The connection strings. Each role's password is set to the one in its connection string.
-        reset_passwords: Proceed even if the server has an installation with other passwords.
+        reset_passwords: Proceed even if another installation on the server uses different role passwords.
 
     Raises:
         ProvisioningError: A prerequisite is not met.
@@ -121,9 +121,9 @@ def _connect(url: str, **overrides: Any) -> Connection[Any]:
 
 
 def _connect_to_any_database(url: str) -> Connection[Any]:
-    """Connect as the administrator to the first available database.
+    """Connect as the database administrator, trying `postgres`, then the database in `url`, then `template1`.
 
-    Several databases are tried, because hosting providers may block `postgres` and the URL's database may not exist
+    Several databases are tried, because hosting providers may block `postgres` and the database in `url` may not exist
     yet.
     """
     with suppress(psycopg.OperationalError):
@@ -138,7 +138,7 @@ def _connect_to_any_database(url: str) -> Connection[Any]:
 
 @contextmanager
 def _connect_admin(url: str) -> Iterator[Connection[Any]]:
-    """Connect as the administrator, and take a lock that serializes concurrent runs."""
+    """Connect as the database administrator, and take a lock so that only one process provisions at a time."""
     with _connect_to_any_database(url) as connection:
         connection.execute(f"SET lock_timeout = '{_LOCK_SECONDS}s'")
         connection.execute("SELECT pg_advisory_lock(hashtext('exports.database.provisioning'))")
@@ -221,7 +221,7 @@ def _ensure_schema(owner: Connection[Any], urls: ConnectionUrls) -> list[str]:
 
 
 def _transfer(admin: Connection[Any], target: sql.Composable) -> bool:
-    """Transfer a database or schema to the owner role, and return whether that succeeded.
+    """Transfer ownership of a database or schema to the table owner's role, and return whether that succeeded.
 
     If PostgreSQL denies the transfer, try to grant the role all privileges on the object instead.
     """
@@ -237,7 +237,7 @@ def _transfer(admin: Connection[Any], target: sql.Composable) -> bool:
 
 @contextmanager
 def _as_member_of_owner(admin: Connection[Any]) -> Iterator[None]:
-    """Make the administrator a member of the owner role during the block.
+    """Make the database administrator a member of the table owner's role for the duration of the `with` block.
 
     A non-superuser needs this membership to transfer objects to the role.
     """

@@ -55,7 +55,7 @@ _REDIS_ERRORS = (KombuError, RedisError, OSError)
 class Mark(BaseModel):
     """The time of the last check for lost database transactions, as stored in Redis (the high-water mark).
 
-    An empty mark or a mark from another installation never freezes exports.
+    If the mark is empty or was written by another installation, it is not treated as a sign of lost transactions.
     """
 
     installation_id: UUID | None = None

@@ -1,8 +1,7 @@
 """Track, time out and terminate PostgreSQL sessions.
 
-A connection can be lost while its session waits for a lock in order to write. Re-reading the row would show no change,
-although the write can still commit later. The old session must therefore be terminated before a re-read is trusted
-(invariant I6).
+A connection can be lost while a write is waiting for a row lock. Re-reading that row would show no change, although the
+write can still commit later. The old session must therefore be terminated before a re-read is trusted (invariant I6).
 """
 
 from contextlib import closing
@@ -59,9 +58,10 @@ _sessions: WeakKeyDictionary[BaseDatabaseWrapper, DatabaseSession] = WeakKeyDict
 
 
 def prepare_session(connection: BaseDatabaseWrapper, **_: object) -> None:
-    """Record a new connection's session and set its response timeout (receiver of `connection_created`).
+    """Identify the PostgreSQL session of a new connection, and set the connection's response timeout.
 
-    On failure the connection is closed, because an unidentified session could not be terminated later.
+    This is a receiver of `connection_created`. If it fails, the connection is closed, because an unidentified session
+    could not be terminated later.
     """
     raw = open_driver_connection(connection)
     try:
@@ -87,7 +87,7 @@ def get_session(using: str) -> DatabaseSession | None:
 
 
 def end_session(old: DatabaseSession | None, using: str) -> bool:
-    """Terminate the lost database session `old` from this thread's current connection to the same database.
+    """Terminate `old`, a database session whose connection was lost, by using this thread's current connection.
 
     Returns:
         True if the old session can no longer commit. False if that is uncertain, because the session did not exit in
@@ -109,8 +109,8 @@ def end_session(old: DatabaseSession | None, using: str) -> bool:
 def is_transaction_pooler(**parameters: Any) -> bool:
     """Return whether these libpq parameters connect to a pooler that runs in transaction or statement mode.
 
-    Such poolers break session settings, session locks and `end_session`. To detect one, a second connection opens a
-    transaction while the first is idle, and the backend PIDs are compared.
+    Such poolers break session settings, session locks and `end_session`. This function opens two connections, starts a
+    transaction on the second while the first is idle, and compares their backend PIDs.
     """
     with (
         closing(psycopg.connect(**parameters, autocommit=True)) as first,

@@ -93,7 +93,7 @@ class _Test:
         self._change(steps=(*self._report.steps, step))
 
     def finish(self, **found: object) -> ConnectionReport:
-        """Return the connection test's report, with either the findings or the problem that ended the test."""
+        """Complete and return the connection test's report, adding the findings or the error that ended the test."""
         self._change(**found)
         return self._report
 
@@ -163,7 +163,7 @@ class _Test:
         return True
 
     def _find(self, session: SftpSession, name: str, folder: str) -> Found:
-        """Stat a file, retrying while it is absent because some servers show new files late."""
+        """Stat a remote file. Retry briefly if it is absent, because some servers show new files only after a delay."""
         deadline = time.monotonic() + MAX_VISIBILITY_DELAY_SECONDS
         while True:
             found = session.stat(name, folder).found
@@ -216,7 +216,7 @@ class _Test:
         return False
 
     def _replace(self, session: SftpSession) -> None:
-        """Test whether the server overwrites an existing file on rename. Either behavior passes the test."""
+        """Find out whether a rename overwrites an existing file on the server. Both behaviors are acceptable."""
         self._write(session, self._second, b"2")
         response = session.rename(self._second, self._renamed, replace=False)
         _check_connection(session)

@@ -69,13 +69,13 @@ class DeliveryRecorder(Protocol):
         """Record that the files are about to be published, and return whether publishing is allowed."""
 
     def confirm_ownership(self) -> bool:
-        """Return whether the attempt still owns the export."""
+        """Return whether the attempt that runs this delivery still owns its export."""
 
     def hold(self, cause: HoldCause, message: str) -> None:
         """Put the partner's other exports on hold."""
 
     def hold_unreachable(self, error: Exception) -> None:
-        """Put the partner's other exports on hold until a periodic poll can use the partner's server again."""
+        """Put the partner's other exports on hold until a periodic check finds the partner's server usable again."""
 
     def end_hold(self) -> None:
         """End the partner's `Refused` hold after a successful delivery."""
@@ -149,9 +149,10 @@ class DeliveryConnection:
         self.wait(pause, error.text)
 
     def wait(self, seconds: float, text: str) -> None:
-        """Sleep for `seconds`, unless the delivery's deadline passes or the worker shuts down.
+        """Sleep for `seconds`.
 
-        In those cases, raise DeliveryAbortedError with the message `text`.
+        If the delivery's deadline passes or the worker shuts down first, raise DeliveryAbortedError with the message
+        `text`.
         """
         if self._shutdown.wait(max(0.0, min(seconds, self._deadline - time.monotonic()))):
             raise DeliveryAbortedError(NotPublishedReason.SHUTDOWN, text)

@@ -24,7 +24,8 @@ class EarlierFile:
     """A temporary file or trash folder left by an earlier attempt.
 
     Until the monotonic time `harmless_at`, that attempt could still publish the temporary file or move a file into the
-    trash folder. `folder` is the remote parent folder, or None if the current delivery cannot remove the leftover.
+    trash folder. `folder` is the remote folder that contains the file or trash folder, or None if the current delivery
+    cannot remove anything there.
     """
 
     name: str

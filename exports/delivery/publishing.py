@@ -112,8 +112,8 @@ class PartnerDelivery:
         empty temporary file.
 
         Returns:
-            None if the delivery may proceed. A verdict if a final name is taken, or if this export is a replacement and
-            the original export's file turns out to have arrived.
+            None if the delivery may proceed, and otherwise a verdict. The delivery cannot proceed if a final name is
+            taken, or if this export replaces an export whose file turns out to have arrived.
 
         Raises:
             ConnectError: There is no stable connection.
@@ -208,7 +208,7 @@ class PartnerDelivery:
         return evaluate(self._case, Evaluator.ATTEMPT)
 
     def _hash_existing_file(self, session: SftpSession, observed: dict[str, StatResult]) -> None:
-        """Compute the hash of any remote file that already has the data file's name.
+        """If the partner's server already has a file with the same name as the data file, compute that file's hash.
 
         If this export replaces an earlier export, the hash shows whether the earlier export delivered that file.
         """
@@ -263,14 +263,17 @@ class PartnerDelivery:
         return observed
 
     def _remove_old_control_files(self, session: SftpSession, observed: dict[str, StatResult]) -> dict[str, StatResult]:
-        """Remove the previous delivery's control files in reverse order, and return an `ABSENT` result for each."""
+        """Remove the control files that an earlier delivery left on the server, in reverse order of publishing.
+
+        Return an `ABSENT` stat result for each removed file.
+        """
         names = [file.name for file in reversed(self._case.files[1:]) if observed[file.name].found is Found.PRESENT]
         for name in names:
             remove_control_file(session, self._contract, name, self._attempt_id, self._recorder)
         return dict.fromkeys(names, StatResult(found=Found.ABSENT))
 
     def _announce(self, files: Sequence[File], before: dict[str, StatResult]) -> None:
-        """Store the `AboutToPublish` evidence record, or raise DeliveryAbortedError.
+        """Store an `AboutToPublish` evidence record. Raise DeliveryAbortedError if publishing is no longer allowed.
 
         The record must be stored before any file is published.
         """
@@ -291,7 +294,7 @@ class PartnerDelivery:
         failpoint("delivery.after_announce")
 
     def _list_remaining(self) -> list[Facts]:
-        """Drop the delivered files from the list of files to publish, and return the `Facts` of each remaining file."""
+        """Return the `Facts` of each file that still has to be published, and stop tracking the delivered files."""
         known = [(file, read_facts(self._case, file.expected)) for file in self._unpublished]
         remaining = [
             (file, facts) for file, facts in known if apply_rules(facts).conclusion is not Conclusion.COMPLETED
@@ -338,7 +341,7 @@ class PartnerDelivery:
         self._record(Interrupted(step=reason, text=text) if is_announced else NotPublished(reason=reason, text=text))
 
     def _record_collected_on_close(self) -> None:
-        """Record that the partner collected a file before the file was renamed to its final name.
+        """Record that the partner picked up a file while the file still had its temporary name.
 
         The partner's exports are paused until a user intervenes.
         """

@@ -14,7 +14,7 @@ from exports.sftp.packets import NO_SUCH_FILE
 
 
 def stat_final_names(session: SftpSession, contract: Contract, name: str) -> set[Found]:
-    """Check whether the data file `name` and its control files exist, and return the set of results."""
+    """Check whether the data file `name` and its control files exist on the server. Return the distinct results."""
     names = [name, *(control.get_name(name) for control in contract.control_files)]
     return {result.found for result in session.stat_many(names).values()}
 

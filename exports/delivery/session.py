@@ -70,7 +70,7 @@ class SftpSession:
         return POSIX_RENAME in self._channel.extensions
 
     def inspect(self, name: str, folder: str = "") -> StatResult:
-        """Stat a file, and add its SHA-256 if the contract allows reading."""
+        """Return a remote file's stat result, including the file's SHA-256 if the contract allows reading files."""
         return self.add_hash(name, self.stat_many([name], folder)[name], folder)
 
     def stat(self, name: str, folder: str = "") -> StatResult:
@@ -95,8 +95,9 @@ class SftpSession:
     def open_early(self, names: Sequence[str], folder: str = "") -> dict[str, Callable[[], bytes]]:
         """Start opening files for reading. For each name, return a function that waits for the file's handle.
 
-        This lets the open and stat requests share one round trip. The result is empty unless the contract allows
-        reading and the server processes requests in order.
+        Opening the files early saves a round trip, because the requests are sent together with the stat requests. Files
+        are opened only if the contract allows reading and uses stat requests, and the server processes requests in
+        order.
         """
         if not (
             self._contract.may_read
@@ -248,7 +249,7 @@ class SftpSession:
         return _ACCEPTED if response.code == NO_SUCH_FILE else response
 
     def create_trash(self, trash: str, folder: str) -> ServerResponse:
-        """Create the subfolder `trash`, which can hold one discarded file."""
+        """Create a remote subfolder named `trash`, into which one discarded file can be moved."""
         return _to_response(lambda: self._requests.mkdir(self._path(trash, folder)))
 
     def move_to_trash(self, name: str, trash: str, folder: str) -> ServerResponse:

@@ -33,7 +33,7 @@ STAT_INTERVAL_SECONDS: Final = 0.5
 
 
 class CollectedOnCloseError(Exception):
-    """Raised if the partner collects files as soon as they are closed, even under a temporary name."""
+    """Raised if the partner picks up each file as soon as its upload ends, even if the file has a temporary name."""
 
 
 @dataclass
@@ -74,7 +74,7 @@ class TemporaryFiles:
 
     @property
     def has_leftovers(self) -> bool:
-        """Whether the server may still hold temporary files that this delivery is allowed to remove."""
+        """Whether the server may still have temporary files that this delivery is allowed to remove."""
         return bool(self._leftovers) and self._contract.may_remove
 
     def create_first(
@@ -123,8 +123,8 @@ class TemporaryFiles:
     ) -> dict[str, StatResult]:
         """Upload the remaining files, and return the stat results of their temporary and final names.
 
-        Unverified files may also be opened for reading. For each of them, a function that waits for the handle is added
-        to `opened`.
+        This may also start opening the unverified files for reading. For each such file, `opened` receives a function
+        that waits for the file's handle.
         """
         with ExitStack() as writing:  # Started uploads are finished even if a later file is refused.
             for file in files:
@@ -211,7 +211,7 @@ class TemporaryFiles:
     def _check(
         self, session: SftpSession, file: File, observed: StatResult, opened: Callable[[], bytes] | None
     ) -> None:
-        """Verify an upload's size and hash, or raise RetryableError."""
+        """Verify an uploaded file's size and hash. Raise RetryableError if the verification fails."""
         if observed.found is Found.ABSENT:
             observed = self._diagnose_missing(session, file)
             opened = None

@@ -1,8 +1,8 @@
 """Updates a destination's delta baseline (invariant I12).
 
-The baseline is the set of contact keys that the partner has, according to the files sent so far. These functions only
-flag files or single keys, so they are fast however many contacts the partner has. Obsolete baseline rows are
-deleted by the next build or retention run.
+The baseline records which contacts the partner has, according to the files sent so far. Each contact is identified by
+its value in the key column. These functions only set flags on whole files or on individual rows, so they are fast even
+if the partner has many contacts. Obsolete baseline rows are deleted by the next build or retention run.
 """
 
 from collections.abc import Iterable
@@ -43,8 +43,8 @@ def apply_contract_change(
 ) -> None:
     """Update the delta baseline after a contract change.
 
-    Call this in the transaction that activates `new`. Keys from the old key column are never sent in a new key column
-    (invariant I11).
+    Call this in the transaction that activates `new`. If the change selects a different key column, values from the old
+    column are never sent in the new one (invariant I11).
     """
     if old is None or not _has_same_key(old, new) or choice is BaselineChoice.NEW_LIST:
         reset_baseline(destination_id)
@@ -61,7 +61,7 @@ def resend_all(destination_id: UUID) -> None:
 
 
 def resend_keys(destination_id: UUID, keys: Iterable[str]) -> None:
-    """Make a later delta resend the rows with these keys, if they are selected."""
+    """Make a later delta resend each row whose key column value is in `keys`, if the row is still selected."""
     execute(_RESEND_KEYS, {"destination_id": destination_id, "keys": list(keys)}, prepare=False)
 
 

@@ -117,7 +117,7 @@ def build(
 
     Raises:
         BuildStoppedError: `stop` was set.
-        BuildInterruptedError: The database ended the build; the next attempt may succeed.
+        BuildInterruptedError: The database interrupted the build. The next attempt may succeed.
         ExportBuildError: The build cannot succeed until something is changed.
 
     """
@@ -165,9 +165,10 @@ class _HashedFile:
 
 @lru_cache(maxsize=1_024)
 def _get_contract_fields(tenant_id: UUID, contract: Contract, _contract_id: UUID) -> Fields:
-    """Return the fields that a contract version uses. They can be cached, because a field in use is immutable.
+    """Return the contact fields that a contract version uses. The result is cached, because such fields cannot change.
 
-    The version is part of the cache key: after a database rewind, equal terms can refer to fields in other positions.
+    The cache key includes the version's ID. After a database restore, a version with identical terms can refer to
+    fields that are stored in different positions.
     """
     fields = get_fields(tenant_id)
     return {key: get_field(key, fields) for key in contract.field_keys}
@@ -231,7 +232,7 @@ class _CopyReader:
 
     Attributes:
         rows: The number of rows received so far.
-        contacts: Their contact numbers.
+        contacts: The contact numbers of those rows.
         statistics: The merged JSON objects of all result columns named `statistics`.
 
     """
@@ -247,12 +248,12 @@ class _CopyReader:
         self._stop = stop
 
     def check_stop(self) -> None:
-        """Raise BuildStoppedError when the attempt has to stop."""
+        """Raise BuildStoppedError if the build has been signaled to stop."""
         if self._stop.is_set:
             raise BuildStoppedError
 
     def read(self, server: PGconn, statements: str) -> Iterator[bytes]:
-        """Run the statements and yield the file's content. Raise _QueryError or psycopg.Error if they fail."""
+        """Run the build's SQL statements and yield the file's content. Raise _QueryError or psycopg.Error on error."""
         server.send_query(statements.encode())
         while server.flush():
             self._wait(server, select.POLLIN | select.POLLOUT)

@@ -1,8 +1,8 @@
 """Compose the SQL that builds a delta: the rows that bring the partner's list up to date (invariant I12).
 
-Deltas compare row hashes, not timestamps, so a change that commits late is never missed. A contact is matched to the
-baseline (the keys that the partner already has) by its key exactly as written in the file, because the partner sees
-only that text.
+Deltas compare row hashes, not timestamps, so a change that commits late is never missed. The baseline lists the key
+column values that the partner already has. Contacts are matched to the baseline by the exact text of the key column,
+because the partner sees only that text.
 """
 
 from typing import Final
@@ -86,17 +86,17 @@ ORDER BY r.position""")
 
 
 def compose_preparation(job_id: UUID, attempt_id: UUID, settings: sql.Composable) -> sql.Composed:
-    """Return the SQL that runs before a delta file is built. It registers the file and compacts the baseline."""
+    """Return the SQL that prepares a delta build by adding a `delta_files` row and compacting the delta baseline."""
     return _PREPARE.format(job_id=job_id, attempt_id=attempt_id, settings=settings)
 
 
 def compose_comparison(query: ContactQuery, attempt_id: UUID) -> sql.Composed:
     """Return the SQL that compares the current contacts with the partner's baseline.
 
-    The statement stores the delta's keys in `delta_rows` and returns counts in the column `statistics`.
+    The statement stores the delta's key column values in `delta_rows`, and returns counts in the column `statistics`.
 
-    Contacts with an empty key are left out. If several contacts share a key, only the one with the lowest contact
-    number is sent.
+    Contacts whose key column is empty are left out. If several contacts have the same value in that column, only the
+    one with the lowest contact number is sent.
     """
     contract = query.contract
     cells = [compose_cell(column, query.fields, contract) for column in contract.columns]

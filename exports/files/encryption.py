@@ -1,7 +1,7 @@
 """Streams a file through an OpenPGP encryption process.
 
-Sequoia is the default backend. It holds the GIL, so it runs in a child process. GnuPG handles the legacy keys that
-Sequoia's policy rejects.
+The default backend, Sequoia, runs in a child process because it does not release Python's GIL. GnuPG handles the legacy
+keys that Sequoia's policy rejects.
 """
 
 import shutil
@@ -32,7 +32,7 @@ encrypt_file("/dev/stdin", "/dev/stdout", recipients=keys, signer=signer, armor=
 
 @contextmanager
 def encrypt(target: IO[bytes], contract: Contract) -> Iterator[IO[bytes]]:
-    """Yield a stream whose content is written to `target`, encrypted to each of the contract's unexpired keys.
+    """Yield a writable stream that encrypts its input with the contract's unexpired PGP keys and writes to `target`.
 
     Raises:
         ExportBuildError: The keys cannot be used.

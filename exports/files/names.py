@@ -33,9 +33,9 @@ RETURNING id
 def find_file_time(job: ExportJob, contract: Contract) -> datetime:
     """Return the time for the date placeholders in an export's file name.
 
-    This is the due time of a scheduled export, the start time of a delayed export, and otherwise the creation time. A
-    replacement uses the time of the export that it replaces. If a file with a later time has already been sent, a delta
-    uses the current time, so that names sort in the order in which the partner must apply the files.
+    A scheduled export uses its due time, a delayed export uses its start time, and any other export uses its creation
+    time. A replacement uses the time of the export that it replaces. If a file with a later time has already been sent,
+    a delta uses the current time, so that names sort in the order in which the partner must apply the files.
     """
     original = job
     # A worker's export already carries its start time, which saves a query for each attempt.
@@ -92,10 +92,10 @@ def reserve_name(job: ExportJob, attempt_id: UUID, contract: Contract, file_time
 
 
 def next_sequence_number(destination_id: UUID, contract: Contract, day: date) -> int:
-    """Return the next sequence number for a file name. It follows the highest number reserved or used so far.
+    """Return the next sequence number for a file name: the highest number reserved or used so far, plus one.
 
     A destination's sequence continues across contract versions. Destinations share a sequence if they use the same name
-    pattern and remote location. If the pattern contains a full date, the sequence restarts each `day`.
+    pattern and remote location. If the pattern contains a full date, the sequence restarts every day.
     """
     shared = Q(location=contract.location, pattern=contract.file_name)
     names = FileName.objects.filter(Q(destination_id=destination_id) | shared)
@@ -133,8 +133,9 @@ def _get_period(contract: Contract, day: date) -> str:
 def _find_abandoned(job: ExportJob, contract: Contract) -> QuerySet[FileName]:
     """Return the file name reservations that are no longer needed.
 
-    These are the export's own previous reservation and any abandoned reservations at its destination. If files must
-    arrive in order, queued exports also lose their reservations, so that the numbers follow the order of delivery.
+    These are the previous reservation of `job`, and the destination's unused reservations whose exports are no longer
+    running or queued. If files must arrive in order, the reservations of queued exports are included too, so that
+    sequence numbers follow the order of delivery.
     """
     statuses = [Status.RUNNING] if contract.is_sequential else [Status.RUNNING, Status.QUEUED]
     holders = ExportJob.objects.filter(id=OuterRef("job_id"), destination_id=job.destination_id, status__in=statuses)

@@ -47,7 +47,7 @@ class Finding(BaseModel):
     field: str = ""
 
     def covers(self, other: Self) -> bool:
-        """Return whether a user's acceptance of this finding also applies to `other`, a finding from a later build."""
+        """Return whether accepting this finding also accepts `other`, a finding from a later build."""
         if (self.check, self.field) != (other.check, other.field):
             return False
         if self.check is Check.INVALID_VALUES:

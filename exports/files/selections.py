@@ -61,7 +61,7 @@ def build_selection(
 
 
 def save_selection(selection: Selection) -> None:
-    """Save a selection, unless an earlier attempt of the same request has saved it."""
+    """Save a selection. Do nothing if it already exists, which happens when a request is retried."""
     Selection.objects.bulk_create([selection], ignore_conflicts=True)
 
 
@@ -79,7 +79,8 @@ def get_conditions(selection: Selection) -> list[Condition]:
 def check_selection(selection: Selection, contract: Contract | None) -> None:
     """Raise SelectionError if a one-off selection cannot be used.
 
-    Its conditions must be valid for the tenant's fields, and the contract must not require files to arrive in order.
+    The selection's conditions must be valid for the tenant's fields, and the contract must not require files to arrive
+    in order.
     """
     if contract is not None and contract.is_sequential:
         raise SelectionError(SEQUENTIAL)

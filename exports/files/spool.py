@@ -128,7 +128,7 @@ def create_file(job_id: UUID, attempt_id: UUID) -> Iterator[BinaryIO]:
 
 
 def remove_file(name: str, directory: int) -> bool:
-    """Remove a file relative to the descriptor `directory`. Log a failure and return False."""
+    """Remove a file from the open directory `directory`. If the removal fails, log the error and return False."""
     try:
         os.unlink(name, dir_fd=directory)
     except FileNotFoundError:

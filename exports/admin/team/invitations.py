@@ -95,7 +95,7 @@ class InvitationView(ConsoleView):
         return get_object_or_404(find_invitations(tenant_scope(self.request)), id=self.kwargs["invitation_id"])
 
     def get_title(self) -> str:
-        """Return a title with the invited address."""
+        """Return a page title that contains the invitee's email address."""
         return _("Invitation for {}").format(self.invitation.email)
 
     def get_breadcrumbs(self) -> Breadcrumbs:

@@ -37,7 +37,7 @@ Only owners have this permission, because it could be used to take over an accou
 
 
 def find_members(scope: TenantScope) -> QuerySet[User]:
-    """Return the users of the tenants in `scope`. Their prefetched memberships omit all other tenants."""
+    """Return the users who belong to a tenant in `scope`. Only memberships in those tenants are prefetched."""
     memberships = scope.narrow(Membership.objects.select_related("tenant").order_by("tenant__name"))
     factors = Authenticator.objects.filter(user=OuterRef("id")).exclude(type=Authenticator.Type.RECOVERY_CODES)
     users = scope.narrow(User.objects.select_related("unconfirmed"), "memberships__tenant_id").distinct()
@@ -134,7 +134,7 @@ class RemoveMemberView(BaseMemberView):
         return super().get_context_data(effects=[effect], **kwargs)
 
     def form_valid(self, form: forms.Form) -> HttpResponse:  # noqa: ARG002 - the framework's signature
-        """Delete the memberships."""
+        """Remove the team member from the current user's tenants."""
         tenants = [membership.tenant for membership in self.member.memberships.all()]
         team.remove_from_tenants(current_user(self.request), self.member, tenants)
         messages.success(self.request, _("Removed {}.").format(self.member))
@@ -155,7 +155,7 @@ class ChangeEmailView(BaseMemberView):
         return {"email": unconfirmed.invited_email} if unconfirmed else {}
 
     def form_valid(self, form: EmailForm) -> HttpResponse:
-        """Save the address."""
+        """Save the team member's new email address."""
         team.set_email(current_user(self.request), self.member, form.cleaned_data["email"])
         return redirect(self.get_cancel_url())
 

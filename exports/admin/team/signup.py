@@ -91,7 +91,7 @@ class SetupView(SignupView):
         return super().get_form_kwargs()
 
     def form_valid(self, form: SetupForm) -> HttpResponse:
-        """Complete the setup."""
+        """Create the first user and the first tenant."""
         team.complete_setup(self.kwargs["token"], form.save(commit=False), form.build_tenant())
         return super().form_valid(form)
 

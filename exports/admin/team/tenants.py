@@ -101,11 +101,11 @@ class TenantAdmin(ConsoleAdmin):
     fields = (*list_display, "history")
 
     def list_links(self, request: HttpRequest) -> list[tuple[str, str]]:
-        """Link to the page that adds a tenant."""
+        """Return the "Add a tenant" link, if the current user may add tenants."""
         return [(_("Add a tenant"), reverse("admin:tenant_new"))] if request.user.has_perm("exports.add_tenant") else []
 
     def links(self, request: HttpRequest, obj: Any) -> list[tuple[str, str]]:
-        """Return links to list the tenant's exports, pause or resume the tenant, and edit it."""
+        """Return the links for listing a tenant's exports, pausing or resuming the tenant, and editing the tenant."""
         links = [
             *export_list_links(request, tenant=obj.slug),
             *hold_links(request, tenant_id=obj.id, destination_id=None),

@@ -217,9 +217,9 @@ class PartnerStatement(ManualRecord):
 
 
 class AccessRevoked(ManualRecord):
-    """An evidence record stating that the attempt's SFTP credential was revoked.
+    """An evidence record stating that the SFTP credential used by a delivery attempt was revoked.
 
-    A stalled worker that resumes can therefore no longer publish the file.
+    Even if that attempt's worker was only stalled and later resumes, it can no longer publish the file.
     """
 
     kind: Literal["access_revoked"] = "access_revoked"

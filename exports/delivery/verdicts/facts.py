@@ -82,7 +82,7 @@ class Before(StrEnum):
 class After(StrEnum):
     """What was found on the server under a file's final name after publishing.
 
-    `AS_BEFORE` means that a file already had that name and is unchanged.
+    `AS_BEFORE` means that the server still has the same file that was there before publishing.
     """
 
     OURS_BY_CONTENT = "ours_by_content"
@@ -95,7 +95,7 @@ class After(StrEnum):
 
 
 class Temporary(StrEnum):
-    """Whether the temporary file still exists after publishing. This shows whether the file was renamed."""
+    """Whether an uploaded file still has its temporary name after the request to publish (rename) it."""
 
     PRESENT = "present"
     GONE = "gone"
@@ -167,7 +167,7 @@ def read_facts(case: Case, expected: ExpectedFile) -> Facts:
 
 
 def _may_be_from_replacement(case: Case, after: After) -> bool:
-    """Return whether a file that looks like this attempt's could have been published by its replacement."""
+    """Return whether a remote file that matches this attempt's file could have come from a replacement export."""
     if case.contract.has_reusable_name:
         return False
     data = case.files[0]
@@ -222,7 +222,8 @@ def _read_after(
 ) -> After:
     """Return what was found under a file's final name after publishing, using the most conclusive observation.
 
-    Once the expected file has been seen on the server, it counts as delivered even if the partner later collects it.
+    Once the expected file has been seen on the server, the file counts as delivered even if the partner later removes
+    it.
     """
     before = planned[0].before if planned else None
     found = [_compare(each, before, expected, may_be_partial=may_be_partial) for each in observed]

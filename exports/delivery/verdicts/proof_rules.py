@@ -77,7 +77,7 @@ class Verdict:
 
 @dataclass(frozen=True)
 class Rule:
-    """A rule for deciding whether a file was delivered: a condition on its `Facts`, and the verdict if it holds."""
+    """A rule that decides whether a file was delivered: a condition on the file's `Facts`, and a verdict."""
 
     name: str
     applies: Callable[[Facts], bool]
@@ -100,19 +100,22 @@ def _not_delivered(name: str, proof: Proof, reason: str, applies: Callable[[Fact
 def _is_invisible(facts: Facts) -> bool:
     """Return whether a published file could not be observed on the server.
 
-    There are two cases. Either the server hides the file, or the file was written directly and is gone. In the second
-    case, the partner may have collected it as soon as it was closed.
+    Either the server hides the file, or the file was written directly under its final name and is now gone. In the
+    second case, the partner may have picked up the file as soon as the upload ended.
     """
     return facts.after is After.HIDDEN or (facts.directly and facts.after is After.GONE)
 
 
 def _both_gone(facts: Facts) -> bool:
-    """Return whether a file is missing under both its temporary and final names, and the final name was unused."""
+    """Return whether a file is missing under both its temporary and final names.
+
+    The result is true only if no other file had the final name before publishing.
+    """
     return facts.before is Before.FREE and facts.after is After.GONE and facts.temporary is Temporary.GONE
 
 
 def _as_before(facts: Facts) -> bool:
-    """Return whether publishing left the final name as it was: unused, or used by the same earlier file."""
+    """Return whether a file's final name is still unused, or still belongs to the same file as before publishing."""
     free = facts.before is Before.FREE and facts.after is After.GONE
     return free or facts.after is After.AS_BEFORE
 
@@ -172,8 +175,8 @@ If no rule matches, the outcome is `OutcomeUnknown`.
 def is_unpublished(facts: Facts) -> bool:
     """Return whether a file is still unpublished.
 
-    A file is unpublished if the server accepted no request to publish it, its temporary file still exists, and its
-    final name is still unused or still belongs to the same earlier file.
+    Three conditions must be met. The server accepted no request to publish the file. The temporary file still exists.
+    The final name is still unused, or still belongs to the file that had it before publishing.
     """
     return facts.reply is not Reply.ACCEPTED and facts.temporary is Temporary.PRESENT and _as_before(facts)
 
@@ -250,8 +253,8 @@ def find_obstacle(case: Case, found: Mapping[str, StatResult]) -> NotPublishedRe
 def _apply_partner_responses(case: Case, observed: Verdict) -> Verdict:
     """Return the verdict on a delivery after considering the partner's acknowledgments and statements.
 
-    They take precedence over `observed`, the verdict from our own observations. Contradictory evidence results in
-    `OutcomeUnknown`.
+    The partner's responses take precedence over `observed`, the verdict based on checking the server. Contradictory
+    evidence results in `OutcomeUnknown`.
     """
     acknowledged = find_acknowledgments(case, Binding.ATTEMPT)
     statements = [each for each in case.evidence if isinstance(each, PartnerStatement)]
@@ -280,7 +283,8 @@ def _apply_partner_responses(case: Case, observed: Verdict) -> Verdict:
 def _evaluate_denial(case: Case, observed: Verdict) -> Verdict:
     """Return the verdict after the partner has stated that no file arrived.
 
-    The statement is accepted only if no evidence contradicts it and the attempt's credential has been revoked.
+    The statement is accepted only if no evidence contradicts it and the SFTP credential used for the delivery has been
+    revoked.
     """
     if observed.conclusion is Conclusion.COMPLETED:
         return replace(UNPROVEN, reason=f"The partner says that it has no file, but: {observed.reason}")
@@ -296,7 +300,7 @@ def _evaluate_denial(case: Case, observed: Verdict) -> Verdict:
 def _identifies(case: Case, statement: PartnerStatement) -> bool:
     """Return whether a partner's statement unambiguously describes this attempt's file.
 
-    The statement is ambiguous if it also matches another file sent under the same name.
+    The statement is ambiguous if its size or hash also matches another file that was sent under the same name.
     """
     described = StatResult(found=Found.PRESENT, size=statement.size, sha256=statement.sha256)
     agreed = case.contract.size_identifies
