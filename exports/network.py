@@ -62,11 +62,10 @@ def resolve(
 ) -> list[str]:
     """Return the host's allowed IP addresses, in the resolver's order.
 
-    `setting_name` is the setting that defines `allowed_networks`. The error message tells the user to change it.
+    `setting_name` is the name of the setting that defines `allowed_networks`, for use in the error message.
 
     Raises:
         AddressError: The lookup failed, or no address is public or in `allowed_networks`.
-
     """
     addresses = _look_up(host, port, timeout_seconds)
     allowed = [address for address in addresses if is_allowed(address, allowed_networks)]
@@ -121,7 +120,7 @@ class OutboundConnection:
 
     @property
     def remaining_seconds(self) -> float:
-        """The time until the deadline, as a socket timeout."""
+        """The seconds left until the connection's deadline, but at least MIN_TIMEOUT_SECONDS."""
         return max(MIN_TIMEOUT_SECONDS, self._deadline - time.monotonic())
 
     def connect(self, addresses: Sequence[str], port: int, *, tls_hostname: str = "") -> socket.socket:

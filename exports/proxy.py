@@ -1,7 +1,7 @@
 """SOCKS5 (RFC 1928) and HTTP CONNECT (RFC 9110) tunnels.
 
-An SSH server sends its banner as soon as the tunnel opens. Proxy clients that buffer their reads can lose it, so this
-module uses sans-I/O protocol libraries and reads exactly the proxy's response.
+An SSH server sends its banner as soon as the tunnel opens. Proxy clients that buffer their reads can lose that banner,
+so this module uses sans-I/O protocol libraries and reads nothing beyond the proxy's response.
 """
 
 import base64

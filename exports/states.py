@@ -1,7 +1,7 @@
 """Statuses, result codes and the allowed state transitions of an export (invariant I10).
 
-The transitions are deliberately defined three times: here, in the database trigger, and in the statement headers. Tests
-verify that all three agree.
+The transitions are deliberately defined three times: here, in the database trigger, and in the header comments of the
+SQL statements. Tests verify that all three agree.
 """
 
 from __future__ import annotations
@@ -13,8 +13,9 @@ from uuid import UUID, uuid5
 def derive_delivery_key(job_id: UUID) -> str:
     """Return the delivery key of an original export.
 
-    The key depends only on the export's ID, so a request that is retried after a database restore gets the same key.
-    The export then finds its file on the partner's server instead of sending a second one (invariant I8).
+    The key depends only on the export's ID, so an export that is requested again after a database restore gets the same
+    key. The worker then finds the file that is already on the partner's server, and does not send a duplicate
+    (invariant I8).
     """
     return str(uuid5(job_id, "delivery-key"))
 
@@ -274,8 +275,8 @@ class BaselineChoice(StrEnum):
 class FeedKind(StrEnum):
     """The event types of the notification feed.
 
-    For events about an export's status or a hold, a database trigger derives the part after the dot from the status or
-    the hold's cause.
+    A value has the form `subject.Name`, such as `export.Completed`. For status changes and holds, a database trigger
+    derives `Name` from the export's status or the hold's cause.
     """
 
     COMPLETED = "export.Completed"

@@ -62,8 +62,8 @@ def find_unacknowledged(destination_id: UUID, since: datetime) -> list[ExportJob
     """Return the exports that the partner may still acknowledge or reject.
 
     Exports with an unknown outcome are always included. A completed export is included until the partner's final
-    response arrives, or the contract's time limit for responses has passed at `since`, the time of the previous poll.
-    A pause in polling therefore hides no rejection.
+    response arrives or the contract's response deadline passes. The deadline is compared with `since`, the time of the
+    previous poll, so that a rejection is not missed after a pause in polling.
     """
     version_ids: dict[tuple[int, bool], list[str]] = defaultdict(list)
     for version_id in DestinationContract.objects.filter(destination_id=destination_id).values_list("id", flat=True):
@@ -121,8 +121,9 @@ def _has_response(**fields: object) -> Exists:
 def _list_awaited(job: ExportJob, case: Case, now: datetime) -> Iterator[ResponseFile]:
     """Yield the acknowledgment and rejection files that an export still awaits from the partner.
 
-    Some partners respond by removing a file. A removal counts only if the file was published and the acknowledgment
-    deadline has not passed. A later removal may be a routine cleanup.
+    Some partners respond by removing a delivered file from their server. A removal counts as a response only if the
+    file was published and the acknowledgment deadline has not passed. After the deadline, a removal may be routine
+    cleanup.
     """
     cutoff = now - timedelta(hours=case.contract.acknowledgment_hours)
     is_in_time = job.delivery_authorized_at is not None and job.delivery_authorized_at > cutoff
@@ -165,7 +166,8 @@ def _append(session: SftpSession, awaited: AwaitedResponse, stat: StatResult) ->
 def _read_hashes(session: SftpSession, awaited: AwaitedResponse, stat: StatResult) -> set[str]:
     """Return the SHA-256 hashes that appear in an acknowledgment or rejection file.
 
-    The file's content is not stored, because a partner may respond by moving the data file itself.
+    The file's content is never stored, because it can be contact data: some partners respond by moving the exported
+    file to another folder. In that case, return the hash of the exported file.
     """
     data = awaited.case.files[0]
     file = awaited.file
@@ -194,8 +196,8 @@ def _is_stale(session: SftpSession, awaited: AwaitedResponse, hashes: set[str]) 
 def _is_for_namesake(awaited: AwaitedResponse, hashes: set[str]) -> bool:
     """Return whether an ambiguous acknowledgment or rejection refers to another delivery with the same file name.
 
-    If the partner's file contains hashes, they identify the delivery. Otherwise the file is taken to refer to the most
-    recent delivery.
+    If the response contains SHA-256 hashes, the hashes determine which delivery it refers to. A response without hashes
+    is assumed to refer to the most recent delivery.
     """
     if hashes:
         return awaited.case.files[0].sha256 not in hashes
@@ -206,8 +208,8 @@ def _is_for_namesake(awaited: AwaitedResponse, hashes: set[str]) -> bool:
 def _find_binding(awaited: AwaitedResponse, hashes: set[str]) -> Binding:
     """Determine which delivery a partner's acknowledgment or rejection refers to (invariant I8).
 
-    The result is `ATTEMPT` for the awaited delivery, `ORIGINAL` for the delivery of the export being replaced, or `KEY`
-    if the response is ambiguous.
+    Return `ATTEMPT` if the response refers to `awaited.job`, `ORIGINAL` if it refers to the export that `awaited.job`
+    replaces, or `KEY` if the response is ambiguous.
     """
     case = awaited.case
     others = {file.sha256 for other in _find_other_candidates(awaited) if (file := read_expected_file(other))}
@@ -222,8 +224,9 @@ def _find_binding(awaited: AwaitedResponse, hashes: set[str]) -> Binding:
 def _find_other_candidates(awaited: AwaitedResponse) -> QuerySet[ExportJob]:
     """Return the other deliveries that a partner's acknowledgment or rejection could refer to.
 
-    If the contract reuses file names, these include all later deliveries of the same name. They also include earlier
-    deliveries that still await a response.
+    If the contract reuses file names, the candidates are the deliveries with the same file name that have not failed:
+    all later ones and, unless the partner responds by removing a file, earlier ones that still await a response.
+    Otherwise, the candidates are the deliveries with the same delivery key.
     """
     job = awaited.job
     contract = awaited.case.contract

@@ -151,7 +151,10 @@ def add_evidence(tenant_id: UUID, job_id: UUID, attempt_id: UUID, record: UserEv
 
 
 def append_record(job_id: UUID, attempt_id: UUID, record: UserEvidence) -> bool:
-    """Append a user's evidence, and return whether the attempt exists. The caller must have checked the tenant."""
+    """Store evidence that a user entered about an export attempt. Return False if there is no such attempt.
+
+    The caller must have checked that the user may access the export's tenant.
+    """
     failpoint("user_evidence.before")
     written = ExportAttemptEvent.objects.db_manager(ALIAS).append_evidence(
         job_id=job_id, attempt_id=attempt_id, observed_by=record.observed_by, detail=encode(record)
@@ -190,7 +193,7 @@ def count_evidence(job_id: UUID, attempt_id: UUID | None) -> int:
 
 
 def find_event(job: ExportJob, kind: EventKind) -> ExportAttemptEvent | None:
-    """Return the current attempt's event of this kind, if any."""
+    """Return the event of the given kind from the export's current attempt, or None."""
     events = ExportAttemptEvent.objects.filter(Q(attempt_id=job.attempt_id), job_id=job.id, kind=kind)
     return events.first()
 

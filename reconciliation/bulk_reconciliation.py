@@ -61,10 +61,10 @@ CHANGED = "ChangedMeanwhile"
 
 
 class Proposal(TypedDict):
-    """The JSON stored with each item of a bulk reconciliation.
+    """The proposed reconciliation of one export in a bulk action, stored as JSON.
 
-    The JSON holds the export's group, the attempt ID and evidence count on which the classification was based, and the
-    size and hash from the partner's list.
+    `group` is the export's classification, which was based on the attempt `attempt_id` and its `evidence_count`
+    evidence records. `size` and `sha256` come from the partner's list of received files.
     """
 
     group: str
@@ -168,7 +168,7 @@ def _make_statement(file: ListedFile, action: BulkAction, reference: str, *, rec
 
 
 def choose_groups(action: BulkAction, groups: Sequence[Group]) -> None:
-    """Mark the exports of a bulk reconciliation as skipped, except those in `groups`."""
+    """Limit a bulk reconciliation to the exports in `groups`, by marking all its other exports as skipped."""
     action.items.exclude(proposal__group__in=groups).update(outcome=SKIPPED)
 
 
@@ -212,8 +212,8 @@ def reconcile_item(item: BulkActionItem) -> str:
 def _make_record(group: Group, action: BulkAction, proposal: Proposal) -> PartnerStatement | Document:
     """Build the evidence record to store for one export of a bulk reconciliation.
 
-    This is normally a `PartnerStatement`. If the outcome is already proved and the partner listed no size or hash, it
-    is a `Document` that only cites the reference.
+    The record is normally a `PartnerStatement`. If the outcome is already proved and the partner's list has no size or
+    hash for the file, the record is a `Document` that only cites the list's source, such as a ticket number.
     """
     file = ListedFile(proposal["size"], proposal["sha256"])
     if group is Group.NAMED or file != ListedFile():

@@ -1,4 +1,4 @@
-"""Delivers the missing control files when a partner has received a data file without them."""
+"""Delivers an export's control files to a partner that has received only the data file."""
 
 import io
 from collections.abc import Callable, Iterator
@@ -27,7 +27,8 @@ from exports.delivery.verdicts.proof_rules import find_missing_files
 def are_control_files_missing(case: Case | None) -> bool:
     """Return whether the partner has reported that control files are missing.
 
-    A report is ignored if the files were checked or published after it, or if the attempt has been fenced.
+    The partner's report is ignored if the files have since been checked or published, or if a later export has fenced
+    the attempt (prevented it from publishing).
     """
     records = case.evidence if case and not case.is_fenced else ()
     relevant = [each for each in records if isinstance(each, PartnerStatement | Published | LaterCheck)]

@@ -11,7 +11,7 @@ class OutcomeManager(StatementManager[ExportJob]):
     """The model manager that takes over expired attempts (invariant I3), and reconciles or corrects outcomes.
 
     Methods that take `evidence_count` return `REFUSED` unless the attempt has exactly that many evidence records, so a
-    decision never overlooks evidence that arrived after it was evaluated.
+    decision is refused if new evidence has arrived since the caller evaluated the attempt.
     """
 
     def __init__(self) -> None:

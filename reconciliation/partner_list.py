@@ -1,4 +1,4 @@
-"""Reads a partner's list of received files: CSV with named columns, or any text with a file's name on each line."""
+"""Reads a partner's list of received files, either as CSV with a header row or as text with one file per line."""
 
 import csv
 import re
@@ -79,7 +79,7 @@ def _decode(content: bytes) -> str:
 
 
 def _read_columns(lines: list[str]) -> list[tuple[str, str, str]] | None:
-    """Return the name, size and hash in each row of a CSV, or None if it has no header row."""
+    """Return the file name, size and hash from each CSV row, or None if no header names a file name column."""
     lines = [line for line in lines if line.strip()]
     first = lines[0] if lines else ""
     reader = partial(csv.reader, delimiter=max(",;\t|", key=first.count), skipinitialspace=True)

@@ -78,8 +78,8 @@ def poll_due_destinations() -> dict[str, int]:
 def start_poll_cycle() -> list[UUID]:
     """Start a round of partner polls, and return the IDs of the destinations to poll.
 
-    This also records a heartbeat, fails interrupted connection tests, and requests any server searches that a database
-    rewind requires.
+    This also records a heartbeat, marks interrupted connection tests as failed, and requests any server searches that a
+    database rewind requires.
     """
     record_heartbeats({"partner_poll"})
     end_interrupted_tests()
@@ -98,7 +98,8 @@ def find_due_destinations() -> list[UUID]:
 def poll_destination(destination_id: UUID) -> None:
     """Connect to a partner's server and run the pending work, such as collecting acknowledgments.
 
-    Concurrent calls do the work only once. If the work fails, a later poll retries it.
+    Of several concurrent calls for the same partner, only one does the work. If the work fails, a later poll retries
+    it.
     """
     run_connection_tests(destination_id)
     run_scans(destination_id)
@@ -136,7 +137,7 @@ def _poll(destination: Destination, contract: Contract, outage: Hold | None, now
 
 
 def _connect(destination: Destination, contract: Contract, outage: Hold | None, now: datetime) -> SftpSession | None:
-    """Open a session, or record the connection error and return None."""
+    """Open an SFTP session with a partner's server. On failure, record the error and return None."""
     try:
         return open_session(contract)
     except ConnectError as error:
@@ -168,8 +169,8 @@ def _poll_former_account(destination: Destination, responses: list[AwaitedRespon
 def _follow_up(unknown: list[ExportJob]) -> None:
     """Act on new evidence about exports whose outcome is unknown.
 
-    An export is marked as `Completed` if its delivery is now proved. Control files are delivered if the partner has
-    reported them missing.
+    Mark an export as `Completed` if the evidence now proves its delivery. Deliver any control files that the partner
+    has reported missing.
     """
     for job in unknown:
         complete_if_proved(job)
@@ -235,7 +236,7 @@ def _end_outage(session: SftpSession, contract: Contract, outage: Hold) -> bool:
 
 
 def _accepts_files(session: SftpSession, contract: Contract) -> bool:
-    """Return whether the partner's server accepts files, by uploading an empty temporary file.
+    """Upload an empty temporary file as a test, and return whether the partner's server accepts files.
 
     The upload is skipped if the contract writes files directly under their final names.
     """

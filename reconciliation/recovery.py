@@ -222,7 +222,7 @@ class _Run:
     def _record_lost_history(self, job: ExportJob, case: Case) -> Case:
         """Add `HistoryLost` evidence if a database rewind was detected after the delivery was authorized.
 
-        The attempt may have published its file even though the database has no record of that.
+        After a rewind, a file may have been published even though the database has no record of its publication.
         """
         record = HistoryLost()
         rewinds = DatabaseRewind.objects.filter(detected_at__gt=job.delivery_authorized_at)

@@ -67,7 +67,10 @@ def check_remote_files(jobs: list[ExportJob], observed_by: str) -> None:
 
 
 def _check_destination(jobs: list[ExportJob], observed_by: str) -> None:
-    """Check the files of one destination. If the server stops responding, leave the remaining files to the next run."""
+    """Check one partner's server for the files of the given exports.
+
+    If the server stops responding, leave the remaining files to the next recovery run.
+    """
     session = contract = None
     try:
         for job in jobs:
@@ -106,8 +109,8 @@ def _check_destination(jobs: list[ExportJob], observed_by: str) -> None:
 def _announce(job: ExportJob, record: AboutToPublish, observed_by: str) -> bool:
     """Record that a temporary file is about to be published, and return whether publishing is still allowed.
 
-    Publishing is forbidden once a later export has fenced the attempt. The record is written before that check, so that
-    an export that starts fencing afterwards can find and remove the temporary file.
+    Publishing is forbidden once a later export has fenced the attempt. This function writes the record before it checks
+    for a fence, so that an export that fences the attempt afterwards can find and remove the temporary file.
     """
     _append(job, record, observed_by)
     case = load_case(job)

@@ -112,9 +112,10 @@ def _search_under(contract: Contract | None, scan: RewindScan) -> tuple[set[str]
 
 
 def _list_locations(contract: Contract) -> list[tuple[str, str]]:
-    """Return the (folder, name pattern) pairs to search.
+    """Return the (folder, file name pattern) pairs to search for on a partner's server.
 
-    Control files and response files are included, because they may remain after the data file has been collected.
+    Control, acknowledgment and rejection files are included, because they may remain after the partner has picked up
+    the data file.
     """
     pattern = contract.file_name
     return [

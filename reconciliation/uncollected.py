@@ -1,4 +1,4 @@
-"""Release exports that wait for the partner to collect an earlier file of the same name."""
+"""Ends the hold on an export once the partner has picked up the earlier file with the same name."""
 
 from datetime import timedelta
 from typing import Final

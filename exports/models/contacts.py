@@ -91,7 +91,7 @@ class LiveContactManager(models.Manager["Contact"]):
     """Selects the contacts that have not been deleted."""
 
     def get_queryset(self) -> models.QuerySet["Contact"]:
-        """Exclude tombstones."""
+        """Exclude deleted contacts (tombstones)."""
         return super().get_queryset().filter(external_id__isnull=False)
 
 

@@ -60,8 +60,8 @@ class DestinationSecret(models.Model):
 class DestinationContract(models.Model):
     """An immutable version of a partner's contract. It becomes active when it is approved.
 
-    `terms` is the JSON of `exports.contracts.contract.Contract`. Each claim records the version that it used, and that
-    version also governs the attempt's recovery and reconciliation.
+    `terms` is the JSON of `exports.contracts.contract.Contract`. When a worker claims an export, the contract version
+    is recorded. The same version applies if that attempt is later recovered or reconciled.
     """
 
     id = models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False)
@@ -107,7 +107,8 @@ class ContractDraft(models.Model):
 class ContractDecision(models.Model):
     """The decision to approve or decline a contract version. Append-only, with at most one row per version.
 
-    `is_self_approved` means that the approver wrote this version, or an unapproved version that it builds on.
+    `is_self_approved` means that the approver wrote either this version or an unapproved version on which this version
+    is based.
     """
 
     contract = models.OneToOneField(

@@ -18,9 +18,9 @@ from exports.states import EventKind, Status
 class ExportJob(StatementOwned):
     """An export of a tenant's contacts to a destination.
 
-    The constraints and indexes are defined in SQL, in the first migration. `version` increases whenever the destination
-    is changed. Once an attempt's lease has expired, recovery may take the attempt over. The attempt ends only when that
-    takeover commits (invariant I3).
+    The constraints and indexes are defined in SQL, in the first migration. `version` increases whenever the export is
+    moved to another destination. An expired lease does not end an attempt by itself: it allows recovery to take the
+    attempt over, and the attempt ends when that takeover commits (invariant I3).
     """
 
     id = models.UUIDField(primary_key=True)
@@ -132,7 +132,10 @@ class ExportAttemptEvent(StatementOwned):
 
 
 class CancellationRequest(StatementOwned):
-    """A request to cancel an export, with its outcome and the export's state when the request arrived. Append-only."""
+    """An append-only record of a request to cancel an export.
+
+    The record includes the request's outcome, and the state that the export was in when the request arrived.
+    """
 
     pk = models.CompositePrimaryKey("tenant_id", "id")
     tenant = unconstrained_foreign_key("exports.Tenant")

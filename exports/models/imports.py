@@ -13,7 +13,7 @@ from exports.models.tenants import Tenant
 
 
 class ImportMode(models.TextChoices):
-    """Whether an import deletes the contacts that are missing from its data."""
+    """Whether an import deletes the existing contacts that the imported data does not include."""
 
     MERGE = "merge", _("Add and update")
     FULL = "full", _("Add, update, and delete missing contacts")
@@ -46,14 +46,14 @@ PAUSED_STATUSES: Final = (ImportStatus.MAPPING, ImportStatus.WAITING)
 
 
 class DatabaseEngine(models.TextChoices):
-    """The database servers that a sync can read."""
+    """The kinds of database server from which contacts can be imported."""
 
     POSTGRESQL = "postgresql", "PostgreSQL"
     MYSQL = "mysql", _("MySQL or MariaDB")
 
 
 class TlsMode(models.TextChoices):
-    """The TLS mode of a database sync's connection. A sync never falls back to a weaker mode."""
+    """The TLS mode for connecting to a database that supplies contacts. There is no fallback to a weaker mode."""
 
     VERIFY = "verify", _("Encrypt and verify the server's certificate")
     ENCRYPT = "encrypt", _("Encrypt without verifying the certificate")
@@ -94,7 +94,7 @@ class DatabaseSync(models.Model):
 
 
 class ContactImport(models.Model):
-    """One import of contacts. The counts are a preview in status `Waiting`, and final in status `Completed`.
+    """One import of contacts. Its row counts are a preview while it is `Waiting`, and final once it is `Completed`.
 
     Contact data is stored only in `sample` and in `ContactImportChunk` rows. Both are deleted when the import finishes.
     """

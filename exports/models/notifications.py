@@ -55,7 +55,10 @@ class Channel(models.TextChoices):
 
 
 class Interval(models.IntegerChoices):
-    """The minimum number of seconds between a subscription's notifications. Events in between are sent together."""
+    """The minimum number of seconds between a subscription's notifications.
+
+    Events that occur during the interval are sent together in the next notification.
+    """
 
     MINUTE = 60, "Once a minute"
     HOUR = 3600, "Once an hour"
@@ -66,8 +69,8 @@ class Subscription(models.Model):
     """A subscription of a user or an external system to some of a tenant's events.
 
     `cursor` and `newest` are event numbers. Events up to `cursor` have been sent, and later events up to `newest` are
-    waiting to be sent. `lease_expires_at` keeps other workers from sending at the same time, and serves as the current
-    worker's fencing token.
+    waiting to be sent. A worker takes a lease before sending, so that no other worker sends at the same time.
+    `lease_expires_at` also identifies that lease (a fencing token).
     """
 
     tenant = models.ForeignKey("exports.Tenant", on_delete=models.PROTECT, related_name="+")

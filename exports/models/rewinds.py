@@ -9,10 +9,11 @@ from exports.models.base import ClockTimestamp, unconstrained_foreign_key
 
 
 class DatabaseIdentity(models.Model):
-    """A single row that identifies the database at its last check. It is used to detect a restore or failover.
+    """The database's last known identity, stored in a single row and used to detect a restore or failover.
 
-    Only the database function `exports_check_rewind` writes it. `checked_at` increases with every complete check and
-    is copied to Redis as the high-water mark. A value that the server does not provide is None.
+    Only the database function `exports_check_rewind` writes the row. `checked_at` increases each time that this
+    function completes a check, and Redis keeps a copy for comparison (the high-water mark). A field is None if the
+    database server does not provide its value.
     """
 
     installation_id = models.UUIDField(primary_key=True)
@@ -62,8 +63,8 @@ class RewindScan(models.Model):
     """A search of a partner's server for files that the database does not record as delivered.
 
     A search is requested after a database restore or failover. `files` lists the names found. Names are never removed
-    from it, because a partner may collect a file between two searches. `finished_at` is None while a search is pending.
-    `error` explains why the latest search is incomplete.
+    from `files`, because a partner may pick up a file between two searches. `finished_at` is None while a search is
+    pending. `error` explains why the latest search is incomplete.
     """
 
     id = models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False)

@@ -36,8 +36,8 @@ def due_times(cron_line: str, time_zone: str, after: datetime) -> Iterator[datet
 class Schedule(models.Model):
     """A cron schedule of exports to a destination. `next_run_at` is None while the schedule is disabled.
 
-    A run may start up to `window_hours` late. If the schedule's previous export is unfinished, `waits` determines
-    whether the run waits for that export or is skipped.
+    A run may start up to `window_hours` hours late. If the schedule's previous export is unfinished, the run waits for
+    that export if `waits` is true, and is skipped otherwise.
     """
 
     id = models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False)

@@ -6,8 +6,8 @@ from django.db import models
 class FileName(models.Model):
     """A reservation of a file name that contains a date or a sequence number (invariant I8).
 
-    An attempt reserves the name, and authorizing the delivery marks the name as consumed. Row-level security makes a
-    consumed row immutable. Names that vary only by delivery key need no reservation.
+    An export attempt reserves the name, and authorizing the delivery marks the name as consumed. Row-level security
+    makes a consumed row immutable. Names that vary only by delivery key need no reservation.
     """
 
     id = models.BigAutoField(primary_key=True)
@@ -48,8 +48,8 @@ class DeltaFile(models.Model):
     """A record of a delta file, which contains only added, changed and removed contacts.
 
     IDs follow the order of delivery, because each destination's files are built one at a time. The database function
-    `exports_delta_files` combines this model's flags with the export's current status. Reconciling or correcting an
-    export therefore needs no update to this table.
+    `exports_delta_files` combines this model's flags with the current status of the file's export. Reconciling or
+    correcting an export's outcome therefore needs no update to this table.
     """
 
     id = models.BigAutoField(primary_key=True)
@@ -75,7 +75,7 @@ class DeltaFile(models.Model):
 
 
 class DeltaRow(models.Model):
-    """One contact key in a delta file.
+    """One row of a delta file, identified by its key (the value by which the partner identifies the contact).
 
     These rows form the partner's baseline (the keys that it already has). For each key, the baseline uses the latest
     row among the files that may have arrived.

@@ -67,9 +67,9 @@ class Invitation(models.Model):
 
 
 class UnconfirmedAccount(models.Model):
-    """Marks an account that was created from a copied invitation link, and so might be controlled by the inviter.
+    """Marks an account that the inviter might control, because it was created from a link that the inviter copied.
 
-    The user has no email address until an owner confirms `invited_email`, which deletes this row.
+    The user has no email address until an owner confirms `invited_email`. The confirmation deletes this row.
     """
 
     user = models.OneToOneField(settings.AUTH_USER_MODEL, models.CASCADE, primary_key=True, related_name="unconfirmed")

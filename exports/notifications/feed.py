@@ -58,7 +58,8 @@ def number_events() -> int:
 
     Return 0 if another process is already numbering events.
 
-    The lock is taken in a separate statement, so that the next statement's snapshot includes all earlier numbers.
+    A lock serializes the numbering. It is acquired in a separate SQL statement, so that the statement that assigns the
+    numbers sees all previously assigned numbers.
     """
     if not FeedEvent.objects.filter(number=None).exists():
         return 0

@@ -145,7 +145,7 @@ def _get_url(kind: FeedKind, events: Sequence[FeedEvent]) -> str:
 
 
 def get_subject(summaries: Sequence[Summary]) -> str:
-    """Return an email subject that consists of the most urgent headline and a count of the remaining items."""
+    """Return an email subject that consists of the most urgent headline and the number of other summaries."""
     more = len(summaries) - 1
     return summaries[0].headline + (ngettext(" and {} more", " and {} more", more).format(more) if more else "")
 

@@ -1,7 +1,8 @@
 """Schedules a subscription's next message, with exponential backoff after failures.
 
-An email or chat message summarizes all unsent events, so the next message includes those of a failed message. A webhook
-carries one event. If the receiver rejects that event, it is retried separately, so that it does not block later events.
+An email or chat message summarizes all unsent events, so the events of a failed message are included in the next
+message. A webhook carries one event. A rejected webhook event is retried separately, so that it does not block later
+events.
 """
 
 from collections.abc import Sequence
@@ -38,7 +39,7 @@ def find_refused(subscription: Subscription) -> RefusedEvent | None:
 
 
 def handle_success(subscription: Subscription, events: Sequence[FeedEvent], duration: timedelta) -> dict[str, object]:
-    """Update the retry queue after a delivered message, and return the subscription's new field values."""
+    """Update the retry queue after a notification was delivered, and return the subscription's new field values."""
     delay = timedelta(seconds=subscription.interval_seconds)
     if subscription.channel == Channel.WEBHOOK:
         delay = duration if duration > SLOW_RESPONSE else timedelta(0)

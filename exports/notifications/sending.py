@@ -1,7 +1,7 @@
 """Delivers each subscription's pending events in feed order, at least once.
 
-A worker leases one subscription at a time, and records a message only after the receiver has accepted it. If the
-worker dies in between, the message is sent again with the same ID.
+A worker leases one subscription at a time, and marks a message as sent only after the receiver has accepted it. If the
+worker dies before marking the message, the message is sent again with the same ID.
 """
 
 import json
@@ -147,7 +147,10 @@ def sign(subscription: Subscription, event_id: str, body: bytes) -> dict[str, st
 
 
 def _record(subscription: Subscription, events: Sequence[FeedEvent], problem: str | None, duration: timedelta) -> None:
-    """Record the result of a message and release the lease. Do nothing if the lease was lost."""
+    """Record the result of sending a notification, and release the lease on its subscription.
+
+    Do nothing if this worker no longer has the lease.
+    """
     now = cast("datetime", subscription.lease_expires_at) - LEASE  # the database's time when sending began
     attempt = {"at": now.isoformat(), "count": len(events), "problem": problem}
     new_attempts = [attempt | {"number": event.number, "kind": event.kind} for event in events[:1]]

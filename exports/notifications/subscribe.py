@@ -28,7 +28,8 @@ def subscribe(subscription: Subscription) -> None:
 def change_subscription(subscription: Subscription, field_names: Iterable[str]) -> None:
     """Save the named fields of a subscription, and restart the retries of its failed events.
 
-    The backlog is kept, except that a user who resubscribes to email does not receive the events that they missed.
+    Unsent events remain queued, unless this is an inactive email subscription. A user who resubscribes to email
+    therefore receives only new events.
     """
     now = ClockTimestamp()
     rows = Subscription.objects.filter(id=subscription.id)

@@ -44,7 +44,11 @@ def ready(_request: HttpRequest) -> JsonResponse:
 
 
 def _check_database() -> tuple[bool, bool, list[ComponentStatus]]:
-    """Return whether the database responds, whether a restore or failover awaits review, and each component's state."""
+    """Check the database and the background components.
+
+    Return three values: whether the database responds, whether a restore or failover awaits review, and the state of
+    each component.
+    """
     try:
         return True, find_open_rewind() is not None, read_heartbeats()[0]
     except (DatabaseError, InterfaceError) as error:

@@ -1,7 +1,7 @@
 """Prometheus endpoints: database gauges at `/metrics`, and each background process's counters on its own port.
 
 Every gauge query uses a partial index and has a row limit and a timeout. Finished exports are not counted, because
-their number grows without limit; the counters in `exports.metrics` provide their rate.
+their number grows without limit; the counters in `exports.metrics` show the rate at which exports finish.
 """
 
 import logging

@@ -57,9 +57,9 @@ def continue_erasure(request: PrivacyRequest) -> bool:
 
 
 def find_pending_removals(request: PrivacyRequest) -> list[Destination]:
-    """Return the partners that have yet to receive a delta file that removes the erased person from their list.
+    """Return the partners that still need a delta file to remove an erased person from their contact lists.
 
-    The person's key is kept until that file has been delivered.
+    The value that identifies the person in delta files is kept until that file has been delivered.
     """
     if request.kind != RequestKind.ERASURE or request.erased_at or request.lifted_at:
         return []

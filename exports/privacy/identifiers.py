@@ -36,8 +36,8 @@ LATERAL (SELECT last_revision, external_id, originals, normalized FROM former_id
 def find_identifiers(tenant_id: UUID, disclosures: Iterable[Disclosure]) -> list[Identifiers]:
     """Return a person's identifiers as they appeared in the disclosed files, without duplicates.
 
-    Each file's identifiers are reconstructed from the contact values and column formats at the time of its build. The
-    list is empty if the files had no identifying column with a valid value, or the values have been erased.
+    Each file's identifiers are reconstructed from the contact values and column formats that applied when the file was
+    built. The list is empty if the files had no identifying column with a valid value, or the values have been erased.
     """
     rows_by_contract: dict[UUID, list[tuple[int, int]]] = defaultdict(list)
     for each in disclosures:
@@ -53,7 +53,7 @@ def find_identifiers(tenant_id: UUID, disclosures: Iterable[Disclosure]) -> list
 def _read_identifiers(tenant_id: UUID, contract_id: UUID, rows: list[tuple[int, int]]) -> Iterator[Identifiers]:
     """Yield contacts' identifiers in the column formats of the given contract version.
 
-    Each item in `rows` is a contact number and the revision of the contact store to read.
+    Each item in `rows` is a pair: a contact number, and the contact store revision at which to read that contact.
     """
     contract = find_contract(contract_id)
     fields = get_fields(tenant_id)
@@ -84,7 +84,10 @@ def _read_identifiers(tenant_id: UUID, contract_id: UUID, rows: list[tuple[int, 
 
 
 def _is_personal(field: ContactField, value: str | None) -> bool:
-    """Return whether a normalized value can name a person. An invalid value or placeholder names all who share it."""
+    """Return whether a normalized field value can identify one person.
+
+    Invalid values and placeholder email addresses cannot, because many contacts may share them.
+    """
     if value is None:
         return False
     return field.type != FieldType.EMAIL or not is_placeholder(get_hasher(field.tenant_id).hash_email(value))

@@ -68,9 +68,10 @@ def get_content(notice: PrivacyNotice) -> Content:
 
 
 def close_notice(notice: PrivacyNotice, content: Content, **values: str) -> bool:
-    """Record that the partner was informed of `content`, and set `values`. Return False if it was already closed.
+    """Close a privacy notice after the partner has been informed. Return False if the notice was already closed.
 
-    The notice no longer covers exports that have failed, so correcting one of them creates a new notice.
+    `values` are additional field values to save on the notice. The closed notice covers only the exports in `content`,
+    which omits failed exports. If a failed export is later corrected to `Completed`, a new notice is therefore created.
     """
     # The partner deletes these rows. They are selected again after a lift, or if another contact has the key (I12).
     resend_keys(notice.destination_id, (value for each in content.identifiers for value in each.values()))

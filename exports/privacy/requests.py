@@ -22,7 +22,7 @@ from exports.privacy.suppressions import (
 
 
 class RequestIdReusedError(ExportError):
-    """This ID belongs to a different privacy request. Nothing was changed."""
+    """The submitted request ID is already used by a different privacy request. Nothing was changed."""
 
 
 def record_request(request: PrivacyRequest, subject: Subject, confirmed: Collection[int]) -> bool:
@@ -138,7 +138,8 @@ def dismiss_notices(request: PrivacyRequest, destination: Destination, actor: st
 def dismiss_removal(request: PrivacyRequest, destination: Destination, actor: str, reason: str) -> None:
     """Let an erasure finish without waiting for a delta file to remove the person from this partner's list.
 
-    The erasure can then delete the person's key from the partner's delta baseline.
+    The erasure can then delete the person's identifier from the delta baseline, which records the contacts that the
+    partner already has.
     """
     with transaction.atomic():
         in_force = PrivacyRequest.objects.filter(id=request.id, lifted_at=None)

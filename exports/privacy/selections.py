@@ -22,7 +22,7 @@ class PersonalValues:
     """Recognizes the values that identify a person.
 
     These are the person's ID and addresses, and any other value that only this person's contacts have. Create an
-    instance under the contact store's lock, before deleting the person's contacts.
+    instance while the contact store is locked, and before deleting the person's contacts.
 
     Args:
         tenant_id: The person's tenant.
@@ -46,7 +46,8 @@ class PersonalValues:
     def remove_from(self, conditions: list[dict[str, Any]]) -> int:
         """Remove the person's data from JSON filter conditions in place, and return the number of removed values.
 
-        An emptied condition is kept and fails validation, because dropping it would widen the selection.
+        A condition that loses all its values is kept, and fails validation. Without that condition, the filter would
+        select more contacts.
         """
         removed = 0
         for condition in conditions:
@@ -72,7 +73,7 @@ class PersonalValues:
 
 
 def erase_from_selections(person: PersonalValues) -> None:
-    """Remove a person from the ID lists and conditions of exports and schedules."""
+    """Remove a person's data from the contact ID lists and filter conditions of exports and schedules."""
     candidates = Q(numbers__overlap=list(person.numbers)) | ~Q(conditions=[])
     for selection in Selection.objects.filter(candidates, tenant_id=person.tenant_id):
         erased = person.remove_from(selection.conditions)

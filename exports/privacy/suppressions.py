@@ -24,7 +24,7 @@ An address with more contacts is treated as a placeholder, such as noemail@examp
 
 
 class SubjectError(ExportError):
-    """The ID, address or confirmed contacts do not identify one person."""
+    """The contact ID, email address or contacts given in a privacy request do not identify one person."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -64,8 +64,8 @@ class Match:
 def find_matches(tenant_id: UUID, subject: Subject) -> list[Match]:
     """Return the contacts that may be the person in a privacy request.
 
-    A contact matches if it has the subject's ID. A contact also matches if it has or once had either the subject's
-    email address or an email address of the contact with that ID.
+    The contact with the external ID given in `subject` matches. So does any contact that has ever had the email address
+    given in `subject`, or one of that first contact's email addresses.
 
     Raises:
         SubjectError: The subject is invalid, or more than MAX_MATCHES contacts have the given address.
@@ -89,21 +89,28 @@ def get_personal_addresses(contact: Contact) -> list[bytes]:
 
 
 def is_placeholder(address: bytes) -> bool:
-    """Return whether too many contacts have had an address, given as a keyed hash, for it to identify a person."""
+    """Return whether an email address is shared by too many contacts to identify one person.
+
+    `address` is a keyed hash. Contacts that formerly had the address also count.
+    """
     return Contact.all_objects.filter(known_email_hashes__contains=[address]).count() > MAX_MATCHES
 
 
 def find_named_contacts(request: PrivacyRequest) -> list[Contact]:
     """Return the contacts that a privacy request suppresses by external ID.
 
-    These are the confirmed contacts, and any contact that was later imported with the submitted ID.
+    These are the contacts that were confirmed to be the person, and any contact that was imported later with the
+    external ID given in the request.
     """
     named = Contact.all_objects.filter(tenant_id=request.tenant_id, id_hash__in=request.suppressions.values("hash"))
     return sorted(named, key=lambda contact: contact.id)
 
 
 def find_requests(tenant_id: UUID, hashes: list[bytes]) -> QuerySet[PrivacyRequest]:
-    """Return the privacy requests that cover any of the keyed hashes, newest first. Lifted requests are included."""
+    """Return the privacy requests for any of the given contact IDs or email addresses, newest first.
+
+    The IDs and addresses are given as keyed hashes. Lifted requests are included.
+    """
     covering = PrivacyRequest.objects.filter(tenant_id=tenant_id, suppressions__hash__in=hashes)
     return covering.distinct().order_by("-created_at")
 

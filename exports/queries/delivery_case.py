@@ -75,7 +75,8 @@ def find_namesakes(job: ExportJob, contract: Contract) -> QuerySet[ExportJob]:
 def build_case(job: ExportJob, contract: Contract, file: ExpectedFile, evidence: tuple[Evidence, ...] = ()) -> Case:
     """Return the `Case` that describes the delivery of `file`.
 
-    For a replacement, it includes the original export's file and acknowledgment.
+    For a replacement export, the result also describes the original export's file and whether the partner acknowledged
+    that file.
     """
     if file.rows is None and any(control.content is ControlContent.ROW_COUNT for control in contract.control_files):
         file = replace(file, rows=AuthorizedFile.objects.get(pk=str(job.attempt_id)).rows)

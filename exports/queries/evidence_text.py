@@ -137,7 +137,8 @@ def failure_detail(job: ExportJob, history: History | None = None) -> str:
 def _describe_exhaustion(job: ExportJob, history: History) -> str:
     """Explain why an export has no attempts left.
 
-    The message blames lost workers only if no attempt was released deliberately, for example because of a hold.
+    If a worker deliberately released any attempt, for example because of a hold, the message names no cause. Otherwise,
+    the message says that the workers were lost.
     """
     if any(event.kind == EventKind.REQUEUED_BY_RECOVERY and event.detail == RETURNED for event in history.events):
         return _("None of its {} attempts reached delivery. Nothing was sent.").format(job.attempt_count)
@@ -260,9 +261,9 @@ def _classify_stat(stat: evidence.StatResult, expected: ExpectedFile | None) -> 
 def contradicts(job: ExportJob, event: ExportAttemptEvent, record: evidence.Evidence) -> bool:
     """Return whether a late evidence record contradicts an export's recorded outcome.
 
-    A record is late if it was added after the outcome. Any sign that an earlier attempt delivered a file is a
-    contradiction. The later absence of a file is not a contradiction, because partners remove the files that they
-    collect.
+    A record is late if it was added after the outcome. Any sign that an earlier attempt delivered a file contradicts
+    the outcome. A file that is later missing from the server does not, because partners remove the files that they pick
+    up.
     """
     side = classify_evidence(record, read_expected_file(job))
     if event.attempt_id != job.attempt_id:

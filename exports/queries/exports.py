@@ -45,8 +45,8 @@ def visible_exports(scope: TenantScope) -> QuerySet[Any]:
 def find_export(scope: TenantScope, job_id: UUID | None, *, actor: str) -> ExportJob | None:
     """Return an export, or None if it is missing or belongs to a tenant outside `scope`.
 
-    The same query runs in both cases, so timing does not reveal whether the ID exists. Only the access log records
-    which case applied, together with `actor`.
+    The same query runs in both cases, so timing does not reveal whether the ID exists. Only the access log
+    distinguishes the two cases. The log entry also names `actor`.
     """
     rows = ExportJob.objects.select_related("tenant", "destination")
     job = rows.filter(id=job_id).first() if job_id else None
@@ -133,7 +133,7 @@ def _find_originals(keys: set[str], scope: TenantScope) -> set[UUID]:
 def _find_by_file_name(name: str, scope: TenantScope) -> set[UUID]:
     """Return the IDs of the exports with this file name.
 
-    An export is not found if its file name contains its delivery key, because the index omits such names.
+    File names that contain the export's delivery key are not searched, because the database index omits them.
     """
     has_no_key = Func(
         "delivery_key",

@@ -1,4 +1,4 @@
-"""Loads the records of one or many exports in a constant number of queries."""
+"""Loads the history of exports. The number of queries does not depend on the number of exports."""
 
 from collections import defaultdict
 from collections.abc import Iterable
@@ -102,32 +102,35 @@ class History:
 
     @cached_property
     def terms(self) -> list[TermsChange]:
-        """The records of changes to the export's destination."""
+        """One record for each time that the export was moved to another destination."""
         rows = TermsChange.objects.select_related("from_destination", "to_destination").filter(job_id=self.job.id)
         return _newest(rows, "version")
 
     @cached_property
     def dismissals(self) -> list[Dismissal]:
-        """The records of the export being dismissed from "Needs attention" or restored to that list."""
+        """One record for each time that a user dismissed the export from "Needs attention" or undid a dismissal."""
         return _newest(Dismissal.objects.filter(job_id=self.job.id), "id")
 
     @property
     def name_at_partner(self) -> str | None:
         """The file's name as the partner saw it.
 
-        If the partner collected the file before it was renamed, this is the temporary name.
+        This is the file's temporary name if the partner picked up the file before the worker could rename it.
         """
         collected = [record.collected_as for record in self.evidence.values() if isinstance(record, Published)]
         return next(filter(None, collected), self.job.expected_file_name)
 
     @property
     def dismissal(self) -> Dismissal | None:
-        """The record that currently dismisses the export from "Needs attention", if any."""
+        """The dismissal that currently keeps the export off the "Needs attention" list, if any."""
         return self.dismissals[-1] if self.dismissals and not self.dismissals[-1].is_undone else None
 
     @property
     def replacement(self) -> ExportJob | None:
-        """A replacement of this export or of its original, if one is in progress or may have been delivered."""
+        """A replacement export that shares this export's delivery key and is in progress or possibly delivered.
+
+        None if there is no such replacement.
+        """
         return next((job for job in self.related if job.replaces_job_id and job.status not in UNDELIVERED), None)
 
     @cached_property

@@ -153,7 +153,7 @@ def _evaluate_policy(job: ExportJob) -> policy.Decision | None:
 
 
 def filter_holds(holds: QuerySet[Hold], scope: TenantScope) -> QuerySet[Hold]:
-    """Return the holds of the tenants in scope, and global holds."""
+    """Return the holds that belong to the tenants in `scope`, and the holds that apply to all tenants."""
     if scope.tenant_ids is None:
         return holds
     ids = sorted(scope.tenant_ids)

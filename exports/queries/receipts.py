@@ -1,7 +1,7 @@
 """The delivery receipt that the console and the API share.
 
 A receipt is built from the export's own records and the contract version of its attempt, so later contract changes do
-not affect it. It contains no contact data, except values that a user entered in a condition.
+not affect it. It contains no contact data, except values that a user entered in a filter condition.
 """
 
 from typing import TYPE_CHECKING, Any, Final

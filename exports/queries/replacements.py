@@ -1,4 +1,4 @@
-"""Checks whether the evidence rules out a duplicate delivery if an export is replaced (invariant I8)."""
+"""Checks whether the evidence proves that replacing an export cannot deliver its file twice (invariant I8)."""
 
 from collections.abc import Collection
 from typing import Final
@@ -21,7 +21,8 @@ def is_proven_unsent(original_ids: Collection[UUID]) -> bool:
     """Return whether the evidence proves that the given exports and their replacements published no file.
 
     The status `Failed` is not enough: a user may have recorded it without proof, or later evidence may contradict it.
-    The records of an export that predates a database rewind prove nothing, because a replacement may have been lost.
+    Return False if any of the exports was created before a database rewind, because the rewind may have lost the record
+    of a replacement export.
     """
     rewound_at = DatabaseRewind.objects.aggregate(latest=Max("detected_at"))["latest"]
     if rewound_at and ExportJob.objects.filter(any_of("id", original_ids), created_at__lt=rewound_at).exists():

@@ -40,7 +40,7 @@ def find_scanned_destinations() -> QuerySet[Destination]:
 
 
 def list_possible_versions(destination: Destination, rewind: DatabaseRewind) -> list[DestinationContract]:
-    """Return the contract versions that may have been in use while the records lost in a rewind were written.
+    """Return the contract versions that may have been in use during the period lost in a database rewind.
 
     The result is ordered newest first. It includes every version that has been active since `rewind.lost_from`, and the
     versions under which unfinished exports were claimed. A proposed version is also included, because its approval may
@@ -234,7 +234,7 @@ class Review:
     def _find_past_days(self, partner: PartnerState, contract: Contract) -> set[date]:
         """Return the past dates whose daily sequence numbers could be reused after a database rewind.
 
-        Past dates matter because the file name of a delayed export still contains the export's original date.
+        Past dates matter because a delayed export keeps its original date in its file name.
         """
         zone = ZoneInfo(contract.time_zone)
         first = timezone.localdate(self.rewind.lost_from, zone)

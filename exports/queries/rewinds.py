@@ -19,7 +19,7 @@ def find_open_rewind() -> DatabaseRewind | None:
 class DisclosureGap:
     """A period whose records were lost in a database rewind. Files may have been sent during this period.
 
-    `scans` lists the server scans that found files at the tenant's partners.
+    `scans` lists the searches of partners' servers that found files. Only the tenant's own partners are included.
     """
 
     start: datetime

@@ -1,7 +1,8 @@
 """Detects that the broker may have lost messages, and wakes the queued exports again (invariant I5).
 
-A key in Redis holds the run ID of the server process. After a flush the key is missing. After a restart or a failover,
-either of which can lose recent writes, the run ID differs. Redundant wake-ups are harmless.
+This module stores the Redis server's run ID in Redis itself. If the stored ID is missing, Redis was flushed. If it
+differs from the current run ID, Redis restarted or failed over, and may have lost recent writes. Redundant wake-ups are
+harmless.
 """
 
 import logging

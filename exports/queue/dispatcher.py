@@ -1,7 +1,8 @@
-"""The outbox dispatcher: publishes a batch of wake-ups to the broker, and then marks it as published (invariant I5).
+"""The outbox dispatcher: publishes wake-ups to the broker in batches, then marks them as published (invariant I5).
 
-A failed publish marks nothing, so the rows are published again; duplicates are harmless. Rows are selected by
-`published_at` alone, so a late commit is never skipped. Concurrent dispatchers skip each other's locked rows.
+If publishing fails, no outbox row is marked, so the batch is published again; duplicates are harmless. Rows are
+selected by `published_at` alone, so a row whose transaction commits late is never skipped. Concurrent dispatchers skip
+each other's locked rows.
 
 Tenants are served round-robin and the broker's queue is kept short, so that one tenant's backlog cannot starve others.
 """

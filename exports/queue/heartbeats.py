@@ -81,7 +81,8 @@ class WorkerActivity:
     def collect(self) -> set[str]:
         """Return the monitored components, such as queues, that have been active since the last call.
 
-        If every thread is busy, no new task can start, so the queues of the running tasks count as active.
+        A worker whose threads are all busy cannot receive tasks. In that case, the queues from which its running tasks
+        came also count as active.
         """
         with self._lock:
             active = self._seen

@@ -3,9 +3,9 @@
 See invariant I5.
 
 Users pause a destination or tenant, or freeze all exports. The system puts a destination on hold if it is unreachable,
-refuses files or is at its concurrency limit. It puts a single export on hold if the export fails a safety check. A
-worker acknowledges the wake-up of a held export without changing the export. The database function `exports_holds_on`
-defines which holds apply.
+refuses files or is at its concurrency limit. It puts a single export on hold if the export fails a safety check. If a
+worker receives a wake-up message for an export that is on hold, it acknowledges the message and leaves the export
+unchanged. The database function `exports_holds_on` defines which holds apply.
 """
 
 import logging
@@ -128,7 +128,7 @@ def hold_for_review(job: ExportJob, findings: Sequence[Finding], created_by: str
 
 
 def hold_uncollected(job: ExportJob, name: str, created_by: str) -> None:
-    """Hold an export until the partner has collected the previous file of the same name.
+    """Put an export on hold until the partner has picked up the previous file with the same name.
 
     The hold applies only to the export's current version.
     """
@@ -214,7 +214,7 @@ def wake_all() -> int:
 def request_wake_ups(destination_id: UUID) -> None:
     """Request that the maintenance worker wake a destination's queued exports.
 
-    The API's database role lacks the privileges to wake them directly.
+    The API's database role lacks the privileges to wake exports itself.
     """
     Destination.objects.filter(id=destination_id).update(wake_requested_at=ClockTimestamp())
 
@@ -222,7 +222,7 @@ def request_wake_ups(destination_id: UUID) -> None:
 def _wake_requested() -> int:
     """Wake the exports requested through `request_wake_ups()`, and return how many were woken.
 
-    A request is cleared only after its exports are woken, so that a crash cannot lose it.
+    A request is cleared only after its exports are woken, so that the request survives a crash.
     """
     woken = 0
     for destination in Destination.objects.exclude(wake_requested_at=None):
@@ -287,8 +287,8 @@ def _find_waiting(hold: Hold, before: datetime | None) -> QuerySet[Destination]:
 def _count_free_slots(destination: Destination, since: datetime) -> int:
     """Return how many more exports may start at a destination.
 
-    Running exports occupy a slot, as do queued exports woken after `since`. If the destination is disabled or has no
-    valid contract, MAX_BATCH_SIZE is returned, because none of its exports will start and occupy a slot.
+    Running exports count toward the concurrency limit, as do queued exports woken after `since`. If the destination is
+    disabled or has no valid contract, return MAX_BATCH_SIZE: its exports cannot start, so no concurrency limit applies.
     """
     contract = find_contract(destination.active_contract_id) if destination.is_enabled else None
     if contract is None:

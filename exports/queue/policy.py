@@ -75,7 +75,10 @@ class Policy(Protocol):
 
 
 class BuiltInPolicy:
-    """The default policy: requires an active tenant, an enabled destination, an approved contract and no hold."""
+    """The default policy for deciding whether an export may start.
+
+    The tenant must be active, the destination enabled and its contract approved, and the export must not be on hold.
+    """
 
     def evaluate(self, job: ExportJob) -> Decision:
         """Reject the export for a permanent problem, hold it for a temporary problem, and otherwise allow it."""

@@ -1,8 +1,8 @@
 """The safety net for lost wake-ups: writes a new wake-up for each export that has been queued too long (invariant I5).
 
-Every lost message, whatever the cause, leaves its export with an old `woken_at`. Each batch is one conditional
-statement, which skips locked rows and leaves them to the next sweep. A redundant wake-up is harmless, because only one
-claim can succeed.
+An old `woken_at` reveals that an export's wake-up message may have been lost, whatever the cause. Each batch of exports
+is woken by one conditional SQL statement. Locked rows are left to the next sweep. A redundant wake-up is harmless,
+because only one claim can succeed.
 """
 
 import logging
@@ -102,9 +102,9 @@ def _report_lost_wake_ups(woken: Sequence[UUID]) -> int:
 
 
 def _find_repeatedly_swept(woken: Sequence[UUID]) -> QuerySet[ExportJob]:
-    """Return the exports that the sweeper has woken many times, which suggests that their messages are being lost.
+    """Return the exports that the sweeper has woken many times, a sign of lost wake-up messages.
 
-    An export is excluded if it has no approved contract, or if an earlier wake-up is still in the outbox.
+    An export is excluded if its destination has no approved contract, or if an earlier wake-up is still in the outbox.
     """
     earlier = OutboxMessage.objects.filter(
         job_id=OuterRef("id"), created_at__lt=OuterRef("woken_at"), published_at=None
@@ -114,9 +114,10 @@ def _find_repeatedly_swept(woken: Sequence[UUID]) -> QuerySet[ExportJob]:
 
 
 def _is_held(job: ExportJob) -> bool:
-    """Return whether the policy holds the export.
+    """Return whether the export policy keeps the export on hold.
 
-    If the policy raises an exception, return False so that the export is still reported.
+    If the policy raises anything other than a database error, return False, so that the sweeper still warns about the
+    export.
     """
     try:
         woken = ExportJob.objects.find_for_policy(job.id)

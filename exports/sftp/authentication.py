@@ -1,7 +1,7 @@
 """SSH authentication with a stored credential: a key, a certificate, a password, or a combination.
 
-Keys from an SSH agent or a home directory are never offered. They would count against the server's limit of
-authentication attempts, and make deliveries depend on the account that started the worker.
+Keys from an SSH agent or a home directory are never offered. Such keys would count against the server's limit of
+authentication attempts, and make deliveries depend on the operating system account that runs the worker.
 """
 
 from collections.abc import Callable, Iterator, Sequence

@@ -1,4 +1,4 @@
-"""Generates and loads the SSH keys with which we authenticate to partners."""
+"""Generates and loads the SSH keys that the application uses to authenticate to partners' servers."""
 
 import io
 import re
@@ -55,9 +55,10 @@ def get_public_key(secret: Secret) -> str:
 
 
 def check_private_key(secret: Secret) -> None:
-    """Raise InvalidCredentialError unless an untrusted key can be loaded, and quickly.
+    """Raise InvalidCredentialError if an untrusted private key is invalid or takes too long to load.
 
-    A key specifies its own number of key derivation rounds and the size of its primes, so loading it can take years.
+    A malicious key can take years to load, because the key file sets the number of key derivation rounds and the size
+    of the primes.
     """
     failure = "The private key takes too long to load. Use a smaller key, or save it without a passphrase."
     try:

@@ -102,7 +102,10 @@ class Requests:
         return min(stated, default=None)
 
     def begin_rename(self, old: str, new: str) -> Callable[[], object]:
-        """Rename a file. Some servers replace an existing target, and others refuse."""
+        """Rename a file.
+
+        If the new name is already in use, some servers overwrite that file and others return an error.
+        """
         return self._begin_ordered(PacketType.RENAME, string(old), string(new))
 
     def begin_posix_rename(self, old: str, new: str) -> Callable[[], object]:
@@ -122,7 +125,10 @@ class Requests:
         self._begin_ordered(PacketType.RMDIR, string(path))()
 
     def sha256(self, path: str) -> str | None:
-        """Return a file's hexadecimal SHA-256 as computed by the server, or None if it used another algorithm."""
+        """Return a file's hexadecimal SHA-256 as computed by the server.
+
+        Return None if the server used another hash algorithm.
+        """
         whole_file = uint64(0) + uint64(0) + uint32(0)
         reader = self._channel.call(
             PacketType.EXTENDED_REPLY,

@@ -1,4 +1,4 @@
 """Runs one attempt at an export, from the wake-up message to the recorded outcome.
 
-Nothing is irreversible before delivery authorization. The local file is deleted however the attempt ends.
+Nothing is irreversible before delivery authorization. The local file is always deleted when the attempt ends.
 """

@@ -59,7 +59,7 @@ class Attempt:
 
     @cached_property
     def file_time(self) -> datetime:
-        """The timestamp that fills the date placeholders for the export's file, in the contract's time zone."""
+        """The time, in the contract's time zone, that replaces date placeholders such as those in the file name."""
         return self.read(partial(find_file_time, self.job, self.contract))
 
     @cached_property
@@ -102,9 +102,9 @@ class Attempt:
         return retry_idempotent(read, give_up_at=self.lease.current_until)
 
     def write_idempotent(self, statement: Callable[[], T]) -> T:
-        """Run an idempotent write, retrying after a lost connection while the lease is valid.
+        """Run an idempotent database write. If the connection is lost, retry for as long as the lease is valid.
 
-        Status changes are not idempotent and must go through `writes`.
+        Status changes are not idempotent, so they must use the methods of `self.writes` instead.
         """
         return retry_idempotent(statement, give_up_at=self.lease.current_until)
 
@@ -115,7 +115,7 @@ class Attempt:
         self.writes.append(encode(record))
 
     def announce(self, record: AboutToPublish) -> bool:
-        """Record that the files are about to be published, and return whether publishing is allowed."""
+        """Record that the attempt is about to publish its files, and return whether publishing is allowed."""
         return self.writes.announce(encode(record), self.contract.deadline_seconds)
 
     def confirm_ownership(self) -> bool:
@@ -148,7 +148,7 @@ class Attempt:
     def _write_hold(self, write: Callable[[], object]) -> None:
         """Store a hold or a wake-up message in the database. Errors are logged instead of raised.
 
-        If the write fails, a later attempt or a periodic job repeats it.
+        If the write fails, a later export attempt or a periodic job repeats the write.
         """
         try:
             self.write_idempotent(write)

@@ -55,7 +55,7 @@ SELECT EXISTS (
 
 @dataclass(frozen=True, slots=True)
 class _EarlierAttempt:
-    """An earlier export attempt that must be prevented from publishing, with its contract and leftover files."""
+    """The contract and leftover files of an earlier export attempt that must be prevented from publishing."""
 
     contract: Contract
     files: list[EarlierFile]
@@ -64,8 +64,8 @@ class _EarlierAttempt:
 def begin_fencing(attempt: Attempt) -> list[EarlierFile]:
     """Begin to fence earlier attempts (prevent them from publishing), and return the remote files that they left.
 
-    The delivery must remove each returned file, or wait until the deadline of the attempt that left it. For files in
-    another SFTP account, this function attempts the removal itself.
+    The caller must remove each returned file, or wait until the delivery deadline of the attempt that left the file.
+    For files in another SFTP account, this function attempts the removal itself.
 
     A replacement fences the attempts that have the same delivery key. If the contract is sequential (files must arrive
     in order), an export fences all earlier attempts at its destination. The first export after a switch to a
@@ -96,9 +96,10 @@ def _find_attempts_for_key(attempt: Attempt) -> list[_EarlierAttempt]:
 def _mark_predecessors(attempt: Attempt) -> list[_EarlierAttempt]:
     """Mark the destination's earlier attempts as fenced, and return them with their temporary files.
 
-    The fence is recorded before the temporary names are read. A process that publishes a missing control file after its
-    attempt has ended uses the opposite order: it records the name, then checks for a fence. At least one process
-    therefore sees the other's write.
+    A fenced attempt may no longer publish files. This function records the fence first, and then reads the names of the
+    attempt's temporary files. A process that publishes a missing control file for an ended attempt records the file's
+    temporary name first, and then checks for a fence. At least one of the two processes therefore sees the other's
+    write.
     """
     predecessors = []
     params = {"destination_id": attempt.job.destination_id, "is_sequential": attempt.contract.is_sequential}

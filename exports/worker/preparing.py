@@ -38,7 +38,7 @@ logger = logging.getLogger(__name__)
 
 @dataclass(frozen=True, slots=True)
 class Prepared:
-    """An export that is authorized and ready to send: the local file, and a delivery connected to the partner."""
+    """The local file of an authorized export, and the `PartnerDelivery` that is ready to send the file."""
 
     file: ExportFile
     delivery: PartnerDelivery
@@ -81,10 +81,10 @@ def prepare(attempt: Attempt) -> Prepared | None:
 
 
 def _hold_if_name_taken(attempt: Attempt) -> bool:
-    """Hold the export if the partner has not collected the previous file of the same name.
+    """Put the export on hold if the partner has not picked up the previous file with the same name.
 
-    Return whether the export was held. This check runs early, so that a waiting export neither builds a file nor fences
-    earlier deliveries.
+    Return whether the export was put on hold. This check runs early, so that an export that must wait does not build
+    its file or fence earlier attempts (prevent them from publishing).
     """
     if not attempt.contract.waits_for_collection:
         return False

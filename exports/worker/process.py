@@ -1,4 +1,4 @@
-"""The state that the attempts of a worker process share, and its graceful shutdown."""
+"""The state shared by all export attempts in a worker process, and the graceful shutdown of that process."""
 
 import threading
 import time
@@ -48,7 +48,8 @@ class Drain:
     def begin(self) -> None:
         """Begin the worker's graceful shutdown. This method is idempotent and safe to call in a signal handler.
 
-        A new thread sets the event, because the interrupted thread may hold the event's lock.
+        Waiting threads are notified from a new thread, because the thread that the signal interrupted may hold the lock
+        that notification requires.
         """
         if self._began_at is None:
             self._began_at = time.monotonic()

@@ -1,7 +1,7 @@
 """Best-effort progress of running attempts, for display only.
 
-The attempt's thread updates counters in memory. The stop watcher saves them about once a second, so short attempts
-write nothing.
+The attempt's thread updates counters in memory. The `StopWatcher` thread saves the counters about once a second, so no
+progress is saved for short attempts.
 """
 
 import time

@@ -27,8 +27,8 @@ SELECT exports_contains_suppressed(%(tenant_id)s::uuid, %(revision)s::bigint, %(
 class Recipients:
     """A piece of the bitmap that records which contacts a file contains.
 
-    A piece consists of one or more numbered parts of the bitmap. `parts` lists the part numbers, and `members` holds
-    the concatenated bits of those parts.
+    The bitmap is divided into numbered parts, and a piece is a group of parts that are saved together. `parts` lists
+    the part numbers, and `members` contains the concatenated bits of those parts.
     """
 
     parts: list[int]

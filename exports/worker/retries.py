@@ -1,4 +1,4 @@
-"""Background threads for deliveries that are waiting for a failing partner."""
+"""Background threads that retry deliveries while a partner's server is failing."""
 
 import contextvars
 import logging

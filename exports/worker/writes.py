@@ -2,7 +2,7 @@
 
 If the response to a write is lost, the export's row is read again to determine the result (invariants I1 and I6).
 
-An attempt that no longer owns its job cannot change the row, but can still append evidence.
+An attempt that no longer owns its export cannot change the export's row, but can still append evidence.
 """
 
 import logging
@@ -134,8 +134,8 @@ class AttemptWrites:
     def _reread_authorization(self) -> Authorization:
         """Read the export's row to determine whether the delivery was authorized.
 
-        If the delivery was not authorized and the row shows no reason why, the result is `LEASE_LAPSED`. The caller
-        then renews the lease and retries.
+        If the row shows neither an authorization nor a reason for refusing one, return `LEASE_LAPSED`, so that the
+        caller renews the lease and retries.
         """
         row = self._read_job()
         if row is None or row.attempt_id != self.attempt_id:
@@ -208,10 +208,10 @@ class AttemptWrites:
         )
 
     def append(self, detail: str, *, may_exist: bool = False) -> bool:
-        """Append evidence, and return whether the database confirmed the write.
+        """Store an evidence record about the delivery, and return whether the database confirmed the write.
 
-        This works even after recovery has taken the attempt over. If `may_exist` is true, an identical record is not
-        stored again.
+        This works even after recovery has taken the attempt over. If `may_exist` is true, check for an identical record
+        first, to avoid storing a duplicate.
         """
         return self._append(
             detail,
@@ -225,7 +225,7 @@ class AttemptWrites:
         )
 
     def announce(self, detail: str, deadline_seconds: int) -> bool:
-        """Store the `AboutToPublish` record, and return whether the database confirmed the write."""
+        """Record that the attempt is about to publish its file, and return whether the database confirmed the write."""
         return self._append(
             detail,
             lambda: (
@@ -300,7 +300,7 @@ class AttemptWrites:
     ) -> Result:
         """Retry a database write until it is known to be applied or refused, or until the deadline passes.
 
-        The row is re-read before each retry, because a write without a response may have been applied.
+        A write may have been applied even if its response was lost, so `reread` checks the database before each retry.
         """
         give_up_at = self._get_deadline()
         run = partial(write_or_reread, unknown=unknown, give_up_at=give_up_at)
@@ -312,7 +312,7 @@ class AttemptWrites:
         return result
 
     def _is_owned_in(self, status: Status) -> bool:
-        """Return whether the job has `status` and belongs to this attempt."""
+        """Return whether the export has the given status and this attempt still owns the export."""
         return bool(ExportJob.objects.filter(id=self.job_id, attempt_id=self.attempt_id, status=status).exists())
 
     def _read_job(self) -> ExportJob | None:

@@ -78,8 +78,8 @@ class AttemptCase:
     def missing_proof(self) -> str:
         """A message that explains what the partner must confirm to prove the delivery.
 
-        The message is chosen by applying the proof rules to hypothetical statements, so it always agrees with the
-        rules.
+        To keep the message consistent with the proof rules, this property tests whether a confirmed file size or a
+        confirmed hash would prove the delivery.
         """
         case = delivery_case.load_case(self.job)
         if case is not None and _would_prove(case, size=case.files[0].size):
@@ -149,7 +149,7 @@ def describe_consequences(
 
 
 def _describe_duplicate(other: ExportJob) -> SafeString | None:
-    """Describe what happens to a replacement export once the export that it replaces is recorded as delivered."""
+    """Describe the effect on a replacement export if its original export is recorded as delivered."""
     texts = {
         Status.QUEUED: _("is waiting. It will not be sent."),
         Status.RUNNING: _("is being prepared. It will not be sent."),

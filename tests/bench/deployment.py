@@ -23,7 +23,7 @@ UNTHROTTLED = {f"EXPORT_API_{kind}S_PER_MINUTE": "1000000" for kind in ("READ", 
 
 @contextmanager
 def run_workers(bench: Bench, processes: int = 2) -> Iterator[None]:
-    """Run export workers until the block ends. They are ready when the block begins."""
+    """Run export workers until the block ends. The workers are ready when the block begins."""
     with ExitStack() as stack:
         started = []
         for number in range(processes):

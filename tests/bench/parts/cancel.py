@@ -1,4 +1,4 @@
-"""Measures the response time of a cancellation under load, and how quickly a blocked build stops."""
+"""Measures how quickly a cancellation request gets a response under load, and stops a blocked file build."""
 
 import time
 from collections.abc import Iterator

@@ -63,7 +63,8 @@ class PageTiming:
 def run(bench: Bench) -> Iterator[Figure]:
     """Benchmark the console pages, and count the queries that scan a whole table.
 
-    Each page is measured as several users. Its figure is the 95th percentile of the slowest user's response times.
+    Each page is requested by several users. The 95th percentile of the response times is calculated for each user, and
+    the highest is reported.
     """
     admin.autodiscover()  # the console is not loaded in a worker process
     jobs = SIZE_FACTOR * bench.sizes.finished_jobs

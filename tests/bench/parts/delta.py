@@ -32,7 +32,8 @@ CHANGE_ONE_PERCENT = "UPDATE contacts SET originals[2] = %s WHERE tenant_id = %s
 def run(bench: Bench) -> Iterator[Figure]:
     """Benchmark building delta files, including the time to compact their baseline.
 
-    A long series of deltas runs on the small data set. A delta is compared with a full file on the large data set.
+    The small data set is used to time a long series of deltas. The large data set is used to compare a delta with a
+    full file.
     """
     with run_partner() as partner, deployment.run_workers(bench, 1), deployment.run_dispatcher(bench):
         count = bench.sizes.small_contacts
@@ -58,7 +59,7 @@ def _create_delta_destination(bench: Bench, partner: TestPartner, count: int) ->
 def _time_delta(bench: Bench, destination: Destination, step: int) -> float:
     """Change 1% of the contacts, and return the time needed to build the delta.
 
-    Each step changes different contacts.
+    Each value of `step` changes different contacts.
     """
     with bench.session() as admin:
         changed = admin.execute(CHANGE_ONE_PERCENT, [uuid.uuid4().hex[:8], destination.tenant_id, step]).rowcount

@@ -1,4 +1,4 @@
-"""Compares the throughput of small exports to OpenSSH with that of a plain Celery task."""
+"""Compares how fast the application and a plain Celery task deliver small exports to an OpenSSH server."""
 
 from collections.abc import Iterator
 

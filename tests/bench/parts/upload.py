@@ -1,4 +1,4 @@
-"""Compares a large upload to OpenSSH on loopback with OpenSSH's own `sftp` client.
+"""Compares how fast the application and the `sftp` command upload a large file to a local OpenSSH server.
 
 The server's directory is in memory if possible, because the application requests an fsync and `sftp` does not.
 """

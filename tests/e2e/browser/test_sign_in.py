@@ -148,7 +148,7 @@ DECISIONS = {"reconcile": (Status.OUTCOME_UNKNOWN, "Reconcile"), "correct": (Sta
 
 
 @pytest.mark.parametrize("action", DECISIONS)
-def test_reauthentication_preserves_decision_form(
+def test_outcome_decision_is_saved_after_user_must_reauthenticate(
     anonymous: Visitor, rita: User, destination: Destination, settings: Any, action: str
 ) -> None:
     status, button = DECISIONS[action]
