@@ -56,7 +56,7 @@ class Installation:
 
 
 def find_in_memory(process: psutil.Process, values: dict[str, str]) -> set[str]:
-    """Search a process's memory for the given values, and return the keys of those found.
+    """Search a process's memory for each string in the `values` dictionary, and return the names of those found.
 
     All writable memory is searched, including the environment variables.
     """
@@ -147,14 +147,14 @@ def test_installation_with_an_external_database_delivers_an_export(installation:
     assert 'exports_last_task_timestamp_seconds{queue="exports"}' in counters
 
 
-def test_options_in_the_database_url_apply_to_every_session(installation: Installation) -> None:
+def test_options_in_the_database_url_apply_to_every_database_session(installation: Installation) -> None:
     query = "SELECT DISTINCT ssl, application_name FROM pg_stat_activity JOIN pg_stat_ssl USING (pid)"
     with psycopg.connect(installation.servers.postgres.url()) as provider:
         sessions = provider.execute(f"{query} WHERE usename ^@ 'exports_' AND state = 'idle'").fetchall()
     assert sessions == [(True, "from-url")]
 
 
-def test_untrusted_certificate_is_rejected(installation: Installation, tmp_path: Path) -> None:
+def test_untrusted_database_server_certificate_is_rejected(installation: Installation, tmp_path: Path) -> None:
     url = re.sub("(?<=sslrootcert=)[^&]+", str(make_certificate(tmp_path)), installation.environment["DATABASE_URL"])
     result = run_python(installation.environment | {"DATABASE_URL": url}, "manage.py", "audit_exports")
     assert result.returncode != 0
@@ -171,7 +171,7 @@ def test_untrusted_certificate_is_rejected(installation: Installation, tmp_path:
     ],
 )
 @reads_process_memory
-def test_process_memory_holds_only_its_own_secrets(
+def test_each_process_has_only_its_own_secrets_in_memory(
     installation: Installation, monkeypatch: pytest.MonkeyPatch, name: str, expected: set[str]
 ) -> None:
     monkeypatch.setenv("MASTER_SECRET", installation.environment["MASTER_SECRET"])
@@ -188,7 +188,7 @@ def test_process_memory_holds_only_its_own_secrets(
 
 
 @reads_process_memory
-def test_memory_stays_within_budget(installation: Installation) -> None:
+def test_total_memory_of_all_application_processes_stays_within_budget(installation: Installation) -> None:
     parent = psutil.Process(installation.service.pid)
     used = sum(process.memory_full_info().pss for process in (parent, *parent.children(recursive=True)))
     assert used / 2**20 < MAX_MEMORY_MIB

@@ -42,7 +42,9 @@ def test_devstack_writes_usable_env_file_and_stops_on_sigint(directory: Path) ->
     assert find_processes(directory) == []
 
 
-def test_commands_find_a_local_installation_and_start_it_from_its_env_file(directory: Path, tmp_path: Path) -> None:
+def test_management_commands_find_and_start_a_local_installation_using_its_env_file(
+    directory: Path, tmp_path: Path
+) -> None:
     plan = {
         "contacts_per_tenant": 0,
         "tenants": {"acme": "Acme"},

@@ -1,4 +1,4 @@
-"""The embedded development servers leave no process behind when they stop, and keep their data.
+"""Stopping the embedded development servers leaves no process running and preserves their data.
 
 The tests cover different system users and different kinds of shutdown.
 """
@@ -56,7 +56,7 @@ def test_devstack_restarts_cleanly_after_sigkill(directory: Path) -> None:
     assert find_processes(directory) == []
 
 
-def test_killed_servers_are_reported_and_keep_their_data(directory: Path) -> None:
+def test_devstack_reports_killed_servers_and_preserves_their_data(directory: Path) -> None:
     with serving(directory) as run:
         write_row(directory)
         for process in psutil.Process(run.process.pid).children(recursive=True):
@@ -71,7 +71,7 @@ def test_killed_servers_are_reported_and_keep_their_data(directory: Path) -> Non
 @pytest.mark.parametrize(
     ("after_seconds", "number"), [(0.4, signal.SIGKILL), (0.7, signal.SIGTERM), (1.1, signal.SIGKILL)]
 )
-def test_interrupted_start_does_not_prevent_next_start(
+def test_devstack_can_start_again_after_an_interrupted_startup(
     directory: Path, after_seconds: float, number: signal.Signals
 ) -> None:
     run = RunningCommand(*SERVERS, directory)
@@ -92,7 +92,7 @@ def test_second_devstack_in_same_directory_is_rejected(directory: Path) -> None:
         write_row(directory)
 
 
-def test_root_can_start_stack_created_by_ordinary_user(directory: Path, nobody: dict[str, Any]) -> None:
+def test_root_user_can_start_a_devstack_created_by_an_ordinary_user(directory: Path, nobody: dict[str, Any]) -> None:
     directory.mkdir(mode=0o700)
     os.chown(directory, nobody["user"], nobody["group"])
     with serving(directory, nobody):
@@ -102,7 +102,7 @@ def test_root_can_start_stack_created_by_ordinary_user(directory: Path, nobody: 
         assert read_row(directory) == (42,)
 
 
-def test_stack_in_private_directory_leaves_parent_permissions_unchanged(private_directory: Path) -> None:
+def test_devstack_does_not_change_the_permissions_of_private_parent_directories(private_directory: Path) -> None:
     def get_modes() -> list[tuple[int, int, int]]:
         found = [path.stat() for path in private_directory.parents]
         return [(stat.st_mode, stat.st_uid, stat.st_gid) for stat in found]

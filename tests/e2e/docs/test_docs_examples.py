@@ -46,7 +46,7 @@ def acme(monkeypatch: pytest.MonkeyPatch) -> ModuleType:
     return module
 
 
-def test_example_policy_can_allow_hold_or_reject_an_export(
+def test_example_policy_can_allow_or_hold_or_reject_an_export(
     acme: ModuleType, recipient: Recipient, settings: Any
 ) -> None:
     exec(get_example("integrating.md", "class OfficeHours"), acme.__dict__)  # noqa: S102 - runs the documented example

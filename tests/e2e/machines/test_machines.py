@@ -97,7 +97,7 @@ def test_no_export_is_lost_or_duplicated_in_a_network_partition_with_clock_skew(
 def has_resumed(another: set[UUID], requested: set[UUID], pid: int, before: set[UUID]) -> bool:
     """Return whether the worker process `pid` has claimed an export whose ID is not in `before`.
 
-    Also add the export IDs in `another` to the set `requested`.
+    As a side effect, add `another` (a set of export IDs) to the set `requested`.
     """
     requested |= another
     return bool(claimed_by(pid) - before)

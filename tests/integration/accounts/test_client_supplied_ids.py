@@ -22,7 +22,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"
 SEARCH = "/admin/privacy-requests/search/"
 
 
-def test_client_cannot_take_id_of_scheduled_export(destination: Destination, owner: User) -> None:
+def test_api_and_console_reject_the_id_reserved_for_a_scheduled_export(destination: Destination, owner: User) -> None:
     schedule = ScheduleFactory.create()
     assert schedule.next_run_at is not None
     job_id = str(schedule.export_id(schedule.next_run_at))
@@ -37,7 +37,7 @@ def test_client_cannot_take_id_of_scheduled_export(destination: Destination, own
     assert ExportJob.objects.get(id=job_id).created_by == schedule.actor
 
 
-def test_client_cannot_use_request_id_of_bulk_action(destination: Destination, owner: User) -> None:
+def test_api_client_cannot_use_a_request_id_reserved_for_a_bulk_action(destination: Destination, owner: User) -> None:
     job = ExportFactory.create(destination=destination)
     browser = signed_in(owner)
     fill(browser, browser.post(f"{EXPORTS}many/?kind=cancel", {"job": job.id})["Location"], reason="Wrong list.")
@@ -67,7 +67,7 @@ def test_another_tenant_cannot_use_the_id_reserved_for_an_erasure_request(tenant
     assert not Contact.objects.exists()
 
 
-def test_privacy_form_rejects_ids_from_another_tenant(tenant: Tenant) -> None:
+def test_privacy_request_form_rejects_contact_and_request_ids_of_another_tenant(tenant: Tenant) -> None:
     contact = ContactFactory.create(external_id="C-1")
     objection = suppress(contact.tenant, external_id="C-1")
     browser = sign_in_as("Privacy officers", tenant)
@@ -85,7 +85,7 @@ def test_privacy_form_rejects_ids_from_another_tenant(tenant: Tenant) -> None:
 @pytest.mark.parametrize(
     "path", ["/admin/contacts/", "/admin/fields/new/", "/admin/imports/new/", "/admin/imports/syncs/new/", SEARCH]
 )
-def test_form_for_another_tenant_returns_404(tenant: Tenant, path: str) -> None:
+def test_submitting_a_form_with_the_id_of_an_inaccessible_tenant_returns_404(tenant: Tenant, path: str) -> None:
     browser = sign_in_as("Privacy officers" if path == SEARCH else "Contact managers", tenant)
     form = {"q": "a", "external_id": "C-1", "key": "vip", "label": "VIP", "type": "boolean"}
 

@@ -45,7 +45,9 @@ def condition(field: str, value: str) -> dict[str, str]:
     return {"filters-TOTAL_FORMS": "1", "filters-0-field": field, "filters-0-operator": "is", "filters-0-value": value}
 
 
-def test_editor_hides_match_count_if_a_condition_identifies_a_person(browser: RoleClient, editor_url: str) -> None:
+def test_contract_editor_hides_the_number_of_matching_contacts_if_a_filter_identifies_a_person(
+    browser: RoleClient, editor_url: str
+) -> None:
     for field, value in ANNA.items():
         for columns in ({}, {"columns-TOTAL_FORMS": "0"}):
             page = fill(browser, f"{editor_url}selection/", preview="yes", **condition(field, value), **columns)
@@ -83,7 +85,9 @@ def test_match_count_for_specific_people_requires_permission_to_view_contacts(
 
 
 @pytest.mark.usefixtures("editor_url")
-def test_match_counts_have_a_daily_limit(browser: RoleClient, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_counting_the_contacts_that_match_a_filter_is_subject_to_a_daily_limit(
+    browser: RoleClient, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(match_counts, "MAX_SELECTIONS_PER_DAY", 2)
 
     def count(city: str) -> object:

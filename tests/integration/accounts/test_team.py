@@ -24,7 +24,9 @@ def save(user: User, member: User, role: str, *tenants: Tenant, **fields: Any) -
     return signed_in(user).post(f"/admin/team/{member.id}/", form | fields).status_code
 
 
-def test_changed_access_applies_to_the_next_request(owner: User, tenant: Tenant, destination: Destination) -> None:
+def test_change_to_a_users_permissions_takes_effect_on_their_next_request(
+    owner: User, tenant: Tenant, destination: Destination
+) -> None:
     page = f"/admin/exports/exportjob/{ExportFactory.create(destination=destination).id}/cancel/"
     other = TenantFactory.create()
     vera = UserFactory.create(tenants=[other], role=VIEWERS)

@@ -1,6 +1,6 @@
 """Tests for the delay that gives users time to cancel a replacement export (invariant I5).
 
-They also cover the API's "Send now" action, which ends the delay.
+The tests also cover the API's "Send now" action, which ends the delay.
 """
 
 from datetime import timedelta

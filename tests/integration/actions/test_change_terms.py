@@ -49,7 +49,7 @@ def destination() -> Destination:
 
 @pytest.fixture
 def other_destination(destination: Destination) -> Destination:
-    """Create another destination in the same tenant."""
+    """Create a second destination in the tenant of the `destination` fixture."""
     return DestinationFactory.create(approved=True, tenant=destination.tenant)
 
 
@@ -172,7 +172,7 @@ def test_replacement_destination_cannot_be_changed(destination: Destination, oth
 
 
 @pytest.mark.parametrize("case", ["missing", "another tenant's"])
-def test_edit_treats_an_inaccessible_export_as_not_found(
+def test_editing_an_inaccessible_export_returns_not_found(
     destination: Destination, other_destination: Destination, case: str
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -243,7 +243,7 @@ def test_export_edit_succeeds_if_the_database_response_is_lost_after_commit(
     assert TermsChange.objects.count() == 1
 
 
-def test_export_edit_returns_busy_if_the_connection_is_lost_before_the_update(
+def test_export_edit_returns_a_busy_result_if_the_connection_is_lost_before_the_update(
     destination: Destination, other_destination: Destination, admin_url: str
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -254,7 +254,7 @@ def test_export_edit_returns_busy_if_the_connection_is_lost_before_the_update(
 
 
 @pytest.mark.parametrize("differs", [{"changed_by": "user:bob"}, {"reason": "another reason"}], ids=["who", "why"])
-def test_edit_detects_a_competing_change_after_a_lost_connection(
+def test_export_edit_detects_a_competing_edit_after_losing_its_database_connection(
     destination: Destination, other_destination: Destination, admin_url: str, differs: dict[str, str]
 ) -> None:
     job = ExportFactory.create(destination=destination)

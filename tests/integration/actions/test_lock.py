@@ -39,7 +39,7 @@ def destination() -> Destination:
 
 @pytest.fixture
 def holder() -> Iterator[psycopg.Connection[Any]]:
-    """Yield an `api` connection whose transaction the test commits or rolls back."""
+    """Yield a database connection for the `api` role, with autocommit off so that a test can hold row locks."""
     with session("api") as connection:
         connection.autocommit = False
         yield connection
@@ -50,7 +50,7 @@ def lock_export(connection: psycopg.Connection[Any], job: ExportJob) -> None:
     assert run(connection, LOCK, tenant_id=job.tenant_id, job_id=job.id)
 
 
-def test_concurrent_duplicate_requests_share_one_record(
+def test_concurrent_duplicate_cancellation_requests_are_recorded_once(
     destination: Destination, holder: psycopg.Connection[Any]
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -179,7 +179,7 @@ def try_claim(job: ExportJob, destination: Destination) -> Claim:
 def test_claim_would_succeed_during_a_cancellation_without_the_row_lock(
     destination: Destination, holder: psycopg.Connection[Any]
 ) -> None:
-    """Negative control: without the row lock, a worker can claim the export after its status has been read."""
+    """Negative control: without a row lock, a worker can claim an export that a cancellation has read as queued."""
     job = ExportFactory.create(destination=destination)
     read = STATEMENTS[LOCK].text.replace("FOR NO KEY UPDATE", "")
     row = holder.execute(read.encode(), {"tenant_id": job.tenant_id, "job_id": job.id}).fetchone()
@@ -203,7 +203,7 @@ def test_cancellation_lock_does_not_block_evidence_inserts(
     assert len(appended) == 1
 
 
-def test_stronger_row_lock_would_block_evidence_inserts(
+def test_for_update_lock_on_an_export_would_block_evidence_inserts(
     destination: Destination, holder: psycopg.Connection[Any]
 ) -> None:
     """Negative control: a FOR UPDATE lock would block the foreign key check when delivery evidence is inserted."""
@@ -223,7 +223,7 @@ def _evidence(job: ExportJob) -> dict[str, Any]:
 
 
 @pytest.mark.parametrize("status", ["Queued", "Running"])
-def test_cancellation_rolls_back_if_the_locked_export_changes(
+def test_cancellation_rolls_back_if_the_export_status_changes_despite_the_row_lock(
     destination: Destination, status: str, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
 ) -> None:
     job = (

@@ -25,7 +25,7 @@ def test_cancellation_lock_query_selects_the_model_fields_in_order() -> None:
     assert [name.strip() for name in columns[1].split(",")] == mapped_columns(ExportJob)
 
 
-def test_cancellation_insert_returns_the_model_fields_in_order() -> None:
+def test_sql_that_inserts_a_cancellation_request_returns_the_model_fields_in_order() -> None:
     columns = re.search(r"RETURNING(.*)", STATEMENTS["record_cancellation"].text, re.DOTALL)
     assert columns is not None
     assert [name.strip() for name in columns[1].split(",")] == mapped_columns(CancellationRequest)

@@ -32,7 +32,7 @@ def destination() -> Destination:
 
 @pytest.fixture
 def worker() -> Iterator[psycopg.Connection[Any]]:
-    """Yield a `worker` connection whose transaction the test commits or rolls back."""
+    """Yield a database connection for the `worker` role. The test commits or rolls back the transaction."""
     with session("worker") as connection:
         connection.autocommit = False
         yield connection
@@ -54,7 +54,7 @@ def authorize_params(job: ExportJob, attempt_id: UUID, destination: Destination)
     }
 
 
-def test_worker_cannot_claim_an_export_that_was_cancelled_after_being_read(
+def test_claim_fails_if_the_export_is_cancelled_after_the_worker_reads_it(
     destination: Destination,
 ) -> None:
     job = ExportFactory.create(destination=destination)

@@ -17,13 +17,13 @@ if TYPE_CHECKING:
 
 @pytest.fixture
 def viewer(tenant: Tenant) -> RoleClient:
-    """Return a test client that is signed in as an export viewer of the tenant."""
+    """Return a test client that is signed in as an export viewer of the `tenant` fixture."""
     return sign_in_as("Export viewers", tenant)
 
 
 @pytest.fixture
 def operator(tenant: Tenant) -> RoleClient:
-    """Return a test client that is signed in as `olga`, an export operator of the tenant."""
+    """Return a test client that is signed in as `olga`, an export operator of the `tenant` fixture."""
     return sign_in_as("Export operators", tenant, username="olga")
 
 

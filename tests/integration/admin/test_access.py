@@ -1,4 +1,4 @@
-"""Role and tenant checks for the export, hold and record pages."""
+"""Tests for the role and tenant checks on export pages, hold pages, and the list and detail pages of each model."""
 
 import uuid
 from dataclasses import dataclass
@@ -88,7 +88,7 @@ class TenantPages:
         return f"{url}?kind=document" if name == "evidence" else url
 
     def records(self) -> dict[str, object]:
-        """Return the primary key of one record per model."""
+        """Return a mapping from each model name to the primary key of one object that belongs to this tenant."""
         return {
             "exportjob": self.job.id,
             "exportattemptevent": ExportAttemptEvent.objects.filter(job_id=self.job.id).latest("id").id,
@@ -130,7 +130,7 @@ def test_access_tests_cover_all_export_and_hold_urls() -> None:
 
 
 @pytest.mark.parametrize("group", list_roles(OPERATORS))
-def test_record_pages_enforce_role_and_tenant(group: str) -> None:
+def test_model_list_and_detail_pages_enforce_role_and_tenant(group: str) -> None:
     mine = create_tenant_pages()
     own = mine.records()
     inaccessible = create_tenant_pages().records()

@@ -91,7 +91,7 @@ def test_bulk_cancel_records_an_outcome_for_each_matching_export(
     assert {row["reason"] for row in rows} == {"the wrong list"}
 
 
-def test_bulk_action_over_the_size_limit_selects_running_exports_before_queued_and_finished_exports(
+def test_oversized_bulk_cancellation_prioritizes_running_exports_over_queued_and_finished_ones(
     operator: RoleClient, destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("exports.admin.exports.bulk.MAX_EXPORTS", 3)
@@ -215,7 +215,9 @@ def test_bulk_action_ignores_exports_of_other_tenants(operator: RoleClient, dest
 
 
 @pytest.mark.parametrize("formula", ["=1+1", "\uff1d1+1"], ids=["ascii", "full-width"])
-def test_results_csv_escapes_formulas(operator: RoleClient, destination: Destination, formula: str) -> None:
+def test_csv_of_bulk_action_results_escapes_spreadsheet_formulas(
+    operator: RoleClient, destination: Destination, formula: str
+) -> None:
     path = plan(operator, "cancel", ExportFactory.create(destination=destination))
     operator.post(path, {"reason": formula})
     run_bulk_actions()

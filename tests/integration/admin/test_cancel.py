@@ -1,4 +1,4 @@
-"""The cancel page records each request once and shows its outcome (invariant I9)."""
+"""The page for cancelling an export records each cancellation request once and shows the outcome (invariant I9)."""
 
 import uuid
 from collections.abc import Callable
@@ -166,7 +166,7 @@ def test_cancelling_during_database_outage_offers_retry(
     with psycopg.connect(admin_url, autocommit=True) as admin:
 
         def disconnect(_point: str) -> None:
-            """Terminate the database session before it commits, and refuse new connections."""
+            """Terminate the `api` role's database session before its commit, and block new connections for the role."""
             pid = connections["api"].connection.info.backend_pid
             admin.execute("ALTER ROLE exports_api CONNECTION LIMIT 0")
             admin.execute("SELECT pg_terminate_backend(%s, 5000)", [pid])

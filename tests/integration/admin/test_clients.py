@@ -54,7 +54,7 @@ def test_new_client_token_works_and_is_shown_once(ada: RoleClient, tenant: Tenan
     assert "Created API client by ada, now Active. Scopes: create, view." in text_of(shown)
 
 
-def test_client_form_rejects_duplicate_name_and_other_tenant(ada: RoleClient, tenant: Tenant) -> None:
+def test_api_client_form_rejects_a_duplicate_name_or_an_inaccessible_tenant(ada: RoleClient, tenant: Tenant) -> None:
     taken = CallerFactory.create(tenants=[tenant]).name
     for name, client_tenant in ((taken, tenant), ("crm", TenantFactory.create())):
         page = fill(ada, f"{CLIENTS}add/", name=name, tenants=[str(client_tenant.id)], scopes=["view"])
@@ -115,7 +115,9 @@ def test_issuing_a_token_requires_reauthentication(ada: RoleClient, tenant: Tena
     assert response["Location"].startswith("/admin/account/reauthenticate/")
 
 
-def test_client_changes_apply_to_the_next_request(ada: RoleClient, tenant: Tenant, destination: Destination) -> None:
+def test_changes_to_an_api_client_take_effect_on_its_next_request(
+    ada: RoleClient, tenant: Tenant, destination: Destination
+) -> None:
     caller = CallerFactory.create(tenants=[tenant])
     job = ExportFactory.create(destination=destination)
     wanted = {"tenants": [str(tenant.id)], "is_active": "on"}
@@ -150,7 +152,7 @@ def test_replacing_an_export_through_the_api_requires_a_token_linked_to_an_appro
     assert f"API client {caller.name}" in text_of(ada.get(f"/admin/exports/exportjob/{replacement['id']}/change/"))
 
 
-def test_administrator_of_only_some_of_a_clients_tenants_can_revoke_but_not_issue_tokens(
+def test_administrator_can_revoke_but_not_issue_tokens_if_the_api_client_also_has_other_tenants(
     ada: RoleClient, tenant: Tenant
 ) -> None:
     caller = CallerFactory.create(tenants=[tenant, TenantFactory.create()])
@@ -196,7 +198,9 @@ def test_user_without_contact_access_cannot_grant_contact_scopes(ada: RoleClient
 
 
 @pytest.mark.parametrize(("tenant_count", "scopes"), [(2, ["view"]), (1, ["view", "create"])])
-def test_widening_a_clients_access_revokes_its_tokens(tenant: Tenant, tenant_count: int, scopes: list[str]) -> None:
+def test_granting_an_api_client_more_access_revokes_its_tokens(
+    tenant: Tenant, tenant_count: int, scopes: list[str]
+) -> None:
     tenants = [tenant, TenantFactory.create()][:tenant_count]
     administrator = sign_in_as("Export administrators", *tenants)
     caller = CallerFactory.create(tenants=[tenant], scopes=["view"])

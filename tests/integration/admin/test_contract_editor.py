@@ -1,4 +1,4 @@
-"""The contract editor without JavaScript: drafts, rows, previews, and the protection of stored credentials."""
+"""Tests for the contract editor without JavaScript: drafts, form rows, previews and credential protection."""
 
 import base64
 import re
@@ -313,7 +313,7 @@ def test_contract_draft_is_private_and_can_be_discarded(
     assert "filters-0-field" in fields_of(ann.get(url(destination, "selection")))
 
 
-def test_draft_must_be_reviewed_again_after_a_concurrent_proposal(
+def test_contract_draft_must_be_reviewed_again_if_another_user_proposes_a_version_first(
     ann: RoleClient, bob: RoleClient, destination: Destination
 ) -> None:
     activate(destination)
@@ -417,7 +417,7 @@ def test_expired_pgp_key_is_rejected_with_the_reason(ann: RoleClient, destinatio
     assert "The PGP key has expired. Ask the partner for its current encryption key." in text_of(response)
 
 
-def test_private_key_is_stored_only_if_it_loads_quickly(ann: RoleClient, destination: Destination) -> None:
+def test_ssh_private_key_is_rejected_if_decrypting_it_takes_too_long(ann: RoleClient, destination: Destination) -> None:
     encryption = serialization.BestAvailableEncryption(b"secret")
     key = (
         Ed25519PrivateKey.generate()
@@ -465,7 +465,9 @@ def test_approval_page_opens_when_contacts_cannot_be_counted(bob: RoleClient, de
         assert "could not be counted in time; sends ID, Email" in text_of(bob.get(version_url(version)))
 
 
-def test_filter_on_a_renamed_field_is_reported_instead_of_dropped(ann: RoleClient, destination: Destination) -> None:
+def test_contract_editor_reports_a_filter_on_a_renamed_field_instead_of_dropping_the_filter(
+    ann: RoleClient, destination: Destination
+) -> None:
     activate(destination)
     fill(ann, url(destination, "selection"), **rows("filters", {"field": "city", "operator": "not_empty"}))
     destination.tenant.contact_fields.filter(key="city").update(key="town")
@@ -474,7 +476,7 @@ def test_filter_on_a_renamed_field_is_reported_instead_of_dropped(ann: RoleClien
         assert "no field city" in text_of(fill(ann, url(destination, step), reason="x"))
 
 
-def test_editor_is_prefilled_from_a_declined_first_proposal_only_for_its_author(
+def test_contract_editor_restores_a_declined_first_proposal_only_for_the_user_who_proposed_it(
     ann: RoleClient, bob: RoleClient, destination: Destination
 ) -> None:
     decline(propose(destination, contract=make_contract(folder="/typo")))

@@ -38,7 +38,7 @@ def page(browser: RoleClient, job: ExportJob) -> str:
 
 
 def state(browser: RoleClient, job: ExportJob) -> str:
-    """Return the page's status message, with all times replaced by 03:00."""
+    """Return the status message on an export's page, with all times replaced by 03:00."""
     notice = page(browser, job).partition('id="state"')[2].partition("<p>")[2].partition("</p>")[0]
     return re.sub(r"\d\d:\d\d", "03:00", unescape(strip_tags(notice)).strip())
 
@@ -149,7 +149,7 @@ def test_failure_message_starts_with_the_cause(reason: FailureReason, message: s
     assert failure_detail(job).startswith(message)
 
 
-def test_released_attempts_are_not_reported_as_lost_workers(
+def test_export_page_does_not_report_a_lost_worker_if_the_worker_released_its_lease(
     viewer: RoleClient, approved_destination: Destination, settings: Any
 ) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, max_attempts=1)

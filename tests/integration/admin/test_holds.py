@@ -130,7 +130,7 @@ def test_timeline_shows_the_release_of_a_safety_hold(operator: RoleClient, tenan
     assert "Hold ended · olga There are none this week." in text
 
 
-def test_administrator_can_end_a_hold_for_an_unreachable_server_but_not_for_the_concurrency_limit(
+def test_administrator_can_end_holds_caused_by_an_unreachable_server_but_not_by_the_concurrency_limit(
     administrator: RoleClient, destination: Destination
 ) -> None:
     full = HoldFactory.create(destination=destination, cause=HoldCause.FULL, reason="Full.", created_by="worker-1")
@@ -144,7 +144,7 @@ def test_administrator_can_end_a_hold_for_an_unreachable_server_but_not_for_the_
     assert find_hold(job) == NO_CONTRACT
 
 
-def test_ending_a_hold_again_shows_the_original_reason(
+def test_ending_an_already_ended_hold_shows_why_it_was_first_ended(
     administrator: RoleClient, tenant: Tenant, destination: Destination
 ) -> None:
     hold = HoldFactory.create(destination=destination)

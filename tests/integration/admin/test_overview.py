@@ -169,7 +169,7 @@ def test_viewer_sees_a_banner_while_exports_are_frozen(viewer: RoleClient) -> No
         assert "an incident" in text_of(viewer.get(path)), path
 
 
-def test_overview_explains_missing_role(destination: Destination) -> None:
+def test_overview_explains_that_the_user_has_no_role(destination: Destination) -> None:
     text = text_of(signed_in(UserFactory.create(tenants=[destination.tenant])).get("/admin/"))
 
     assert "You have no role yet." in text

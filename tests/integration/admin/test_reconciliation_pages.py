@@ -116,7 +116,7 @@ def test_proven_outcome_is_reconciled_without_further_input(
     assert status_of(job) == Status.COMPLETED
 
 
-def test_recording_an_unproven_outcome_requires_a_reference_and_a_reason(
+def test_recording_an_unproven_outcome_requires_an_evidence_reference_and_a_reason(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, unknown=True)
@@ -201,7 +201,7 @@ def test_correcting_an_outcome_to_delivered_requires_proof(
     assert status_of(job) == Status.COMPLETED
 
 
-def test_correction_form_accepts_the_failure_reason_that_the_original_export_was_delivered(
+def test_correction_form_accepts_original_delivered_as_a_failure_reason(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     replacement = replacement_of(failed(approved_destination))
@@ -278,7 +278,7 @@ def test_reconciliation_or_correction_without_an_attempt_id_is_rejected(
 STATEMENT = {"statement": "received", "reference": "mail of 3 May", "observed_at": "2020-05-03T10:00"}
 
 
-def test_statement_from_the_partner_is_recorded_once_as_evidence(
+def test_partners_statement_about_a_delivery_is_recorded_once_as_evidence(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, unknown=True)

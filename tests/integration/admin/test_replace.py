@@ -1,6 +1,6 @@
 """Tests for the page on which a user replaces an export (invariant I8).
 
-They cover the form's questions, refused requests, and the partner's agreement that a file may be overwritten.
+The tests cover the form's questions, refused requests, and a partner's agreement that a file may be overwritten.
 """
 
 from datetime import timedelta
@@ -103,7 +103,7 @@ def test_replacement_questionnaire_is_partly_answered_from_the_recorded_evidence
 
 @pytest.fixture
 def doubtful(failed: ExportJob) -> ExportJob:
-    """Return a failed export whose replacement may have reached the partner.
+    """Return a failed export that has a replacement whose file may have reached the partner.
 
     The replacement began to publish its file. A user then marked the replacement as `Failed` without proof of
     non-delivery.
@@ -126,7 +126,7 @@ def test_replacement_needs_a_justification_if_the_partner_does_not_ignore_duplic
 
 
 @pytest.mark.parametrize("missing", REPLACEMENT_ANSWERS)
-def test_replacement_form_rejects_a_missing_answer_or_a_missing_source_for_an_answer(
+def test_replacement_form_requires_each_answer_and_its_source(
     approver: RoleClient, doubtful: ExportJob, missing: str
 ) -> None:
     response = fill(approver, get_url(doubtful), **{**REPLACEMENT_ANSWERS, missing: ""})
@@ -204,7 +204,9 @@ def test_delivered_export_cannot_be_replaced(approver: RoleClient, destination: 
     assert replacements_of(ended) == []
 
 
-def test_second_replacement_refers_to_the_original_export(approver: RoleClient, failed: ExportJob) -> None:
+def test_replacing_a_rejected_replacement_creates_a_replacement_of_the_original_export(
+    approver: RoleClient, failed: ExportJob
+) -> None:
     fill(approver, get_url(failed), **REPLACEMENT_ANSWERS)
     (first,) = replacements_of(failed)
     ExportJob.objects.db_manager("worker").reject(job_id=first.id, checked_version=1, reasons=("no",))

@@ -56,7 +56,7 @@ def test_approver_must_choose_the_delta_baseline_when_the_delivery_folder_change
     assert [file.read_text().count(marker) for file in live.iterdir()] == [2]
 
 
-def test_approving_a_key_column_change_requires_a_new_delta_baseline(series: Series) -> None:
+def test_changing_the_column_that_identifies_rows_requires_a_new_delta_baseline(series: Series) -> None:
     approver = sign_in_as("Export administrators", series.recipient.tenant)
     url = propose_change(series, key_column="email")
 
@@ -102,7 +102,7 @@ def test_export_to_a_sequential_partner_can_be_run_again_but_not_replaced(series
     assert "cannot be replaced" in text_of(user.get(f"{EXPORTS}{job.id}/replace/"))
 
 
-def test_export_page_shows_that_the_partner_has_not_collected_the_previous_file(series: Series) -> None:
+def test_export_page_shows_that_the_partner_has_not_picked_up_the_previous_file(series: Series) -> None:
     series.change_contract(file_name="people.csv")
     series.deliver()
     job = series.run()

@@ -80,7 +80,7 @@ def test_malformed_username_fails_without_server_error(username: Any) -> None:
 
 
 def test_anonymous_request_cannot_make_the_server_parse_a_huge_url(browser: RoleClient, settings: Any) -> None:
-    """Parsing this URL stops every thread for seconds, and the time grows with the square of its length."""
+    """The test's URL takes quadratic time to parse, so parsing it would block every server thread for seconds."""
     settings.MFA_WEBAUTHN_ALLOW_INSECURE_ORIGIN = False  # as in production
     url = "https://a" + "\u0301" * 20_000 + "\u0316" * 20_000
     client_data = json.dumps({"type": "webauthn.get", "challenge": "", "origin": url}).encode()
@@ -110,7 +110,7 @@ def _second_factor_required(settings: Any) -> None:
 
 
 @pytest.mark.usefixtures("_second_factor_required")
-def test_console_redirects_to_second_factor_setup(tenant: Tenant) -> None:
+def test_console_redirects_to_setup_if_a_required_second_factor_is_missing(tenant: Tenant) -> None:
     browser = RoleClient()
     UserFactory.create(tenants=[tenant], role="Export viewers", username="vera")
     sign_in("vera", browser=browser)

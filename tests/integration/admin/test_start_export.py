@@ -24,7 +24,7 @@ def add_contacts(destination: Destination, *names: str) -> None:
     )
 
 
-def test_review_page_mentions_that_the_export_is_a_delta(
+def test_review_before_starting_an_export_mentions_that_the_export_is_a_delta(
     operator: RoleClient, approved_destination: Destination
 ) -> None:
     add_contacts(approved_destination, "zoe")
@@ -87,7 +87,9 @@ def test_preview_shows_real_contacts_only_with_permission(
     assert "fictitious" not in shown
 
 
-def test_review_page_warns_about_holds(operator: RoleClient, approved_destination: Destination) -> None:
+def test_review_before_starting_an_export_warns_about_holds(
+    operator: RoleClient, approved_destination: Destination
+) -> None:
     HoldFactory.create(destination=approved_destination, reason="The partner moves.")
     empty = DestinationFactory.create(tenant=approved_destination.tenant)
 

@@ -1,4 +1,4 @@
-"""Changing the partner of a queued export, including conflicts (invariant I1)."""
+"""Tests for changing the partner of a queued export in the console, including conflicting changes (invariant I1)."""
 
 from typing import Any
 
@@ -102,7 +102,7 @@ def test_form_for_changing_an_exports_partner_reports_a_concurrent_edit(
     assert reload(job).destination_id == target.id
 
 
-def test_partner_change_form_reports_that_the_export_is_no_longer_queued(
+def test_form_for_changing_an_exports_partner_reports_that_the_export_is_no_longer_queued(
     operator: RoleClient, destination: Destination, other_destination: Destination
 ) -> None:
     started = ExportFactory.create(destination=destination)
@@ -136,7 +136,7 @@ def test_form_for_changing_an_exports_partner_offers_a_retry_if_the_export_is_lo
     assert reload(job).version == 2
 
 
-def test_partner_change_page_explains_why_no_change_is_possible(
+def test_page_for_changing_an_exports_partner_explains_why_no_change_is_possible(
     operator: RoleClient, destination: Destination, tenant: Tenant
 ) -> None:
     waiting = ExportFactory.create(destination=destination)

@@ -14,5 +14,5 @@ if TYPE_CHECKING:
 
 @pytest.fixture
 def caller(tenant: Tenant) -> Caller:
-    """Return an API client that may create and see the tenant's exports."""
+    """Return an API client that may create and view the test tenant's exports."""
     return CallerFactory.create(tenants=[tenant])

@@ -30,7 +30,7 @@ def destination() -> Destination:
 
 @pytest.fixture
 def caller(destination: Destination) -> Caller:
-    """Return an API client that may see and cancel the tenant's exports."""
+    """Return an API client that may view and cancel the test tenant's exports."""
     return CallerFactory.create(tenants=[destination.tenant], scopes=("view", "cancel"))
 
 
@@ -98,7 +98,9 @@ def test_inaccessible_export_returns_404(caller: Caller, case: str) -> None:
     assert (CancellationRequest.objects.count(), reload(inaccessible).status) == (0, Status.QUEUED)
 
 
-def test_locked_export_returns_503_and_retry_succeeds(destination: Destination, caller: Caller, settings: Any) -> None:
+def test_cancelling_a_locked_export_returns_503_and_a_retry_succeeds(
+    destination: Destination, caller: Caller, settings: Any
+) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, cancel_lock_timeout_ms=100)
     job = ExportFactory.create(destination=destination)
     request_id = str(uuid.uuid4())
@@ -121,7 +123,9 @@ def test_locked_export_returns_503_and_retry_succeeds(destination: Destination, 
         {"request_id": str(uuid.uuid4()), "reason": "nul\u0000"},
     ],
 )
-def test_invalid_fields_return_400(destination: Destination, caller: Caller, body: dict[str, Any]) -> None:
+def test_cancellation_request_with_invalid_fields_returns_400(
+    destination: Destination, caller: Caller, body: dict[str, Any]
+) -> None:
     job = ExportFactory.create(destination=destination)
 
     response = caller.post(body, f"{job.id}/cancellation-requests/")

@@ -30,7 +30,7 @@ def nothing_was_written() -> bool:
     return not any(table.objects.exists() for table in tables)
 
 
-def test_creating_an_export_also_stores_its_delivery_row_and_request_record_and_outbox_message(
+def test_export_is_created_with_a_delivery_row_and_a_request_record_and_an_outbox_message(
     caller: Caller, tenant: Tenant
 ) -> None:
     response = caller.post(build_body(DestinationFactory.create(approved=True, tenant=tenant)))
@@ -57,7 +57,7 @@ def test_client_supplied_id_is_used_as_the_export_id_but_not_in_the_delivery_key
     assert request_id.hex not in body["delivery_key"].replace("-", "")
 
 
-def test_creating_an_export_stores_a_server_generated_http_request_id_instead_of_the_clients(
+def test_export_creation_stores_the_http_request_id_from_the_server_and_not_from_the_client(
     caller: Caller, destination: Destination, caplog: pytest.LogCaptureFixture
 ) -> None:
     headers = caller.headers | {"x-request-id": "mine"}
@@ -182,7 +182,7 @@ def test_new_export_belongs_to_the_tenant_of_its_destination() -> None:
     assert [body["tenant"] for body in bodies] == [first.slug, second.slug]
 
 
-def test_creation_requires_create_scope(tenant: Tenant, destination: Destination) -> None:
+def test_creating_an_export_requires_the_create_scope(tenant: Tenant, destination: Destination) -> None:
     response = CallerFactory.create(tenants=[tenant], scopes=("view",)).post(build_body(destination))
 
     assert (response.status_code, response.json()["code"]) == (403, "Forbidden")

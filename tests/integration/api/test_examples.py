@@ -64,7 +64,7 @@ def test_cancellation_example_cancels_export(browser: RoleClient, caller: Caller
     assert (response.status_code, response.json()["outcome"]) == (201, "CanceledWhileQueued")
 
 
-def test_edit_example_changes_the_destination(
+def test_openapi_example_for_editing_an_export_changes_its_destination(
     browser: RoleClient, caller: Caller, destination: Destination, tenant: Tenant
 ) -> None:
     example = get_example(browser, "{job_id}/terms/")

@@ -60,7 +60,9 @@ def test_concurrent_requests_with_same_id_create_one_export(
     assert ExportJob.objects.count() == OutboxMessage.objects.count() == 1
 
 
-def test_creation_response_reflects_concurrent_edit(caller: Caller, destination: Destination) -> None:
+def test_response_to_creating_an_export_includes_a_concurrent_destination_change(
+    caller: Caller, destination: Destination
+) -> None:
     other_destination = DestinationFactory.create(tenant=destination.tenant)
     body = {"id": str(uuid.uuid4()), "destination_id": str(destination.id)}
 
@@ -83,7 +85,7 @@ def test_creation_response_reflects_concurrent_edit(caller: Caller, destination:
 
 
 def create_uncommitted(caller: Caller, destination: Destination, request_id: uuid.UUID) -> int:
-    """Create an export in this thread's open transaction, and return the backend's process ID."""
+    """Create an export in this thread's open transaction, and return the PID of the PostgreSQL backend."""
     ExportJob.objects.db_manager("api").create_export(
         job_id=request_id,
         tenant_id=destination.tenant_id,

@@ -148,7 +148,7 @@ def test_export_list_excludes_exports_of_other_tenants(caller: Caller) -> None:
     assert ids(caller.get()) == []
 
 
-def test_export_response_includes_every_column(caller: Caller, destination: Destination) -> None:
+def test_export_response_includes_every_database_column(caller: Caller, destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
 
     body = caller.get(f"{job.id}/").json()
@@ -268,7 +268,7 @@ def test_requests_stay_within_query_budget(caller: Caller, tenant: Tenant) -> No
     assert count_queries(lambda: caller.post({"destination_id": str(destination.id)})) <= 7
 
 
-def test_list_query_count_is_independent_of_page_length(caller: Caller, destination: Destination) -> None:
+def test_export_list_uses_a_constant_number_of_queries(caller: Caller, destination: Destination) -> None:
     HoldFactory.create(destination=destination)
     ExportFactory.create(destination=destination)
     caller.get()

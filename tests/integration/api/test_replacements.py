@@ -1,4 +1,7 @@
-"""Tests for the API endpoint that replaces an export. The token must have been issued by an approver of the tenant."""
+"""Tests for the API endpoint that replaces an export.
+
+The caller's API token must have been issued by an approver in the export's tenant.
+"""
 
 from __future__ import annotations
 
@@ -97,14 +100,18 @@ def test_repeated_request_returns_same_replacement(caller: Caller, failed: Expor
     assert count_replacements() == 1
 
 
-def test_second_replacement_refers_to_the_original_export(caller: Caller, failed: ExportJob) -> None:
+def test_replacing_a_rejected_replacement_creates_a_replacement_of_the_original_export(
+    caller: Caller, failed: ExportJob
+) -> None:
     first = post_replacement(caller, failed).json()["id"]
     ExportJob.objects.db_manager("worker").reject(job_id=uuid.UUID(first), checked_version=1, reasons=("no",))
 
     assert post_replacement(caller, uuid.UUID(first)).json()["replaces_job_id"] == str(failed.id)
 
 
-def test_replacement_is_refused_if_the_token_has_no_approver(tenant: Tenant, failed: ExportJob) -> None:
+def test_replacement_is_refused_if_the_api_token_is_not_linked_to_an_approver(
+    tenant: Tenant, failed: ExportJob
+) -> None:
     for scopes in (("replace",), ("add", "view")):
         assert_error(post_replacement(bound_to(None, tenant, scopes=scopes), failed), 403, "PersonRequired")
     assert count_replacements() == 0

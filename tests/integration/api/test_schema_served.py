@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
 
 
-def test_schema_is_served_without_authentication(browser: RoleClient) -> None:
+def test_openapi_schema_is_served_without_authentication(browser: RoleClient) -> None:
     response = browser.get("/api/v1/schema/")
 
     assert response.status_code == 200

@@ -60,7 +60,7 @@ def test_export_of_another_tenant_returns_the_same_404_as_a_missing_export(
 
 
 @pytest.mark.parametrize(("name", "method"), ENDPOINTS)
-def test_endpoint_requires_token_and_scope(browser: RoleClient, name: str, method: str) -> None:
+def test_each_export_endpoint_requires_a_token_and_a_scope(browser: RoleClient, name: str, method: str) -> None:
     tenant = TenantFactory.create()
     job = ExportFactory.create(destination=DestinationFactory.create(tenant=tenant))
 

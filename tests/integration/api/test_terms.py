@@ -26,13 +26,13 @@ def destination() -> Destination:
 
 @pytest.fixture
 def other_destination(destination: Destination) -> Destination:
-    """Create another destination in the same tenant."""
+    """Create a second destination in the tenant of the `destination` fixture."""
     return DestinationFactory.create(approved=True, tenant=destination.tenant)
 
 
 @pytest.fixture
 def caller(destination: Destination) -> Caller:
-    """Return an API client that may see the tenant's exports and change their terms."""
+    """Return an API client that may view the test tenant's exports and change their destinations."""
     return CallerFactory.create(tenants=[destination.tenant], scopes=("view", "terms"))
 
 
@@ -53,7 +53,7 @@ def test_editing_an_export_returns_200_with_the_new_version(
     assert reload(job).version == 2
 
 
-def test_stale_version_returns_409_with_current_export(
+def test_editing_an_outdated_export_version_returns_409_with_the_current_export(
     destination: Destination, other_destination: Destination, caller: Caller
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -66,7 +66,7 @@ def test_stale_version_returns_409_with_current_export(
     assert response.json()["export"]["destination_id"] == str(other_destination.id)
 
 
-def test_replayed_edit_returns_original_result(
+def test_repeating_an_export_edit_returns_the_original_result(
     destination: Destination, other_destination: Destination, caller: Caller
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -93,7 +93,7 @@ def test_edit_of_running_export_returns_409(
     assert (response.status_code, response.json()["export"]["status"]) == (409, "Running")
 
 
-def test_edit_returns_the_same_error_for_an_unknown_destination_and_that_of_another_tenant(
+def test_export_edit_returns_the_same_error_for_unknown_and_inaccessible_destinations(
     destination: Destination, caller: Caller
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -119,7 +119,7 @@ def test_editing_an_export_of_another_tenant_returns_404(other_destination: Dest
     "body",
     [{"destination_id": "x"}, {"expected_version": 0}, {"expected_version": 2**31}, {"expected_version": None}],
 )
-def test_invalid_fields_return_400(
+def test_export_edit_with_invalid_fields_returns_400(
     destination: Destination, other_destination: Destination, caller: Caller, body: dict[str, Any]
 ) -> None:
     response = edit(caller, ExportFactory.create(destination=destination), other_destination, **body)

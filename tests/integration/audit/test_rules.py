@@ -1,7 +1,7 @@
 """Tests that the audit accepts valid exports and detects a violation of each condition in each audit rule.
 
-Each test case corrupts a valid export in a transaction that is rolled back. It uses the table owner's role to bypass
-grants and triggers.
+Each test case corrupts a valid export in a transaction that is rolled back. The transaction uses the table owner's
+role to bypass grants and triggers.
 """
 
 from collections.abc import Callable, Iterator
@@ -48,7 +48,7 @@ def update_request(outcome: str, changes: str) -> str:
 
 
 def keep_only_request(outcome: str, changes: str) -> str:
-    """Return SQL that applies `changes` to the export.
+    """Return SQL that applies `changes` to the export under test.
 
     The SQL also deletes the export's cancellation requests, except those with the given `outcome`.
     """

@@ -62,7 +62,7 @@ def test_consecutive_exports_share_one_sftp_connection(deliver: Callable[[], Non
 
 
 def test_export_needs_one_round_trip_per_statement(deliver: Callable[[], None]) -> None:
-    """The counts exclude the COPY statement that reads the contacts, because that statement uses libpq directly."""
+    """The test does not count the COPY statement that reads the contacts, because COPY uses libpq directly."""
     deliver()
     connections["worker"].close_if_unusable_or_obsolete()  # as before each Celery task
 
@@ -74,7 +74,7 @@ def test_export_needs_one_round_trip_per_statement(deliver: Callable[[], None]) 
     assert roles.count(Role.API) == 1
 
 
-def test_session_prepares_each_protocol_statement_once(deliver: Callable[[], None]) -> None:
+def test_worker_prepares_each_sql_write_statement_once_per_database_session(deliver: Callable[[], None]) -> None:
     deliver()
     deliver()
     with connections["worker"].cursor() as cursor:

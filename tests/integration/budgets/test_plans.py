@@ -68,7 +68,7 @@ def _find_indexes(superuser: psycopg.Connection, statement: Statement) -> set[st
     return set(re.findall(r"Scan (?:using|on) (\w*export_jobs\w*)", "\n".join(row[0] for row in plan)))
 
 
-def test_sweep_query_uses_a_range_scan_on_the_index_of_queued_exports() -> None:
+def test_query_for_exports_to_re_enqueue_uses_an_index_range_scan() -> None:
     params = {"sweep_after_seconds": get_settings().sweep_after_seconds, "batch": 100}
     with connections["worker"].cursor() as cursor:
         cursor.execute(f"EXPLAIN {STATEMENTS['sweep'].text}", params)
@@ -78,7 +78,7 @@ def test_sweep_query_uses_a_range_scan_on_the_index_of_queued_exports() -> None:
     assert "Seq Scan on export_jobs" not in plan
 
 
-def test_recovery_uses_index_of_running_exports() -> None:
+def test_query_for_expired_attempts_uses_an_index_of_running_exports() -> None:
     with CaptureQueriesContext(connections["worker"]) as queries:
         assert run_as("worker", find_expired_attempts)
     with connections["worker"].cursor() as cursor:

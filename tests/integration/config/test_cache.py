@@ -98,7 +98,7 @@ def test_login_lockout_is_shared_through_redis_sentinel(servers: Stack, settings
         assert is_locked_out()
 
 
-def test_cache_treats_a_key_as_deleted_while_redis_cannot_delete_it(
+def test_deleted_cache_entry_is_not_returned_while_redis_rejects_the_deletion(
     servers: Stack, caplog: pytest.LogCaptureFixture
 ) -> None:
     cache.set("failures", 4)

@@ -1,4 +1,4 @@
-"""Tests for verifying the TLS certificates of Redis and mail servers, and for the help and clean-up commands."""
+"""Tests for TLS certificate verification (Redis and mail servers), command help, and the clean-up commands."""
 
 import os
 import shutil
@@ -63,7 +63,7 @@ def test_mail_is_sent_only_to_verified_server(tmp_path: Path, settings: Any, sch
         assert len(server.mails) == 1
 
 
-def test_help_works_without_installation(tmp_path: Path) -> None:
+def test_command_help_works_without_a_configured_installation(tmp_path: Path) -> None:
     assert "--tenant" in manage({"RUN_DIR": str(tmp_path)}, "import_contacts", "--help")
 
 

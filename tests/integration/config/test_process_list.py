@@ -122,7 +122,9 @@ app.start(["beat"])
 """
 
 
-def test_beat_stops_even_if_sigterm_causes_an_error_while_it_sends_a_task(stack: Stack, spool: Path) -> None:
+def test_celery_beat_stops_even_if_sigterm_causes_an_error_while_a_task_is_being_sent(
+    stack: Stack, spool: Path
+) -> None:
     command = [sys.executable, "-c", INTERRUPTED_BEAT]
     with run_service(command, worker_environment(stack.broker.url(), spool), spool.parent / "log") as beat:
         beat.wait_for("Cleaning up after the signal failed.")

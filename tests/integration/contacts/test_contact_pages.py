@@ -45,7 +45,7 @@ def test_import_mapping_suggests_date_format_only_if_unambiguous(manager: RoleCl
     assert suggest("17/05/1980", "05/17/1990") == "ymd"
 
 
-def test_mapping_recognizes_abbreviated_german_headers(manager: RoleClient) -> None:
+def test_column_mapping_recognizes_abbreviated_german_headers(manager: RoleClient) -> None:
     url = upload(manager, "Kundennr.;Notiz\nK-1;Stammkunde\n")
     suggested = fields_of(manager.get(f"{url}mapping/"))
     assert (suggested["id_column"], suggested["column_1"]) == ("Kundennr.", "notes")
@@ -113,7 +113,9 @@ def test_overview_shows_a_failed_import_until_it_is_dismissed(manager: RoleClien
     assert "Line 3" not in text_of(manager.get("/admin/"))
 
 
-def test_field_key_and_type_can_change_until_a_contract_uses_the_field(manager: RoleClient, tenant: Tenant) -> None:
+def test_contact_field_can_be_renamed_or_given_a_new_type_until_a_contract_uses_it(
+    manager: RoleClient, tenant: Tenant
+) -> None:
     for key, status in [("joined", 302), ("joined", 400), ("external_id", 400), ("No Key", 400)]:
         assert fill(manager, "/admin/fields/new/", label="Joined", key=key).status_code == status
     content = "id,joined\n1,05.06.2007\n2,\n"
@@ -169,7 +171,7 @@ def test_field_in_use_cannot_be_deleted(manager: RoleClient, tenant: Tenant) -> 
     assert read_values(tenant, "city") == {"1": "Bonn"}
 
 
-def test_upload_without_a_header_is_rejected_and_not_stored(manager: RoleClient) -> None:
+def test_uploaded_file_without_a_header_row_is_rejected_and_not_stored(manager: RoleClient) -> None:
     for content in (b"a,zoe@example.org\nb,ann@example.org\n", b"C-9,Zoe,Tann\nC-10,Ann,Lee\n"):
         response = manager.post(
             "/admin/imports/new/", {"file": SimpleUploadedFile("crm.csv", content), "mode": "merge"}
@@ -205,7 +207,7 @@ def test_contact_list_is_paginated(manager: RoleClient, tenant: Tenant) -> None:
     assert [str(row[0]) for row in manager.get("/admin/contacts/", {"at": cursor}).context["rows"]] == ["ü_/~ 50"]
 
 
-def test_contact_pages_log_access_without_contact_values(
+def test_viewing_contacts_is_logged_without_their_field_values(
     manager: RoleClient, tenant: Tenant, caplog: pytest.LogCaptureFixture
 ) -> None:
     contact = ContactFactory.create(tenant=tenant, email="zoe@example.org", country="Germany", birthday="soon")

@@ -67,7 +67,9 @@ def run_now(manager: RoleClient) -> ContactImport:
     return ContactImport.objects.latest("created_at")
 
 
-def test_scheduled_sync_reuses_the_saved_column_mapping(manager: RoleClient, tenant: Tenant, crm: CrmDatabase) -> None:
+def test_scheduled_contact_sync_reuses_the_saved_column_mapping(
+    manager: RoleClient, tenant: Tenant, crm: CrmDatabase
+) -> None:
     preview_and_confirm(manager, set_up(manager, crm, cron_line="0 5 1 1 *"))
     assert read_values(tenant, "notes")["1"] == '🚀 "a",\nb'
     assert read_values(tenant, "birthday", normalized=True)["1"] == "1984-02-29"
@@ -85,7 +87,9 @@ def test_scheduled_sync_reuses_the_saved_column_mapping(manager: RoleClient, ten
     assert "are missing: consent" in run_now(manager).detail
 
 
-def test_connection_loss_during_sync_deletes_no_contacts(manager: RoleClient, crm: CrmDatabase) -> None:
+def test_no_contacts_are_deleted_if_the_connection_is_lost_during_a_contact_sync(
+    manager: RoleClient, crm: CrmDatabase
+) -> None:
     class CutNearTheEnd(Wire):
         """A proxy handler that drops the database connection near the end of a query result.
 
@@ -112,7 +116,7 @@ def test_connection_loss_during_sync_deletes_no_contacts(manager: RoleClient, cr
         assert "Could not read" not in text_of(manager.get("/admin/"))
 
 
-def test_sync_with_huge_rows_fails_instead_of_exhausting_memory(manager: RoleClient, crm: CrmDatabase) -> None:
+def test_contact_sync_with_huge_rows_fails_instead_of_exhausting_memory(manager: RoleClient, crm: CrmDatabase) -> None:
     set_up(
         manager,
         crm,
@@ -125,7 +129,7 @@ def test_sync_with_huge_rows_fails_instead_of_exhausting_memory(manager: RoleCli
     assert "Could not read from 127.0.0.1" in record.detail
 
 
-def test_cancelling_a_sync_frees_the_worker_although_the_server_is_silent(
+def test_cancelling_a_contact_sync_frees_the_worker_even_if_the_source_database_does_not_respond(
     manager: RoleClient, crm: CrmDatabase
 ) -> None:
     is_waiting = Event()
@@ -152,7 +156,7 @@ def test_cancelling_a_sync_frees_the_worker_although_the_server_is_silent(
         worker.result(timeout=20)
 
 
-def test_sync_query_cannot_write_to_the_source_database(manager: RoleClient, crm: CrmDatabase) -> None:
+def test_contact_sync_query_cannot_write_to_the_source_database(manager: RoleClient, crm: CrmDatabase) -> None:
     body = {
         "postgresql": "LANGUAGE sql AS 'DELETE FROM people; SELECT 1'",
         "mysql": "BEGIN DELETE FROM people; RETURN 1; END",
@@ -166,7 +170,7 @@ def test_sync_query_cannot_write_to_the_source_database(manager: RoleClient, crm
     assert Contact.objects.count() == 5
 
 
-def test_sync_errors_are_explained_without_revealing_contact_data(
+def test_contact_sync_errors_are_explained_without_revealing_contact_data(
     manager: RoleClient, crm: CrmDatabase, settings: Any
 ) -> None:
     def fail(**changes: str) -> str:
@@ -202,7 +206,7 @@ def test_database_sync_cannot_be_downgraded_from_tls(manager: RoleClient, crm: C
     assert "SSL was required" in detail or "SSL is required" in detail
 
 
-def test_mysql_server_cannot_request_a_local_file_during_a_sync(
+def test_mysql_server_cannot_request_a_local_file_during_a_contact_sync(
     manager: RoleClient, crm: CrmDatabase, tmp_path: Path
 ) -> None:
     if crm.engine != "mysql":
@@ -227,7 +231,7 @@ def test_mysql_server_cannot_request_a_local_file_during_a_sync(
     assert ContactImport.objects.get().status == "Failed"
 
 
-def test_changing_the_server_of_a_sync_requires_entering_the_password_again(
+def test_changing_the_database_server_of_a_contact_sync_requires_reentering_the_password(
     manager: RoleClient, tenant: Tenant
 ) -> None:
     url = f"/admin/imports/syncs/{SyncFactory.create(tenant=tenant).id}/"
@@ -243,7 +247,7 @@ def test_changing_the_server_of_a_sync_requires_entering_the_password_again(
     assert (DatabaseSync.objects.count(), ContactImport.objects.get().status) == (0, "Canceled")
 
 
-def test_sync_password_is_not_kept_in_the_session_during_reauthentication(
+def test_contact_sync_password_is_not_stored_in_the_user_session_during_reauthentication(
     manager: RoleClient, tenant: Tenant, settings: Any
 ) -> None:
     url = f"/admin/imports/syncs/{SyncFactory.create(tenant=tenant).id}/"
@@ -259,7 +263,7 @@ def test_sync_password_is_not_kept_in_the_session_during_reauthentication(
     assert fields_of(resumed)["name"] == "Renamed"
 
 
-def test_scheduled_sync_does_not_apply_unconfirmed_changes(
+def test_scheduled_contact_sync_does_not_apply_changes_from_an_unconfirmed_preview(
     manager: RoleClient, tenant: Tenant, crm: CrmDatabase
 ) -> None:
     preview_and_confirm(manager, set_up(manager, crm, cron_line="0 5 1 1 *"))

@@ -68,7 +68,7 @@ def test_workbook_that_exhausts_memory_does_not_affect_the_web_process(manager: 
     assert not ContactImport.objects.exists()
 
 
-def test_upload_leaves_no_workbook_process_running(manager: RoleClient) -> None:
+def test_no_parser_subprocess_remains_after_a_workbook_upload(manager: RoleClient) -> None:
     assert upload(manager, make_workbook("<row><c><v>1</v></c></row>" * 20_000)).status_code == 302
 
     children = [
@@ -86,7 +86,7 @@ def test_upload_leaves_no_workbook_process_running(manager: RoleClient) -> None:
 def test_long_value_is_stored_listed_and_searched_in_linear_time(
     manager: RoleClient, tenant: Tenant, key: str, text: str
 ) -> None:
-    """In quadratic time, each request would exceed the timeout of the test."""
+    """If processing a long field value took quadratic time, each request would make the test time out."""
     caller = CallerFactory.create(tenants=[tenant], scopes=[ClientScope.WRITE_CONTACTS])
     body = json.dumps({"values": {key: text}}, ensure_ascii=False)
 
@@ -114,7 +114,7 @@ def test_csv_with_millions_of_cells_is_rejected_early(
     assert message in text_of(response)
 
 
-def test_json_lines_are_not_kept_in_memory_while_their_keys_are_collected(tenant: Tenant) -> None:
+def test_import_does_not_keep_json_lines_in_memory_while_scanning_for_column_names(tenant: Tenant) -> None:
     caller = CallerFactory.create(tenants=[tenant], scopes=[ClientScope.IMPORT])
     body = "".join(json.dumps({f"key_{number}": [[]] * 50_000}) + "\n" for number in range(30))
     assert RoleClient().post("/api/v1/imports/", body, "application/jsonl", headers=caller.headers).status_code == 201
@@ -125,7 +125,9 @@ def test_json_lines_are_not_kept_in_memory_while_their_keys_are_collected(tenant
     assert "No ID column" in ContactImport.objects.get().detail
 
 
-def test_only_importers_can_make_the_web_process_store_a_large_upload(manager: RoleClient, tenant: Tenant) -> None:
+def test_large_uploads_are_accepted_only_from_users_who_may_import_contacts(
+    manager: RoleClient, tenant: Tenant
+) -> None:
     content = b"id,notes\n" + (b"1," + b"x" * 100_000 + b"\n") * 400
     anonymous = RoleClient().post("/admin/", {"file": SimpleUploadedFile("crm", content)})
 

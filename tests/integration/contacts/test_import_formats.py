@@ -78,7 +78,7 @@ def test_special_characters_are_stored_verbatim(tenant: Tenant, delimiter: str) 
         ("5 €", "iso-8859-15", ["--encoding=iso-8859-15"]),
     ],
 )
-def test_encoding_is_detected_beyond_the_first_block(
+def test_encoding_is_detected_even_if_the_first_megabyte_of_the_file_is_ascii(
     tenant: Tenant, text: str, encoding: str, arguments: list[str]
 ) -> None:
     filler = "x" * 600_000

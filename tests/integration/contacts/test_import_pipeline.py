@@ -104,7 +104,7 @@ def test_import_parses_only_changed_rows(tenant: Tenant) -> None:
             assert "0 added, 2 changed, 1 unchanged" in import_text(tenant, make_csv("123"))
 
 
-def test_import_uses_the_most_recent_settings(tenant: Tenant) -> None:
+def test_import_reuses_the_most_recent_column_mapping_and_date_order(tenant: Tenant) -> None:
     content = "Nr,Born\n1,05.06.2007\n"
     assert "Line 2: Invalid value in: birthday." in import_text(
         tenant, content, "--map=nr=external_id", "--map=Born=birthday"
@@ -264,7 +264,7 @@ def test_import_keeps_waiting_for_another_writer_after_a_lock_timeout(tenant: Te
     assert (second.result().added, second.result().changed) == (0, 1)
 
 
-def test_erasing_a_contact_stops_an_import_that_holds_the_lock(tenant: Tenant) -> None:
+def test_erasing_a_contact_stops_an_import_that_is_saving_contacts(tenant: Tenant) -> None:
     import_text(tenant, make_csv("12"))
     is_saving = threading.Event()
 
@@ -308,7 +308,7 @@ background.run_queued_imports()
 """
 
 
-def test_killed_import_is_retried_before_later_imports(tenant: Tenant) -> None:
+def test_import_whose_worker_was_killed_is_retried_before_later_imports(tenant: Tenant) -> None:
     import_text(tenant, make_csv("12345"))
     queue(tenant, make_csv("12346"), mode="full")
 
@@ -358,7 +358,9 @@ def test_import_command_shows_a_progress_bar_only_on_a_terminal(
     assert "3 rows: 100%|" in capsys.readouterr().err
 
 
-def test_phone_number_is_parsed_again_when_the_contact_gains_the_default_country(tenant: Tenant) -> None:
+def test_phone_number_is_reparsed_when_the_contacts_country_is_set_to_the_imports_default_country(
+    tenant: Tenant,
+) -> None:
     import_text(tenant, "id,phone\n1,030 1234567\n", "--default-country=DE")
 
     import_text(tenant, "id,country\n1,AT\n", "--default-country=AT")

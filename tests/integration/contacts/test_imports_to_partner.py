@@ -153,7 +153,7 @@ def test_export_never_contains_a_partially_applied_import(partner: PartnerAccoun
 
 
 @pytest.mark.parametrize("action", ["object", "erase", "opt_out", "delete"])
-def test_contact_whose_id_is_an_address_is_found_under_the_spelling_in_the_crm(
+def test_api_finds_a_contact_by_a_mixed_case_email_address_used_as_its_id(
     partner: PartnerAccount, local_worker: LocalWorker, action: str
 ) -> None:
     consenting = {"field": "notes", "operator": "empty"}
@@ -173,7 +173,7 @@ def test_contact_whose_id_is_an_address_is_found_under_the_spelling_in_the_crm(
     assert export(recipient, local_worker) == ["bob@example.org"]
 
 
-def test_condition_excludes_an_id_that_is_an_address_in_any_case(
+def test_contact_filter_ignores_case_when_excluding_an_id_that_is_an_email_address(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     excluded = {"field": "external_id", "operator": "is_not", "values": ["Ann@Example.org"]}

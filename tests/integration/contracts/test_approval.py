@@ -60,7 +60,7 @@ def test_approval_by_a_second_user_activates_the_contract_version(destination: D
     assert load_versions(destination).proposed is None
 
 
-def test_unapproved_version_does_not_affect_exports(destination: Destination) -> None:
+def test_unapproved_contract_version_does_not_affect_exports(destination: Destination) -> None:
     first = propose(destination)
     confirm(first)
     second = propose(destination)

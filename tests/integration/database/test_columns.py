@@ -61,7 +61,7 @@ SINGLE_COLUMN_UPDATES: dict[tuple[Status, str, str], str] = {
 STATUS_CHANGES = [transition for transition in TRANSITIONS if transition[0] is not None]
 
 
-def test_sample_values_cover_every_column() -> None:
+def test_test_data_has_a_value_for_every_export_column_except_status() -> None:
     assert OTHER_VALUE.keys() | {"status"} == {field.column for field in ExportJob._meta.concrete_fields}
 
 

@@ -119,7 +119,7 @@ def test_completed_export_cannot_have_a_failure_reason(sandbox: Sandbox) -> None
     assert sandbox.update(Role.RECONCILER, row, {"status": Status.COMPLETED}) == CHECK_VIOLATED
 
 
-def test_export_with_an_expired_lease_can_be_marked_as_failed_for_exhausting_its_attempts(sandbox: Sandbox) -> None:
+def test_export_can_be_marked_as_failed_with_attempts_exhausted_after_its_lease_expires(sandbox: Sandbox) -> None:
     row = job(Status.RUNNING, lease_expires_at=ago() + EXPIRED)
     sandbox.seed(row)
     changes = changes_for(Status.RUNNING, Status.FAILED) | {"failure_reason": FailureReason.ATTEMPTS_EXHAUSTED}

@@ -91,7 +91,7 @@ def test_cancellation_requires_matching_request_record(
     assert results == {what: OK if what == "the request" else MISSING_PROOF for what in recorded}
 
 
-def test_rejecting_an_export_requires_recorded_reasons_for_its_current_version(sandbox: Sandbox) -> None:
+def test_rejecting_an_export_requires_reasons_recorded_for_the_exports_current_version(sandbox: Sandbox) -> None:
     row = job(Status.QUEUED, version=3)
     sandbox.seed(row)
     reasons = "INSERT INTO export_rejections (job_id, version, reasons) VALUES (%s, %s, '[]')"
@@ -133,7 +133,9 @@ def test_status_change_fails_if_its_event_belongs_to_another_attempt_or_export(s
 
 
 @pytest.mark.parametrize("kind", ["Finished", "ResolvedByRecovery"])
-def test_recovery_cannot_fail_an_export_that_has_a_publish_intent(sandbox: Sandbox, kind: str) -> None:
+def test_crash_recovery_cannot_mark_an_export_as_failed_once_its_intent_to_publish_is_recorded(
+    sandbox: Sandbox, kind: str
+) -> None:
     row = job(Status.DELIVERING)
     sandbox.seed(row)
     record = (

@@ -69,7 +69,7 @@ def find_columns(sandbox: Sandbox, *privileges: str, tables: Any = TABLES, roles
     return dict(sandbox.connection.execute(_COLUMNS, parameters).fetchall())
 
 
-def test_protocol_tables_have_expected_write_privileges(sandbox: Sandbox) -> None:
+def test_core_export_tables_have_the_expected_insert_and_update_privileges(sandbox: Sandbox) -> None:
     tables = ("export_jobs", "deliveries", "export_attempt_events", "cancellation_requests", "outbox")
     assert find_columns(sandbox, "INSERT", "UPDATE", tables=tables) == WRITE_PRIVILEGES
 
@@ -197,7 +197,7 @@ PROCESSES = [Role.API, Role.WORKER, Role.DISPATCHER, Role.ACKNOWLEDGER]
 
 
 @pytest.mark.parametrize("role", PROCESSES)
-def test_role_can_write_only_its_own_heartbeats(sandbox: Sandbox, role: Role) -> None:
+def test_database_role_can_write_only_its_own_heartbeats(sandbox: Sandbox, role: Role) -> None:
     for other in PROCESSES:
         sandbox.connection.execute(UPSERT_HEARTBEAT, [f"of {other}", other])
     for other in PROCESSES:

@@ -44,7 +44,7 @@ FORBIDDEN = [
 
 
 @pytest.mark.parametrize("role", ROLES)
-def test_role_cannot_run_privileged_statements(connect_as: Connect, role: Role) -> None:
+def test_database_role_cannot_run_privileged_statements(connect_as: Connect, role: Role) -> None:
     session = connect_as(role)
     session.execute("SET default_transaction_read_only = off")
     results = {statement: get_sqlstate(session, statement) for statement in FORBIDDEN}
@@ -52,7 +52,7 @@ def test_role_cannot_run_privileged_statements(connect_as: Connect, role: Role) 
 
 
 @pytest.mark.parametrize("role", ROLES)
-def test_role_cannot_switch_to_another_role(connect_as: Connect, role: Role) -> None:
+def test_database_role_cannot_switch_to_another_role(connect_as: Connect, role: Role) -> None:
     session = connect_as(role)
     for other in {*Role, "postgres"} - {role}:
         assert get_sqlstate(session, f"SET ROLE {other}") == DENIED
@@ -62,7 +62,7 @@ def test_role_cannot_switch_to_another_role(connect_as: Connect, role: Role) -> 
 
 @pytest.mark.parametrize("role", [Role.WORKER, Role.ACKNOWLEDGER, Role.RECONCILER])
 @pytest.mark.parametrize("overriding", ["OVERRIDING SYSTEM VALUE", "OVERRIDING USER VALUE", ""])
-def test_role_cannot_choose_event_id(connect_as: Connect, role: Role, overriding: str) -> None:
+def test_database_role_cannot_choose_the_id_of_an_event(connect_as: Connect, role: Role, overriding: str) -> None:
     columns = "(id, job_id, attempt_id, kind, recorded_at)"
     values = "(1, gen_random_uuid(), gen_random_uuid(), 'DeliveryEvidence', now())"
     statement = f"INSERT INTO export_attempt_events {columns} {overriding} VALUES {values}"
@@ -71,7 +71,7 @@ def test_role_cannot_choose_event_id(connect_as: Connect, role: Role, overriding
 
 @pytest.mark.parametrize("table", ["terms_changes", "export_rejections"])
 @pytest.mark.parametrize("role", ROLES)
-def test_role_cannot_choose_history_row_id(connect_as: Connect, role: Role, table: str) -> None:
+def test_database_role_cannot_choose_the_id_of_a_history_row(connect_as: Connect, role: Role, table: str) -> None:
     session = connect_as(role)
     session.execute("SET default_transaction_read_only = off")
     assert get_sqlstate(session, f"INSERT INTO {table} (id) OVERRIDING SYSTEM VALUE VALUES (1)") == DENIED
@@ -89,7 +89,7 @@ def test_api_role_lacks_reconciler_privileges(connect_as: Connect) -> None:
     assert get_sqlstate(session, "INSERT INTO export_attempt_events (kind) VALUES ('DeliveryEvidence')") == DENIED
 
 
-def test_dispatcher_can_read_only_id_columns_of_exports(connect_as: Connect) -> None:
+def test_dispatcher_role_cannot_read_export_columns_other_than_ids(connect_as: Connect) -> None:
     session = connect_as(Role.DISPATCHER)
     assert get_sqlstate(session, "SELECT id, tenant_id, destination_id FROM export_jobs") == ""
     assert get_sqlstate(session, "SELECT status FROM export_jobs") == DENIED
@@ -100,7 +100,7 @@ def test_auditor_transactions_are_read_only(connect_as: Connect) -> None:
     assert get_sqlstate(connect_as(Role.AUDITOR), "CREATE TEMPORARY TABLE t (id int)") == "25006"
 
 
-def test_role_cannot_shadow_table_with_temporary_table(connect_as: Connect) -> None:
+def test_database_role_cannot_shadow_a_table_with_a_temporary_table(connect_as: Connect) -> None:
     session = connect_as(Role.WORKER)
     session.execute("SET search_path = pg_temp, public")
     assert get_sqlstate(session, "CREATE TEMPORARY TABLE export_attempt_events (job_id uuid)") == DENIED

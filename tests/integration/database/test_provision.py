@@ -189,7 +189,7 @@ def test_dropped_role_is_recreated_with_privileges(provisioned: ConnectionUrls) 
     assert value(provisioned.role_urls[Role.AUDITOR], "SELECT current_user") == Role.AUDITOR
 
 
-def test_provisioning_restores_a_roles_password_from_its_database_url(provisioned: ConnectionUrls) -> None:
+def test_provisioning_resets_a_roles_password_to_the_one_in_the_configured_url(provisioned: ConnectionUrls) -> None:
     execute_as_admin(provisioned, "ALTER ROLE exports_api PASSWORD 'another'")
     with pytest.raises(psycopg.OperationalError):
         connect(provisioned.role_urls[Role.API])
@@ -321,7 +321,7 @@ def test_database_of_another_application_is_not_taken_over(urls: ConnectionUrls)
         provision(urls)
 
 
-def test_changing_all_role_passwords_requires_reset_option(provisioned: ConnectionUrls) -> None:
+def test_changing_all_role_passwords_requires_the_reset_passwords_option(provisioned: ConnectionUrls) -> None:
     changed = replace(
         provisioned, role_urls={role: make_conninfo(url, password="new") for role, url in provisioned.role_urls.items()}
     )
@@ -333,7 +333,7 @@ def test_changing_all_role_passwords_requires_reset_option(provisioned: Connecti
     assert value(changed.role_urls[Role.API], "SELECT 1") == 1
 
 
-def test_url_with_wrong_role_name_is_rejected(urls: ConnectionUrls) -> None:
+def test_database_url_with_the_wrong_role_name_is_rejected(urls: ConnectionUrls) -> None:
     with pytest.raises(ProvisioningError, match="exports_api is fixed"):
         replace(urls, role_urls=dict(urls.role_urls) | {Role.API: urls.role_urls[Role.WORKER]})
 
@@ -358,7 +358,9 @@ def test_provisioning_in_check_mode_fails_if_it_finds_differences(provisioned: C
     call_command("provision_roles", check=True, stdout=io.StringIO())
 
 
-def test_unreachable_server_raises_command_error(urls: ConnectionUrls, settings: Any) -> None:
+def test_provisioning_raises_command_error_if_the_database_server_is_unreachable(
+    urls: ConnectionUrls, settings: Any
+) -> None:
     unreachable_url = urlsplit(urls.admin_url)._replace(netloc="postgres:x@127.0.0.1:1").geturl()
     settings.ADMIN_DATABASE_URL = unreachable_url
     settings.ROLE_DATABASE_URLS = {"owner": urls.role_urls[Role.OWNER]}

@@ -91,7 +91,7 @@ def test_fetch_host_key_returns_the_server_key(partner: TestPartner) -> None:
     assert fetch_host_key("127.0.0.1", partner.contract.port) == partner.contract.host_keys[0]
 
 
-def test_private_address_is_refused_by_default(partner: TestPartner, settings: Any) -> None:
+def test_connecting_to_a_private_ip_address_is_refused_by_default(partner: TestPartner, settings: Any) -> None:
     settings.EXPORTS = replace(get_settings(), allowed_networks=())
     for host in ("127.0.0.1", "localhost"):
         assert get_connect_error(partner, host=host).kind is ConnectFailure.ADDRESS
@@ -106,7 +106,7 @@ def test_unknown_host_and_closed_port_have_distinct_errors(partner: TestPartner)
 
 @contextmanager
 def listen(serve: Callable[[socket.socket], None]) -> Iterator[int]:
-    """Run `serve` in a thread for each incoming connection, and yield the port."""
+    """Listen on a local port and yield its number. Each incoming connection is handled by `serve` in a thread."""
     sockets: list[socket.socket] = []
 
     def accept() -> None:
@@ -272,7 +272,7 @@ class TwoMethodServer(paramiko.ServerInterface):
 
 
 @pytest.mark.parametrize("methods", ["publickey,password", "password,publickey"])
-def test_key_and_password_are_sent_in_the_order_the_server_requires(
+def test_ssh_key_and_password_authentication_follow_the_order_that_the_server_requires(
     methods: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """The client must request the SSH authentication service only once, or the test server disconnects."""
@@ -315,7 +315,7 @@ def test_authentication_succeeds_with_every_supported_ssh_key_type(shared_direct
         connections.connect(partner.contract, Secret(private_key=pem, passphrase="open sesame")).close()
 
 
-def test_ssh_certificate_authenticates_only_with_its_key(shared_directory: Path) -> None:
+def test_ssh_certificate_authenticates_only_with_the_matching_private_key(shared_directory: Path) -> None:
     directory = shared_directory / "certificates"
     directory.mkdir()
     authority = make_key()

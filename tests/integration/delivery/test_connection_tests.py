@@ -1,4 +1,4 @@
-"""The connection test's findings, suggested contract changes and error reports."""
+"""Tests for what an SFTP connection test reports: findings, suggested contract changes and errors."""
 
 from collections.abc import Callable
 from functools import partial
@@ -82,7 +82,7 @@ async def _change(request: str, _: FlakyFiles, *, after: str, change: Callable[[
         ("rename", {"immediate_pickup": True}),
     ],
 )
-def test_connection_test_detects_that_the_partner_collects_files_immediately(
+def test_connection_test_detects_that_the_partner_picks_up_files_immediately(
     tmp_path: Path, taken_after: str, changes: dict[str, Any], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(connection_test, "MAX_VISIBILITY_DELAY_SECONDS", 0.2)

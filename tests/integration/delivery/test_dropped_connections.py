@@ -42,9 +42,10 @@ def deliver_many(partner: TestPartner, count: int) -> dict[str, Conclusion]:
 
 
 def assert_outcomes_match_server(outcomes: dict[str, Conclusion], arrived: Counter[str]) -> None:
-    """Assert that the deliveries were safe and that at least 99% of them completed.
+    """Assert that the delivery outcomes match the files on the SFTP server.
 
-    No file may arrive twice, and every outcome must be either correct or reported as unknown.
+    No file may arrive twice, every outcome must be either correct or reported as unknown, and at least 99% of the
+    deliveries must complete.
     """
     certain = {name: each for name, each in outcomes.items() if each is not Conclusion.OUTCOME_UNKNOWN}
     assert certain == {name: Conclusion.COMPLETED if arrived[name] else Conclusion.NOT_DELIVERED for name in certain}
@@ -68,7 +69,7 @@ def test_files_arrive_once_despite_dropped_connections(tmp_path: Path, count: in
 
 
 @failure_rates
-def test_immediately_collected_files_arrive_once_despite_dropped_connections(
+def test_files_arrive_once_if_connections_drop_and_the_partner_picks_up_files_immediately(
     tmp_path: Path, count: int, chance: float
 ) -> None:
     behaviour = Behaviour(chance=chance)

@@ -74,7 +74,9 @@ def refuse(partner: TestPartner) -> ServerResponse:
         (Quirk.ENDLESS_TEXT, ("no " * 200)[:499] + "…"),
     ],
 )
-def test_server_message_is_truncated_and_escaped(make_partner: MakePartner, quirk: Quirk, text: str) -> None:
+def test_message_from_the_sftp_server_is_truncated_and_escaped(
+    make_partner: MakePartner, quirk: Quirk, text: str
+) -> None:
     assert refuse(make_partner(quirk)) == ServerResponse(reply=Reply.REFUSED, code=4, text=text)
 
 
@@ -104,14 +106,14 @@ def test_endless_directory_listing_is_treated_as_no_response_from_the_server(mak
         assert session.inspect(NAME).found is Found.NO_RESPONSE
 
 
-def test_listing_skips_names_that_are_not_utf8(make_partner: MakePartner) -> None:
+def test_sftp_directory_listing_skips_file_names_that_are_not_utf8(make_partner: MakePartner) -> None:
     partner = make_partner(Quirk.LATIN1_NAMES).with_terms(existence_check=ExistenceCheck.LIST)
     (partner.root / NAME).write_bytes(b"1234567")
     with partner.session() as session:
         assert [session.inspect(name).found for name in (NAME, "contacts-y.csv")] == [Found.PRESENT, Found.ABSENT]
 
 
-def test_slow_sftp_response_is_aborted_at_the_deadline(make_partner: MakePartner) -> None:
+def test_waiting_for_a_slow_sftp_response_stops_at_the_deadline(make_partner: MakePartner) -> None:
     partner = make_partner(Quirk.SLOW_RESPONSE)
     (partner.root / NAME).write_bytes(b"there")
     with partner.session() as session:

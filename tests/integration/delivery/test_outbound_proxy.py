@@ -83,7 +83,7 @@ def test_proxy_failure_never_falls_back_to_a_direct_connection(
 
 
 @pytest.mark.usefixtures("proxy_url")
-def test_proxy_does_not_bypass_the_address_check(settings: Any) -> None:
+def test_webhook_to_a_forbidden_ip_address_is_refused_even_through_a_proxy(settings: Any) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, allowed_networks=())
     with WebhookReceiver(RecordingHandler) as receiver, pytest.raises(NotificationError, match="not allowed"):
         post(receiver.url, b"{}", {})

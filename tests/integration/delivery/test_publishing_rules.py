@@ -45,7 +45,7 @@ def partner(tmp_path: Path, behaviour: Behaviour) -> Iterator[TestPartner]:
 def test_frozen_worker_cannot_publish_after_its_export_is_replaced(partner: TestPartner) -> None:
     """The original export's worker pauses just before it renames the uploaded file.
 
-    During the pause, a replacement export is delivered, and the partner collects the replacement's file.
+    During the pause, a replacement export is delivered, and the partner picks up the replacement's file.
     """
     original = Export(partner)
     replacement = original.replace()
@@ -112,7 +112,9 @@ def test_retrying_a_control_file_upload_does_not_upload_the_data_file_again(
     assert seen.count("write") == 1
 
 
-def test_rename_requires_recorded_publish_intent(partner: TestPartner, behaviour: Behaviour) -> None:
+def test_uploaded_file_is_renamed_only_after_the_intent_to_publish_is_recorded(
+    partner: TestPartner, behaviour: Behaviour
+) -> None:
     export = Export(partner, recorder=MemoryRecorder(may_publish=lambda _: False))
     assert export.deliver().conclusion is Conclusion.NOT_DELIVERED
     assert not behaviour.published
@@ -122,9 +124,9 @@ def test_rename_requires_recorded_publish_intent(partner: TestPartner, behaviour
 def test_rename_is_not_repeated_if_the_connection_drops_partway_through_it(
     partner: TestPartner, behaviour: Behaviour
 ) -> None:
-    """The server performs the rename in two steps and drops the connection between them.
+    """The SFTP server renames a file in two steps, and drops the connection after the first step.
 
-    It first creates a hard link with the final file name, and later removes the temporary file.
+    The first step creates a hard link with the final file name. The second step removes the temporary file.
     """
 
     async def link_and_disconnect(request: str, files: FlakyFiles) -> None:
@@ -167,9 +169,9 @@ def test_delayed_rename_is_awaited_and_not_repeated(
 def test_rename_between_two_existence_checks_is_not_mistaken_for_a_lost_file(
     partner: TestPartner, behaviour: Behaviour
 ) -> None:
-    """The server completes a delayed rename between two of the client's checks.
+    """The SFTP server completes a delayed rename while the worker is checking which files exist.
 
-    The client has already found the temporary file, and has not yet checked the final file name.
+    The worker has already found the temporary file, but has not yet checked for a file with the final name.
     """
     stats = itertools.count()
 
@@ -205,7 +207,7 @@ def test_retried_rename_records_a_new_publish_intent(partner: TestPartner, behav
 def test_accepted_rename_is_not_repeated_after_a_reconnect(partner: TestPartner, behaviour: Behaviour) -> None:
     """The connection drops after the server confirms the rename.
 
-    The partner collects the published file before the worker can check that the file exists.
+    The partner picks up the published file before the worker can check that the file exists.
     """
 
     async def take_and_drop(request: str, files: FlakyFiles) -> None:
@@ -224,7 +226,7 @@ def test_accepted_rename_is_not_repeated_after_a_reconnect(partner: TestPartner,
 def test_accepted_rename_is_not_repeated_if_the_temporary_name_remains(
     partner: TestPartner, behaviour: Behaviour
 ) -> None:
-    """The server confirms the rename but keeps the temporary file, and the partner collects the published file.
+    """The server confirms the rename but keeps the temporary file, and the partner picks up the published file.
 
     The folder then looks as if the rename had never happened.
     """
@@ -242,7 +244,7 @@ def test_accepted_rename_is_not_repeated_if_the_temporary_name_remains(
 
 
 @pytest.mark.parametrize("offered", [True, False])
-def test_immediate_pickup_allows_retries_only_for_atomic_renames(
+def test_only_atomic_renames_are_retried_if_the_partner_picks_up_files_immediately(
     partner: TestPartner, behaviour: Behaviour, monkeypatch: pytest.MonkeyPatch, *, offered: bool
 ) -> None:
     if not offered:
@@ -279,7 +281,7 @@ def test_full_disk_on_the_partner_server_causes_a_hold_until_a_delivery_succeeds
     assert export.recorder.ended_holds == 1
 
 
-def test_partner_is_paused_if_it_collects_temporary_files(partner: TestPartner, behaviour: Behaviour) -> None:
+def test_partner_is_paused_if_it_picks_up_temporary_files(partner: TestPartner, behaviour: Behaviour) -> None:
     async def take(request: str, _files: FlakyFiles) -> None:
         if request == "close":
             for path in partner.root.iterdir():
@@ -294,7 +296,7 @@ def test_partner_is_paused_if_it_collects_temporary_files(partner: TestPartner, 
     assert not behaviour.published
 
 
-def test_hold_suggests_a_quota_problem_if_the_server_discards_the_upload(
+def test_hold_reason_suggests_a_quota_problem_if_the_server_discards_the_upload(
     partner: TestPartner, behaviour: Behaviour
 ) -> None:
     """Some servers accept every request of an upload that exceeds the quota, then delete the file."""
