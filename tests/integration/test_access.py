@@ -84,19 +84,19 @@ def permissions(group: str) -> set[str]:
     return set(Group.objects.get(name=group).permissions.values_list("codename", flat=True))
 
 
-def test_migrations_create_every_group() -> None:
+def test_migrations_create_every_permission_group() -> None:
     assert set(Group.objects.values_list("name", flat=True)) == set(EXPECTED)
 
 
 @pytest.mark.parametrize("group", EXPECTED)
-def test_role_has_exactly_the_viewer_permissions_plus_its_own(group: str) -> None:
+def test_each_role_has_only_the_viewer_permissions_and_its_expected_extra_permissions(group: str) -> None:
     viewer_permissions = permissions("Export viewers")
 
     assert permissions(group) - viewer_permissions == EXPECTED[group]
     assert viewer_permissions <= permissions(group)
 
 
-def test_viewer_role_is_read_only_and_excludes_contacts() -> None:
+def test_viewer_role_is_read_only_and_cannot_view_contacts() -> None:
     viewer_permissions = permissions("Export viewers")
 
     assert all(codename.startswith("view_") for codename in viewer_permissions)
@@ -118,7 +118,7 @@ def test_no_role_can_change_or_delete_history() -> None:
     assert not any(permissions(group) & forbidden for group in EXPECTED)
 
 
-def test_create_groups_removes_manually_added_permissions() -> None:
+def test_recreating_the_permission_groups_removes_manually_added_permissions() -> None:
     before = {group: permissions(group) for group in EXPECTED}
     viewers = Group.objects.get(name="Export viewers")
     viewers.permissions.add(Permission.objects.get(codename="view_contact"))

@@ -14,7 +14,7 @@ def test_exports_in_every_status_pass_the_audit() -> None:
     assert [ExportFactory.create(status=status).status for status in Status] == list(Status)
 
 
-def test_failed_delivery_has_a_complete_history() -> None:
+def test_factory_creates_a_complete_history_for_a_failed_delivery() -> None:
     job = ExportFactory.create(failed=True, failure_reason=FailureReason.NOT_DELIVERED)
 
     assert job.failure_reason == FailureReason.NOT_DELIVERED

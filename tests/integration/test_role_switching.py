@@ -1,4 +1,4 @@
-"""Tests run application code under its production role, not as the schema owner."""
+"""The test helpers run application code under its production database role, not as the schema owner."""
 
 from concurrent.futures import ThreadPoolExecutor
 

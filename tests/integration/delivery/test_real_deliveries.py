@@ -123,7 +123,7 @@ def test_overwriting_a_file_also_replaces_its_marker_file_and_leaves_no_temporar
     assert list(partner.root.glob(".trash.*")) == []
 
 
-def test_session_cannot_move_a_file_to_a_removed_trash_folder(partner: TestPartner) -> None:
+def test_sftp_session_cannot_move_a_file_to_a_removed_trash_folder(partner: TestPartner) -> None:
     partner.put("later.ready", b"later")
     with partner.session() as frozen, partner.session() as later:
         assert later.remove_trash("missing", "").reply is Reply.ACCEPTED

@@ -1,4 +1,4 @@
-"""Deliveries and connection tests at servers with restricted or unusual behaviour."""
+"""Deliveries and connection tests at SFTP servers with restricted or unusual behavior."""
 
 import subprocess
 from dataclasses import replace
@@ -62,7 +62,9 @@ def test_existing_file_is_preserved_even_if_the_server_requires_the_truncate_fla
 
 
 @pytest.mark.parametrize("existence_check", ["stat", "list", "not_allowed"])
-def test_reading_the_file_back_proves_delivery_if_the_server_hides_files(tmp_path: Path, existence_check: str) -> None:
+def test_downloading_the_uploaded_file_proves_delivery_if_the_server_hides_files(
+    tmp_path: Path, existence_check: str
+) -> None:
     with run_openssh(tmp_path, HIDES_FILES) as partner:
         export = Export(partner.with_terms(may_read=True, existence_check=existence_check))
         assert export.deliver_completely().proof is Proof.CONTENT
@@ -110,7 +112,7 @@ def test_partner_is_put_on_hold_if_its_server_cannot_rename_files(tmp_path: Path
     assert [cause for cause, _ in export.recorder.holds] == [HoldCause.PAUSED]
 
 
-def test_connection_test_can_avoid_the_delivery_folder(tmp_path: Path) -> None:
+def test_connection_test_can_run_without_writing_to_the_delivery_folder(tmp_path: Path) -> None:
     (tmp_path / "live").mkdir()
     (tmp_path / "test").mkdir()
     behaviour = Behaviour()
@@ -132,7 +134,7 @@ def test_contract_accepts_ssh_keyscan_output_and_a_folder_with_a_trailing_slash(
 
 
 @pytest.mark.parametrize("key_type", KeyType)
-def test_generated_key_authenticates(tmp_path: Path, key_type: KeyType) -> None:
+def test_generated_ssh_key_is_accepted_by_openssh(tmp_path: Path, key_type: KeyType) -> None:
     secret = Secret(private_key=generate_private_key(key_type))
     with run_openssh(tmp_path) as partner:
         (tmp_path / "authorized_keys").write_text(get_public_key(secret))

@@ -33,7 +33,9 @@ def test_ssh_service_request_fails_when_the_connection_closes(
             transport.auth_password("user", "password")
 
 
-def test_early_authentication_response_is_not_missed(openssh: TestPartner, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_ssh_transport_does_not_miss_an_authentication_response_that_arrives_immediately(
+    openssh: TestPartner, monkeypatch: pytest.MonkeyPatch
+) -> None:
     with closing(start_transport(openssh)) as transport:
         send = transport._send_message
 

@@ -95,7 +95,9 @@ class RandomCanceler:
 
 
 @pytest.mark.parametrize("count", [60, pytest.param(1_000, marks=pytest.mark.soak)])
-def test_cancellation_outcomes_match_final_export_statuses(count: int, partner: PartnerAccount) -> None:
+def test_outcome_of_each_cancellation_matches_the_final_status_of_its_export(
+    count: int, partner: PartnerAccount
+) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"control_files": (ControlFile(suffix=".done"),)})
     seed = random.randrange(1_000_000)  # noqa: S311 - not used for security
     print(f"seed {seed}")  # noqa: T201 - needed to reproduce a failure

@@ -44,7 +44,7 @@ MARKER_MISSING = PartnerStatement(
 
 
 @pytest.mark.parametrize("point", ["acknowledge.after", "build.after", "authorize.before"])
-def test_frozen_worker_cannot_authorize_delivery_of_a_requeued_export(
+def test_suspended_worker_cannot_authorize_delivery_of_a_requeued_export(
     point: str, spool: Path, recipient: Recipient
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -76,7 +76,7 @@ def test_suspended_worker_still_delivers_if_recovery_has_not_taken_over_its_expi
 
 
 @pytest.mark.parametrize("point", ["authorize.after", "delivery.before_write", "delivery.after_close"])
-def test_frozen_worker_does_not_publish_its_upload_after_recovery(
+def test_suspended_worker_does_not_publish_its_upload_after_recovery(
     point: str, spool: Path, recipient: Recipient
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -108,7 +108,9 @@ def test_unknown_outcome_can_be_reconciled_with_evidence_from_a_late_rename(
 
 
 @pytest.mark.parametrize("point", ["delivery.after_publish", "finished.before"])
-def test_recovery_completes_the_export_if_its_worker_freezes_after_the_rename(point: str, recipient: Recipient) -> None:
+def test_recovery_completes_the_export_if_its_worker_is_suspended_after_renaming_the_file(
+    point: str, recipient: Recipient
+) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     with run_in_child("deliver", job.id, f"{point}=stop") as worker:
         worker.wait_until_frozen()
@@ -124,7 +126,7 @@ def test_recovery_completes_the_export_if_its_worker_freezes_after_the_rename(po
 def test_suspended_worker_does_not_publish_after_a_replacement_export_is_delivered(
     recipient: Recipient, local_worker: LocalWorker
 ) -> None:
-    """The partner collects the replacement export's file before the original export's worker resumes.
+    """The partner picks up the replacement export's file before the original export's worker resumes.
 
     The file name is then free again, so the test shows that a duplicate is prevented even without a name conflict.
     """
@@ -144,7 +146,7 @@ def test_suspended_worker_does_not_publish_after_a_replacement_export_is_deliver
 
 
 @pytest.mark.parametrize(("publishing", "content"), [("rename", "checksum"), ("direct", "empty")])
-def test_partner_poll_uploads_a_marker_file_once_after_the_partner_reports_it_missing(
+def test_marker_file_that_the_partner_reports_missing_is_uploaded_only_once_by_later_polls(
     partner: PartnerAccount, publishing: str, content: str
 ) -> None:
     recipient = RecipientFactory.create(

@@ -42,7 +42,7 @@ DELIVERED = ["Claimed", "DeliveryAuthorized", "Finished"]
 
 @pytest.fixture
 def paused(short_leases: None, settings: Any) -> None:  # noqa: ARG001 - overrides that fixture
-    """Make leases expire before their first renewal, as if the worker were paused."""
+    """Simulate a paused worker by making each lease expire before its first renewal is due."""
     settings.EXPORTS = replace(settings.EXPORTS, lease_seconds=0.2, renew_seconds=60.0)
 
 
@@ -84,7 +84,7 @@ def test_worker_renews_an_expired_lease_and_retries_delivery_authorization(
 
 
 @pytest.mark.usefixtures("paused")
-def test_worker_stops_if_recovery_takes_over_before_renewal(
+def test_worker_abandons_an_export_that_recovery_requeues_before_the_lease_is_renewed(
     proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -126,7 +126,7 @@ def test_superseded_attempt_does_not_affect_the_next_attempt(recipient: Recipien
 
 
 @pytest.mark.parametrize("fault", [Fault.CUT_REPLY, Fault.DROP_REQUEST])
-def test_renewal_error_does_not_stop_the_build(
+def test_lease_renewal_error_does_not_stop_the_build(
     fault: Fault, proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -143,7 +143,7 @@ def test_renewal_error_does_not_stop_the_build(
 
 
 @pytest.mark.usefixtures("short_timeouts")
-def test_renewal_without_a_response_is_retried_before_the_lease_expires(
+def test_lease_renewal_without_a_response_is_retried_before_the_lease_expires(
     proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -193,7 +193,7 @@ def test_lease_is_not_reported_as_lost_after_the_attempt_records_its_outcome(
 
 
 @pytest.mark.parametrize("end", ["finished", "stopped"])
-def test_worker_stops_lease_renewals_between_the_final_write_and_file_cleanup(
+def test_worker_stops_lease_renewals_after_recording_the_outcome_and_before_deleting_the_spool_file(
     end: str, recipient: Recipient, local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)

@@ -55,7 +55,7 @@ def test_worker_continues_after_a_lost_claim_response(
     assert recipient.list_files() == [recipient.file_path(job).name]
 
 
-def test_worker_continues_after_a_lost_authorization_response(
+def test_worker_continues_after_a_lost_delivery_authorization_response(
     proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)

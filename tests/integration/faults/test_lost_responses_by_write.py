@@ -45,7 +45,7 @@ def test_write_with_a_lost_response_is_reported_as_applied(
 
 
 @each_write
-def test_dropped_write_is_retried_or_reported_as_not_applied(
+def test_write_that_never_reaches_the_database_is_retried_or_reported_as_not_applied(
     write: AttemptWrite, proxy: WireProxy, lossy: str, recipient: Recipient
 ) -> None:
     context = write.prepare(recipient, lossy)
@@ -76,7 +76,7 @@ def test_write_result_is_unknown_if_the_row_cannot_be_reread(
 
 
 @pytest.mark.parametrize("write", RETRYING_WRITES, ids=[write.name for write in RETRYING_WRITES])
-def test_final_write_is_not_repeated_after_a_long_outage(
+def test_committed_write_that_ends_an_attempt_is_not_repeated_after_a_long_database_outage(
     write: AttemptWrite, proxy: WireProxy, lossy: str, recipient: Recipient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(lost_response, "REREAD_SECONDS", 0.1)

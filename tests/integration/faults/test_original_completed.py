@@ -37,7 +37,7 @@ def assert_refused_with_nothing_sent(job: ExportJob, recipient: Recipient, spool
     assert (recipient.list_files(), list(spool.iterdir())) == ([], [])
 
 
-def test_queued_replacement_fails_if_the_original_is_completed(
+def test_queued_replacement_fails_if_the_original_export_is_reconciled_as_completed(
     recipient: Recipient, local_worker: LocalWorker, spool: Path
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination, replacement=True)
@@ -49,7 +49,7 @@ def test_queued_replacement_fails_if_the_original_is_completed(
 
 
 @pytest.mark.parametrize("point", ["build.before", "build.after", "connect.after", "authorize.before"])
-def test_running_replacement_fails_if_the_original_is_completed(
+def test_running_replacement_fails_if_the_original_export_is_reconciled_as_completed(
     point: str, recipient: Recipient, local_worker: LocalWorker, spool: Path
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination, replacement=True)

@@ -47,7 +47,9 @@ def assert_existing_file_unchanged(recipient: Recipient, job: ExportJob) -> None
     assert recipient.file_path(job).read_bytes() == EXISTING_CONTENT
 
 
-def test_name_conflict_before_authorization_fails_the_export(recipient: Recipient, local_worker: LocalWorker) -> None:
+def test_file_name_conflict_before_delivery_authorization_fails_the_export(
+    recipient: Recipient, local_worker: LocalWorker
+) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     recipient.file_path(job).write_bytes(EXISTING_CONTENT)
 
@@ -59,7 +61,7 @@ def test_name_conflict_before_authorization_fails_the_export(recipient: Recipien
     assert_existing_file_unchanged(recipient, job)
 
 
-def test_name_conflict_after_the_initial_check_prevents_publishing(
+def test_file_name_conflict_that_arises_just_before_delivery_authorization_prevents_publishing(
     recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -157,7 +159,7 @@ def create_recipient(server: TestPartner, account: PartnerAccount) -> Recipient:
 
 
 def poll(job: ExportJob, after_seconds: int = 60) -> bool:
-    """Advance all holds by `after_seconds`, poll the partner's server, and return whether every hold has ended."""
+    """Backdate all holds by `after_seconds`, poll the partner's server, and return whether every hold has ended."""
     passed = timedelta(seconds=after_seconds)
     Hold.objects.update(created_at=F("created_at") - passed, until=F("until") - passed)
     BY_NAME["acknowledge"].act(job.id, "acknowledger")

@@ -35,7 +35,7 @@ NON_RETRYING_WRITES = [write for write in BLOCKING_WRITES if not write.retries()
 
 @dataclass
 class Zombie:
-    """The PID of the orphaned session, and the pending result of the worker's write."""
+    """The PID of an orphaned database session, and a future for the worker's write that was sent in that session."""
 
     pid: int
     future: Future[Any]
@@ -44,7 +44,7 @@ class Zombie:
 def make_zombie(
     write: AttemptWrite, context: WriteContext, holder: int, proxy: WireProxy, local_worker: LocalWorker
 ) -> Zombie:
-    """Start a write, and disconnect the client once the statement is blocked on the row lock."""
+    """Create an orphaned database session by disconnecting a worker while its write waits for a row lock."""
     found: list[int] = []
 
     injected = proxy.inject(

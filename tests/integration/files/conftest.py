@@ -41,7 +41,7 @@ def holder(tenant: Tenant, admin_url: str) -> Iterator[psycopg.Connection[Any]]:
 
 @pytest.fixture
 def small_disk(tmp_path: Path, settings: Any) -> Iterator[Path]:
-    """Put the spool on a 2 MB file system. Mounting it requires root."""
+    """Put the spool directory on a 2 MB file system. Mounting the file system requires root privileges."""
     mount_point = tmp_path / "disk"
     mount_point.mkdir()
     mount = shutil.which("mount")

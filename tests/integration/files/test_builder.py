@@ -84,7 +84,7 @@ def test_unencodable_character_is_reported_with_its_row_number(tenant: Tenant, *
     )
 
 
-def test_empty_selection_writes_only_the_optional_header(tenant: Tenant) -> None:
+def test_file_without_contacts_is_empty_except_for_the_header_row_if_enabled(tenant: Tenant) -> None:
     with_header = build_file(tenant)
     without = build_file(tenant, header=False)
 

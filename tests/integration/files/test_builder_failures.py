@@ -83,7 +83,7 @@ def test_unreachable_database_interrupts_the_build(tenant: Tenant, spool: Path) 
     assert list(spool.glob("*")) == []
 
 
-def test_terminated_session_interrupts_the_build(tenant: Tenant, spool: Path, admin_url: str) -> None:
+def test_terminated_database_session_interrupts_the_build(tenant: Tenant, spool: Path, admin_url: str) -> None:
     load_large_contacts(tenant)
     running = RunningBuild(tenant)
     running.wait_until_streaming()
@@ -107,7 +107,7 @@ def test_build_error_omits_the_message_of_an_unexpected_exception(tenant: Tenant
     assert list(spool.iterdir()) == []
 
 
-def test_second_build_does_not_overwrite_the_file_of_the_same_attempt(tenant: Tenant) -> None:
+def test_building_twice_for_one_attempt_does_not_overwrite_the_first_file(tenant: Tenant) -> None:
     ids: dict[str, Any] = {"job_id": uuid.uuid4(), "attempt_id": uuid.uuid4()}
     first = build_file(tenant, **ids)
 
@@ -193,7 +193,7 @@ def test_progress_increases_to_the_final_row_count_and_size(tenant: Tenant) -> N
 
 
 def refill(holder: psycopg.Connection[Any], tenant: Tenant) -> None:
-    """Truncate the contacts table and insert two rows, in the open transaction of the `holder` connection."""
+    """Replace all contacts with two new rows on the database connection `holder`, without committing."""
     holder.execute("TRUNCATE contacts CASCADE")
     for key in ("new-1", "new-2"):
         values = [tenant.id, key, key.encode()]

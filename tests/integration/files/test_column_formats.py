@@ -26,7 +26,7 @@ CODECS = {Encoding.WINDOWS_1252: "cp1252", Encoding.UTF_8_SIG: "utf-8"}
 
 
 def characters_of(encoding: Encoding) -> st.SearchStrategy[str]:
-    """Return a strategy for encodable text that often contains CSV metacharacters."""
+    """Return a Hypothesis strategy for encodable text that often contains CSV metacharacters."""
     any_character = st.characters(codec=CODECS.get(encoding, encoding), exclude_characters="\0")
     return st.text(st.sampled_from(",;\t|\"\r\n\\.'= ü") | any_character, max_size=12)
 

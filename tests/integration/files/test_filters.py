@@ -95,7 +95,7 @@ def test_within_days_filter_includes_both_bounds_and_excludes_future_dates(tenan
     assert select(tenant, where("birthday", "within_days", "30")) == "qr"
 
 
-def test_condition_that_does_not_fit_its_field_fails_the_build(tenant: Tenant) -> None:
+def test_filter_condition_that_does_not_fit_the_field_type_fails_the_build(tenant: Tenant) -> None:
     for condition, message in (
         (where("country", "is_not", "Atlantis"), "enter a valid country"),
         (where("birthday", "after", "05.06.07"), "such as 2027-01-31"),

@@ -81,7 +81,7 @@ def test_pgp_key_that_uses_sha1_works_for_signed_and_encrypted_files(gnupg: GnuP
     assert b"GOODSIG" in gnupg.run("--status-fd", "1", "--decrypt", stdin=encrypted)
 
 
-def test_file_is_encrypted_to_a_key_without_key_flags(gnupg: GnuPG) -> None:
+def test_pgp_key_without_usage_flags_can_be_used_for_encryption(gnupg: GnuPG) -> None:
     if not all(path.exists() for path in BOUNCY_CASTLE):
         skip_or_fail("BouncyCastle is not installed")
     source = str(Path(__file__).with_name("LegacyKey.java"))
@@ -91,7 +91,7 @@ def test_file_is_encrypted_to_a_key_without_key_flags(gnupg: GnuPG) -> None:
     assert gnupg.decrypt(make_file(pgp_keys=export_key(gnupg))) == CONTENT
 
 
-def test_expired_legacy_key_is_not_used(gnupg: GnuPG) -> None:
+def test_expired_pgp_key_that_uses_sha1_is_not_used(gnupg: GnuPG) -> None:
     assert find_usable_keys(make_sha1_key(gnupg, "--faked-system-time", "20200101T000000")) == []
 
 
@@ -106,7 +106,7 @@ def test_legacy_pgp_key_fails_with_installation_advice_if_gnupg_is_missing(
 
 
 @pytest.mark.parametrize(("selection", "reason"), [("", "has been revoked"), ("key 1\n", "subkeys .* revoked")])
-def test_revoked_key_is_rejected_with_the_reason(gnupg: GnuPG, selection: str, reason: str) -> None:
+def test_revoked_pgp_key_is_rejected_with_the_reason(gnupg: GnuPG, selection: str, reason: str) -> None:
     gnupg.make_key(NAME)
     gnupg.run("--command-fd", "0", "--edit-key", NAME, stdin=f"{selection}revkey\ny\n0\n\ny\nsave\n".encode())
     with pytest.raises(ValidationError, match=reason):

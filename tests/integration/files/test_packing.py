@@ -100,7 +100,9 @@ def test_encrypted_build_writes_no_plaintext_to_disk(tenant: Tenant, spool: Path
     assert not any(b"@example.org" in content for content in [*seen, read(file)])
 
 
-def test_additional_key_decrypts_the_file_during_key_rotation(tenant: Tenant, key: str, old_key: str) -> None:
+def test_file_can_be_decrypted_with_a_newly_added_pgp_key_during_key_rotation(
+    tenant: Tenant, key: str, old_key: str
+) -> None:
     with run_gnupg() as colleague:
         new_key = colleague.make_key("new@partner.example")
         file = build_file(tenant, pgp_keys=key + old_key + new_key)
@@ -179,7 +181,7 @@ def test_pgp_key_description_includes_the_owner_and_fingerprint_and_expiry_date(
     assert find_expiry("") is None
 
 
-def test_key_expires_with_its_last_encryption_subkey(partner: GnuPG) -> None:
+def test_pgp_key_expires_with_its_last_encryption_subkey(partner: GnuPG) -> None:
     fingerprint = next(describe_keys(partner.make_key("sub@partner.example", "never"))).split()[0]
     partner.run("--quick-set-expire", fingerprint, "20d", "*")
     expiring = partner.run("--armor", "--export", fingerprint).decode()

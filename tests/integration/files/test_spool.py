@@ -53,7 +53,7 @@ def mode(path: Path) -> int:
     return stat.S_IMODE(path.lstat().st_mode)
 
 
-def test_directory_and_file_are_private_regardless_of_umask(spool: Path) -> None:
+def test_spool_directory_and_spool_file_are_private_regardless_of_umask(spool: Path) -> None:
     umask = os.umask(0)
     try:
         file = write(spool)
@@ -65,7 +65,7 @@ def test_directory_and_file_are_private_regardless_of_umask(spool: Path) -> None
 
 
 @pytest.mark.parametrize("shared", [0o701, 0o710, 0o750, 0o755, 0o777, 0o2750, 0o500])
-def test_directory_without_mode_0700_is_rejected(spool: Path, shared: int) -> None:
+def test_spool_directory_without_mode_0700_is_rejected(spool: Path, shared: int) -> None:
     spool.mkdir()
     spool.chmod(shared)
 
@@ -113,7 +113,7 @@ def test_symlink_or_file_is_rejected_as_the_spool_directory(spool: Path, tmp_pat
     assert not elsewhere.exists() or list(elsewhere.iterdir()) == []
 
 
-def test_symlink_is_not_followed_on_write_read_or_delete(spool: Path, tmp_path: Path) -> None:
+def test_spool_does_not_follow_symlinks_on_write_read_or_delete(spool: Path, tmp_path: Path) -> None:
     other = tmp_path / "other"
     other.write_text("kept")
     spool.mkdir(mode=0o700)
@@ -156,7 +156,7 @@ def test_failure_to_remove_a_spool_file_is_logged_with_the_attempt_id(
 
 
 @pytest.mark.parametrize("name", ["", "x.part", f"../{NAME}", f"{NAME}\n", f"{JOB}.part", "." + NAME])
-def test_malformed_file_name_is_not_parsed(name: str) -> None:
+def test_malformed_spool_file_name_is_not_parsed(name: str) -> None:
     assert parse_file_name(name) is None
 
 
@@ -195,7 +195,7 @@ def clean_up(limit: int = 100) -> CleanUpResult:
 
 
 @in_database
-def test_cleanup_removes_only_files_of_finished_attempts(spool: Path, caplog: pytest.LogCaptureFixture) -> None:
+def test_spool_cleanup_removes_only_files_of_finished_attempts(spool: Path, caplog: pytest.LogCaptureFixture) -> None:
     expired = ExportFactory.create(running=True)
     transitions.expire_lease(expired)
     kept = [create_leftover(spool, job) for job in (expired, ExportFactory.create(delivering=True))]
@@ -219,7 +219,7 @@ def test_spool_cleanup_keeps_files_younger_than_twice_the_lease_duration(
 
 
 @in_database
-def test_cleanup_ignores_unrelated_directory_entries(spool: Path, tmp_path: Path) -> None:
+def test_spool_cleanup_ignores_unrelated_directory_entries(spool: Path, tmp_path: Path) -> None:
     create_leftover(spool).unlink()
     outside = tmp_path / file_name(uuid.uuid4(), uuid.uuid4())
     outside.write_text("not in the spool")
@@ -235,7 +235,7 @@ def test_cleanup_ignores_unrelated_directory_entries(spool: Path, tmp_path: Path
 
 
 @in_database
-def test_cleanup_respects_its_limit_and_continues_in_the_next_run(spool: Path) -> None:
+def test_spool_cleanup_respects_its_limit_and_continues_in_the_next_run(spool: Path) -> None:
     for _ in range(5):
         create_leftover(spool)
 
@@ -243,7 +243,7 @@ def test_cleanup_respects_its_limit_and_continues_in_the_next_run(spool: Path) -
 
 
 @in_database
-def test_cleanup_removes_nothing_while_the_database_is_down(spool: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_spool_cleanup_removes_nothing_while_the_database_is_down(spool: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     file = create_leftover(spool)
     connections["default"].close()
     monkeypatch.setitem(connections["default"].settings_dict, "PORT", 1)
@@ -253,7 +253,9 @@ def test_cleanup_removes_nothing_while_the_database_is_down(spool: Path, monkeyp
 
 
 @in_database
-def test_cleanup_command_prints_counts_and_rejects_a_symlink(spool: Path, tmp_path: Path, settings: Any) -> None:
+def test_cleanup_command_prints_file_counts_and_rejects_a_symlink_as_the_spool_directory(
+    spool: Path, tmp_path: Path, settings: Any
+) -> None:
     create_leftover(spool)
     out = StringIO()
     call_command("clean_up", once=True, stdout=out)

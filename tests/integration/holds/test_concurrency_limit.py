@@ -42,7 +42,7 @@ def claim_concurrently(text: str) -> list[str]:
         return [result for (result,) in results + waiting.result()]
 
 
-def test_only_one_concurrent_claim_gets_the_last_slot() -> None:
+def test_only_one_concurrent_claim_gets_the_last_concurrency_slot() -> None:
     assert claim_concurrently(CLAIM) == [Claim.CLAIMED, Claim.FULL]
 
 

@@ -32,7 +32,7 @@ def test_delivery_authorization_is_refused_while_exports_are_frozen() -> None:
     assert transitions.authorize(job, destination) is Authorization.AUTHORIZED
 
 
-def test_expired_freeze_does_not_block_authorization() -> None:
+def test_expired_export_freeze_does_not_block_delivery_authorization() -> None:
     destination = DestinationFactory.create(approved=True)
     job = ExportFactory.create(destination=destination, running=True)
     HoldFactory.create(frozen=True, reason="over", created_by="user:ada", until=datetime(2020, 1, 1, tzinfo=UTC))
@@ -46,7 +46,7 @@ def test_pausing_a_destination_does_not_block_delivery_authorization_of_a_runnin
     assert transitions.authorize(job, destination) is Authorization.AUTHORIZED
 
 
-def test_freeze_blocks_authorization_that_was_waiting_for_a_lock() -> None:
+def test_export_freeze_blocks_a_delivery_authorization_that_was_waiting_for_a_lock() -> None:
     destination = DestinationFactory.create(approved=True)
     job = ExportFactory.create(destination=destination, running=True)
     with session("api") as holder:

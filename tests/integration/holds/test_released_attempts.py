@@ -86,7 +86,7 @@ def test_empty_export_is_sent_if_contract_allows_it(local_worker: LocalWorker, p
     assert reload(job).status == Status.COMPLETED
 
 
-def test_export_is_held_again_if_safety_check_results_change_substantially_after_its_release(
+def test_export_released_from_a_safety_hold_is_held_again_if_its_findings_change_substantially(
     local_worker: LocalWorker, partner: PartnerAccount
 ) -> None:
     recipient = RecipientFactory.create(account=partner, contacts=30, terms={"max_contacts": 20})
@@ -114,7 +114,9 @@ def test_export_is_held_again_if_safety_check_results_change_substantially_after
     assert reload(job).status == Status.COMPLETED
 
 
-def test_safety_checks_run_again_after_terms_change(local_worker: LocalWorker, partner: PartnerAccount) -> None:
+def test_safety_checks_run_again_after_the_export_is_moved_to_another_destination(
+    local_worker: LocalWorker, partner: PartnerAccount
+) -> None:
     recipient = RecipientFactory.create(account=partner, contacts=0)
     job = ExportFactory.create(destination=recipient.destination)
     local_worker.run(job)

@@ -121,7 +121,7 @@ def test_ending_a_hold_re_enqueues_only_as_many_exports_as_the_concurrency_limit
         assert sum(were_woken(*jobs)) == number
 
 
-def test_next_export_is_not_re_enqueued_unless_the_destination_has_a_concurrency_limit_hold() -> None:
+def test_free_concurrency_slot_re_enqueues_no_export_if_the_destination_has_no_concurrency_limit_hold() -> None:
     destination = DestinationFactory.create(approved=True)
     job = create_overdue_export(destination)
     run_as("worker", wake_next, destination.id)
@@ -152,7 +152,7 @@ def test_all_held_exports_of_a_disabled_destination_are_re_enqueued_and_rejected
     assert all(isinstance(evaluate_policy(job), Reject) for job in jobs)
 
 
-def test_resumed_backlog_does_not_delay_other_destinations() -> None:
+def test_large_backlog_of_one_destination_does_not_delay_other_destinations_when_a_hold_ends() -> None:
     busy = DestinationFactory.create(approved=True)
     ExportBatchFactory.create(destination=busy, count=1_000)
     alone = create_overdue_export(DestinationFactory.create(approved=True))
@@ -204,7 +204,7 @@ def test_exports_are_re_enqueued_when_an_outage_hold_expires() -> None:
     assert wake() == WakeResult(woken=1, released=1)
 
 
-def test_invalid_contract_holds_only_its_own_exports() -> None:
+def test_invalid_contract_does_not_put_the_exports_of_other_destinations_on_hold() -> None:
     broken = DestinationFactory.create(approved=True)
     valid = DestinationFactory.create(approved=True)
     DestinationContract.objects.filter(id=get_contract_version(broken).id).update(terms={"format": 99})

@@ -1,4 +1,4 @@
-"""Tests for the SQL statement that authorizes delivery: its lock order, and when it checks the lease.
+"""Tests for the lock order and the timing of the lease check in the SQL statement that authorizes delivery.
 
 Negative controls show that simpler versions of the statement fail under the same interleavings.
 """
@@ -66,7 +66,9 @@ def _race_with_authorization(state: str, holder: str, text: str | None = None) -
 
 
 @pytest.mark.parametrize(("state", "holder"), HOLDERS)
-def test_authorization_fails_if_lease_expires_during_lock_wait(harness: Harness, state: str, holder: str) -> None:
+def test_delivery_authorization_fails_if_the_lease_expires_during_a_lock_wait(
+    harness: Harness, state: str, holder: str
+) -> None:
     expect_all(harness, _race_with_authorization(state, holder), "expiring")
 
 
@@ -94,7 +96,9 @@ def test_expired_lease_would_be_authorized_if_the_clock_were_read_before_locking
 FROZEN_LATER = "INSERT INTO holds (id, cause, reason, created_by) VALUES (gen_random_uuid(), 'Frozen', 'stop', 'anna')"
 
 
-def test_authorization_detects_a_freeze_that_commits_while_it_waits_for_a_lock(harness: Harness) -> None:
+def test_delivery_authorization_detects_an_export_freeze_that_commits_while_it_waits_for_a_lock(
+    harness: Harness,
+) -> None:
     holder = harness.session(0, Role.API)
     worker = harness.session(1, Role.WORKER)
     setup = SETUPS["running"]
@@ -123,9 +127,9 @@ DEADLOCK = "40P01"
 
 
 class CorrectionRace:
-    """A race between a worker that authorizes a replacement export and a reconciler that corrects the original.
+    """A race between the delivery authorization of a replacement export and a correction of the original export.
 
-    The reconciler's transaction also locks the replacement's row.
+    The transaction that makes the correction also locks the replacement's row.
     """
 
     def __init__(self, harness: Harness) -> None:
@@ -141,8 +145,8 @@ class CorrectionRace:
     def run(self, first: str, authorization: str, second: str) -> list[str | None]:
         """Run three SQL statements in order, and return the results of `second` and `authorization`.
 
-        The reconciler runs `first` and `second` in one transaction. Between them, the worker sends `authorization`,
-        which blocks on the reconciler's lock.
+        One database session runs `first` and `second` in a single transaction. Between those statements, a worker's
+        session sends `authorization`, which blocks until that transaction ends.
         """
         self.reconciler.execute(f"BEGIN; {first}")
         self.worker.send(authorization)
@@ -166,12 +170,14 @@ def test_correction_deadlocks_if_it_locks_the_original_export_before_the_replace
     assert DEADLOCK in race.run(race.correct, race.authorize, race.lock)
 
 
-def test_authorization_deadlocks_if_it_locks_the_original_export_before_the_replacement(harness: Harness) -> None:
+def test_delivery_authorization_deadlocks_if_it_locks_the_original_export_before_the_replacement(
+    harness: Harness,
+) -> None:
     race = CorrectionRace(harness)
     assert DEADLOCK in race.run(race.lock, REVERSED, race.correct)
 
 
-def test_test_copy_of_the_authorization_sql_is_modified_to_read_the_clock_before_locking() -> None:
+def test_negative_control_for_delivery_authorization_reads_the_clock_before_locking() -> None:
     assert "read_at AS evaluated_at" in EARLY_CLOCK
     assert EARLY_CLOCK.count("clock_timestamp()") == 1
     assert replace(STATEMENTS["authorize_delivery"], text=EARLY_CLOCK) != STATEMENTS["authorize_delivery"]

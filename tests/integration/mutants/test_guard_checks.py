@@ -21,7 +21,7 @@ def test_mutation_checks_pass_on_the_unmodified_sql() -> None:
 
 @pytest.mark.mutants
 @pytest.mark.parametrize("name", STATEMENT_GUARDS)
-def test_mutated_statement_is_detected(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_mutated_sql_statement_is_detected(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
     statement = STATEMENTS[name.partition(" ")[0]]
     (mutant,) = (each for each in make_mutants(statement.name, statement.text) if str(each) == name)
     monkeypatch.setitem(STATEMENTS, statement.name, replace(statement, text=mutant.text))
@@ -30,7 +30,7 @@ def test_mutated_statement_is_detected(name: str, monkeypatch: pytest.MonkeyPatc
 
 @pytest.mark.mutants
 @pytest.mark.parametrize(("function", "guard", "mutation", "check"), FUNCTION_GUARDS)
-def test_mutated_function_is_detected(function: str, guard: str, mutation: str, check: Callable[[], bool]) -> None:
+def test_mutated_sql_function_is_detected(function: str, guard: str, mutation: str, check: Callable[[], bool]) -> None:
     with connection.cursor() as cursor:
         cursor.execute("SELECT pg_get_functiondef(%s::regproc)", [function])
         (definition,) = cursor.fetchone()

@@ -61,7 +61,7 @@ class FlakyHandler(_WebhookHandler):
 
 
 class Deployment:
-    """Runs one process per role, and crashes the processes at random.
+    """Runs one process for each application role, and crashes the processes at random moments.
 
     Each process is crashed and restarted `crash_count` times.
     """
@@ -94,7 +94,7 @@ class Deployment:
 
 
 def read_new_events(caller: Caller, seen: list[dict[str, Any]]) -> None:
-    """Append the next page of the event feed to `seen`."""
+    """Fetch the next page of the event feed, and append its events to the list `seen`."""
     after = {"after": seen[-1]["id"]} if seen else {}
     seen += RoleClient().get("/api/v1/events/", after, headers=caller.headers).json()["results"]
 
@@ -166,7 +166,7 @@ def test_subscribers_receive_all_outcomes_despite_crashes(count: int, partner: P
 
 
 def count_mailed(server: MailServer) -> Counter[str]:
-    """Count the exports reported in the received emails, by event kind."""
+    """Count the exports mentioned in the emails that `server` received, grouped by event kind."""
     kinds = {str(title): kind.value for kind, (title, _meaning) in TEXTS.items()}
     text = "\n".join(mail.get_content() for mail in server.mails)
     found: Counter[str] = Counter()

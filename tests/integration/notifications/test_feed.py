@@ -91,7 +91,7 @@ def test_rolled_back_transition_emits_no_event(destination: Destination) -> None
     assert kinds_of(job) == []
 
 
-def test_reader_receives_events_that_commit_out_of_order(destination: Destination) -> None:
+def test_event_feed_reader_receives_events_that_commit_out_of_order(destination: Destination) -> None:
     caller = CallerFactory.create(tenants=[destination.tenant])
     early = ExportFactory.create(destination=destination)
     late = ExportFactory.create(destination=destination)

@@ -58,7 +58,7 @@ def server(use_server: Callable[[str], None]) -> Iterator[MailServer]:
         yield serving
 
 
-def test_email_contains_event_explanation_and_link(
+def test_email_explains_the_event_and_links_to_the_export(
     server: MailServer, tenant: Tenant, destination: Destination
 ) -> None:
     SubscriptionFactory.create(tenant=tenant, by_email=True)
@@ -187,7 +187,7 @@ def test_reactivated_subscription_skips_events_that_occurred_while_it_was_inacti
     assert "1 export to" in server.mails[0].get_content()
 
 
-def test_default_subscription_sends_email_about_imports_that_failed_or_need_confirmation(
+def test_default_email_subscription_covers_failed_imports_and_imports_that_need_confirmation(
     server: MailServer, tenant: Tenant
 ) -> None:
     viewer = sign_in_as("Export viewers", tenant, email="vera@example.org")

@@ -59,7 +59,7 @@ def get_export_ids(receiver: WebhookReceiver) -> list[str]:
     return [event["data"]["job_id"] for event in receiver.events]
 
 
-def test_events_are_delivered_in_order_with_valid_signatures(
+def test_webhook_events_are_delivered_in_order_with_valid_signatures(
     webhook: Subscription, receiver: WebhookReceiver, destination: Destination
 ) -> None:
     jobs = [ExportFactory.create(destination=destination) for _ in range(3)]
@@ -178,7 +178,7 @@ def test_webhook_is_retried_after_a_redirect_an_error_or_a_timeout(  # noqa: PLR
     assert after.due_at >= after.failing_since + timedelta(seconds=1)
 
 
-def test_tls_delivery_requires_trusted_certificate(
+def test_https_webhook_requires_a_trusted_certificate(
     receiver: WebhookReceiver, tenant: Tenant, destination: Destination, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     certificate = enable_tls(receiver, tmp_path)
@@ -221,7 +221,9 @@ class SelectiveHandler(BaseHTTPRequestHandler):
         self.end_headers()
 
 
-def test_refused_event_does_not_block_later_events(tenant: Tenant, destination: Destination) -> None:
+def test_event_refused_by_a_webhook_receiver_does_not_block_later_events(
+    tenant: Tenant, destination: Destination
+) -> None:
     first, poison, last = (ExportFactory.create(destination=destination) for _ in range(3))
     SelectiveHandler.refused = {str(poison.id)}
     with WebhookReceiver(SelectiveHandler) as receiver:
@@ -306,7 +308,7 @@ def test_slow_receiver_does_not_delay_other_receivers(
     assert before <= refresh(slow).due_at - timedelta(seconds=14) <= timezone.now()
 
 
-def test_backlog_is_delivered_in_order_after_outage(
+def test_pending_webhook_events_are_delivered_in_order_after_an_outage(
     webhook: Subscription, receiver: WebhookReceiver, destination: Destination
 ) -> None:
     Subscription.objects.filter(id=webhook.id).update(url="http://127.0.0.1:9/")
@@ -358,7 +360,7 @@ def test_webhook_to_a_private_address_is_blocked(
     assert receiver.events == []
 
 
-def test_redelivery_repeats_one_event(
+def test_webhook_redelivery_resends_only_the_requested_event(
     webhook: Subscription, receiver: WebhookReceiver, destination: Destination
 ) -> None:
     for _ in range(3):

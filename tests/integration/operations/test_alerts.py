@@ -37,7 +37,7 @@ Scrape = Callable[[], str]
 
 @pytest.fixture
 def scrape(browser: RoleClient) -> Scrape:
-    """Record fresh heartbeats, and return a function that scrapes the gauges and counters."""
+    """Record fresh heartbeats, and return a function that returns all Prometheus metrics as text."""
     set_heartbeats(*ALL_COMPONENTS, "partner_poll")
 
     def scraped() -> str:

@@ -1,4 +1,4 @@
-"""Contact data never appears in other tables, logs, metrics or the export page."""
+"""Contact data never leaks from the contacts table into other tables, logs, metrics or the export page."""
 
 from typing import Any
 
@@ -28,7 +28,7 @@ FIELDS = ("email", "given_name", "family_name", "phone", "notes")
 
 
 def create_marked_recipient(account: PartnerAccount, **terms: Any) -> Recipient:
-    """Create a recipient whose contacts have distinctive values."""
+    """Create a test partner, and give its contacts distinctive values that a leak check can search for."""
     recipient = RecipientFactory.create(account=account, terms=terms)
     values = dict(zip(FIELDS, VALUES, strict=True))
     save_contacts(recipient.tenant.id, {str(contact): values for contact in recipient.tenant.contacts.all()})

@@ -41,7 +41,7 @@ def test_all_credentials_are_reencrypted_with_the_newest_key(settings: Any) -> N
 
 
 @pytest.mark.django_db
-def test_reencryption_keeps_a_sync_password_that_is_changed_concurrently(
+def test_reencryption_does_not_overwrite_a_concurrent_change_to_a_database_sync_password(
     settings: Any, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, credential_keys=(NEW, OLD))

@@ -33,8 +33,10 @@ def backdate(job: ExportJob, days: int) -> None:
 def get_retained(job: ExportJob) -> tuple[bool, set[bool]]:
     """Return which of an export's records the retention job has kept.
 
-    The result is a pair. The first item is whether the list of exported contacts exists. The second is a set that
-    contains True if any evidence record has its text, and False if any has lost its text.
+    Returns:
+        A pair `(has_list, has_detail)`. `has_list` is whether the list of exported contacts still exists.
+        `has_detail` is a set of booleans: `{True}` if every evidence record still has its detail text, `{False}` if
+        no record does, and both values if only some do. The set is empty if there are no evidence records.
     """
     events = ExportAttemptEvent.objects.filter(job_id=job.id, kind=EventKind.DELIVERY_EVIDENCE)
     has_list = ExportedContacts.objects.filter(attempt_id=get_attempt_id(job)).exists()

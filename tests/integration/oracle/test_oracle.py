@@ -15,13 +15,13 @@ from tests.support.oracle.machine import run_oracle
 pytestmark = pytest.mark.django_db(transaction=True, databases="__all__")
 
 
-def test_short_random_history_violates_no_invariant(servers: Servers) -> None:
+def test_short_random_sequence_of_operations_violates_no_invariant(servers: Servers) -> None:
     counts = run_oracle(servers, steps=200, first_seed=1)
     assert counts["rows"]
 
 
 @pytest.mark.soak
-def test_long_random_history_violates_no_invariant(servers: Servers) -> None:
+def test_long_random_sequence_of_operations_violates_no_invariant(servers: Servers) -> None:
     given_seed = os.environ.get("EXPORT_TEST_SEED")
     seed = int(given_seed or secrets.randbits(32))
     steps = int(os.environ.get("EXPORT_TEST_ORACLE_STEPS", "20000"))

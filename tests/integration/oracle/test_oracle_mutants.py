@@ -62,7 +62,9 @@ FAULTS: dict[str, tuple[AbstractContextManager[Any], str]] = {
 
 
 @pytest.mark.parametrize(("fault", "violation"), FAULTS.values(), ids=FAULTS)
-def test_oracle_detects_reintroduced_bug(servers: Servers, fault: AbstractContextManager[Any], violation: str) -> None:
+def test_model_based_test_detects_a_reintroduced_bug(
+    servers: Servers, fault: AbstractContextManager[Any], violation: str
+) -> None:
     with fault, pytest.raises(AssertionError, match=f"^{violation}") as raised:
         run_oracle(servers, steps=2_000, first_seed=int(os.environ.get("EXPORT_TEST_SEED", "1")))
     print(raised.value.__notes__[-1])  # noqa: T201 - with -s, shows how many histories were needed

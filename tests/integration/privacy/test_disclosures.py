@@ -134,7 +134,7 @@ def test_disclosure_record_is_retained_while_partner_still_has_the_contact(
     assert not FormerIdentifiers.objects.exists()
 
 
-def test_disclosure_record_is_retained_if_its_file_arrived_after_a_file_that_was_authorized_later(
+def test_disclosure_record_of_an_older_export_is_retained_if_its_file_arrives_after_a_newer_file(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"keep_days": 30, "max_running": 2})
@@ -152,7 +152,7 @@ def test_disclosure_record_is_retained_if_its_file_arrived_after_a_file_that_was
     assert [each.export.id for each in find_disclosures(recipient.tenant.id, [number])] == [slow.id]
 
 
-def test_disclosure_record_is_retained_if_later_files_went_to_another_port(
+def test_disclosure_record_is_retained_if_later_files_were_sent_to_a_different_sftp_port(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"keep_days": 30})

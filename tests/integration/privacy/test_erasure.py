@@ -209,7 +209,7 @@ def test_sql_erase_function_raises_an_error_unless_given_an_erasure_request(reci
         cursor.execute("SELECT exports_erase(%s)", [objection.id])
 
 
-def test_erasure_deletes_a_key_that_a_concurrent_build_copies_from_the_baseline(
+def test_erasure_leaves_no_personal_data_even_if_a_delta_is_being_built_concurrently(
     stack: Stack, partner: PartnerAccount, local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms=DELTAS)

@@ -229,7 +229,7 @@ def test_maintenance_process_signs_the_privacy_notices_that_it_sends(
 
 
 @pytest.mark.parametrize("is_dismissed", [False, True])
-def test_correction_causes_a_notice_for_an_export_that_had_failed_when_the_first_notice_was_closed(
+def test_correcting_a_failed_export_to_completed_sends_a_new_privacy_notice_after_the_first_is_closed(
     partner: PartnerAccount, local_worker: LocalWorker, *, is_dismissed: bool
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"columns": ["email"], "notices_to": "/privacy"})
@@ -250,7 +250,7 @@ def test_correction_causes_a_notice_for_an_export_that_had_failed_when_the_first
 
 
 @pytest.mark.parametrize("cause", ["lifted", "address passed on"])
-def test_next_delta_restores_a_selected_contact_that_a_notice_made_the_partner_delete(
+def test_next_delta_resends_a_still_selected_contact_that_the_partner_deleted_after_a_privacy_notice(
     partner: PartnerAccount, local_worker: LocalWorker, cause: str
 ) -> None:
     terms = {"only_changes": True, "key_column": "email", "columns": ["email"], "notices_to": "/privacy"}
@@ -269,7 +269,9 @@ def test_next_delta_restores_a_selected_contact_that_a_notice_made_the_partner_d
     assert files == [f"email\n{ADDRESS}\n", "email\n"]
 
 
-def test_privacy_notice_does_not_name_a_placeholder_address(partner: PartnerAccount, local_worker: LocalWorker) -> None:
+def test_privacy_notice_omits_an_email_address_that_many_contacts_share(
+    partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
     terms = {"columns": ["external_id", "email", HASHED], "notices_to": "/privacy"}
     recipient = RecipientFactory.create(account=partner, terms=terms)
     save_contacts(recipient.tenant.id, {f"P{n}": {"email": "none@example.org"} for n in range(MAX_MATCHES + 1)})

@@ -120,7 +120,7 @@ def lose_address_before_it_is_suppressed(tenant: Tenant) -> None:
         lose_address_before_it_is_suppressed,
     ],
 )
-def test_authorization_is_refused_if_a_contact_is_suppressed_during_the_build(
+def test_delivery_authorization_is_refused_if_a_contact_is_suppressed_during_the_build(
     recipient: Recipient, local_worker: LocalWorker, change: Callable[[Tenant], object]
 ) -> None:
     suppress(recipient.tenant, email="suppressed@example.org")
@@ -138,7 +138,7 @@ def test_authorization_is_refused_if_a_contact_is_suppressed_during_the_build(
     assert ADDRESS not in recipient.file_path(job).read_text()
 
 
-def test_suppression_covers_an_address_inside_an_invalid_email_value(
+def test_suppression_covers_an_invalid_email_value_that_contains_the_suppressed_address(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"max_invalid_percent": 100})

@@ -23,7 +23,7 @@ def lease() -> Subscription | None:
     return lease_next(Subscription.objects.all(), timedelta(hours=1))
 
 
-def test_leased_row_is_unavailable_until_its_lease_expires(subscription: Subscription) -> None:
+def test_row_leased_by_a_background_job_is_unavailable_until_its_lease_expires(subscription: Subscription) -> None:
     leased = lease()
     assert leased is not None
     assert leased.lease_expires_at == Subscription.objects.get().lease_expires_at
@@ -33,7 +33,7 @@ def test_leased_row_is_unavailable_until_its_lease_expires(subscription: Subscri
     assert lease() == subscription
 
 
-def test_locked_row_is_skipped(subscription: Subscription) -> None:
+def test_background_job_skips_a_locked_row_when_it_acquires_a_lease(subscription: Subscription) -> None:
     with transaction.atomic():
         assert lock_next(Subscription.objects.all()) == subscription
         assert Background(lease).result() is None

@@ -20,7 +20,7 @@ from tests.support.waiting import blocked_by, lock_export_tables, wait_until
 
 @pytest.mark.processes
 @pytest.mark.django_db(transaction=True)
-def test_beat_resumes_after_broker_outage(stack: Stack, spool: Path, empty_broker: redis.Redis) -> None:
+def test_celery_beat_resumes_after_broker_outage(stack: Stack, spool: Path, empty_broker: redis.Redis) -> None:
     with Relay("127.0.0.1", stack.broker.port) as relay:
         environment = worker_environment(through_relay(relay, stack.broker.url()), spool)
         with running_beat(environment, spool.parent / "beat.log") as beat:
@@ -60,7 +60,9 @@ def test_schedule_creates_one_export_despite_two_beat_processes_and_worker_resta
     assert ExportJob.objects.get().id == schedule.export_id(due_at)
 
 
-def test_beat_stops_publishing_to_a_full_queue(empty_broker: redis.Redis, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_celery_beat_stops_publishing_tasks_to_a_full_queue(
+    empty_broker: redis.Redis, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(celery, "MAX_QUEUE_LENGTH", 3)
     beat = BoundedScheduler(app)
     for _ in range(10):

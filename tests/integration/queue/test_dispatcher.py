@@ -32,7 +32,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"
 
 @pytest.fixture
 def relay(stack: Stack) -> Iterator[Relay]:
-    """Route this process's broker connections through a relay."""
+    """Route this process's broker connections through a TCP relay that a test can interrupt."""
     with (
         Relay("127.0.0.1", stack.broker.port) as started_relay,
         publishing_to(through_relay(started_relay, stack.broker.url())),
@@ -189,7 +189,7 @@ def create_export_parameters(recipient: Recipient, job_id: uuid.UUID) -> dict[st
 
 
 @pytest.mark.parametrize("point", ["dispatch.publish.before", "dispatch.publish.after", "dispatch.commit.before"])
-def test_batch_is_published_again_after_lost_database_session(
+def test_outbox_batch_is_published_again_after_a_lost_database_session(
     point: str,
     recipient: Recipient,
     empty_broker: redis.Redis,

@@ -24,14 +24,14 @@ pytestmark = [
 
 @pytest.fixture
 def relay(stack: Stack) -> Iterator[Relay]:
-    """Run a relay in front of the broker."""
+    """Run a TCP relay in front of the broker, so that a test can simulate a broker outage."""
     with Relay("127.0.0.1", stack.broker.port) as started_relay:
         yield started_relay
 
 
 @pytest.fixture
 def dispatcher(stack: Stack, spool: Path, relay: Relay, proxy: WireProxy) -> Iterator[Process]:
-    """Run a dispatcher that reaches both the broker and the database through relays."""
+    """Run a dispatcher that connects to both the broker and the database through TCP relays."""
     environment = worker_environment(stack.broker.url(), spool, "dispatcher")
     environment["BROKER_URL"] = through_relay(relay, environment["BROKER_URL"])
     environment["DISPATCHER_DATABASE_URL"] = through_relay(proxy, environment["DISPATCHER_DATABASE_URL"])

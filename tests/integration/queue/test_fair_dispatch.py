@@ -52,7 +52,7 @@ def depth(settings: Any) -> int:
 
 
 def get_queued_job_ids(broker: redis.Redis) -> list[uuid.UUID]:
-    """Return the export IDs in the broker's queue, in delivery order."""
+    """Return the export IDs in the broker's queue, in the order in which workers would receive them."""
     return [message.job_id for message in reversed(get_queued_messages(broker))]
 
 
@@ -107,7 +107,9 @@ def test_dispatcher_continues_its_round_robin_of_tenants_across_batches(
     assert len(get_queued_job_ids(empty_broker)) == 21
 
 
-def test_full_queue_is_refilled_once_half_empty(depth: int, recipient: Recipient, empty_broker: redis.Redis) -> None:
+def test_dispatcher_refills_a_full_broker_queue_once_it_is_half_empty(
+    depth: int, recipient: Recipient, empty_broker: redis.Redis
+) -> None:
     for _ in range(depth + 3):
         ExportFactory.create(destination=recipient.destination)
     assert dispatch(100).published == depth
@@ -176,7 +178,7 @@ def test_every_outbox_insert_sets_the_tenant(recipient: Recipient) -> None:
         assert "INTO outbox (message_id, kind, job_id, tenant_id, created_at)" in text, name
 
 
-def test_batch_query_reads_few_rows_of_a_large_outbox(recipient: Recipient) -> None:
+def test_dispatcher_batch_query_reads_few_rows_of_a_large_outbox(recipient: Recipient) -> None:
     add_wake_ups(uuid.uuid4())
     add_wake_ups(uuid.uuid4(), published="2020-01-01")
     ExportFactory.create(destination=recipient.destination)

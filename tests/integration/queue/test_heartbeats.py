@@ -31,7 +31,7 @@ WORKER_NAME = "monitored@test"
 
 @pytest.fixture
 def _running_processes(stack: Stack, spool: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
-    """Run beat, the dispatcher and a single-threaded worker, with fast heartbeats."""
+    """Run Celery beat, the dispatcher and a single-threaded worker, with frequent heartbeats."""
     monitored = heartbeats.MAX_AGE_SECONDS.keys() - {"bulk", "imports"}  # These queues need a worker with another role.
     monkeypatch.setattr(heartbeats, "MAX_AGE_SECONDS", dict.fromkeys(monitored, 2.0))
     timings = {"EXPORT_HEARTBEAT_SECONDS": "0.3", "EXPORT_LEASE_SECONDS": "60"}
@@ -90,7 +90,7 @@ def test_queue_stays_healthy_while_its_tasks_occupy_every_thread(recipient: Reci
 
 
 @pytest.mark.parametrize("alias", ["api", "worker", "dispatcher", "acknowledger"])
-def test_each_role_can_record_its_heartbeat(alias: str) -> None:
+def test_each_database_role_can_record_its_heartbeat(alias: str) -> None:
     for _ in range(2):
         run_as(alias, record_heartbeats, [get_process_name("kind")])
 

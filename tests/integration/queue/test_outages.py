@@ -25,7 +25,7 @@ pytestmark = [
 
 @pytest.fixture
 def relay(stack: Stack) -> Iterator[Relay]:
-    """Run a relay in front of the broker."""
+    """Run a TCP relay in front of the broker, so that a test can simulate a broker outage."""
     with Relay("127.0.0.1", stack.broker.port) as started_relay:
         yield started_relay
 

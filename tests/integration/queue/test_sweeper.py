@@ -1,4 +1,4 @@
-"""Tests for the sweeper, which creates a new wake-up message for an export that is queued too long (invariant I5).
+"""Tests for the sweeper, which creates a new wake-up message for an export that stays queued too long (invariant I5).
 
 The sweeper logs a warning if an export's messages are lost repeatedly.
 """
@@ -228,7 +228,7 @@ def test_sweep_stops_after_current_batch_when_time_runs_out(destination: Destina
     assert sweep(batch=2).woken == 3
 
 
-def test_concurrent_sweeps_wake_each_export_once(destination: Destination) -> None:
+def test_concurrent_sweeps_re_enqueue_each_export_once(destination: Destination) -> None:
     jobs = [ExportFactory.create(destination=destination) for _ in range(40)]
     backdate_wake_up(*jobs, seconds=31 * MINUTE)
 

@@ -1,4 +1,4 @@
-"""Tests for collecting partners' acknowledgment and rejection files.
+"""Tests for reading partners' acknowledgment and rejection files.
 
 Each file must be attributed to the right delivery (invariants I6 and I8).
 """
@@ -38,7 +38,7 @@ REBUILT = hashlib.sha256(CONTENT + b"2,b@example.org\n")
 
 
 class AcknowledgingServer:
-    """The SFTP folder of a partner that writes response files."""
+    """The SFTP folder of a test partner that responds to exports with acknowledgment and rejection files."""
 
     def __init__(self, account: PartnerAccount, make_destination: Callable[..., Destination]) -> None:
         self.folder = account.directory
@@ -106,7 +106,7 @@ def test_data_file_moved_to_done_folder_counts_as_acknowledgment(server: Acknowl
     assert "example.org" not in str(list(detail))  # No contact data is stored.
 
 
-def test_missing_marker_file_counts_as_an_acknowledgment_only_if_the_marker_was_published(
+def test_disappearance_of_a_marker_file_counts_as_an_acknowledgment_only_if_the_marker_was_published(
     server: AcknowledgingServer,
 ) -> None:
     destination = server.create_destination(acknowledgment_name="{name}.ready", **MARKER_REMOVAL_TERMS)
@@ -124,7 +124,9 @@ def test_missing_marker_file_counts_as_an_acknowledgment_only_if_the_marker_was_
     assert poll(with_marker, without_marker) == [Status.COMPLETED, Status.OUTCOME_UNKNOWN]
 
 
-def test_file_that_disappears_after_the_deadline_does_not_count_as_acknowledged(server: AcknowledgingServer) -> None:
+def test_file_that_disappears_after_the_acknowledgment_deadline_does_not_count_as_acknowledged(
+    server: AcknowledgingServer,
+) -> None:
     job = ExportFactory.create(
         destination=server.create_destination(acknowledgment_name="{name}", acknowledged_by=AcknowledgedBy.DISAPPEARS),
         delivering=True,
@@ -146,7 +148,7 @@ def backdate_authorization(job: ExportJob, hours: int) -> None:
         )
 
 
-def test_missing_remote_folder_does_not_count_as_an_acknowledgment_of_the_file(server: AcknowledgingServer) -> None:
+def test_file_does_not_count_as_acknowledged_if_the_whole_remote_folder_disappears(server: AcknowledgingServer) -> None:
     job = ExportFactory.create(
         destination=server.create_destination(acknowledgment_name="{name}", acknowledged_by=AcknowledgedBy.DISAPPEARS),
         delivering=True,
@@ -184,7 +186,9 @@ def test_acknowledgment_does_not_complete_export_if_automatic_completion_is_off(
     assert get_responses(job) == [(Binding.ATTEMPT, True)]
 
 
-def test_poll_records_partner_responses_for_completed_exports_until_the_deadline(server: AcknowledgingServer) -> None:
+def test_partner_responses_to_a_completed_export_are_recorded_until_the_acknowledgment_deadline(
+    server: AcknowledgingServer,
+) -> None:
     destination = server.create_destination()
     fresh = ExportFactory.create(destination=destination, completed=True)
     late = ExportFactory.create(destination=destination, completed=True)
@@ -210,7 +214,9 @@ def test_directory_with_acknowledgment_name_is_ignored(server: AcknowledgingServ
 # An original and its replacement, which share a file name
 
 
-def test_acknowledgment_without_hash_completes_neither_original_nor_replacement(server: AcknowledgingServer) -> None:
+def test_acknowledgment_without_a_file_hash_completes_neither_the_original_export_nor_its_replacement(
+    server: AcknowledgingServer,
+) -> None:
     destination = server.create_destination()
     original = ExportFactory.create(destination=destination, publish_timed_out=True)
     replacement = ExportFactory.create(original=original, publish_timed_out=True, sha256=REBUILT.digest(), size=99)
@@ -264,7 +270,7 @@ def test_export_is_not_completed_until_the_next_poll_if_evidence_is_added_concur
 # Contract changes
 
 
-def test_partner_responses_are_still_collected_from_the_previous_sftp_account(
+def test_partner_responses_are_still_read_from_the_previous_sftp_account(
     server: AcknowledgingServer, stack: Stack, partner: PartnerAccount
 ) -> None:
     destination = server.create_destination(acknowledgment_hours=48)
@@ -282,7 +288,7 @@ def test_partner_responses_are_still_collected_from_the_previous_sftp_account(
     assert get_responses(rejected) == [(Binding.ATTEMPT, False)]
 
 
-def test_closing_the_previous_sftp_account_does_not_affect_the_current_account(
+def test_current_sftp_account_is_still_polled_if_the_partner_has_closed_the_previous_account(
     server: AcknowledgingServer, partner: PartnerAccount
 ) -> None:
     destination = server.create_destination(user="closed")

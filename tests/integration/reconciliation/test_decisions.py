@@ -112,7 +112,7 @@ def test_reconciling_with_proof_needs_no_justification() -> None:
     assert decisions.reconcile(job, justification="") is DecisionResult.RECORDED
 
 
-def test_second_concurrent_reconciliation_returns_already_decided() -> None:
+def test_second_of_two_concurrent_reconciliations_reports_that_the_outcome_is_already_decided() -> None:
     job = ExportFactory.create(unknown=True)
     decided = decisions.decision(job, Status.FAILED)
     with session("reconciliation") as first:
@@ -229,7 +229,7 @@ def test_resubmitted_reconciliation_succeeds_only_with_the_same_status(
     assert decisions.reconcile(job, Status.COMPLETED) is expected
 
 
-def test_double_submitted_correction_is_reported_as_recorded() -> None:
+def test_correction_that_is_submitted_twice_reports_success_both_times() -> None:
     job = ExportFactory.create(completed_without_proof=True)
 
     def submit_first() -> None:

@@ -141,7 +141,7 @@ def test_outage_hold_ends_when_server_accepts_files_again(
 
 
 @pytest.mark.parametrize(("user", "expected"), [(None, [20, 50, 50]), ("nobody", [20, 60, 900])])
-def test_retry_delay_stays_under_a_minute_unless_authentication_fails(
+def test_delay_between_polls_during_a_partner_outage_stays_under_a_minute_unless_authentication_fails(
     make_destination: Callable[..., Destination], user: str | None, expected: list[int]
 ) -> None:
     destination = make_destination(user=user) if user else DestinationFactory.create(approved=True)
@@ -274,7 +274,9 @@ def test_connection_test_does_not_send_credential_to_unapproved_server(
     assert "belongs to another server" in read_problem(test)
 
 
-def test_stored_credential_is_tested_at_a_new_host_after_approval(make_destination: Callable[..., Destination]) -> None:
+def test_connection_test_uses_the_stored_credential_once_a_contract_with_a_new_host_is_approved(
+    make_destination: Callable[..., Destination],
+) -> None:
     destination = make_destination()
     moved = get_terms(destination).model_copy(update={"host": "localhost"})
     confirm(propose(destination, contract=moved, is_tested=False))

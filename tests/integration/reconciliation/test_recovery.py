@@ -101,7 +101,9 @@ def test_outcome_stays_unknown_if_the_remote_file_is_missing_or_different(
     assert get_check_results(job) == [Found.PRESENT if content else Found.ABSENT]
 
 
-def test_refused_rename_leaves_outcome_unknown(destination: Destination) -> None:
+def test_recovery_marks_the_outcome_as_unknown_if_the_server_refused_to_rename_the_file(
+    destination: Destination,
+) -> None:
     job = crash_before_publish(destination)
     append_evidence(job, published(job, Reply.REFUSED, StatResult(found=Found.ABSENT)))
     expire_lease(job, seconds=10_000)
@@ -123,7 +125,9 @@ def test_file_of_the_original_export_does_not_prove_delivery_of_the_replacement(
     assert recover().outcome_unknown == 1
 
 
-def test_server_is_not_checked_if_contract_forbids_it(reachable: Destination) -> None:
+def test_recovery_does_not_check_the_partner_server_if_the_contract_forbids_existence_checks(
+    reachable: Destination,
+) -> None:
     destination = DestinationFactory.create(
         approved=True,
         tenant=reachable.tenant,

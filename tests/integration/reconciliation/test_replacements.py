@@ -195,7 +195,7 @@ def test_replacement_inherits_the_delivery_key_and_destination() -> None:
     ]
 
 
-def test_risky_replacement_export_requires_a_justification() -> None:
+def test_replacement_export_requires_a_justification_if_it_could_duplicate_a_delivery() -> None:
     original = _reconciled_to_failed(DestinationFactory.create(approved=True))
     assert isinstance(decisions.replacement(original, answers=decisions.SAFE_ANSWERS), Created)
     unknown = ExportFactory.create(unknown=True)
@@ -211,7 +211,7 @@ def test_risky_replacement_export_requires_a_justification() -> None:
     )
 
 
-def test_overwrite_requires_an_agreement_for_the_destination() -> None:
+def test_replacement_that_overwrites_a_file_requires_an_overwrite_agreement_with_the_partner() -> None:
     destination = DestinationFactory.create(approved=True)
     original = ExportFactory.create(destination=destination, unknown=True)
     assert decisions.replacement(original, overwrite_agreement_ref="A-1") == NoSuchAgreement()
@@ -272,7 +272,7 @@ def test_replacement_is_not_authorized_after_original_is_reconciled_as_completed
     assert transitions.authorize(job, destination) is Authorization.ORIGINAL_COMPLETED
 
 
-def test_authorization_is_refused_after_waiting_for_a_concurrent_correction() -> None:
+def test_delivery_authorization_is_refused_after_waiting_for_a_concurrent_correction() -> None:
     destination = DestinationFactory.create(approved=True)
     original = _reconciled_to_failed(destination)
     job = start_replacement(original, destination)
@@ -285,7 +285,7 @@ def test_authorization_is_refused_after_waiting_for_a_concurrent_correction() ->
     assert authorizing.result() is Authorization.ORIGINAL_COMPLETED
 
 
-def test_correction_succeeds_after_waiting_for_a_concurrent_authorization() -> None:
+def test_correction_succeeds_after_waiting_for_a_concurrent_delivery_authorization() -> None:
     destination = DestinationFactory.create(approved=True)
     original = _reconciled_to_failed(destination)
     job = start_replacement(original, destination)

@@ -56,7 +56,7 @@ def authorize_params(job: ExportJob, destination: Destination) -> dict[str, Any]
     }
 
 
-def test_canceling_a_requeued_export_records_its_status_and_attempt_count(
+def test_cancellation_of_a_requeued_export_records_the_status_and_attempt_count_of_the_export(
     destination: Destination,
 ) -> None:
     job = ExportFactory.create(destination=destination, running=True)
@@ -70,7 +70,7 @@ def test_canceling_a_requeued_export_records_its_status_and_attempt_count(
     assert get_event_kinds(job) == ["Claimed", "RequeuedByRecovery"]
 
 
-def test_authorization_is_refused_after_a_concurrent_requeue(destination: Destination) -> None:
+def test_delivery_authorization_is_refused_after_a_concurrent_requeue(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination, running=True)
     expire_lease(job)
     with session("worker") as taking_over:
@@ -84,7 +84,9 @@ def test_authorization_is_refused_after_a_concurrent_requeue(destination: Destin
     assert (reload(job).status, get_event_kinds(job)) == (Status.QUEUED, ["Claimed", "RequeuedByRecovery"])
 
 
-def test_authorization_reports_an_expired_lease_after_a_concurrent_requeue_rolls_back(destination: Destination) -> None:
+def test_delivery_authorization_reports_an_expired_lease_after_a_concurrent_requeue_rolls_back(
+    destination: Destination,
+) -> None:
     job = ExportFactory.create(destination=destination, running=True)
     expire_lease(job)
     with session("worker") as taking_over:
@@ -100,7 +102,7 @@ def test_authorization_reports_an_expired_lease_after_a_concurrent_requeue_rolls
 
 
 @pytest.mark.parametrize("commits", [True, False])
-def test_export_is_requeued_only_if_a_concurrent_authorization_rolls_back(
+def test_export_is_requeued_only_if_a_concurrent_delivery_authorization_rolls_back(
     destination: Destination, *, commits: bool
 ) -> None:
     job = ExportFactory.create(destination=destination, running=True)
@@ -145,7 +147,7 @@ def run_once_at(point: str, action: Callable[[], object]) -> None:
 
 
 @pytest.mark.parametrize("status", [Status.RUNNING, Status.DELIVERING])
-def test_recovery_skips_an_attempt_whose_lease_is_renewed_after_the_scan(
+def test_recovery_skips_an_attempt_whose_lease_is_renewed_just_before_the_takeover(
     destination: Destination, status: Status
 ) -> None:
     job = ExportFactory.create(destination=destination, status=status)
@@ -161,7 +163,7 @@ def test_recovery_skips_an_attempt_whose_lease_is_renewed_after_the_scan(
     assert [kind for kind in get_event_kinds(job) if kind != EventKind.DELIVERY_EVIDENCE] == before
 
 
-def test_requeue_is_refused_after_a_concurrent_lease_renewal(destination: Destination) -> None:
+def test_export_is_not_requeued_if_its_lease_is_renewed_concurrently(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination, running=True)
     expire_lease(job)
     with session("worker") as worker:
@@ -174,7 +176,7 @@ def test_requeue_is_refused_after_a_concurrent_lease_renewal(destination: Destin
     assert get_event_kinds(job) == ["Claimed"]
 
 
-def test_recovery_fails_an_authorized_export_that_has_no_publish_intent(
+def test_recovery_marks_an_authorized_export_as_failed_if_it_has_no_publish_intent(
     destination: Destination,
 ) -> None:
     job = ExportFactory.create(destination=destination, delivering=True)
@@ -186,7 +188,9 @@ def test_recovery_fails_an_authorized_export_that_has_no_publish_intent(
     assert len(get_wake_up_ids(job)) == 1
 
 
-def test_recovery_cannot_fail_an_attempt_that_concurrently_records_its_publish_intent(destination: Destination) -> None:
+def test_recovery_does_not_mark_an_export_as_failed_if_its_worker_concurrently_records_a_publish_intent(
+    destination: Destination,
+) -> None:
     job = ExportFactory.create(destination=destination, delivering=True)
     expire_lease(job)
     with session("worker") as worker:
@@ -235,7 +239,7 @@ def test_lease_cannot_be_renewed_after_takeover(destination: Destination, status
     assert reload(job).lease_expires_at is None
 
 
-def test_authorization_is_refused_until_expired_lease_is_renewed(destination: Destination) -> None:
+def test_delivery_authorization_is_refused_until_the_expired_lease_is_renewed(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination, running=True)
     expire_lease(job)
 
@@ -300,7 +304,7 @@ def test_released_attempt_does_not_count_toward_the_attempt_limit(destination: D
     assert (reload(job).status, reload(job).attempt_count) == (Status.QUEUED, 7)
 
 
-def test_export_fails_after_fifty_released_attempts(destination: Destination) -> None:
+def test_export_fails_after_fifty_attempts_even_if_each_attempt_released_its_lease(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     for _ in range(50):
         attempt_id = claim(reload(job), destination)

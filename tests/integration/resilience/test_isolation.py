@@ -31,7 +31,7 @@ NO_SPACE = "No space left on device"
 
 @dataclass
 class FullDisk:
-    """A partner whose server rejects every write until `free` is called."""
+    """A test partner whose server simulates a full disk: it rejects every write until `free()` is called."""
 
     recipient: Recipient
     behaviour: Behaviour
@@ -113,7 +113,7 @@ def test_exports_resume_within_a_minute_after_a_worker_restart(full_disk: FullDi
 
 
 @pytest.mark.parametrize(("renewed_seconds_ago", "is_open"), [(5, True), (35, False)])
-def test_hold_for_refused_uploads_lasts_only_while_a_worker_is_retrying_the_upload(
+def test_hold_caused_by_a_refused_upload_lasts_only_while_a_worker_is_still_retrying(
     renewed_seconds_ago: int, *, is_open: bool
 ) -> None:
     job = ExportFactory.create(delivering=True)
@@ -127,7 +127,7 @@ def test_hold_for_refused_uploads_lasts_only_while_a_worker_is_retrying_the_uplo
 
 
 @pytest.mark.parametrize("loss", [("FLUSHALL",), ("SET", broker_loss.RUN_ID_KEY, "the previous server")])
-def test_queued_exports_are_woken_once_after_the_broker_loses_its_data(
+def test_queued_exports_are_re_enqueued_once_after_the_broker_loses_its_data(
     loss: tuple[str, ...], recipient: Recipient, empty_broker: redis.Redis
 ) -> None:
     def count_wake_ups() -> int:

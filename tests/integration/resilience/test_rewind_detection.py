@@ -72,7 +72,9 @@ def test_postgres_timeline_change_is_not_treated_as_a_database_rewind_under_sync
     [None, b"\x80garbage", f'{{"installation_id": "{uuid4()}", "checked_at": "2999-01-01T00:00:00Z"}}'],
     ids=["missing", "invalid", "another installation"],
 )
-def test_invalid_high_water_mark_does_not_freeze_exports(mark: bytes | str | None, empty_broker: redis.Redis) -> None:
+def test_invalid_high_water_mark_in_redis_is_not_treated_as_a_database_rewind(
+    mark: bytes | str | None, empty_broker: redis.Redis
+) -> None:
     lose_an_hour()
     empty_broker.delete(MARK_KEY)
     if mark is not None:
@@ -135,7 +137,7 @@ def test_process_detects_a_database_rewind_at_startup(
 
 @pytest.mark.soak
 @pytest.mark.processes
-def test_startup_check_passes_during_a_freeze_although_readiness_fails(services: Services) -> None:
+def test_startup_check_passes_while_exports_are_frozen_although_readiness_fails(services: Services) -> None:
     port = find_free_port()
     lose_an_hour()
     services.start("web", GUNICORN_CMD_ARGS=f"--bind {LOOPBACK}:{port}")
@@ -161,7 +163,7 @@ def test_running_attempt_is_not_authorized_after_a_database_rewind(
     assert recipient.list_files() == []
 
 
-def test_authorization_is_refused_after_in_place_restore() -> None:
+def test_delivery_authorization_is_refused_after_the_database_is_restored_in_place() -> None:
     destination = DestinationFactory.create(approved=True)
     job = ExportFactory.create(destination=destination, running=True)
     DatabaseIdentity.objects.update(table_oid=F("table_oid") + 1)
@@ -195,6 +197,6 @@ def test_freeze_caused_by_a_database_rewind_cannot_be_ended_like_other_holds() -
     assert run_as("api", end_hold, ending) == NotEndable()
 
 
-def test_read_only_role_cannot_freeze_exports() -> None:
+def test_auditor_database_role_cannot_run_the_database_rewind_check() -> None:
     with pytest.raises(DatabaseError, match="may not check for rewinds"):
         run_as("auditor", check_for_rewind)

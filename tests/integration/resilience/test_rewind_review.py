@@ -59,7 +59,7 @@ def run_queued(local_worker: LocalWorker) -> None:
         local_worker.run(job)
 
 
-def test_export_created_before_a_database_rewind_is_sent_only_if_the_reviewer_releases_it(
+def test_export_created_before_a_database_rewind_is_sent_only_if_a_reviewer_chooses_to_send_it(
     recipient: Recipient, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
     recorded, sent, cancelled, wanted = (ExportFactory.create(destination=recipient.destination) for _ in range(4))
@@ -155,7 +155,7 @@ def test_retried_request_sends_no_duplicate_file_after_a_database_rewind(
     assert [file.read_bytes() for file in recipient.inbox.iterdir()] == [b"", b""]
 
 
-def test_reviewer_cannot_release_an_export_once_a_scan_has_found_its_file(
+def test_database_rewind_review_cannot_send_an_export_whose_file_a_server_scan_has_found(
     recipient: Recipient, administrator: RoleClient
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -195,7 +195,7 @@ def test_delta_after_a_database_rewind_has_a_new_sequence_number_and_contains_al
     assert (recipient.inbox / "delta-005.csv").read_text().count("@example.org") == CONTACT_COUNT
 
 
-def test_reviewer_of_a_database_rewind_can_set_the_next_sequence_number_for_a_day_without_files(
+def test_reviewer_of_a_database_rewind_can_set_the_next_sequence_number_for_a_day_with_no_known_files(
     partner: PartnerAccount, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"file_name": "{yyyy}-{mm}-{dd}_{nnn}.csv"})
@@ -375,7 +375,7 @@ def test_privacy_notices_for_requests_made_before_a_database_rewind_wait_for_the
     assert collect_ids() == ["000001"]
 
 
-def test_console_shows_the_lost_period_and_possible_disclosures_after_a_database_rewind(
+def test_console_shows_the_period_of_data_loss_and_possible_disclosures_after_a_database_rewind(
     recipient: Recipient, administrator: RoleClient
 ) -> None:
     name = f"contacts-{uuid4()}.csv"
@@ -391,7 +391,7 @@ def test_console_shows_the_lost_period_and_possible_disclosures_after_a_database
     assert f"Possibly disclosed {recipient.destination.name}: {name}" in text_of(page)
 
 
-def test_worker_reads_the_right_field_after_fields_lost_in_a_database_rewind_are_added_in_another_order(
+def test_worker_exports_the_correct_field_after_fields_are_recreated_in_a_different_order(
     recipient: Recipient, partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     terms = {"columns": ["segment"], "credential_id": get_terms(recipient.destination).credential_id}
@@ -404,7 +404,9 @@ def test_worker_reads_the_right_field_after_fields_lost_in_a_database_rewind_are
         assert recipient.file_path(deliver(recipient, local_worker)).read_text() == "segment\ngold\n"
 
 
-def test_records_from_before_a_database_rewind_do_not_prove_that_nothing_was_sent(recipient: Recipient) -> None:
+def test_replacing_an_export_that_failed_before_a_database_rewind_requires_a_justification(
+    recipient: Recipient,
+) -> None:
     create_failed = partial(
         ExportFactory.create, destination=recipient.destination, failed=True, failure_reason=FailureReason.BUILD_FAILED
     )
@@ -416,7 +418,9 @@ def test_records_from_before_a_database_rewind_do_not_prove_that_nothing_was_sen
     assert isinstance(decisions.replacement(create_failed(), answers=None), Created)
 
 
-def test_erasure_of_a_contact_lost_in_a_database_rewind_creates_a_task_for_the_partner(recipient: Recipient) -> None:
+def test_erasure_of_a_contact_lost_in_a_database_rewind_creates_a_task_to_notify_the_partner(
+    recipient: Recipient,
+) -> None:
     (recipient.inbox / f"contacts-{uuid4()}.csv").write_text("imported-in-the-lost-period")
     rewind_and_scan()
 

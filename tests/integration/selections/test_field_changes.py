@@ -101,7 +101,9 @@ def test_erasure_removes_personal_values_from_filters_even_if_the_contact_was_de
     assert Selection.objects.get().conditions[0]["values"] == []
 
 
-def test_pending_field_deletion_fails_if_another_field_reuses_the_key(german: GermanList, manager: RoleClient) -> None:
+def test_pending_field_deletion_fails_if_another_field_has_taken_over_the_field_key(
+    german: GermanList, manager: RoleClient
+) -> None:
     preview_url = fill(manager, get_field_url(german, "city", "delete/")).url
     run_imports()
     fill(manager, get_field_url(german, "city"), key="town")
@@ -111,7 +113,7 @@ def test_pending_field_deletion_fails_if_another_field_reuses_the_key(german: Ge
     assert read_values(german.tenant, "city")["ann"] == "ann@example.org"
 
 
-def test_erasure_keeps_a_condition_on_a_placeholder_address(german: GermanList) -> None:
+def test_erasure_keeps_a_filter_condition_on_an_email_address_that_many_contacts_share(german: GermanList) -> None:
     placeholder = {"email": "none@example.org", "country": "DE"}
     save_contacts(german.tenant.id, {f"P{number}": placeholder for number in range(MAX_MATCHES + 1)})
     condition = {"field": "email", "operator": "is_not", "values": ["none@example.org"]}

@@ -54,7 +54,7 @@ def test_contact_selection_narrows_the_contacts_that_the_contract_allows(german:
     assert german.receive(german.create()) == ["ann", "bob", "cy"]
 
 
-def test_unknown_ids_are_reported_and_select_no_contacts(german: GermanList) -> None:
+def test_unknown_contact_ids_in_a_selection_are_reported_and_match_no_contacts(german: GermanList) -> None:
     ContactFactory.create(external_id="of-another-tenant", country="DE")
     german.change_contract(send_empty=True)
 
@@ -136,7 +136,9 @@ def test_operator_can_review_and_export_a_contact_selection_in_the_console(
     assert german.receive(ExportJob.objects.get()) == ["ann"]
 
 
-def test_start_form_with_missing_filter_fields_is_rejected(operator: RoleClient) -> None:
+def test_new_export_form_is_rejected_if_the_management_data_of_its_filter_formset_is_missing(
+    operator: RoleClient,
+) -> None:
     fields = fields_of(operator.get(START)) | BERLIN_ROW | {"confirmed": "yes"}
     del fields["filters-TOTAL_FORMS"]
 
@@ -221,7 +223,9 @@ def test_export_is_rejected_if_an_erasure_removes_the_last_value_of_a_filter_con
     assert fill(operator, operator.get(f"{EXPORTS}{job.id}/again/")["Location"], confirmed="yes").status_code == 400
 
 
-def test_field_in_a_pending_selection_cannot_be_deleted(german: GermanList) -> None:
+def test_field_cannot_be_deleted_while_the_selection_of_an_unfinished_export_or_a_schedule_uses_it(
+    german: GermanList,
+) -> None:
     manager = sign_in_as("Contact managers", german.tenant)
     url = f"/admin/fields/{get_fields(german.tenant.id)['city'].id}/delete/"
     job = german.create(selection={"conditions": [BERLIN]})

@@ -117,7 +117,7 @@ def test_send_now_action_does_not_override_a_pause(german: GermanList, operator:
     assert german.run(job).status == Status.QUEUED
 
 
-def test_start_time_still_applies_after_a_partner_change(german: GermanList, settings: Any) -> None:
+def test_export_keeps_its_start_time_when_it_is_moved_to_another_destination(german: GermanList, settings: Any) -> None:
     job = german.create(not_before=TOMORROW.isoformat())
     other = DestinationFactory.create(tenant=german.tenant)
     ContractFactory.create(destination=other, account=german.account, active=True)
@@ -132,7 +132,9 @@ def test_start_time_still_applies_after_a_partner_change(german: GermanList, set
     german.deliver(job)
 
 
-def test_delayed_exports_do_not_count_toward_concurrency_limit(german: GermanList, operator: RoleClient) -> None:
+def test_exports_waiting_for_their_start_time_do_not_count_toward_the_concurrency_limit(
+    german: GermanList, operator: RoleClient
+) -> None:
     german.change_contract(max_running=1)
     reach_start_time(start(operator))
     start(operator)
@@ -165,7 +167,7 @@ def test_ambiguous_or_implausible_start_time_is_rejected(german: GermanList, ope
     assert "This time is in the past." in text_of(fill(operator, START, not_before="2020-01-01T09:00"))
 
 
-def test_console_reads_the_start_time_in_the_users_zone(operator: RoleClient) -> None:
+def test_console_interprets_the_start_time_in_the_time_zone_of_the_user(operator: RoleClient) -> None:
     operator.cookies["timezone"] = "Asia/Tokyo"
     review = fill(operator, START, not_before=f"{TOMORROW:%Y-%m-%dT%H:%M}")
 

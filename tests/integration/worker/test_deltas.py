@@ -54,7 +54,7 @@ TWO = "000002"
 
 @pytest.fixture
 def series(partner: PartnerAccount, local_worker: LocalWorker) -> Series:
-    """Return a `Series` for a partner that receives delta files. The first file, with two contacts, is delivered."""
+    """Return a `Series` helper for a partner that receives deltas and already has a first file of two contacts."""
     series = Series(partner, local_worker, **TERMS)
     assert export(series) == ["000000,person0@example.org,new", "000001,person1@example.org,new"]
     return series
@@ -102,7 +102,7 @@ def test_suppressed_contact_gets_one_removal_row_without_data(series: Series) ->
     assert export(series) == []
 
 
-def test_removal_row_contains_no_contact_data_except_the_key(series: Series) -> None:
+def test_delta_removal_row_contains_no_contact_data_outside_the_key_column(series: Series) -> None:
     columns = (
         {"value": "acme", "header": "Source", "format": "constant"},
         {"field": "email", "format": "sha256"},
@@ -124,7 +124,7 @@ def test_delta_omits_removed_contacts_if_it_has_no_change_marker_column(series: 
     assert export(series) == ["000000,person0@example.org"]
 
 
-def test_delta_uses_the_lowest_numbered_contact_if_contacts_share_a_key(series: Series) -> None:
+def test_delta_uses_the_lowest_numbered_contact_if_contacts_have_the_same_key_column_value(series: Series) -> None:
     series.change_contract(key_column="email")
     save(series, ONE, email="person0@example.org")
     save(series, TWO, email="")
@@ -245,7 +245,7 @@ def test_request_to_resend_all_contacts_stays_pending_until_a_delta_is_delivered
     assert export(series) == []
 
 
-def test_delta_contains_all_contacts_after_a_header_is_changed(series: Series) -> None:
+def test_delta_contains_all_contacts_after_a_column_header_is_changed(series: Series) -> None:
     series.change_contract(columns=({"field": "external_id", "header": "ID"}, "email", MARKER), key_column="ID")
 
     assert export(series) == ["000000,person0@example.org,changed", "000001,person1@example.org,changed"]
@@ -273,7 +273,7 @@ def test_retention_deletes_unneeded_delta_baseline_rows(series: Series) -> None:
     assert (DeltaRow.objects.count(), DeltaFile.objects.count()) == (0, 0)
 
 
-def test_key_of_an_erased_contact_is_kept_until_the_partner_acknowledges_the_removal(series: Series) -> None:
+def test_delta_key_of_an_erased_contact_is_kept_until_the_partner_acknowledges_the_removal(series: Series) -> None:
     series.change_contract(acknowledgment_name="{name}.ack", rejection_name="{name}.nak")
     number = Contact.objects.get(external_id=ONE).id
     pending = [series.recipient.destination.id]
@@ -290,7 +290,9 @@ def test_key_of_an_erased_contact_is_kept_until_the_partner_acknowledges_the_rem
     assert export(series) == []
 
 
-def test_dismissing_a_pending_removal_erases_the_contact_key_immediately(series: Series) -> None:
+def test_delta_key_of_a_contact_is_erased_immediately_if_the_pending_removal_at_the_partner_is_dismissed(
+    series: Series,
+) -> None:
     assert erase_keys(Contact.objects.get(external_id=ONE).id, series.recipient.destination.id) == []
     assert [row.key for row in DeltaRow.objects.all()] == [ZERO]
 
@@ -325,7 +327,7 @@ def test_partner_has_the_selected_contacts_after_a_random_series_of_deltas(serie
             assert decisions.reconcile(reload(job), status) is DecisionResult.RECORDED
 
 
-def test_rows_are_resent_if_the_partner_rejected_them_while_it_was_not_polled(series: Series) -> None:
+def test_delta_rows_are_resent_if_a_delayed_poll_finds_that_the_partner_rejected_the_delta(series: Series) -> None:
     series.change_contract(rejection_name="{name}.nak", acknowledgment_hours=24)
     save(series, TWO)
     lines = export(series)

@@ -67,7 +67,7 @@ def test_worker_with_a_full_spool_claims_nothing(
     assert reload(job).status == Status.COMPLETED
 
 
-def test_build_that_finishes_before_the_drain_timeout_is_delivered(
+def test_export_whose_build_finishes_before_the_drain_timeout_is_delivered(
     recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -115,7 +115,7 @@ def test_released_attempt_does_not_count_toward_the_attempt_limit(
     assert reload(job).status == Status.QUEUED
 
 
-def test_drain_timeout_honours_a_pending_stop_request(
+def test_drain_timeout_honors_a_pending_stop_request(
     short_drain: Path, recipient: Recipient, local_worker: LocalWorker, settings: Any
 ) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, stop_poll_seconds=30.0)  # the watcher does not see it in time
@@ -175,7 +175,7 @@ def test_drain_timeout_ends_an_upload_without_publishing(
 
 
 @pytest.mark.parametrize("point", ["delivery.after_announce", "delivery.before_publish", "delivery.after_publish"])
-def test_drain_timeout_lets_publishing_finish(
+def test_drain_timeout_does_not_interrupt_an_attempt_that_is_publishing_its_file(
     point: str, short_drain: Path, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     del short_drain

@@ -30,7 +30,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
 @pytest.mark.parametrize(("changes", "folder"), [({}, "/"), ({"folder": "/new"}, "/"), ({"user": "other"}, None)])
-def test_fencing_an_earlier_attempt_uses_the_folder_and_deadline_from_its_own_contract(
+def test_fencing_an_earlier_attempt_uses_the_folder_and_deadline_from_the_contract_of_that_attempt(
     partner: PartnerAccount, changes: dict[str, Any], folder: str | None
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"deadline_seconds": 1_000, "may_remove": False})
@@ -55,7 +55,7 @@ def test_fencing_an_earlier_attempt_uses_the_folder_and_deadline_from_its_own_co
     )
 
 
-def test_fenced_original_is_not_proved_by_the_identical_file_of_its_replacement(
+def test_identical_file_of_a_replacement_does_not_prove_that_the_fenced_original_export_was_delivered(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     series = Series(partner, local_worker)

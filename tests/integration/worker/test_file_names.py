@@ -144,7 +144,7 @@ def test_destinations_that_share_a_remote_folder_never_use_the_same_file_name(se
     assert series.recipient.list_files() == ["c_02.csv"]
 
 
-def test_database_refuses_to_release_or_reuse_the_name_of_a_delivered_file(series: Series) -> None:
+def test_database_refuses_to_free_or_reuse_the_name_of_a_delivered_file(series: Series) -> None:
     series.deliver()
     names = FileName.objects.using("worker")
     assert (names.update(is_consumed=False), names.all().delete()[0]) == (0, 0)

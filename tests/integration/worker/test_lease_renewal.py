@@ -34,7 +34,7 @@ pytestmark = [
 
 
 class LeaseHolder:
-    """A test wrapper for `LeaseRenewer` that records each lease, and each export whose lease was lost."""
+    """Wraps a `LeaseRenewer` for tests. `leases` lists its leases, and `lost` lists exports that lost a lease."""
 
     def __init__(self, using: str = "worker") -> None:
         self.renewer = bind_role(using, LeaseRenewer())
@@ -42,7 +42,7 @@ class LeaseHolder:
         self.leases: list[HeldLease] = []
 
     def hold(self, job: ExportJob) -> HeldLease:
-        """Start renewing a claimed job's lease."""
+        """Start renewing the lease of a claimed export, and return the lease."""
         assert job.attempt_id is not None
         lease = self.renewer.start_renewing(job.id, job.attempt_id, lambda: self.lost.append(job), time.monotonic())
         self.leases.append(lease)
@@ -59,7 +59,7 @@ def holder() -> Iterator[LeaseHolder]:
 
 
 def wait_for_renewals(job: ExportJob, count: int) -> None:
-    """Wait until the job's lease has been extended `count` times."""
+    """Wait until the export's lease has been extended `count` times."""
     for _ in range(count):
         expires = get_lease_expiry(job)
         wait_until(lambda: get_lease_expiry(job) > expires)  # noqa: B023 - called within this iteration
@@ -86,7 +86,9 @@ def test_expired_lease_is_renewed_if_not_taken_over(recipient: Recipient, holder
     assert holder.lost == []
 
 
-def test_locked_row_does_not_block_other_renewals(recipient: Recipient, holder: LeaseHolder) -> None:
+def test_locked_export_row_does_not_block_the_lease_renewals_of_other_exports(
+    recipient: Recipient, holder: LeaseHolder
+) -> None:
     held = ExportFactory.create(
         destination=recipient.destination, running=True, lease_seconds=get_settings().lease_seconds
     )
@@ -117,7 +119,7 @@ def test_lost_lease_does_not_affect_other_leases(recipient: Recipient, holder: L
     assert holder.lost == [lost]
 
 
-def test_renewer_survives_a_database_outage(proxy: WireProxy, lossy: str, recipient: Recipient) -> None:
+def test_lease_renewer_survives_a_database_outage(proxy: WireProxy, lossy: str, recipient: Recipient) -> None:
     holder = LeaseHolder(lossy)
     job = ExportFactory.create(
         destination=recipient.destination, running=True, lease_seconds=get_settings().lease_seconds
@@ -179,7 +181,9 @@ def test_on_demand_lease_renewal_gives_up_after_the_retry_limit(
     assert run_as(lossy, lease.renew) is WriteResult.APPLIED
 
 
-def test_finishing_a_lease_waits_for_a_renewal_in_progress(proxy: WireProxy, lossy: str, recipient: Recipient) -> None:
+def test_stopping_lease_renewals_waits_for_a_renewal_in_progress(
+    proxy: WireProxy, lossy: str, recipient: Recipient
+) -> None:
     holder = LeaseHolder(lossy)
     injected = proxy.inject("renew_lease", Fault.HOLD_REPLY)
     lease = holder.hold(ExportFactory.create(destination=recipient.destination, running=True))
@@ -192,7 +196,7 @@ def test_finishing_a_lease_waits_for_a_renewal_in_progress(proxy: WireProxy, los
     assert lease.is_finished
 
 
-def test_idle_renewer_closes_its_connection(recipient: Recipient, holder: LeaseHolder) -> None:
+def test_idle_lease_renewer_closes_its_database_connection(recipient: Recipient, holder: LeaseHolder) -> None:
     job = ExportFactory.create(
         destination=recipient.destination, running=True, lease_seconds=get_settings().lease_seconds
     )
@@ -204,7 +208,7 @@ def test_idle_renewer_closes_its_connection(recipient: Recipient, holder: LeaseH
     wait_until(lambda: not any(role_name == "exports_worker" for _, role_name, _ in other_sessions()))
 
 
-def test_short_attempts_share_one_renewer_thread(recipient: Recipient, holder: LeaseHolder) -> None:
+def test_short_attempts_share_one_lease_renewal_thread(recipient: Recipient, holder: LeaseHolder) -> None:
     job = ExportFactory.create(destination=recipient.destination, running=True)
     existing = set(threading.enumerate())
 

@@ -71,7 +71,7 @@ def test_write_is_retried_after_a_transient_error_without_rereading_the_row(code
 
 
 @pytest.mark.parametrize("code", sorted(lost_response.TRANSIENT_SQLSTATES))
-def test_row_is_reread_after_a_transient_error_at_the_deadline(code: str) -> None:
+def test_transient_write_error_causes_a_reread_of_the_row_once_the_retry_deadline_has_passed(code: str) -> None:
     write = Write(code, times=1_000)
     assert resolve_write(write, seconds=0.0) == REREAD
     assert write.tries == 1
@@ -84,7 +84,7 @@ def test_permanent_database_error_is_raised_without_a_retry() -> None:
     assert write.tries == 1
 
 
-def test_non_database_error_is_raised() -> None:
+def test_non_database_error_during_a_write_is_propagated() -> None:
     def write() -> str:
         raise ZeroDivisionError
 
@@ -92,7 +92,9 @@ def test_non_database_error_is_raised() -> None:
         resolve_write(write)
 
 
-def test_lock_timeout_is_classified_as_not_applied(recipient: Recipient, local_worker: LocalWorker) -> None:
+def test_write_that_hits_a_lock_timeout_is_classified_as_not_applied(
+    recipient: Recipient, local_worker: LocalWorker
+) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     failures: list[Failure] = []
 
@@ -134,7 +136,7 @@ def test_row_is_reread_after_the_database_session_is_terminated(
     assert resolve_write(lambda: run("SELECT 1")) == REREAD
 
 
-def test_unreachable_database_yields_an_unknown_result(
+def test_write_result_is_unknown_if_the_response_is_lost_and_the_database_stays_unreachable(
     proxy: WireProxy, lossy: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(lost_response, "REREAD_SECONDS", 0.3)
@@ -196,7 +198,7 @@ def test_session_on_another_database_server_cannot_be_terminated() -> None:
     assert not end_session(replace(here, address="192.0.2.1"), "worker")
 
 
-def test_session_counts_as_ended_after_a_server_restart() -> None:
+def test_database_session_from_before_a_server_restart_is_treated_as_ended() -> None:
     run("SELECT 1", "worker")
     here = get_session("worker")
     assert here is not None
@@ -204,7 +206,7 @@ def test_session_counts_as_ended_after_a_server_restart() -> None:
     assert is_alive(here.pid)
 
 
-def test_terminating_a_session_ignores_another_session_with_the_same_pid() -> None:
+def test_terminating_a_database_session_spares_another_session_with_the_same_pid() -> None:
     run("SELECT 1", "worker")
     run("SELECT 1", "api")
     other = get_session("api")
@@ -213,7 +215,7 @@ def test_terminating_a_session_ignores_another_session_with_the_same_pid() -> No
     assert is_alive(other.pid)
 
 
-def test_get_session_returns_the_latest_session() -> None:
+def test_most_recent_database_session_is_remembered_after_its_connection_closes() -> None:
     run("SELECT 1", "worker")
     first = get_session("worker")
     connections["worker"].close()

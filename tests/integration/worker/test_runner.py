@@ -153,7 +153,7 @@ def test_cancellation_succeeds_just_before_a_worker_claims_the_export(
     assert recipient.list_files() == []
 
 
-def test_export_stays_queued_if_its_terms_are_edited_just_before_the_claim(
+def test_export_stays_queued_if_it_is_edited_just_before_a_worker_claims_it(
     recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -209,7 +209,7 @@ def test_export_without_contacts_is_held(partner: PartnerAccount, local_worker: 
     assert recipient.list_files() == []
 
 
-def test_hold_is_not_duplicated_after_a_lost_response(
+def test_safety_hold_is_not_duplicated_after_a_lost_commit_response(
     proxy: WireProxy, lossy: str, partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=RecipientFactory.create(account=partner, contacts=0).destination)

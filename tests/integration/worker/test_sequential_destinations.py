@@ -57,7 +57,7 @@ def list_waiting() -> list[Any]:
     return list(holds.order_by("created_at").values_list("job_id", flat=True))
 
 
-def test_exports_wait_until_the_partner_collects_the_file_with_the_same_name(series: Series) -> None:
+def test_exports_wait_until_the_partner_picks_up_an_earlier_file_with_the_same_name(series: Series) -> None:
     file = series.path(series.deliver())
     waiting = []
     for _ in range(3):
@@ -119,7 +119,9 @@ def test_overwriting_removes_the_old_marker_file_first(series: Series) -> None:
     assert series.recipient.list_files() == ["people.csv", "people.csv.ready"]
 
 
-def test_suspended_upload_does_not_remove_a_newer_marker_file(series: Series) -> None:
+def test_worker_that_resumes_a_suspended_upload_does_not_remove_the_marker_file_of_a_newer_export(
+    series: Series,
+) -> None:
     series.change_contract(**OVERWRITE, **MARKER)
     with series.freeze("delivery.before_write"):
         series.deliver()
@@ -226,7 +228,7 @@ def test_fencing_stops_a_suspended_worker_from_renaming_its_file(
 
 
 @pytest.mark.parametrize("next_name", ["people.csv", "contacts-{key}.csv"])
-def test_frozen_worker_would_publish_late_if_fencing_were_disabled(
+def test_suspended_worker_would_publish_late_if_fencing_were_disabled(
     series: Series, next_name: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Negative control: without fencing, a resumed worker publishes its file late, and the audit reports it."""
@@ -249,7 +251,7 @@ def test_earlier_attempt_is_fenced_after_folder_change(series: Series) -> None:
 
 
 @pytest.mark.parametrize("terms", [{"may_remove": False}, {"publishing": "direct"}], ids=["no removal", "direct"])
-def test_export_waits_for_the_deadline_if_an_earlier_attempt_cannot_be_fenced(
+def test_export_waits_until_the_delivery_deadline_of_an_earlier_attempt_that_cannot_be_fenced(
     series: Series, terms: dict[str, Any]
 ) -> None:
     series.change_contract(**DELTAS, **terms)
@@ -349,7 +351,7 @@ def test_acknowledgment_in_a_new_folder_does_not_prove_delivery_to_the_old_folde
     assert reload(job).status == Status.OUTCOME_UNKNOWN
 
 
-def test_rejection_after_acknowledgment_is_reported_once(series: Series) -> None:
+def test_partner_rejection_of_an_already_acknowledged_file_is_reported_once(series: Series) -> None:
     series.change_contract(rejection_name="{name}.nak", **ACKNOWLEDGED)
     series.path(series.deliver()).unlink()
     job = series.deliver()

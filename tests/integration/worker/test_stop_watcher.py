@@ -31,7 +31,7 @@ TIMEOUT_SECONDS = 10.0
 
 
 def watch(watcher: StopWatcher, job: ExportJob) -> threading.Event:
-    """Watch a claimed export, and return an event that is set on a stop request."""
+    """Register a claimed export with `watcher`, and return a `threading.Event` that a stop request sets."""
     seen = threading.Event()
     assert job.attempt_id is not None
     watcher.watch(job.id, job.attempt_id, seen.set)
@@ -77,7 +77,7 @@ def test_stop_watcher_does_not_notify_an_attempt_that_it_no_longer_watches(recip
     assert not forgotten_stop.is_set()
 
 
-def test_watcher_survives_a_database_outage(proxy: WireProxy, lossy: str, recipient: Recipient) -> None:
+def test_stop_watcher_survives_a_database_outage(proxy: WireProxy, lossy: str, recipient: Recipient) -> None:
     watcher = bind_role(lossy, StopWatcher())
     job = ExportFactory.create(destination=recipient.destination, running=True)
     proxy.set_accept_mode(AcceptMode.RESET)
@@ -88,7 +88,7 @@ def test_watcher_survives_a_database_outage(proxy: WireProxy, lossy: str, recipi
     assert seen.wait(TIMEOUT_SECONDS)
 
 
-def test_idle_watcher_closes_its_connection(recipient: Recipient) -> None:
+def test_idle_stop_watcher_closes_its_database_connection(recipient: Recipient) -> None:
     watcher = bind_role("worker", StopWatcher())
     job = ExportFactory.create(destination=recipient.destination, running=True)
     seen = watch(watcher, job)

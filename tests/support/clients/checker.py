@@ -72,7 +72,7 @@ class Observation:
         return cls(frozenset({state}), row["attempt_count"], row["version"], str(row["destination_id"]))
 
     def may_become(self, later: Observation) -> bool:
-        """Return whether an export could have moved from this observed state to the state `later`."""
+        """Return whether an export in this observed state could afterwards be in the state given by `later`."""
         for old, new in ((self.attempts, later.attempts), (self.version, later.version)):
             if old is not None and new is not None and new < old:
                 return False
@@ -95,8 +95,8 @@ class Observation:
 class Response:
     """The result of sending an HTTP request once. Each retry has its own `Response`.
 
-    `request` is the idempotency key, which is empty for reads. Times are Unix timestamps from the same clock as the
-    database's.
+    `request` is the idempotency key, which is empty for reads. `sent_at` and `received_at` are Unix timestamps from
+    the clock that the database also uses.
     """
 
     action: str
